@@ -3,7 +3,7 @@
  * only the routes with its own tag. Here, both tenants also use the same prefixes.
  */
 import type { PublicSetup, SetupZone } from "../setup.ts";
-import { combineZones, createVm, linkCommands, vmCommands } from "../setup.ts";
+import { assertBothDirections, combineZones, createVm, linkCommands, vmCommands } from "../setup.ts";
 
 function describeVpc(n: number, k: number, tenant: string): SetupZone {
   const vpc = { zone: `az${n}`, router: tenant };
@@ -30,5 +30,15 @@ export const TAGGED_TENANTS: PublicSetup = {
   isolatedFlows: [
     { from: "red1", to: "10.20.2.20", protocol: "icmp" },
     { from: "blue2", to: "10.20.1.10", protocol: "icmp" },
+  ],
+  satisfiedAssertions: [
+    ...assertBothDirections({ from: "az1/red", to: "az2/red", expect: "reachable" }),
+    ...assertBothDirections({ from: "az1/blue", to: "az2/blue", expect: "reachable" }),
+    ...assertBothDirections({ from: "az1/red", to: "az2/blue", expect: "unreachable" }),
+    ...assertBothDirections({ from: "az1/red", to: "az1/blue", expect: "unreachable" }),
+  ],
+  violatedAssertions: [
+    ...assertBothDirections({ from: "az1/red", to: "az2/blue", expect: "reachable" }),
+    ...assertBothDirections({ from: "az1/red", to: "az2/red", expect: "unreachable" }),
   ],
 };
