@@ -10,7 +10,7 @@ import {
   STATIC_ROUTES_BY_NETWORK,
   staticRouteRef,
 } from "#core/model/index";
-import { findDownBfdSession } from "#core/model/next-hops";
+import { findAdvertisingPort, findDownBfdSession } from "#core/model/next-hops";
 import type { Route } from "#core/schema/ic-sb";
 import { ROUTE_ROUTER_KEY, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
@@ -21,7 +21,7 @@ import { getSwitchDomainRows, hasTransit } from "#deployment/domain-rows";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
-import { isForeignRoute } from "#deployment/tag-tenants";
+import { findTagTenants, isForeignRoute, listAllowedTags } from "#deployment/tag-tenants";
 import { evaluateRegistration } from "./advertise-results.ts";
 import { omitIneffectiveRejections, UNUSABLE_ROUTE_REASONS } from "./controller-rules.ts";
 import type { RejectedRoute } from "./route-fixes.ts";
@@ -101,7 +101,7 @@ export function evaluateLearning(
   const isSelected = (router: LogicalRouter) =>
     matchesSelector(to, name, router.name) &&
     ((to?.router ?? null) !== null ||
-      !(isAdvertisedBy(view, router, route) || isForeignRoute(deployment, router._uuid, route)));
+      !(isAdvertisedBy(view, router, route) || isOfSeparateTenant(deployment, router, route)));
   const found = view.nb.Logical_Router.follow(listAttachedRouters(view, route.transit_switch))
     .filter(isSelected)
     .flatMap((router) => evaluateLearningAtRouter(zone, router, route, written));
@@ -128,6 +128,14 @@ function listUnattachedCandidates(
     const domain = findRoutingDomain(deployment, { kind: "router", zone, uuid });
     return domain === null || !hasTransit(domain);
   });
+}
+
+/** Checks whether tags separate a router from a route's advertiser, which must have an `allow:` rule if it was read. */
+function isOfSeparateTenant(deployment: DeploymentState, router: LogicalRouter, route: Route): boolean {
+  if (!isForeignRoute(deployment, router._uuid, route)) return false;
+  const name = findAdvertisingPort(deployment.ic, route)?.logical_port ?? "";
+  const port = findTagTenants(deployment, route.transit_switch)?.ports.get(name)?.routerPort;
+  return port === undefined || listAllowedTags(port) !== null;
 }
 
 /** Checks whether a router advertises a route. OVN before 23.09 maintains only the route's source row. */

@@ -12,6 +12,7 @@ import { formatAddress, isSameAddress, parsePrefix, toHostPrefix } from "#core/n
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listRowTenantPorts } from "#deployment/tenant-domains";
 import type { RouteExplanation } from "../explain/index.ts";
 import { explainRoute } from "../explain/index.ts";
 import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "../routing/route-lookup.ts";
@@ -61,6 +62,11 @@ function findReturnToPeer(
   };
 }
 
+/** Returns a row of an endpoint that belongs to a tenant by tag, so that an explanation includes that tenant. */
+function findTaggedRow(deployment: DeploymentState, { at }: TraceEndpoint): RowRef | null {
+  return at !== null && listRowTenantPorts(deployment, at.row).length > 0 ? at.row : null;
+}
+
 function findMissedRoute(
   deployment: DeploymentState,
   trace: TraceState,
@@ -76,7 +82,8 @@ function findMissedRoute(
   const target = isAddressed ? to.at : null;
   if (target?.zone === zone) return null;
   const destination = formatAddress(packet.destination);
-  const explanation = explainMissingRoute(deployment, zone, router.name, destination, trace.addressee);
+  const addressee = trace.addressee ?? (isAddressed ? findTaggedRow(deployment, to) : null);
+  const explanation = explainMissingRoute(deployment, zone, router.name, destination, addressee);
   const { prefix, paths } = explanation;
   const owner = target?.zone ?? paths.find((path) => path.zone !== zone)?.zone;
   if (prefix === null || owner === undefined) return null;

@@ -20,11 +20,14 @@ test.each<[Record<string, string>, string | null | undefined]>([
   expect(findTagTenants(deployment, "ts1")?.ports.get("ts1-az1")?.tenant).toBe(tenant);
 });
 
-test("a tag rule is refused for a zone whose controller is not known to support it", () => {
-  const { dumps } = new DeploymentFixture()
-    .set("az1.nb", "NB_Global", "az1", { name: "new" })
-    .set("ic.sb", "Availability_Zone", "az1", { name: "old" });
-  expect(
-    findTagRuleErrors(new DeploymentState(dumps).loadedZones.get("new"), undefined, "allow:red"),
-  ).toMatchObject([{ zone: "new", text: expect.stringMatching(/may be ignored/) }]);
+test("a tag rule is refused for a zone that no controller has registered", () => {
+  const { dumps } = new DeploymentFixture().set("az1.nb", "NB_Global", "az1", {
+    name: "new",
+    external_ids: {},
+    options: {},
+  });
+  const zone = new DeploymentState(dumps).loadedZones.get("new");
+  expect(findTagRuleErrors(zone, undefined, "allow:red")).toMatchObject([
+    { zone: "new", text: expect.stringContaining("may be ignored") },
+  ]);
 });

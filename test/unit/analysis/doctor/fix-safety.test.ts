@@ -178,7 +178,7 @@ test("a misspelled tag rule gets the row, and an explanation of the tenant's own
   const fix = diagnose(fixture).find(({ code }) => code === "IC0508")?.fix;
   expect(fix?.map(({ argv }) => argv.join(" "))).toEqual([
     "ovn-nbctl list Logical_Router_Port lr1-ts1",
-    "ovn-icctl route explain 10.7.0.0/24",
+    "ovn-icctl route explain 10.7.0.0/24 --router=az1/lr1",
   ]);
 });
 
