@@ -20,14 +20,12 @@ test.each<[Record<string, string>, string | null | undefined]>([
   expect(findTagTenants(deployment, "ts1")?.ports.get("ts1-az1")?.tenant).toBe(tenant);
 });
 
-test("a tag rule is refused for a zone that no controller has registered", () => {
-  const { dumps } = new DeploymentFixture().set("az1.nb", "NB_Global", "az1", {
-    name: "new",
-    external_ids: {},
-    options: {},
-  });
-  const zone = new DeploymentState(dumps).loadedZones.get("new");
+test("a tag rule is refused if the release of OVN's controller is unknown", () => {
+  const { dumps } = new DeploymentFixture()
+    .set("az1.nb", "NB_Global", "az1", { options: {} })
+    .setLiveness("az1", { activeController: "ovn" });
+  const zone = new DeploymentState(dumps).loadedZones.get("az1");
   expect(findTagRuleErrors(zone, undefined, "allow:red")).toMatchObject([
-    { zone: "new", text: expect.stringContaining("may be ignored") },
+    { zone: "az1", text: expect.stringMatching(/may be ignored.*release unknown/) },
   ]);
 });

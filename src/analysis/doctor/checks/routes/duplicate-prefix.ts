@@ -19,11 +19,12 @@ import {
 } from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/next-hops";
 import type { Route } from "#core/schema/ic-sb";
-import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
+import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
+import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findRouteTenant } from "#deployment/tag-tenants";
+import { findTagTenants } from "#deployment/tag-tenants";
 
 export const duplicatePrefix = defineCheck({
   code: "IC0608",
@@ -75,7 +76,7 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
 }
 
 /**
- * Checks whether each route belongs to another tenant, and no router has a route to more than one of the networks. A
+ * Checks whether each route has its own tag, and no router has a route to more than one of the networks. A
  * service that learns the tags of several tenants can filter their equal prefixes.
  */
 function isSeparatedByTags(
@@ -84,8 +85,12 @@ function isSeparatedByTags(
   network: string,
   routes: readonly Route[],
 ): boolean {
-  const tags = new Set(routes.flatMap((route) => findRouteTenant(deployment, route)?.tenant ?? []));
-  if (tags.size < routes.length) return false;
+  const tags = new Set(routes.flatMap((route) => ROUTE_TAG_KEY.get(route) ?? []));
+  // The routers of an unread zone are assumed to keep tags apart only where tags define tenants.
+  const isVisible = ({ transit_switch: name }: Route) =>
+    findTagTenants(deployment, name) !== null ||
+    findRoutingDomain(deployment, { kind: "transit-switch", name })?.complete;
+  if (tags.size < routes.length || !routes.every(isVisible)) return false;
   return domain.listRouters().every(({ view, router }) => {
     const learned = STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(isLearnedRoute);
     return learned.length <= (getEdgeNetworks(view, router).has(network) ? 0 : 1);
