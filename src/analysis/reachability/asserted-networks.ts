@@ -23,7 +23,7 @@ import { Partition } from "./packets/partition.ts";
 import type { AddressBlock, RouterLocation } from "./router-addresses.ts";
 import { createUnassignedBlock, divideAddresses } from "./router-addresses.ts";
 
-const ALL_ADDRESSES = ["0.0.0.0/0", "::/0"].flatMap((text) => parseNetwork(text) ?? []);
+export const ALL_ADDRESSES = ["0.0.0.0/0", "::/0"].flatMap((text) => parseNetwork(text) ?? []);
 
 /** Returns the addresses of one end: all of its prefix, or else the router's connected and advertised networks. */
 export function selectAddresses(
@@ -59,10 +59,13 @@ function listBlocks(
   prefixes: readonly Prefix[],
   minLength = 0,
 ): AddressBlock[] {
+  // A router without a transit port advertises nothing, even if its next hop advertises the same prefix.
+  const canAdvertise = end.owner !== null && hasTransitPort(end.owner.view, end.owner.router);
   const isBehind = ({ zone, view, router }: DomainRouter, prefix: Prefix) =>
     router !== other.owner?.router &&
     prefix.length >= minLength &&
-    (!hasTransitPort(view, router) || (prefix.length > 0 && getOfferTest(end.domain)({ zone, prefix })));
+    (!hasTransitPort(view, router) ||
+      (canAdvertise && prefix.length > 0 && getOfferTest(end.domain)({ zone, prefix })));
   return prefixes.flatMap((prefix) => divideAddresses(end, prefix, isBehind));
 }
 
