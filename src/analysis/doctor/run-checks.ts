@@ -290,7 +290,7 @@ function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGr
       const tenants = [sources[0], destinations[0]].flatMap((end) =>
         end?.router ? listRouterTenants(deployment, transit, end.zone, end.router) : [],
       );
-      // A blocked path to another tenant is no evidence about a tenant's own paths.
+      // A blocked path to another tenant does not show that a tenant's own paths can be evaluated.
       if (verdict === "blocked" && new Set(tenants.map(formatTenant)).size > 1) return [];
       for (const one of tenants) owners.set(formatTenant(one), { transit, tag: one.tenant });
       return tenants.length === 0 ? [transit] : [...new Set(tenants.map(formatTenant))];

@@ -124,7 +124,7 @@ beforeAll(async () => {
 test.each([
   ["both zones", () => [], "reachable"],
   ["one zone", () => [selectOnlyAz1()], "peer"],
-])("equal prefixes are no conflict with %s readable", async (_, getOptions, verdict) => {
+])("equal prefixes do not conflict with %s readable", async (_, getOptions, verdict) => {
   const options = getOptions();
   expect(await readJson("reachability", ...options)).toMatchObject({
     counts: { [verdict]: 6, broken: 0, unknown: 0, blocked: 0, "not-connected": 0 },
@@ -139,7 +139,7 @@ test.each([
   });
 });
 
-test("a prefix that another tenant has in the other zone is evaluated, and is no duplicate", async () => {
+test("a prefix that another tenant has in the other zone is evaluated, and is not a duplicate", async () => {
   await addNetwork("az1", "t1", "10.7.0.1/24");
   await addNetwork("az2", "t2", "10.7.0.1/24");
   await addNetwork("az2", "t3", "10.7.0.1/25");
