@@ -277,7 +277,7 @@ export function getCheck(code: string | null): DoctorCheck {
   return CHECK_BY_CODE.get(code) ?? registry.brokenPath;
 }
 
-/** Returns an entry for each zone of each transit datapath or tenant by tag whose paths between readable zones are all unknown. */
+/** Returns an entry for each zone of each transit datapath or tag whose paths between readable zones are all unknown. */
 function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
   const { zones, loadedZones } = deployment;
   const checks = [registry.brokenPath.code];
@@ -290,7 +290,7 @@ function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGr
       const tenants = [sources[0], destinations[0]].flatMap((end) =>
         end?.router ? listRouterTenants(deployment, transit, end.zone, end.router) : [],
       );
-      // A blocked path to another tenant is no evidence about a tenant's own paths.
+      // A blocked path to another tenant does not show that a tenant's own paths can be evaluated.
       if (verdict === "blocked" && new Set(tenants.map(formatTenant)).size > 1) return [];
       for (const one of tenants) owners.set(formatTenant(one), { transit, tag: one.tenant });
       return tenants.length === 0 ? [transit] : [...new Set(tenants.map(formatTenant))];

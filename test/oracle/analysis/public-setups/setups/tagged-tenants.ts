@@ -31,8 +31,6 @@ export const TAGGED_TENANTS: PublicSetup = {
     { from: "red1", to: "10.20.2.20", protocol: "icmp" },
     { from: "blue2", to: "10.20.1.10", protocol: "icmp" },
   ],
-  // Without their tag rules, the new ports would connect the tenants.
-  skipsAttach: true,
   satisfiedAssertions: [
     ...assertBothDirections({ from: "az1/red", to: "az2/red", expect: "reachable" }),
     ...assertBothDirections({ from: "az1/blue", to: "az2/blue", expect: "reachable" }),
