@@ -35,6 +35,12 @@ const NOT_APPLICABLE: readonly SilentCases[] = [
     reportedBy: "IC0209",
   },
   {
+    ids: ["IC0654#1"],
+    platforms: PLATFORMS,
+    reason: "a default route takes the addresses without a network elsewhere, which decides the assertion",
+    reportedBy: "IC0651",
+  },
+  {
     ids: ["IC0415#1", "IC0415#3"],
     platforms: ["incus"],
     reason: "northd ignores Gateway_Chassis rows on a port that has an HA chassis group",
