@@ -10,6 +10,7 @@ import {
   BLACKLIST_OPTION,
   DENYLIST_OPTION,
   FILTER_TAG_OPTION,
+  ROUTE_TAG_OPTION,
   TAG_RULES_OPTION,
 } from "#core/schema/keys/index";
 import type { RouteRejection } from "#core/sync/reconcilers/index";
@@ -180,7 +181,10 @@ function disableOption(admits: string): RejectionHandling["fix"] {
   return ({ option }) => optionChange(option, "false", admits);
 }
 
-/** Returns the change that makes a router port accept a tag, or null if that would affect other tags too. */
+/**
+ * Returns the change that makes a router port accept a tag. Returns null if that would affect other tags too, or would
+ * join two tenants.
+ */
 function acceptTag({ view, uuid, route: { tag = "" } }: FixContext): ColumnChange | null {
   const port = view.nb.Logical_Router_Port.get(uuid);
   if (port === undefined || tag === "") return null;
@@ -188,6 +192,9 @@ function acceptTag({ view, uuid, route: { tag = "" } }: FixContext): ColumnChang
   const admits = `all routes with tag ${tag}`;
   if (rules === null) return optionChange(FILTER_TAG_OPTION.name, null, admits);
   if (tag.includes(",")) return null;
+  // With an `allow:` rule, each tag is a tenant, and the rejection of another tenant's route is not a fault.
+  const ownTag = ROUTE_TAG_OPTION.get(port) || tag;
+  if (rules.action === "allow" && ownTag !== tag) return null;
   const tags = rules.action === "allow" ? [...rules.tags, tag] : [...rules.tags].filter((one) => one !== tag);
   if (tags.length > 0) return optionChange(TAG_RULES_OPTION.name, `${rules.action}:${tags.join()}`, admits);
   // Without the rules, the deprecated option would apply again.

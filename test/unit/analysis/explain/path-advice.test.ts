@@ -75,3 +75,13 @@ test("the advice for a destination does not admit another tenant's route to the 
     expect.stringContaining("This admits all routes with tag red, on port lr1-ts1."),
   ]);
 });
+
+test.each([
+  ["its own tag", "red", 1],
+  ["another tenant's tag", "blue", 0],
+])("a tagged port whose allow rule rejects %s gets advice only for its own", (_, tag, count) => {
+  const options = { "ic-route-tag": "red", "ic-route-learn-tag-rules": "allow:services" };
+  const external_ids = { "ic-route-tag": tag };
+  const fixture = setPortOptions(options)(buildUnlearned()).set("ic.sb", "Route", "az2", { external_ids });
+  expect(advise(fixture)).toHaveLength(count);
+});
