@@ -127,6 +127,8 @@ function formatHeadline(
       return `${subject}, and the reply returns.`;
     case "unreachable":
       if (forward.verdict === "peer") return `${subject}: the reply does not return${because}.`;
+      if (forward.verdict === "unknown")
+        return `${subject}: no reply returns, but the request may arrive${because}.`;
       return isSent
         ? `${subject}, but the reply does not return${because}.`
         : `${from} cannot reach ${to}${because}.`;

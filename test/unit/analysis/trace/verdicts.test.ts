@@ -582,3 +582,13 @@ test("a drop behind an allow ACL whose set is only in IC-SB names the set and th
     { certain: false, text: expect.stringMatching(/address set web is only in IC-SB.*ic-as-learn=true/) },
   ]);
 });
+
+test("a request that may arrive is not reported as stopped if its reply has no route", () => {
+  const { dumps } = addPolicy(createDeploymentWithVms(), { match: "ip4.dst == $missing", action: "drop" })
+    .drop("az2.nb", "Logical_Router_Static_Route")
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
+  const names = { source: "vm1", target: "vm2", annotate: (text: string) => text };
+  expect(formatTrace(runTrace(dumps), names, false, PLAIN_PALETTE)).toMatch(
+    /^vm1 .* to vm2 .*: no reply returns, but the request may arrive: in az1, may be dropped/,
+  );
+});
