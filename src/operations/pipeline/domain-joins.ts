@@ -224,21 +224,30 @@ function findSeparateTenants(
   { from, to }: RouterPair,
 ): DomainJoin | null {
   const [a, b] = compareNatural(from.label, to.label) < 0 ? [from, to] : [to, from];
-  for (const [noun, list] of [
-    ["route tags", listRouterTags],
-    ["owners", listRouterOwners],
-  ] as const)
-    for (const state of [before, after]) {
-      const [ofA, ofB] = [list(state, a).sort(), list(state, b).sort()];
-      if (!areDisjoint(ofA, ofB)) continue;
-      const text = `joins ${a.label} and ${b.label}, which a filter kept apart (${noun} ${ofA[0]} and ${ofB[0]})`;
-      // A router of a peer has no name, so its tag identifies it.
-      const identify = (label: string, [tag = ""]: readonly string[]) =>
-        label.includes("/") ? label.split("/") : [label, `tag=${tag}`];
-      const key = [...identify(a.label, ofA), ...identify(b.label, ofB)];
-      return { kind: "filter", domains: [], text, waiver: formatIdentity(JOIN_DOMAINS_WAIVER, key) };
-    }
-  return null;
+  const findDifferent = (list: typeof listRouterTags) =>
+    [before, after]
+      .map((state) => [list(state, a), list(state, b)] as const)
+      .find((sides) => areDisjoint(...sides))
+      ?.map((names) => [...new Set(names)].sort(compareNatural).join("+"));
+  const createJoin = (text: string, key: readonly string[]): DomainJoin => ({
+    kind: "filter",
+    domains: [],
+    text,
+    waiver: formatIdentity(JOIN_DOMAINS_WAIVER, key),
+  });
+  // One waiver accepts a peering, however many routers its two tenants have.
+  const tags = findDifferent(listRouterTags)?.sort(compareNatural);
+  if (tags !== undefined)
+    return createJoin(
+      `joins the tenants with route tags ${tags.join(" and ")}`,
+      tags.map((tag) => `tag=${tag}`),
+    );
+  const owners = findDifferent(listRouterOwners);
+  if (owners === undefined) return null;
+  return createJoin(
+    `joins ${a.label} and ${b.label}, which a filter kept apart (owners ${owners.join(" and ")})`,
+    [a, b].flatMap(({ label }) => label.split("/")),
+  );
 }
 
 /** Checks whether two lists have no common item. An empty list does not distinguish a router from another. */

@@ -300,7 +300,18 @@ test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
     [drain("green", true), setOptions("red")],
     { joins: [RED_GREEN] },
   ],
-  ["allowing another tenant's tag", TAGS, [setOptions("red", tagged("a", "a,b"))], { joins: [RED_BLUE] }],
+  [
+    "allowing another tenant's tag",
+    TAGS,
+    [setOptions("red", tagged("a", "a,b"))],
+    { joins: ["tag=a/tag=b"] },
+  ],
+  [
+    "peering two tags that have three routers",
+    [...TAGS, attach("gray", tagged("a"))],
+    [setOptions("red", tagged("a", "a,c")), setOptions("green", tagged("c", "a,c"))],
+    { joins: ["tag=a/tag=c"], pairs: ["az1/red <> az2/green", "az2/green > az1/gray"] },
+  ],
   [
     "allowing the tag of a tenant with the same prefix",
     [
@@ -309,7 +320,7 @@ test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
       connect("gray", "ts-hub", "169.254.0.44/24", tagged("a")),
     ],
     [setOptions("red", tagged("a", "a,c"))],
-    { joins: [RED_GREEN] },
+    { joins: ["tag=a/tag=c"] },
   ],
   [
     "correcting a tag rule next to a tenant with the same prefix",
@@ -322,7 +333,7 @@ test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
     [setOptions("red", tagged("a"))],
     { joins: [], pairs: ["az1/red > az2/service"] },
   ],
-  ["taking another tenant's tag", TAGS, [setOptions("red", tagged("b"))], { joins: [RED_BLUE] }],
+  ["taking another tenant's tag", TAGS, [setOptions("red", tagged("b"))], { joins: ["tag=a/tag=b"] }],
   [
     "removing a tag rule",
     TAGS,
@@ -364,7 +375,7 @@ test.each<[string, Step[], Step, string[]]>([
     "allowing the peer's tag",
     [attach("service", tagged("d"))],
     setOptions("red", tagged("a", "a,c")),
-    ["az1/red/az2/tag=c"],
+    ["tag=a/tag=c"],
   ],
   ["attaching a router of the peer's tenant", [], attach("gray", tagged("c")), []],
 ])("with the other tenants in a peer, %s needs the listed waivers", async (_, setup, change, joins) => {
