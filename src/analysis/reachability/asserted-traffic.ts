@@ -152,8 +152,13 @@ export function traceForbiddenTraffic(
       const server = locateAddress(destination, probe.destination);
       const isTemplate = !isDirect && destination.prefix.length === 0;
       return probeIsolation(probe, assertion.protocol, lookups, (one, own) => {
-        const branches = traceRequest(deployment, client, server, toPacket(one), own);
-        for (const branch of branches) recordAddressLookups(branch, !isDirect && !isTemplate);
+        const all = traceRequest(deployment, client, server, toPacket(one), own);
+        for (const branch of all) recordAddressLookups(branch, !isDirect && !isTemplate);
+        // An untranslated packet for a NAT address or a VIP matters only if a host can have that address too.
+        const isHostless = (branch: TraceState) =>
+          isUntranslated(branch, probe) &&
+          (!isDirect || (destination.kind === "service" && branch.deliveredTo === null));
+        const branches = all.filter((branch) => branch === all[0] || !isHostless(branch));
         const outcomes = branches.map((branch) => {
           const target = locateTarget(branch, probe, isDirect);
           // A template can stand for any address, but only matters on a path that leads to its load balancer.
@@ -181,6 +186,10 @@ export function traceForbiddenTraffic(
     ),
   );
   return [...direct, ...translated];
+}
+
+function isUntranslated({ canCreateConnection, packet }: TraceState, { destination }: Probe): boolean {
+  return !canCreateConnection && isSameAddress(packet.destination, destination);
 }
 
 function toPacket({ source, destination, service, header }: Probe): TracePacket {

@@ -10,7 +10,7 @@ import { reversePacket } from "../routing/packet.ts";
 import { recordLookup } from "./lookups.ts";
 import type { TraceStep } from "./steps.ts";
 import type { TraceState, TrackedConnection } from "./trace-state.ts";
-import { addSteps, recirculate, updateTrace } from "./trace-state.ts";
+import { addObstacle, addSteps, recirculate, updateTrace } from "./trace-state.ts";
 
 /** The result of a NAT rule or load balancer. */
 export interface Translation {
@@ -75,6 +75,23 @@ export function commitConnection(trace: TraceState, table: string, translation?:
     row: translation?.row ?? null,
   };
   return applyConnection(updateTrace(trace, { connections: [...connections, created] }), table);
+}
+
+/** Returns the rule that has created a translated connection between two states. */
+export function findTranslatingRow(before: TraceState, { connections }: TraceState): RowRef | null {
+  return connections.slice(before.connections.length).findLast(({ row }) => row !== null)?.row ?? null;
+}
+
+/**
+ * Returns a branch for the packets of a set that cannot create a connection, and so keep their addresses.
+ * @param row the stateful NAT rule or the load balancer that translates the other packets, if any
+ */
+export function bypassTranslation(before: TraceState, row: RowRef | null): TraceState[] {
+  if (row === null || before.packet.header === undefined || !before.canCreateConnection) return [];
+  const rule = `${row.table === "NAT" ? "NAT rule" : "load balancer"} ${row.name}`;
+  const text = `${rule} does not translate packets that belong to no connection, such as a TCP SYN-ACK`;
+  const untracked = updateTrace(before, { canCreateConnection: false });
+  return [addObstacle(untracked, { cause: "not-translated", text, row, certain: false })];
 }
 
 /** Rewrites the packet and adds a step for each address that changes. */

@@ -14,7 +14,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findOriginalPort } from "#deployment/switch-links";
 import type { TraceService } from "../routing/packet.ts";
 import { getIpProtocol, IP_PROTOCOLS } from "../routing/packet.ts";
-import { commitConnection } from "./connections.ts";
+import { bypassTranslation, commitConnection } from "./connections.ts";
 import type { LookupContext } from "./lookups.ts";
 import { recordLookup } from "./lookups.ts";
 import type { TraceState } from "./trace-state.ts";
@@ -199,11 +199,12 @@ export function selectBackends(
     const text = `backend ${backend} of load balancer ${row.name} receives requests when it passes the health check`;
     return [addObstacle(sent, { cause: "not-translated", text, row, certain: false })];
   });
-  if (states.length > 0) return states;
+  const untracked = bypassTranslation(trace, row);
+  if (states.length > 0) return [...states, ...untracked];
   const text = isChecked
     ? `no backend of load balancer ${row.name} passes the health check for ${vip}`
     : `load balancer ${row.name} has no backends for ${vip}`;
-  return [addObstacle(trace, { cause: "no-backend", text, row })];
+  return [addObstacle(trace, { cause: "no-backend", text, row }), ...untracked];
 }
 
 /** Checks whether `selectBackends` has found no backend. The trace ends there, because the packet has no destination. */

@@ -14,6 +14,7 @@ import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { skipsLoadBalancerReplies } from "../routing/forced-snat.ts";
 import {
   applyConnection,
+  bypassTranslation,
   commitConnection,
   findConnection,
   getConnectionTable,
@@ -78,7 +79,8 @@ export function translateOnIngress(
   const translation = { row: rule.row, packet: { ...trace.packet, destination: rule.logical } };
   const checked = checkForcedSnat(checkTranslation(trace, router), router, "gateway-router-dnat");
   if (rule.isStateless) return [translatePacket(checked, translation)];
-  return [commitConnection(checkSettings(checked, rule.row, rule.nat, "stateful-dnat"), table, translation)];
+  const stateful = checkSettings(checked, rule.row, rule.nat, "stateful-dnat");
+  return [commitConnection(stateful, table, translation), ...bypassTranslation(stateful, rule.row)];
 }
 
 /** Checks the settings that apply only to the connections that a router translates. */

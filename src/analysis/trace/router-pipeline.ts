@@ -33,6 +33,7 @@ import { isEcho } from "../routing/packet.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { hasRouteTable, lookupRoutes } from "../routing/route-lookup.ts";
 import { checkAddedRoutes } from "./added-routes.ts";
+import { bypassTranslation, findTranslatingRow } from "./connections.ts";
 import { findMatchingVip, lacksBackend } from "./load-balancers.ts";
 import { recordLookup } from "./lookups.ts";
 import { explainMissingRoute, isForOtherTables } from "./missed-routes.ts";
@@ -238,19 +239,9 @@ function forwardToNexthop(
   if (isHairpin) return [{ to: "router", trace: translated, port, isHairpin }];
   const isReturnedWithNat = from?._uuid === port._uuid && translated.steps.length > there.steps.length;
   const checked = isReturnedWithNat ? reportNatOnIngressPort(translated, router, port) : translated;
-  return [checked, ...bypassSnat(there, translated)].flatMap((one) =>
+  return [checked, ...bypassTranslation(there, findTranslatingRow(there, translated))].flatMap((one) =>
     leaveRouterPort(deployment, one, router, port, nexthop),
   );
-}
-
-/** Returns a branch for the packets of a set that cannot create a connection, and so keep their source address. */
-function bypassSnat(before: TraceState, { packet, connections }: TraceState): TraceState[] {
-  if (packet.header === undefined || isSameAddress(packet.source, before.packet.source)) return [];
-  const row = connections.slice(before.connections.length).findLast((one) => one.row !== null)?.row;
-  if (!row) return [];
-  const text = `NAT rule ${row.name} does not translate packets that belong to no connection, such as a TCP SYN-ACK`;
-  const untracked = updateTrace(before, { canCreateConnection: false });
-  return [addObstacle(untracked, { cause: "not-translated", text, row, certain: false })];
 }
 
 /**

@@ -116,6 +116,14 @@ const dropHalfOnTransit: Change = (fixture) =>
   fixture.set("az1.nb", "Logical_Switch", "ts1", {
     acls: addRules(fixture, 1, "ACL", "transit", [["drop", "ip4.src == 10.0.1.0/25"]]),
   });
+/** Gives lr1 or ls1 a VIP with the address of vm2, and a backend in az1. */
+const hideHost =
+  (table: "Logical_Router" | "Logical_Switch"): Change =>
+  (fixture) =>
+    fixture
+      .add("az1.nb", "Load_Balancer", { name: "shadow", vips: { "10.0.2.10:80": "10.0.1.20:80" } })
+      .set("az1.nb", table, table === "Logical_Router" ? "lr1" : "ls1", { load_balancer: ["shadow"] });
+const HIDDEN_SERVICE = { to_prefix: "10.0.2.10", protocol: "tcp", port: 80 };
 const AFTER_LB = { options: { "apply-after-lb": "true" } };
 const TO_AZ2 = { nexthops: ["169.254.100.2"] };
 
@@ -327,6 +335,34 @@ test.for<[string, RegExp, Change[], object?]>([
       nat(1, { type: "snat", external_ip: "169.254.100.1", logical_ip: "10.0.1.0/24" }),
       policies(2, ["drop", "ip4.src == 169.254.100.1"]),
     ],
+  ],
+  ...(["Logical_Router", "Logical_Switch"] as const).map((table): [string, RegExp, Change[], object] => [
+    `a VIP of the source's ${table} that hides the host`,
+    /^unknown.*load balancer shadow.*SYN-ACK/,
+    [hideHost(table)],
+    HIDDEN_SERVICE,
+  ]),
+  [
+    "a VIP that hides the host, and a drop",
+    /^satisfied/,
+    [hideHost("Logical_Switch"), policies(2, DROP)],
+    HIDDEN_SERVICE,
+  ],
+  [
+    "a DNAT address that hides the host",
+    /^unknown.*NAT rule.*SYN-ACK/,
+    [nat(2, { type: "dnat", external_ip: "10.0.2.10", logical_ip: "10.9.0.1" })],
+    HIDDEN_SERVICE,
+  ],
+  [
+    "a VIP whose backend drops the request",
+    /^satisfied/,
+    [routePublic, loadBalancers({ vips: { "172.16.0.1:80": "10.0.2.10:80" } }), acls(2, DROP)],
+  ],
+  [
+    "a floating IP whose host drops the request",
+    /^satisfied/,
+    [routePublic, nat(2, FLOATING_IP), acls(2, DROP)],
   ],
 ])("isolation with %s is %s", ([, expected, changes, assertion]) => {
   expect(decide(changes, assertion)).toMatch(expected);
