@@ -61,6 +61,7 @@ export function countAssertions(results: readonly AssertionResult[]): AssertionC
 
 /** Returns a sentence such as `ts1: az1/red must not reach az2/blue, but requests are delivered`. */
 export function describeAssertionResult({ key, state, reason }: AssertionResult): string {
+  if (state === "undecided") return `${key}, but this depends on a peer`;
   return `${key}, but ${state === "unknown" ? "this cannot be decided: " : ""}${reason}`;
 }
 

@@ -1,6 +1,6 @@
 import type { Finding } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
-import type { ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
+import type { ChangeFinding, ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { AssertionResult } from "#analysis/reachability/assertions";
 import {
   describeAssertionResult,
@@ -10,7 +10,7 @@ import {
 import type { Assertion } from "#core/model/assertions";
 import { splitEnd } from "#core/model/assertions";
 import type { RowRef } from "#core/model/index";
-import { findRoutersByName, routerRef } from "#core/model/index";
+import { findRoutersByName, memoizeByIdentity, routerRef } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 import { findTagTenants } from "#deployment/tag-tenants";
@@ -59,16 +59,29 @@ function listTaggedEnds(
   });
 }
 
-/** Excuses an unknown assertion, unless it is a claim of isolation that was proved before the change. */
-export function excuseUnprovedAssertion(
-  { text }: ExcusableProblem,
-  { baseline, after }: SimulatedChange,
-): "warn" | null {
-  const result = findResult(after, text);
-  const wasSatisfied = evaluateAssertions(baseline).some(
-    ({ key, state }) => key === result?.key && state === "satisfied",
+/** Lists the claims of isolation that were proved before a change, and are unknown or undecided after it. */
+const listLostProofs = memoizeByIdentity(({ baseline, after }: SimulatedChange): AssertionResult[] => {
+  const unproved = evaluateAssertions(after).filter(
+    ({ assertion, state }) => assertion.expect === "unreachable" && ["unknown", "undecided"].includes(state),
   );
-  return wasSatisfied && result?.assertion.expect === "unreachable" ? null : "warn";
+  return unproved.filter(({ key }) =>
+    evaluateAssertions(baseline).some((old) => old.key === key && old.state === "satisfied"),
+  );
+});
+
+/** Refuses a change for each proof of isolation that it invalidates. */
+export function findLostProofs(change: SimulatedChange): ChangeFinding[] {
+  return listLostProofs(change).map((result) => ({
+    ...toAssertionFinding(change.after, result),
+    severity: "error",
+    // The row of the transit switch would also select the findings of its other assertions.
+    rows: [],
+  }));
+}
+
+/** Omits an unknown assertion that `findLostProofs` reports. */
+export function excuseLostProof({ text }: ExcusableProblem, change: SimulatedChange): "ignore" | null {
+  return listLostProofs(change).some((one) => describeAssertionResult(one) === text) ? "ignore" : null;
 }
 
 function findResult(deployment: DeploymentState, text: string): AssertionResult | undefined {

@@ -348,6 +348,17 @@ test.for<[string, "errors" | "warnings", object, object]>([
   expect(listsWithCode).toEqual([list]);
 });
 
+test("removing the drop in front of a peer needs a waiver for the assertion", async () => {
+  const buildAlone = (change: Change) => {
+    const { dumps } = addAssertion(change(new Layout()).fixture, { expect: "unreachable" });
+    return new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) });
+  };
+  const before = buildAlone((layout) => layout.policy(LR1, "drop", "ip4"));
+  const after = buildAlone((layout) => layout);
+  const { errors } = await planChange(before, { edits: listEditsBetween(before, after) });
+  expect(errors).toMatchObject([{ code: "IC0654", text: expect.stringMatching(/depends on a peer$/) }]);
+});
+
 test("a scope contains the tenant that an assertion names, but not the tenants that its assertions name", () => {
   const layout = new Layout()
     .connect("az1/second", "ts2", "169.254.101.1/24")

@@ -1,5 +1,9 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { excuseUnprovedAssertion, toAssertionFinding } from "#analysis/doctor/shared/assertion-findings";
+import {
+  excuseLostProof,
+  findLostProofs,
+  toAssertionFinding,
+} from "#analysis/doctor/shared/assertion-findings";
 import { evaluateAssertions } from "#analysis/reachability/assertions";
 
 export const assertionUnknown = defineCheck({
@@ -9,8 +13,8 @@ export const assertionUnknown = defineCheck({
   severity: "warning",
   title: "an assertion can be neither proved nor refuted",
   needsPaths: true,
-  validation: "local-harm",
-  excuse: excuseUnprovedAssertion,
+  findInChange: findLostProofs,
+  excuse: excuseLostProof,
   requires: ["icNb", "icSb"],
   find: (deployment) =>
     evaluateAssertions(deployment)
