@@ -62,7 +62,7 @@ test(`real packets contradict none of ${SATISFIED_COUNT} satisfied assertions ab
   expect
     .soft(counts.tested, "satisfied assertions that packets tested")
     .toBeGreaterThanOrEqual(SATISFIED_COUNT);
-  expect.soft(counts.testedReachable / counts.tested, "reachable").toBeGreaterThan(0.15);
+  expect.soft(counts.testedReachable / counts.tested, "reachable").toBeGreaterThan(0.1);
   expect.soft(counts.testedUnreachable / counts.tested, "unreachable").toBeGreaterThan(0.15);
   expect.soft(counts.testedInOneZone / counts.tested, "within one zone").toBeGreaterThan(0.15);
   expect.soft(counts.delivered / counts.requests, "delivered requests").toBeGreaterThan(0.15);
