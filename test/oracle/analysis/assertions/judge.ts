@@ -77,6 +77,7 @@ export class AssertionJudge {
     const { protocol, port } = virtual.service ?? service;
     return (
       virtual.owner === to &&
+      !virtual.isLocal &&
       assertion.to_prefix === virtual.address &&
       protocol === service.protocol &&
       port === service.port

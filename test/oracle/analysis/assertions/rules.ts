@@ -10,6 +10,8 @@ import { DEFAULT_PREFIXES, getBlockPrefix, getFamily, NETWORKS } from "./tenants
 export interface VirtualAddress {
   readonly address: string;
   readonly owner: Tenant;
+  /** Set for the VIP of a switch, which exists only for the VMs of that switch. */
+  readonly isLocal?: boolean;
   /** Set if the address accepts only one protocol and port. */
   readonly service?: { readonly protocol: string; readonly port: number };
 }
@@ -306,7 +308,6 @@ class RuleGenerator {
       protocol === null ? host : `${family === 4 ? host : `[${host}]`}:${number}`;
     const hosts = new Set([1, 2].slice(0, this.#dice.pick([1, 1, 2])).map(() => this.#pickBackend(scope)));
     const backends = [...hosts].map((host) => format(host, backendPort)).join();
-    this.#virtualAddresses.push({ address, owner: tenant, ...(protocol && { service: { protocol, port } }) });
     if (protocol !== null && this.#dice.chance(0.15)) {
       this.#run(
         tenant,
@@ -319,6 +320,8 @@ class RuleGenerator {
       }
     } else this.#run(tenant, `lb-add ${name} ${format(address, port)} ${backends} ${protocol ?? ""}`);
     const place = this.#dice.pick(["router", "router", "switch", "both"]);
+    const service = protocol === null ? undefined : { protocol, port };
+    this.#virtualAddresses.push({ address, owner: tenant, isLocal: place === "switch", service });
     if (this.#dice.chance(0.15))
       this.#run(tenant, `set Logical_Router ${tenant.router} options:lb_force_snat_ip=router_ip`);
     if (place !== "switch") this.#run(tenant, `lr-lb-add ${tenant.router} ${name}`);
