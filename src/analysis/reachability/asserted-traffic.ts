@@ -59,8 +59,7 @@ export function traceRequiredTraffic(
   from: AssertedEnd,
   to: AssertedEnd,
 ): AssertionOutcome[] {
-  const locations = [to, ...to.blocks.map(({ network }) => network)];
-  const routers = new Set(locations.flatMap(({ owner }) => owner?.router._uuid ?? []));
+  const [clientRouters, serverRouters] = [listRouterUuids(from), listRouterUuids(to)];
   // A VIP counts with the ports that it accepts, unless the assertion names both the VIP and a port.
   const isNamed = assertion.port !== undefined && assertion.to_prefix !== undefined && to.blocks.length === 1;
   return classifyRequests(
@@ -68,11 +67,19 @@ export function traceRequiredTraffic(
     groupBlocks(isNamed ? to.blocks.map(acceptAllServices) : to.blocks),
     (space) => selectServices(space, assertion),
     (source, destination, probe, lookups) => {
-      const checkEnd = (path: PacketPath) => findOtherRouter(path, destination, routers);
+      const checkEnd = (path: PacketPath, direction: "request" | "reply") =>
+        direction === "request"
+          ? findOtherRouter(path, destination, serverRouters)
+          : findOtherRouter(path, source, clientRouters);
       const result = runProbe(from.domain.deployment, source, destination, probe, lookups, checkEnd);
       return judgeRequiredRequest(result);
     },
   );
+}
+
+function listRouterUuids(end: AssertedEnd): Set<string> {
+  const locations = [end, ...end.blocks.map(({ network }) => network)];
+  return new Set(locations.flatMap(({ owner }) => owner?.router._uuid ?? []));
 }
 
 /** Returns a cause if a branch ends at a network or a next hop of a router that does not belong to the destination. */

@@ -73,8 +73,8 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
 
 /**
  * @param lookups receives the lookups on which the result depends
- * @param checkEnd returns a further cause that stops a branch of the request. It is set for the traffic of an
- * assertion, which must also pass the ACLs of each host.
+ * @param checkEnd returns a further cause that stops a branch. It is set for the traffic of an assertion,
+ * which must also pass the ACLs of each host.
  */
 export function runProbe(
   deployment: DeploymentState,
@@ -82,7 +82,7 @@ export function runProbe(
   destination: LocatedNetwork,
   probe: Probe,
   lookups: Lookup[] = [],
-  checkEnd?: (path: PacketPath) => Omit<PathCause, "trace"> | null,
+  checkEnd?: (path: PacketPath, direction: "request" | "reply") => Omit<PathCause, "trace"> | null,
 ): ProbeResult {
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
@@ -101,7 +101,7 @@ export function runProbe(
     const isTranslated = path.steps.some(isDestinationTranslation);
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
     const filters = listBlockingFilters(path, destination, lookups, "request");
-    const stray = checkEnd?.(path);
+    const stray = checkEnd?.(path, "request");
     const found = findCauses([...filters, ...assessed, ...(stray ? [stray] : [])], getArguments);
     // A request that no rule translates continues to the service's network, where no host has the address.
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
@@ -116,6 +116,7 @@ export function runProbe(
     .map((path) => [
       ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply") : []),
       ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),
+      ...[checkEnd?.(path, "reply") ?? []].flat(),
     ])
     .flatMap((assessed) => findCauses(assessed, getArguments));
   const causes = selectCauses(requests, replies);
