@@ -67,7 +67,9 @@ export function traverseRouter(
   // When a router is pinged at its own address, it replies without first applying NAT to the ICMP echo
   // request.
   const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
-  return (isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin)).flatMap((one) => {
+  const translated = isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin);
+  const untracked = translated.slice(0, 1).flatMap((one) => bypassTranslation(checked, one, "destination"));
+  return [...translated, ...untracked].flatMap((one) => {
     if (lacksBackend(one)) return endTrace(one);
     return isRouterAddress(view, router, one.packet.destination) && isDestinationTranslated(checked, one)
       ? endTrace(reportTranslationToRouter(one, router))
@@ -238,17 +240,22 @@ function forwardToNexthop(
   if (isHairpin) return [{ to: "router", trace: translated, port, isHairpin }];
   const isReturnedWithNat = from?._uuid === port._uuid && translated.steps.length > there.steps.length;
   const checked = isReturnedWithNat ? reportNatOnIngressPort(translated, router, port) : translated;
-  return [checked, ...bypassSnat(there, translated)].flatMap((one) =>
+  return [checked, ...bypassTranslation(there, translated, "source")].flatMap((one) =>
     leaveRouterPort(deployment, one, router, port, nexthop),
   );
 }
 
-/** Returns a branch for the packets of a set that cannot create a connection, and so keep their source address. */
-function bypassSnat(before: TraceState, { packet, connections }: TraceState): TraceState[] {
-  if (packet.header === undefined || isSameAddress(packet.source, before.packet.source)) return [];
+/** Returns a branch for the packets of a set that cannot create a connection, and so keep an address. */
+function bypassTranslation(
+  before: TraceState,
+  { packet, connections }: TraceState,
+  side: "source" | "destination",
+): TraceState[] {
+  if (packet.header === undefined || isSameAddress(packet[side], before.packet[side])) return [];
   const row = connections.slice(before.connections.length).findLast((one) => one.row !== null)?.row;
   if (!row) return [];
-  const text = `NAT rule ${row.name} does not translate packets that belong to no connection, such as a TCP SYN-ACK`;
+  const kind = row.table === "NAT" ? "NAT rule" : "load balancer";
+  const text = `${kind} ${row.name} does not translate packets that belong to no connection, such as a TCP SYN-ACK`;
   const untracked = updateTrace(before, { canCreateConnection: false });
   return [addObstacle(untracked, { cause: "not-translated", text, row, certain: false })];
 }
@@ -390,6 +397,8 @@ function reportOwnSource(trace: TraceState, router: LogicalRouter): TraceState {
  * not a request to a VIP.
  */
 function reportSkippedLoadBalancer(trace: TraceState, router: LogicalRouter): TraceState | null {
+  // No load balancer applies to the branch of `bypassTranslation`.
+  if (trace.packet.header !== undefined && !trace.canCreateConnection) return null;
   const vip = findMatchingVip(trace, router);
   if (vip === null || trace.connections.some(({ row }) => row?.uuid === vip.row.uuid)) return null;
   const ports = listLoadBalancerPorts(trace.zone.view, router).map(({ name }) => name);
