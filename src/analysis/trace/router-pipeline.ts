@@ -381,6 +381,8 @@ function reportOwnSource(trace: TraceState, router: LogicalRouter): TraceState {
  * not a request to a VIP.
  */
 function reportSkippedLoadBalancer(trace: TraceState, router: LogicalRouter): TraceState | null {
+  // No load balancer applies to the branch of `bypassTranslation`.
+  if (trace.packet.header !== undefined && !trace.canCreateConnection) return null;
   const vip = findMatchingVip(trace, router);
   if (vip === null || trace.connections.some(({ row }) => row?.uuid === vip.row.uuid)) return null;
   const ports = listLoadBalancerPorts(trace.zone.view, router).map(({ name }) => name);
