@@ -47,7 +47,7 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
     if (zone === undefined || !isPeer(zone) || isOfReadableRouter(deployment, port)) return;
     const key = networkKey(prefix);
     const tenant = port && findTagTenants(deployment, port.transit_switch)?.ports.get(port.logical_port);
-    const id = joinKey(zone.name, key, tenant?.tenant ?? "");
+    const id = joinKey(zone.name, key, tenant?.tag ?? "");
     const known = found.get(id) ?? { zone: zone.name, key, origin, ports: [], tenant };
     const isNew = port !== undefined && !known.ports.includes(port);
     found.set(id, isNew ? { ...known, ports: [...known.ports, port] } : known);

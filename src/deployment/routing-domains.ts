@@ -21,6 +21,8 @@ export type RoutingDomainMember =
     }
   | { readonly kind: "transit-switch" | "transit-router"; readonly name: string };
 
+export type RouterMember = Extract<RoutingDomainMember, { kind: "router" }>;
+
 /** A logical router or logical switch in a routing domain. */
 export interface DomainDatapath {
   readonly zone: string;

@@ -29,8 +29,8 @@ import { isLoaded } from "./state/deployment-state.ts";
 /** One tenant of a transit switch, or the ports of the switch that belong to no tenant. */
 export interface TagTenant {
   readonly transit: string;
-  /** The tag. It is null for a port that belongs to no tenant, or whose tag is unknown. */
-  readonly tenant: string | null;
+  /** Null for a port that belongs to no tenant, or whose tag is unknown. */
+  readonly tag: string | null;
 }
 
 /** A router's port on a transit switch whose tenants are defined by tags. */
@@ -64,7 +64,7 @@ export function findTagTenants(deployment: DeploymentState, transit: string): Ta
     const ports = [...listUnreadPorts(deployment, transit), ...readable];
     return {
       ports: new Map(ports.map((port) => [port.name, port])),
-      portsByTenant: groupByKeys(ports, ({ tenant }) => [tenant]),
+      portsByTenant: groupByKeys(ports, ({ tag }) => [tag]),
       portsByAllowedTag: groupByKeys(ports, ({ routerPort }) => listAllowedTags(routerPort) ?? []),
       portsByRouter: groupByKeys(ports, ({ router }) => (router === undefined ? [] : [router])),
     };
@@ -72,21 +72,21 @@ export function findTagTenants(deployment: DeploymentState, transit: string): Ta
 }
 
 /** Returns the name of a tenant, such as `ts1/red`. */
-export function formatTenant({ transit, tenant }: TagTenant): string {
-  return `${transit}/${tenant ?? "(untagged)"}`;
+export function formatTenant({ transit, tag }: TagTenant): string {
+  return `${transit}/${tag ?? "(untagged)"}`;
 }
 
 /** Lists the tenants of a transit switch. The list is empty if tags define no tenants on it. */
 export function listTagTenants(deployment: DeploymentState, transit: string): TagTenant[] {
   const tags = findTagTenants(deployment, transit)?.portsByTenant.keys() ?? [];
-  return Array.from(tags, (tenant) => ({ transit, tenant }));
+  return Array.from(tags, (tag) => ({ transit, tag }));
 }
 
 export function listTenantPorts(
   deployment: DeploymentState,
-  { transit, tenant }: TagTenant,
+  { transit, tag }: TagTenant,
 ): readonly TenantPort[] {
-  return findTagTenants(deployment, transit)?.portsByTenant.get(tenant) ?? [];
+  return findTagTenants(deployment, transit)?.portsByTenant.get(tag) ?? [];
 }
 
 /**
@@ -94,15 +94,15 @@ export function listTenantPorts(
  * with a port that names its tag in an `allow:` rule. A port that learns every tag is not listed for the other ports.
  */
 export function listRelatedTenants(deployment: DeploymentState, port: TenantPort): TagTenant[] {
-  const { transit, tenant: own, routerPort } = port;
+  const { transit, tag: own, routerPort } = port;
   const tenants = findTagTenants(deployment, transit);
   const learned =
     listAllowedTags(routerPort) ??
     [...(tenants?.portsByTenant.keys() ?? [])].filter(
       (tag) => routerPort !== undefined && learnsTag(routerPort, tag ?? undefined),
     );
-  const learning = tenants?.portsByAllowedTag.get(own)?.map(({ tenant }) => tenant) ?? [];
-  return Array.from(new Set([own, ...learned, ...learning]), (tenant) => ({ transit, tenant }));
+  const learning = tenants?.portsByAllowedTag.get(own)?.map(({ tag }) => tag) ?? [];
+  return Array.from(new Set([own, ...learned, ...learning]), (tag) => ({ transit, tag }));
 }
 
 /** Returns the tenant of an IC-SB route, or null if tags define no tenants on its switch. */
@@ -110,10 +110,9 @@ export function findRouteTenant(deployment: DeploymentState, route: Route): TagT
   const transit = route.transit_switch;
   const ports = findTagTenants(deployment, transit)?.ports;
   if (ports === undefined) return null;
-  const tenant =
-    ROUTE_TAG_KEY.get(route) ||
-    ports.get(findAdvertisingPort(deployment.ic, route)?.logical_port ?? "")?.tenant;
-  return { transit, tenant: tenant ?? null };
+  const tag =
+    ROUTE_TAG_KEY.get(route) || ports.get(findAdvertisingPort(deployment.ic, route)?.logical_port ?? "")?.tag;
+  return { transit, tag: tag ?? null };
 }
 
 /** Checks whether a route belongs to a tenant with which a router is not meant to exchange routes on that switch. */
@@ -121,9 +120,7 @@ export function isForeignRoute(deployment: DeploymentState, router: string, rout
   const owner = findRouteTenant(deployment, route);
   const ports = owner && findTagTenants(deployment, owner.transit)?.portsByRouter.get(router);
   if (!ports) return false;
-  return !ports.some((port) =>
-    listRelatedTenants(deployment, port).some(({ tenant }) => tenant === owner.tenant),
-  );
+  return !ports.some((port) => listRelatedTenants(deployment, port).some(({ tag }) => tag === owner.tag));
 }
 
 /** Lists the tags of a port's `allow:` rule. Returns null if it has no such rule, or was not read. */
@@ -151,12 +148,12 @@ function listReadablePorts({ loadedZones }: DeploymentState, transit: string): T
         const routerPort = port && findPeerRouterPort(view, port);
         if (port === undefined || routerPort === undefined) return [];
         const router = view.nbIndexes.routerByPort.get(routerPort._uuid)?._uuid;
-        return { transit, name: port.name, zone, router, routerPort, tenant: findOwnTenant(routerPort) };
+        return { transit, name: port.name, zone, router, routerPort, tag: findTenantTag(routerPort) };
       }),
   );
 }
 
-function findOwnTenant(port: LogicalRouterPort): string | null {
+function findTenantTag(port: LogicalRouterPort): string | null {
   const [only = null, ...others] = listAllowedTags(port) ?? [];
   return ROUTE_TAG_OPTION.get(port) || (others.length === 0 ? only : null);
 }
@@ -177,7 +174,7 @@ function listUnreadPorts(deployment: DeploymentState, transit: string): TenantPo
       zone: zone.name,
       router: PORT_ROUTER_KEY.get(binding),
       routerPort: undefined,
-      tenant: (others.length === 0 && tag) || null,
+      tag: (others.length === 0 && tag) || null,
     };
   });
 }

@@ -107,14 +107,14 @@ export function uniteTenants(deployment: DeploymentState, tenants: readonly TagT
       transitRouters: sortNames(unite((part) => part.transitRouters)),
       unreadZones: sortNames(unite((part) => part.unreadZones)),
       complete: [...parts].every((part) => part.complete),
-      tenants: new Map([...byTransit].map(([name, own]) => [name, new Set(own.map((one) => one.tenant))])),
+      tenants: new Map([...byTransit].map(([name, own]) => [name, new Set(own.map((one) => one.tag))])),
     };
   });
 }
 
 /** Checks whether a domain includes a tenant of one of its switches. */
-export function includesTenant({ tenants }: RoutingDomain, { transit, tenant }: TagTenant): boolean {
-  return tenants?.get(transit)?.has(tenant) ?? true;
+export function includesTenant({ tenants }: RoutingDomain, { transit, tag }: TagTenant): boolean {
+  return tenants?.get(transit)?.has(tag) ?? true;
 }
 
 /** Like `listRowDomains`, for tenant domains. */

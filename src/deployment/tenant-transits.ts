@@ -6,12 +6,14 @@ import { groupByKeys } from "#core/util/group-by";
 import type { ZoneRouter } from "./domain-rows.ts";
 import { hasTransit } from "./domain-rows.ts";
 import { listInterconnectionPorts } from "./resolved-ports.ts";
-import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
+import type { RouterMember, RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
 import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
 import { listTagTenants } from "./tag-tenants.ts";
 
-export function listTransits(domain: RoutingDomain | null): string[] {
+export function listTransits(
+  domain: Pick<RoutingDomain, "transitSwitches" | "transitRouters"> | null,
+): string[] {
   return domain === null ? [] : [...domain.transitSwitches, ...domain.transitRouters];
 }
 
@@ -34,10 +36,7 @@ export function listNearestTransits(deployment: DeploymentState, router: Routing
 }
 
 /** Lists the router itself if it has a transit port, or else the routers of its zone through which it is attached. */
-export function listAttachedRouters(
-  deployment: DeploymentState,
-  member: Extract<RoutingDomainMember, { kind: "router" }>,
-): ZoneRouter[] {
+export function listAttachedRouters(deployment: DeploymentState, member: RouterMember): ZoneRouter[] {
   const { zone } = member;
   const view = deployment.loadedZones.get(zone)?.view;
   const select = (routers: readonly { readonly uuid: string }[]) =>

@@ -292,7 +292,7 @@ function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGr
       );
       // A blocked path to another tenant does not show that a tenant's own paths can be evaluated.
       if (verdict === "blocked" && new Set(tenants.map(formatTenant)).size > 1) return [];
-      for (const one of tenants) owners.set(formatTenant(one), { transit, tag: one.tenant });
+      for (const one of tenants) owners.set(formatTenant(one), { transit, tag: one.tag });
       return tenants.length === 0 ? [transit] : [...new Set(tenants.map(formatTenant))];
     });
   return [...groupByKeys(readable, listOwners)].flatMap(([name, own]) => {

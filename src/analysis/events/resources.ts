@@ -124,7 +124,7 @@ function defineOwnedKind<T extends ZoneOwnedTable>(
 }
 
 function describeTenant(owner: TagTenant | null | undefined): Pick<Resource, "tag"> {
-  return owner?.tenant ? { tag: owner.tenant } : {};
+  return owner?.tag ? { tag: owner.tag } : {};
 }
 
 function getOwnerName({ ic }: DeploymentState, row: ZoneOwnerColumn): string {

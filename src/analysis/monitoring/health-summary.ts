@@ -73,7 +73,7 @@ export function summarizeHealth(
   };
   const isKnown = ({ code }: Pick<ZoneStatus, "code">) => reportsPaths || code !== undefined;
   const listZones = ({ kind, name, transit = name, tag = null }: TenantStatus) => {
-    if (kind === "route-tag") return listTagZones(deployment, { transit, tenant: tag });
+    if (kind === "route-tag") return listTagZones(deployment, { transit, tag });
     const domain = kind === "router" ? null : findRoutingDomain(deployment, { kind, name });
     return domain === null ? [] : listUsedZones(domain);
   };

@@ -22,6 +22,8 @@ interface PrefixNode {
   readonly role: (typeof ROLES)[number];
 }
 
+export const ALL_ADDRESSES = ["0.0.0.0/0", "::/0"].flatMap((text) => parseNetwork(text) ?? []);
+
 /** The ranges that a default route covers, but that no router forwards to (RFC 6890). */
 export const UNROUTABLE_PREFIXES = [
   "0.0.0.0/8",

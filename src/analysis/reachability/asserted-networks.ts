@@ -15,15 +15,13 @@ import {
 import { groupByKeys } from "#core/util/group-by";
 import { hasTransitPort } from "../trace/missed-routes.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
-import { UNROUTABLE_PREFIXES } from "./address-space.ts";
+import { ALL_ADDRESSES, UNROUTABLE_PREFIXES } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
 import { getOfferTest, isConnected, listOwnNetworks } from "./networks.ts";
 import { encodePrefix } from "./packets/encoding.ts";
 import { Partition } from "./packets/partition.ts";
 import type { AddressBlock, RouterLocation } from "./router-addresses.ts";
 import { createUnassignedBlock, divideAddresses } from "./router-addresses.ts";
-
-export const ALL_ADDRESSES = ["0.0.0.0/0", "::/0"].flatMap((text) => parseNetwork(text) ?? []);
 
 /** Returns the addresses of one end: all of its prefix, or else the router's connected and advertised networks. */
 export function selectAddresses(

@@ -5,6 +5,7 @@ import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/a
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findRoutersByName, getNeutronRouterName, memoizeByIdentity, routerRef } from "#core/model/index";
 import { formatAddress, isPrivate, parsePrefix } from "#core/net/prefix";
+import type { LogicalRouter } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
@@ -124,8 +125,7 @@ function locateEnd(
     };
   }
   if (!isLoaded(state)) return { state: "unknown", reason: `zone ${zone} was not read` };
-  const routers = findRoutersByName(groupRoutersByName(state.view).get(name) ?? [], name);
-  const [router, ...others] = routers;
+  const [router, ...others] = findAssertedRouters(deployment, end);
   if (router === undefined || others.length > 0)
     return {
       state: "invalid",
@@ -136,6 +136,13 @@ function locateEnd(
   const located = getDomainState(deployment, own);
   const owner = findDomainRouter(located, { zone, view: state.view, router });
   return { zone, location: { domain: located, zone, owner } };
+}
+
+/** Lists the routers that an end such as `az1/red` names. The list is empty if the zone was not read. */
+export function findAssertedRouters({ loadedZones }: DeploymentState, end: string): LogicalRouter[] {
+  const { zone, router: name } = splitEnd(end);
+  const view = loadedZones.get(zone)?.view;
+  return view === undefined ? [] : findRoutersByName(groupRoutersByName(view).get(name) ?? [], name);
 }
 
 const groupRoutersByName = memoizeByIdentity(({ nb }: ZoneView) =>

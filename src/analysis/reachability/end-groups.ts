@@ -3,7 +3,7 @@
 import { networkKey } from "#core/model/index";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
-import type { RoutingDomainMember } from "#deployment/routing-domains";
+import type { RouterMember } from "#deployment/routing-domains";
 import type { DomainState } from "./domains.ts";
 import { listHostEnds } from "./hosts.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
@@ -13,7 +13,7 @@ import { Partition } from "./packets/partition.ts";
 import type { PathNetwork } from "./paths.ts";
 
 /** The router at one end of a path. */
-export type PathRouter = Extract<RoutingDomainMember, { kind: "router" }> & {
+export type PathRouter = RouterMember & {
   /** `ZONE/ROUTER`, or only the zone for a router of a peer. */
   readonly label: string;
 };

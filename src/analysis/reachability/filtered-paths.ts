@@ -80,7 +80,7 @@ export function isRouteToNetwork(
     const { deployment } = target.domain;
     const route = deployment.ic.icSb.Route.get(advertised?.uuid);
     const owner = route && findRouteTenant(deployment, route);
-    return !owner || !target.peer?.tenant || owner.tenant === target.peer.tenant.tenant;
+    return !owner || !target.peer?.tenant || owner.tag === target.peer.tenant.tag;
   }
   const routers = target.owner.view.nb.Logical_Router.index("name").find(name ?? "");
   return routers.some((router) => servesNetwork(router, target));

@@ -60,7 +60,7 @@ function listLinks(state: DomainState): TenantLink[] {
   const byRoutes = listTenantDomains(deployment, domain).map(({ tenants }) =>
     tenants === undefined
       ? null
-      : [...tenants].flatMap(([transit, tags]) => Array.from(tags, (tenant) => ({ transit, tenant }))),
+      : [...tenants].flatMap(([transit, tags]) => Array.from(tags, (tag) => ({ transit, tag }))),
   );
   const byNexthops = domain.transitSwitches.flatMap((transit) =>
     routers.flatMap((owner) =>

@@ -127,7 +127,7 @@ function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): P
       if (network.owner === null && readZones.has(network.zone)) continue;
       const { zone, key, owner, peer } = network;
       // The tag is used only if necessary, because it may define a tenant in only one of the states.
-      const tag = ofPeers.get(joinKey(zone, key))?.length === 1 ? null : peer?.tenant?.tenant;
+      const tag = ofPeers.get(joinKey(zone, key))?.length === 1 ? null : peer?.tenant?.tag;
       const states = getOrCreate(networks, joinKey(zone, owner?.key ?? tag ?? "", key), () => []);
       states[domain.index] = Object.assign(network, { domain: domain.whole });
       space.setRole(key, "network");

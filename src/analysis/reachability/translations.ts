@@ -8,7 +8,7 @@ import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LoadBalancer } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { splitBackends } from "../trace/load-balancers.ts";
-import { ALL_ADDRESSES } from "./asserted-networks.ts";
+import { ALL_ADDRESSES } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
 
 type Service = Pick<Assertion, "protocol" | "port">;

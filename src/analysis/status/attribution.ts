@@ -108,10 +108,10 @@ function listProblemTenants(
   const ports = rows
     .flatMap((row) => listRowTenantPorts(deployment, row))
     .filter((one) => one.transit === transit);
-  const tags = new Set(ports.map(({ tenant }) => tenant));
+  const tags = new Set(ports.map(({ tag }) => tag));
   // A port that has lost its router port has lost its tag too.
   if (tags.size === 0 && rows.some((row) => findRowPortName(deployment, row) !== undefined)) tags.add(null);
-  return Array.from(tags, (tenant) => ({ transit, tenant }));
+  return Array.from(tags, (tag) => ({ transit, tag }));
 }
 
 /** Returns a test for the transit datapaths that `--switch` and `--router` select among the tenants of a domain. */
@@ -159,7 +159,7 @@ export function omitOtherTenants(deployment: DeploymentState, report: DoctorRepo
     skipped: report.skipped.filter(
       ({ transit, tag }) =>
         transit === undefined ||
-        (isSelected(transit) && (tag === undefined || !selection?.excludesTenant({ transit, tenant: tag }))),
+        (isSelected(transit) && (tag === undefined || !selection?.excludesTenant({ transit, tag }))),
     ),
   };
 }
@@ -173,7 +173,7 @@ export function selectTransitStatuses<
   return statuses.filter(({ name, transit, tag = null }) =>
     transit === undefined
       ? isSelected(name)
-      : isSelected(transit) && !selection?.excludesTenant({ transit, tenant: tag }),
+      : isSelected(transit) && !selection?.excludesTenant({ transit, tag }),
   );
 }
 

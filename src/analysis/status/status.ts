@@ -196,7 +196,7 @@ export function deriveStatus(
     [...skipped, ...listUndecidedOutages(unscoped, attributed)],
     ({ transit, tag }) => {
       if (!isTenantGap || transit === undefined) return [undefined];
-      return [tag === undefined ? transit : formatTenant({ transit, tenant: tag })];
+      return [tag === undefined ? transit : formatTenant({ transit, tag })];
     },
   );
   const zones = [...deployment.zones.values()].map((zone) =>
@@ -224,7 +224,7 @@ export function deriveStatus(
           ...shared,
           used,
         });
-        return { kind: "route-tag", name: formatTenant(one), transit: name, tag: one.tenant, ...health };
+        return { kind: "route-tag", name: formatTenant(one), transit: name, tag: one.tag, ...health };
       });
       return [{ kind, name, ...deriveTenantHealth(findings, ownGaps, shared) }, ...ofTags];
     });
@@ -358,14 +358,14 @@ export function listUsedZones({ routers, switches, unreadZones }: RoutingDomain)
 
 /** @internal Lists the zones on which the state of a tenant by tag depends. A port with an unknown tag may be its own. */
 export function listTagZones(deployment: DeploymentState, tenant: TagTenant): string[] {
-  const unknown = listTenantPorts(deployment, { ...tenant, tenant: null }).filter((port) => !port.routerPort);
+  const unknown = listTenantPorts(deployment, { ...tenant, tag: null }).filter((port) => !port.routerPort);
   return [...new Set([...listTenantPorts(deployment, tenant), ...unknown].map(({ zone }) => zone))];
 }
 
 /** Lists the tenants of a switch that have a port or a fault, sorted by name. */
 function listShownTags(deployment: DeploymentState, name: string, faulty: readonly TagTenant[]): TagTenant[] {
   const all = [...listTagTenants(deployment, name), ...faulty.filter(({ transit }) => transit === name)];
-  return [...new Map(all.map((one) => [one.tenant, one])).values()].sort((a, b) =>
+  return [...new Map(all.map((one) => [one.tag, one])).values()].sort((a, b) =>
     compareNatural(formatTenant(a), formatTenant(b)),
   );
 }

@@ -149,7 +149,7 @@ function selectByAdvertisement(
   const from = tenants?.ports.get(sender);
   const isLearned = (route: Route) =>
     from?.router === undefined ||
-    from.tenant === null ||
+    from.tag === null ||
     !isForeignRoute(deployment, from.router, route) ||
     isIntendedPort(trace, findPort(route.nexthop, route.availability_zone) ?? "");
   const routes = findLongestMatch(

@@ -11,13 +11,12 @@ import { compareNatural } from "#core/util/natural-order";
 import type { Hint, Problem } from "#core/util/problem";
 import { hasTransit } from "#deployment/domain-rows";
 import { findConnectedRouterPort, findZoneByUuid } from "#deployment/resolved-ports";
-import type { RoutingDomain, RoutingDomainMember } from "#deployment/routing-domains";
+import type { RouterMember, RoutingDomain, RoutingDomainMember } from "#deployment/routing-domains";
 import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TagTenants, TenantPort } from "#deployment/tag-tenants";
 import { findTagTenants, learnsTag, listAllowedTags, listTagTenants } from "#deployment/tag-tenants";
-import { isHub, listAttachedRouters, listNearestTransits } from "#deployment/tenant-transits";
-import type { RouterId } from "./router-tenancy.ts";
+import { isHub, listAttachedRouters, listNearestTransits, listTransits } from "#deployment/tenant-transits";
 import { divideAtHubs, isIntendedPair, listRouterOwners, listRouterTags } from "./router-tenancy.ts";
 import { JOIN_DOMAINS_WAIVER } from "./waivers.ts";
 
@@ -138,9 +137,9 @@ function findLinkedTenants(before: DeploymentState, after: DeploymentState, rout
 }
 
 function describeLink(before: DeploymentState, domains: readonly JoinedDomain[]): ConfiguredJoin {
-  const findIndex = (router: RouterId) => {
+  const findIndex = (router: RouterMember) => {
     const own = listNearestTransits(before, router);
-    return domains.findIndex((domain) => listNames(domain).some((name) => own.includes(name)));
+    return domains.findIndex((domain) => listTransits(domain).some((name) => own.includes(name)));
   };
   return {
     join: describeDomains(domains),
@@ -188,10 +187,10 @@ function listOpenedTags(
     return view && findConnectedRouterPort(view, port.name);
   });
   if (now === undefined || now === old) return [];
-  const others = [...portsByTenant.keys()].flatMap((tag) => (tag === null || tag === port.tenant ? [] : tag));
+  const others = [...portsByTenant.keys()].flatMap((tag) => (tag === null || tag === port.tag ? [] : tag));
   const learned = others.filter((tag) => learnsTag(now, tag));
   // With only one earlier tenant, such as a service, a rule that names it cannot be more selective.
-  const hasChoice = listTagTenants(before, port.transit).filter(({ tenant }) => tenant !== null).length > 1;
+  const hasChoice = listTagTenants(before, port.transit).filter(({ tag }) => tag !== null).length > 1;
   if (listAllowedTags(now) !== null && (learned.length < others.length || !hasChoice)) return [];
   const toRouter = ({ zone, router = "" }: TenantPort) => ({ kind: "router", zone, uuid: router }) as const;
   const isIntended = (other: TenantPort) => isIntendedPair(after, [toRouter(port), toRouter(other)]);
@@ -208,7 +207,7 @@ function findSeparateSwitches(
 ): DomainJoin | null {
   // A router without a private switch becomes a part of the tenant that the change attaches it to.
   const state = divideAtHubs(after)(from) === divideAtHubs(after)(to) ? before : after;
-  const listPrivate = (router: RouterId) =>
+  const listPrivate = (router: RouterMember) =>
     listNearestTransits(state, router).filter((name) => !isHub(after, name));
   const sides = [listPrivate(from), listPrivate(to)] as const;
   const domain = findRoutingDomain(after, from);
@@ -254,7 +253,7 @@ function describeDomains(tenants: readonly JoinedDomain[]): DomainJoin {
     text: `joins the routing domains of ${domains.map(formatDomain).join(" and ")}`,
     waiver: formatIdentity(
       JOIN_DOMAINS_WAIVER,
-      domains.map((domain) => listNames(domain).join("+")),
+      domains.map((domain) => listTransits(domain).join("+")),
     ),
   };
 }
@@ -286,10 +285,6 @@ function describeTenant(
   return { transitSwitches, transitRouters, zones: [...zones].sort(compareNatural) };
 }
 
-function listNames({ transitSwitches, transitRouters }: JoinedDomain): string[] {
-  return [...transitSwitches, ...transitRouters];
-}
-
 function formatDomain(domain: JoinedDomain): string {
-  return `${listNames(domain).join(", ")} (${domain.zones.join(", ")})`;
+  return `${listTransits(domain).join(", ")} (${domain.zones.join(", ")})`;
 }

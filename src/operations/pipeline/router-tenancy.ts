@@ -1,22 +1,21 @@
 /** Determines the owners and route tags of routers, and the pairs of routers that are meant to reach each other. */
 
-import type { PathRouter } from "#analysis/reachability/end-groups";
+import { findAssertedRouters } from "#analysis/reachability/assertions";
 import type { PathNetwork } from "#analysis/reachability/paths";
 import { listStoredAssertions, splitEnd } from "#core/model/assertions";
-import { findRoutersByName, joinKey, listRouterPorts, memoizeByIdentity } from "#core/model/index";
+import { joinKey, listRouterPorts, memoizeByIdentity } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import { CREATOR_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
+import type { RouterMember } from "#deployment/routing-domains";
 import { divideRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findTagTenants } from "#deployment/tag-tenants";
 import { isHub, listAttachedRouters, listNearestTransits, listTransits } from "#deployment/tenant-transits";
 
-export type RouterId = Omit<PathRouter, "label">;
-
 /** Lists the manifests that have attached a router. The list is empty for a router of a zone that was not read. */
-export function listRouterOwners(deployment: DeploymentState, id: RouterId): string[] {
+export function listRouterOwners(deployment: DeploymentState, id: RouterMember): string[] {
   return listAttachedRouters(deployment, id).flatMap(({ view, router }) =>
     listRouterPorts(view, router)
       .filter((port) => isOnTransitSwitch(view, port))
@@ -26,13 +25,13 @@ export function listRouterOwners(deployment: DeploymentState, id: RouterId): str
 }
 
 /** Lists the tags of a router on the switches whose tenants are defined by tags. */
-export function listRouterTags(deployment: DeploymentState, id: RouterId): string[] {
+export function listRouterTags(deployment: DeploymentState, id: RouterMember): string[] {
   const uuids = [id.uuid, ...listAttachedRouters(deployment, id).map(({ router }) => router._uuid)];
   return listNearestTransits(deployment, id)
     .flatMap((name) =>
       uuids.flatMap((uuid) => findTagTenants(deployment, name)?.portsByRouter.get(uuid) ?? []),
     )
-    .flatMap(({ zone, tenant }) => (zone === id.zone ? (tenant ?? []) : []));
+    .flatMap(({ zone, tag }) => (zone === id.zone ? (tag ?? []) : []));
 }
 
 /** Returns a function that finds the part of a routing domain that a member reaches without crossing a hub. */
@@ -47,15 +46,15 @@ export const divideAtHubs = memoizeByIdentity((deployment: DeploymentState) =>
  */
 export function isIntendedPair(
   deployment: DeploymentState,
-  [a, b]: readonly [RouterId, RouterId],
+  [a, b]: readonly [RouterMember, RouterMember],
   getNetworks: () => readonly PathNetwork[] = () => [],
 ): boolean {
-  const isEnd = (end: RouterId, { zone, uuid, prefix }: AssertedRouter) =>
+  const isEnd = (end: RouterMember, { zone, uuid, prefix }: AssertedRouter) =>
     zone === end.zone &&
     (deployment.loadedZones.has(zone)
       ? uuid === end.uuid
       : getNetworks().some((network) => network.zone === zone && isWithin(prefix, network.prefix)));
-  const isIntended = (from: RouterId, to: RouterId) =>
+  const isIntended = (from: RouterMember, to: RouterMember) =>
     servesHub(deployment, from, to) ||
     [from, to]
       .flatMap(({ zone, uuid }) => getRequiredPaths(deployment).get(joinKey(zone, uuid)) ?? [])
@@ -63,7 +62,7 @@ export function isIntendedPair(
   return isIntended(a, b) || isIntended(b, a);
 }
 
-function servesHub(deployment: DeploymentState, service: RouterId, tenant: RouterId): boolean {
+function servesHub(deployment: DeploymentState, service: RouterMember, tenant: RouterMember): boolean {
   const owners = listRouterOwners(deployment, service);
   return listTransits(divideAtHubs(deployment)(tenant)).some((name) => {
     const owner = CREATOR_KEY.get(deployment.ic.icNbIndexes.transitSwitchByName.get(name));
@@ -79,13 +78,12 @@ interface AssertedRouter {
 }
 
 /** The ends of all `reachable` assertions, by the zone and UUID of each end. */
-const getRequiredPaths = memoizeByIdentity(({ ic, loadedZones }: DeploymentState) => {
+const getRequiredPaths = memoizeByIdentity((deployment: DeploymentState) => {
   const locate = (end: string, prefix: string | undefined): AssertedRouter => {
-    const { zone, router: name } = splitEnd(end);
-    const [router, other] = findRoutersByName(loadedZones.get(zone)?.view.nb.Logical_Router ?? [], name);
-    return { zone, uuid: other === undefined ? router?._uuid : undefined, prefix };
+    const [router, other] = findAssertedRouters(deployment, end);
+    return { zone: splitEnd(end).zone, uuid: other === undefined ? router?._uuid : undefined, prefix };
   };
-  const paths = [...ic.icNb.Transit_Switch]
+  const paths = [...deployment.ic.icNb.Transit_Switch]
     .flatMap(({ external_ids }) => listStoredAssertions(external_ids))
     .flatMap(({ assertions }) => assertions.filter(({ expect }) => expect === "reachable"))
     .map((one) => ({ from: locate(one.from, one.from_prefix), to: locate(one.to, one.to_prefix) }));

@@ -17,7 +17,7 @@ test.each<[Record<string, string>, string | null | undefined]>([
   [{ [RULES]: "allow:red,blue" }, null],
 ])("the only port with the options %j has the tenant %s", (options, tenant) => {
   const deployment = new DeploymentState(setPortOptions(options)(new DeploymentFixture()).dumps);
-  expect(findTagTenants(deployment, "ts1")?.ports.get("ts1-az1")?.tenant).toBe(tenant);
+  expect(findTagTenants(deployment, "ts1")?.ports.get("ts1-az1")?.tag).toBe(tenant);
 });
 
 test("a tag rule is refused if the release of OVN's controller is unknown", () => {

@@ -47,11 +47,11 @@ export function getZoneName({ ic }: DeploymentState, { availability_zone: zone }
 }
 
 /** Names the switch of a route, with the tag if that defines a tenant. It separates findings about equal prefixes. */
-export function nameRouteTenant(deployment: DeploymentState, route: Route): string {
+export function formatRouteTenant(deployment: DeploymentState, route: Route): string {
   const tenant = findRouteTenant(deployment, route);
   return tenant === null ? route.transit_switch : formatTenant(tenant);
 }
 
-export function describeSwitches(deployment: DeploymentState, routes: readonly Route[]): string {
-  return [...new Set(routes.map((route) => nameRouteTenant(deployment, route)))].sort().join(" and ");
+export function formatRouteTenants(deployment: DeploymentState, routes: readonly Route[]): string {
+  return [...new Set(routes.map((route) => formatRouteTenant(deployment, route)))].sort().join(" and ");
 }

@@ -5,12 +5,12 @@ import type { AssertionResult } from "#analysis/reachability/assertions";
 import {
   describeAssertionResult,
   evaluateAssertions,
+  findAssertedRouters,
   listAssertedZones,
 } from "#analysis/reachability/assertions";
 import type { Assertion } from "#core/model/assertions";
-import { splitEnd } from "#core/model/assertions";
 import type { RowRef } from "#core/model/index";
-import { findRoutersByName, routerRef } from "#core/model/index";
+import { routerRef } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 import { findTagTenants } from "#deployment/tag-tenants";
@@ -53,10 +53,7 @@ function listTaggedEnds(
 ): RowRef[] {
   if (findTagTenants(deployment, transitSwitch.name) === null) return [];
   const ends = assertion.expect === "reachable" ? [assertion.from] : [assertion.from, assertion.to];
-  return ends.map(splitEnd).flatMap(({ zone, router }) => {
-    const view = deployment.loadedZones.get(zone)?.view;
-    return view === undefined ? [] : findRoutersByName(view.nb.Logical_Router, router).map(routerRef);
-  });
+  return ends.flatMap((end) => findAssertedRouters(deployment, end)).map(routerRef);
 }
 
 /** Excuses an unknown assertion, unless it is a claim of isolation that was proved before the change. */

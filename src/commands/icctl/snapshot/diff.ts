@@ -99,7 +99,7 @@ function omitOtherTenants(difference: ResourceDiff, selections: readonly TenantS
       !isExcluded(selections, (one) =>
         tag === undefined
           ? one.excludesRouter(difference.zone, router)
-          : one.excludesTenant({ transit, tenant: tag }),
+          : one.excludesTenant({ transit, tag }),
       ),
   );
   return resources.length === 0 ? [] : [{ ...difference, resources }];

@@ -1,11 +1,11 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import type { AdvertisedNetwork } from "#analysis/doctor/shared/advertised-networks";
 import {
-  describeSwitches,
+  formatRouteTenant,
+  formatRouteTenants,
   getAdvertisedNetworks,
   getZoneName,
   MAX_FINDINGS,
-  nameRouteTenant,
 } from "#analysis/doctor/shared/advertised-networks";
 import { listActiveAggregates } from "#analysis/doctor/shared/aggregates";
 import type { Finding } from "#analysis/fixes/finding";
@@ -44,15 +44,15 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
       if (++found > MAX_FINDINGS) return;
       const [large, small] = [outer.route.ip_prefix, inner.route.ip_prefix];
       const isIdentical = outer.prefix.length === inner.prefix.length;
-      const switches = describeSwitches(deployment, [inner.route, outer.route]);
+      const tenants = formatRouteTenants(deployment, [inner.route, outer.route]);
       const isLost = isIdentical && !mayBeIntended(deployment, outer.route, inner.route);
       yield {
         zone: null,
         text: isIdentical
-          ? `zones ${outer.zone} and ${inner.zone} advertise the same aggregate ${large} on ${switches}: ${isLost ? "each zone drops the traffic for the other zone's networks" : "traffic may reach either zone"}`
-          : `aggregate ${small} of zone ${inner.zone} is within aggregate ${large} of zone ${outer.zone} on ${switches}: other zones cannot reach networks of zone ${outer.zone} in ${small}`,
+          ? `zones ${outer.zone} and ${inner.zone} advertise the same aggregate ${large} on ${tenants}: ${isLost ? "each zone drops the traffic for the other zone's networks" : "traffic may reach either zone"}`
+          : `aggregate ${small} of zone ${inner.zone} is within aggregate ${large} of zone ${outer.zone} on ${tenants}: other zones cannot reach networks of zone ${outer.zone} in ${small}`,
         rows: [inner.route, outer.route].map(icRouteRef),
-        key: [nameRouteTenant(deployment, outer.route), outer.zone, large, inner.zone, small],
+        key: [formatRouteTenant(deployment, outer.route), outer.zone, large, inner.zone, small],
         fix: inspectAggregateFixes(deployment, outer.route),
       };
     }
@@ -77,7 +77,7 @@ function reportForeignNetworks(
         zone: null,
         text: `aggregate ${route.ip_prefix} of zone ${zone} on ${route.transit_switch} contains networks of other zones, such as ${network} of zone ${getZoneName(deployment, other)}: routers that do not learn such a network send its traffic to zone ${zone}`,
         rows: [route, other].map(icRouteRef),
-        key: [nameRouteTenant(deployment, route), zone, route.ip_prefix],
+        key: [formatRouteTenant(deployment, route), zone, route.ip_prefix],
         fix: inspectAggregateFixes(deployment, route),
       },
     ];

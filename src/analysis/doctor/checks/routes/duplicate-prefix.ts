@@ -1,11 +1,11 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import {
-  describeSwitches,
+  formatRouteTenant,
+  formatRouteTenants,
   getAdvertisedNetworks,
   getZoneName,
   hasRouteFromZone,
   MAX_FINDINGS,
-  nameRouteTenant,
 } from "#analysis/doctor/shared/advertised-networks";
 import type { Finding } from "#analysis/fixes/finding";
 import { getEdgeNetworks } from "#analysis/trace/network-endpoints";
@@ -63,10 +63,10 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
     yield {
       zone: null,
       ...(overriding && { severity: "info" }),
-      text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${describeSwitches(deployment, [first, ...others])}: ${effect}`,
+      text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${formatRouteTenants(deployment, [first, ...others])}: ${effect}`,
       rows: [first, ...others].map(icRouteRef),
       key: [
-        nameRouteTenant(deployment, first),
+        formatRouteTenant(deployment, first),
         network,
         ...new Set([first, ...others].map((route) => getZoneName(deployment, route))),
       ],

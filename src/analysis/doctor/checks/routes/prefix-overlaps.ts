@@ -1,12 +1,12 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import type { AdvertisedNetwork } from "#analysis/doctor/shared/advertised-networks";
 import {
-  describeSwitches,
+  formatRouteTenant,
+  formatRouteTenants,
   getAdvertisedNetworks,
   getZoneName,
   hasRouteFromZone,
   MAX_FINDINGS,
-  nameRouteTenant,
 } from "#analysis/doctor/shared/advertised-networks";
 import type { Finding } from "#analysis/fixes/finding";
 import { icRouteRef, isAggregateRoute } from "#core/model/index";
@@ -51,9 +51,9 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
     const [network, outerNetwork] = [formatPrefix(one.prefix), formatPrefix(outer.prefix)];
     yield {
       zone: null,
-      text: `zone ${getZoneName(deployment, small)} advertises ${network}, a subnet of ${outerNetwork} from zone ${getZoneName(deployment, large)}, on ${describeSwitches(deployment, [small, large])}`,
+      text: `zone ${getZoneName(deployment, small)} advertises ${network}, a subnet of ${outerNetwork} from zone ${getZoneName(deployment, large)}, on ${formatRouteTenants(deployment, [small, large])}`,
       rows: [small, large].map(icRouteRef),
-      key: [nameRouteTenant(deployment, small), network, outerNetwork],
+      key: [formatRouteTenant(deployment, small), network, outerNetwork],
       fix: [],
     };
   }
