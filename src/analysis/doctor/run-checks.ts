@@ -42,6 +42,7 @@ import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
 import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 import { findInconsistentZones } from "./inconsistent-zones.ts";
 import * as registry from "./registry.ts";
+import { listAssertionTenants } from "./shared/assertion-findings.ts";
 import { describeIcOutage } from "./shared/zone-liveness.ts";
 import { listDuplicateNamePairs } from "./shared/zones.ts";
 
@@ -232,7 +233,7 @@ export function inspectDeployment(
       skipped: [
         ...skipped.values(),
         ...(reportsPaths ? listUnknownDomains(deployment, groups) : []),
-        ...listUnknownAssertions(assertions, selected),
+        ...listUnknownAssertions(deployment, assertions, selected),
       ],
       paths: canCount ? countByVerdict(groups) : null,
       ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
@@ -314,16 +315,22 @@ function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
   return assertion.expect === "reachable" ? registry.requiredPathMissing : registry.forbiddenPathOpen;
 }
 
-/** A switch with an unknown assertion is not known to be healthy. */
+/** A switch or a tenant by tag with an unknown assertion is not known to be healthy. */
 function listUnknownAssertions(
+  deployment: DeploymentState,
   results: readonly AssertionResult[],
   selected: ReadonlySet<CheckCode>,
 ): SkippedChecks[] {
   const gaps = results.flatMap((result) => {
     const [{ state, zone, transitSwitch }, { code }] = [result, getAssertionCheck(result)];
     if (state !== "unknown" || !selected.has(code)) return [];
-    const reason = `an assertion on ${transitSwitch.name} is unknown (${registry.assertionUnknown.code})`;
-    return { zone, transit: transitSwitch.name, reason, failed: false, checks: [code] };
+    const createGap = (name: string): SkippedChecks => {
+      const reason = `an assertion on ${name} is unknown (${registry.assertionUnknown.code})`;
+      return { zone, transit: transitSwitch.name, reason, failed: false, checks: [code] };
+    };
+    const tenants = listAssertionTenants(deployment, result);
+    if (tenants.length === 0) return createGap(transitSwitch.name);
+    return tenants.map((tenant) => ({ ...createGap(formatTenant(tenant)), tag: tenant.tag }));
   });
   return [...new Map(gaps.map((gap) => [JSON.stringify(gap), gap])).values()];
 }

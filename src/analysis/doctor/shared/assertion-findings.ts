@@ -13,7 +13,9 @@ import type { RowRef } from "#core/model/index";
 import { routerRef } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
+import type { TagTenant } from "#deployment/tag-tenants";
 import { findTagTenants } from "#deployment/tag-tenants";
+import { listRowTenantPorts } from "#deployment/tenant-domains";
 import { labelColumns } from "./label-columns.ts";
 
 /** Lists the violated assertions of one kind. */
@@ -54,6 +56,13 @@ function listTaggedEnds(
   if (findTagTenants(deployment, transitSwitch.name) === null) return [];
   const ends = assertion.expect === "reachable" ? [assertion.from] : [assertion.from, assertion.to];
   return ends.flatMap((end) => findAssertedRouters(deployment, end)).map(routerRef);
+}
+
+/** Lists the tenants by tag that an assertion counts against. If the list is empty, it counts against the switch. */
+export function listAssertionTenants(deployment: DeploymentState, result: AssertionResult): TagTenant[] {
+  return listTaggedEnds(deployment, result)
+    .flatMap((row) => listRowTenantPorts(deployment, row))
+    .filter(({ transit }) => transit === result.transitSwitch.name);
 }
 
 /** Excuses an unknown assertion, unless it is a claim of isolation that was proved before the change. */

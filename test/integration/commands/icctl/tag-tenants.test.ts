@@ -234,12 +234,30 @@ test("--router omits the other tenants and their faults", async () => {
   });
 });
 
-test("a violated assertion counts only against the tenant that it names", async () => {
-  const assertions = [{ from: "az1/vpc-t2", to: "az2/vpc-t2", expect: "reachable" }];
+/** Stores assertions on the shared switch until the test ends. */
+async function applyAssertions(...assertions: object[]): Promise<void> {
   const apply = (transit_switches: object) =>
     icctl("apply", writeManifest({ name: "checks", transit_switches }), "--yes");
   expect(await apply({ shared: { assertions } })).toMatchObject({ status: 0 });
   onTestFinished(async () => void (await apply({ shared: { assertions: [] } })));
+}
+
+test("an unknown assertion leaves the switch and the other tenants healthy", async () => {
+  await applyAssertions({
+    from: "az1/vpc-t2",
+    to: "az2/vpc-t2",
+    to_prefix: "192.0.2.0/24",
+    expect: "unreachable",
+  });
+  expect(await readJson("status")).toMatchObject({
+    assertions: { unknown: 1 },
+    transits: expectStates("healthy", "healthy", "unknown", "healthy"),
+  });
+  expect(await icctl("status", "--router=az1/vpc-t1")).toMatchObject({ status: 0 });
+});
+
+test("a violated assertion counts only against the tenant that it names", async () => {
+  await applyAssertions({ from: "az1/vpc-t2", to: "az2/vpc-t2", expect: "reachable" });
   await disableTenant2("az2");
   expect(await readJson("status")).toMatchObject({
     assertions: { violated: 1 },
