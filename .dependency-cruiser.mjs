@@ -141,6 +141,7 @@ export default {
       ["explain", "faults"],
       ["trace", "events", "compatibility"],
       ["reachability"],
+      ["assertions"],
       ["doctor"],
       ["status"],
       ["topology"],

@@ -7,6 +7,8 @@
  * @packageDocumentation
  */
 
+export type { AssertionState } from "#analysis/assertions/assertion-outcome";
+export type { AssertionCounts } from "#analysis/assertions/assertions";
 export { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 export type { CheckCode, CheckGroup, StatusStage } from "#analysis/doctor/framework/check";
 export type {
@@ -36,8 +38,6 @@ export type { RouteOverride } from "#analysis/explain/route-overrides";
 export type { RuleResult } from "#analysis/explain/rule-results";
 export type { StaticPath } from "#analysis/explain/static-paths";
 export type { Degradation, FindingSubject } from "#analysis/fixes/finding";
-export type { AssertionState } from "#analysis/reachability/assertion-outcome";
-export type { AssertionCounts } from "#analysis/reachability/assertions";
 export type { ReachabilityChangeSummary } from "#analysis/reachability/descriptions";
 export { summarizeReachabilityChanges } from "#analysis/reachability/descriptions";
 export type {

@@ -16,12 +16,12 @@ import {
 } from "#deployment/state/deployment-state";
 import { formatTenant } from "#deployment/tag-tenants";
 import { listRouterTenants } from "#deployment/tenant-domains";
+import type { AssertionCounts, AssertionResult } from "../assertions/assertions.ts";
+import { countAssertions, evaluateAssertions } from "../assertions/assertions.ts";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
-import type { AssertionCounts, AssertionResult } from "../reachability/assertions.ts";
-import { countAssertions, evaluateAssertions } from "../reachability/assertions.ts";
 import { describeCause } from "../reachability/descriptions.ts";
 import type { PathGroup, PathSet } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";

@@ -20,10 +20,10 @@ import {
   listTransits,
   preferPrivate,
 } from "#deployment/tenant-transits";
+import { countAssertions, evaluateAssertions } from "../assertions/assertions.ts";
 import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { DoctorReport } from "../doctor/run-checks.ts";
-import { countAssertions, evaluateAssertions } from "../reachability/assertions.ts";
 import type { PathGroup } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
 import { countByVerdict } from "../reachability/summary.ts";

@@ -24,6 +24,7 @@ import { getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-stat
 import type { TagTenant } from "#deployment/tag-tenants";
 import { formatTenant, listTagTenants, listTenantPorts } from "#deployment/tag-tenants";
 import { hasTenants } from "#deployment/tenant-transits";
+import type { AssertionCounts } from "../assertions/assertions.ts";
 import type {
   Degradation,
   DoctorProblem,
@@ -42,7 +43,6 @@ import {
   runChecks,
 } from "../doctor/index.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
-import type { AssertionCounts } from "../reachability/assertions.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import type { AttributedProblem } from "./attribution.ts";
 import { attributeProblems } from "./attribution.ts";

@@ -1,6 +1,6 @@
 /** Limits manifests that several zones share to the part of some zones. */
 
-import { listAssertedZones } from "#analysis/reachability/assertions";
+import { listAssertedZones } from "#analysis/assertions/assertions";
 import type { Assertion } from "#core/model/assertions";
 import { listStoredAssertions } from "#core/model/assertions";
 import { listReservations } from "#core/model/index";

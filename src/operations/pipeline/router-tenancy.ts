@@ -1,6 +1,6 @@
 /** Determines the owners and route tags of routers, and the pairs of routers that are meant to reach each other. */
 
-import { findAssertedRouters } from "#analysis/reachability/assertions";
+import { findAssertedRouters } from "#analysis/assertions/assertions";
 import type { PathNetwork } from "#analysis/reachability/paths";
 import { listStoredAssertions, splitEnd } from "#core/model/assertions";
 import { joinKey, listRouterPorts, memoizeByIdentity } from "#core/model/index";

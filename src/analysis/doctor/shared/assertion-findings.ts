@@ -1,13 +1,13 @@
-import type { Finding } from "#analysis/fixes/finding";
-import { traceFix } from "#analysis/fixes/fixes";
-import type { ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
-import type { AssertionResult } from "#analysis/reachability/assertions";
+import type { AssertionResult } from "#analysis/assertions/assertions";
 import {
   describeAssertionResult,
   evaluateAssertions,
   findAssertedRouters,
   listAssertedZones,
-} from "#analysis/reachability/assertions";
+} from "#analysis/assertions/assertions";
+import type { Finding } from "#analysis/fixes/finding";
+import { traceFix } from "#analysis/fixes/fixes";
+import type { ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { Assertion } from "#core/model/assertions";
 import type { RowRef } from "#core/model/index";
 import { routerRef } from "#core/model/index";

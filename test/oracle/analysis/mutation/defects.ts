@@ -43,7 +43,7 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     title: "an isolation assertion that delivered requests satisfy",
-    file: "src/analysis/reachability/arrivals.ts",
+    file: "src/analysis/assertions/arrivals.ts",
     original: '{ state: "violated", reason: "requests are delivered" }',
     replacement: "SATISFIED",
     caughtBy: "wrong-assertion",

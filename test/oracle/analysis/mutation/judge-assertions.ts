@@ -1,6 +1,6 @@
 /** Generates assertions about the flows of a mutation, and compares their results with the real packets. */
-import type { AssertionResult } from "#analysis/reachability/assertions";
-import { evaluateAssertions } from "#analysis/reachability/assertions";
+import type { AssertionResult } from "#analysis/assertions/assertions";
+import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { createNetworkEndpoint } from "#analysis/trace/network-endpoints";
 import { traceTraffic } from "#analysis/trace/trace-traffic";
 import type { Assertion } from "#core/model/assertions";

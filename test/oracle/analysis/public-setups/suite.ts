@@ -1,6 +1,6 @@
 /** Checks `status` and `attach` for false alarms on deployments that other projects have published. */
 import { beforeAll, expect, test, vi } from "vitest";
-import { evaluateAssertions } from "#analysis/reachability/assertions";
+import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { describeAssertion } from "#core/model/assertions";
 import { getSandboxConfigPath } from "#sandbox/directory";
 import type { PathCountReport } from "#test/harness/analysis/unknown-paths";

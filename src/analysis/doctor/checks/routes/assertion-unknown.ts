@@ -1,6 +1,6 @@
+import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { excuseUnprovedAssertion, toAssertionFinding } from "#analysis/doctor/shared/assertion-findings";
-import { evaluateAssertions } from "#analysis/reachability/assertions";
 
 export const assertionUnknown = defineCheck({
   code: "IC0654",

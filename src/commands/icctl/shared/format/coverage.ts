@@ -1,7 +1,7 @@
 // The lines in which `status` and `doctor` state the evidence for their verdict.
 
-import { ASSERTION_STATES } from "#analysis/reachability/assertion-outcome";
-import type { AssertionCounts } from "#analysis/reachability/assertions";
+import { ASSERTION_STATES } from "#analysis/assertions/assertion-outcome";
+import type { AssertionCounts } from "#analysis/assertions/assertions";
 import type { PathCounts } from "#analysis/reachability/index";
 import { PATH_VERDICTS } from "#analysis/reachability/index";
 import type { PathVerdict } from "#analysis/reachability/paths";

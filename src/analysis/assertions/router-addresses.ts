@@ -12,15 +12,15 @@ import type { LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { listPeerNetworks } from "#deployment/peer-networks";
+import type { DomainRouter, DomainState } from "../reachability/domains.ts";
+import { findDomainRouter } from "../reachability/domains.ts";
+import type { NetworkState } from "../reachability/networks.ts";
+import { isConnected, isOnlyAdvertised, listOwnNetworks, listServices } from "../reachability/networks.ts";
+import { encodePrefix } from "../reachability/packets/encoding.ts";
+import type { Interval } from "../reachability/packets/packet-space.ts";
+import { Partition } from "../reachability/packets/partition.ts";
 import { findIntendedPort, getEdgeNetworks } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
-import type { DomainRouter, DomainState } from "./domains.ts";
-import { findDomainRouter } from "./domains.ts";
-import type { NetworkState } from "./networks.ts";
-import { isConnected, isOnlyAdvertised, listOwnNetworks, listServices } from "./networks.ts";
-import { encodePrefix } from "./packets/encoding.ts";
-import type { Interval } from "./packets/packet-space.ts";
-import { Partition } from "./packets/partition.ts";
 
 /** A router of a zone that was read, or all routers of a peer. */
 export type RouterLocation = Pick<NetworkState, "domain" | "zone" | "owner">;

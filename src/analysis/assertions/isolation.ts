@@ -1,6 +1,7 @@
 /** Decides whether any request of a class can be delivered, whatever its other header fields are. */
 
 import type { Assertion } from "#core/model/assertions";
+import type { Probe } from "../reachability/traffic-classes.ts";
 import type { MatchTerm } from "../routing/match-parser.ts";
 import { listTerms } from "../routing/match-parser.ts";
 import type { HeaderValues } from "../routing/packet.ts";
@@ -8,7 +9,6 @@ import { IP_PROTOCOLS } from "../routing/packet.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import type { TraceObstacle } from "../trace/steps.ts";
 import type { AssertionOutcome } from "./assertion-outcome.ts";
-import type { Probe } from "./traffic-classes.ts";
 
 /** The outcome of a set of requests, and the obstacles of all of their branches. */
 export interface IsolationResult {

@@ -9,6 +9,26 @@ import { formatPrefix, isSameAddress, prefixContains } from "#core/net/prefix";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { reportProgress } from "#core/util/progress";
+import { describeCause } from "../reachability/descriptions.ts";
+import { EndGroup } from "../reachability/end-groups.ts";
+import { isDestinationTranslation } from "../reachability/filtered-paths.ts";
+import type { LocatedNetwork, PathEnd } from "../reachability/networks.ts";
+import { describeAttachment, isConnected } from "../reachability/networks.ts";
+import {
+  decodeService,
+  divideServices,
+  encodeAddress,
+  encodePrefix,
+} from "../reachability/packets/encoding.ts";
+import type { PacketSet, PacketSpace } from "../reachability/packets/packet-space.ts";
+import { NO_PACKETS } from "../reachability/packets/packet-space.ts";
+import { Partition } from "../reachability/packets/partition.ts";
+import type { PathCause } from "../reachability/paths.ts";
+import { isFaultCause } from "../reachability/paths.ts";
+import type { ProbeResult } from "../reachability/probes.ts";
+import { formatTraceArguments, locateAddress, runProbe } from "../reachability/probes.ts";
+import type { Probe } from "../reachability/traffic-classes.ts";
+import { TrafficClassifier } from "../reachability/traffic-classes.ts";
 import type { TracePacket } from "../routing/packet.ts";
 import type { PacketPath } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
@@ -19,24 +39,9 @@ import type { Exposure, ForbiddenTarget } from "./arrivals.ts";
 import { createExposureTest, hasUplink, judgeArrival, recordAddressLookups } from "./arrivals.ts";
 import type { AssertionOutcome } from "./assertion-outcome.ts";
 import { createUnknownOutcome, SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
-import { describeCause } from "./descriptions.ts";
-import { EndGroup } from "./end-groups.ts";
-import { isDestinationTranslation } from "./filtered-paths.ts";
 import { probeIsolation } from "./isolation.ts";
-import type { LocatedNetwork, PathEnd } from "./networks.ts";
-import { describeAttachment, isConnected } from "./networks.ts";
-import { decodeService, divideServices, encodeAddress, encodePrefix } from "./packets/encoding.ts";
-import type { PacketSet, PacketSpace } from "./packets/packet-space.ts";
-import { NO_PACKETS } from "./packets/packet-space.ts";
-import { Partition } from "./packets/partition.ts";
-import type { PathCause } from "./paths.ts";
-import { isFaultCause } from "./paths.ts";
-import type { ProbeResult } from "./probes.ts";
-import { formatTraceArguments, locateAddress, runProbe } from "./probes.ts";
 import type { AddressBlock, RouterLocation } from "./router-addresses.ts";
 import { createUnassignedBlock } from "./router-addresses.ts";
-import type { Probe } from "./traffic-classes.ts";
-import { TrafficClassifier } from "./traffic-classes.ts";
 import type { Translation } from "./translations.ts";
 import { listTranslations } from "./translations.ts";
 

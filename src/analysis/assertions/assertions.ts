@@ -11,13 +11,13 @@ import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, withMemoization } from "#deployment/state/deployment-state";
+import { findDomainRouter, getDomainState } from "../reachability/domains.ts";
+import { decodeAddress } from "../reachability/packets/encoding.ts";
 import { isDefaultRouteBlock, selectAddresses } from "./asserted-networks.ts";
 import type { AssertedEnd } from "./asserted-traffic.ts";
 import { traceForbiddenTraffic, traceRequiredTraffic } from "./asserted-traffic.ts";
 import type { AssertionOutcome, AssertionState } from "./assertion-outcome.ts";
 import { SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
-import { findDomainRouter, getDomainState } from "./domains.ts";
-import { decodeAddress } from "./packets/encoding.ts";
 import type { RouterLocation } from "./router-addresses.ts";
 
 /** The number of assertions in each state. */

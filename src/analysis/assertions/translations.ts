@@ -7,9 +7,9 @@ import { formatPrefix } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LoadBalancer } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
+import { ALL_ADDRESSES } from "../reachability/address-space.ts";
+import type { DomainRouter, DomainState } from "../reachability/domains.ts";
 import { splitBackends } from "../trace/load-balancers.ts";
-import { ALL_ADDRESSES } from "./address-space.ts";
-import type { DomainRouter, DomainState } from "./domains.ts";
 
 type Service = Pick<Assertion, "protocol" | "port">;
 

@@ -1,6 +1,6 @@
 /** Tests the result of each assertion. Real packets judge them in test/oracle/analysis/mutation. */
 import { expect, test } from "vitest";
-import { evaluateAssertions } from "#analysis/reachability/assertions";
+import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { traceTraffic } from "#analysis/trace/trace-traffic";
 import { parseAssertions } from "#core/model/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
@@ -11,8 +11,8 @@ import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
-import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "./fixtures.ts";
 
 type Change = (fixture: DeploymentFixture) => DeploymentFixture;
 

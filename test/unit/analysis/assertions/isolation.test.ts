@@ -1,11 +1,11 @@
 /** Tests that an `unreachable` assertion is satisfied only if the configuration stops every packet that it covers. */
 import { expect, test } from "vitest";
-import { evaluateAssertions } from "#analysis/reachability/assertions";
+import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
-import { setRoutes } from "./fixtures.ts";
 
 type Change = (fixture: DeploymentFixture) => unknown;
 /** A rule. Each has a higher priority than those after it. */

@@ -2,8 +2,8 @@
 
 import type { FaultId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
-import { describeCause } from "./descriptions.ts";
-import type { PathCause } from "./paths.ts";
+import { describeCause } from "../reachability/descriptions.ts";
+import type { PathCause } from "../reachability/paths.ts";
 
 /**
  * The states of an assertion, from worst to best.

@@ -13,13 +13,13 @@ import {
   prefixContains,
 } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
+import { ALL_ADDRESSES, UNROUTABLE_PREFIXES } from "../reachability/address-space.ts";
+import type { DomainRouter, DomainState } from "../reachability/domains.ts";
+import { getOfferTest, isConnected, listOwnNetworks } from "../reachability/networks.ts";
+import { encodePrefix } from "../reachability/packets/encoding.ts";
+import { Partition } from "../reachability/packets/partition.ts";
 import { hasTransitPort } from "../trace/missed-routes.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
-import { ALL_ADDRESSES, UNROUTABLE_PREFIXES } from "./address-space.ts";
-import type { DomainRouter, DomainState } from "./domains.ts";
-import { getOfferTest, isConnected, listOwnNetworks } from "./networks.ts";
-import { encodePrefix } from "./packets/encoding.ts";
-import { Partition } from "./packets/partition.ts";
 import type { AddressBlock, RouterLocation } from "./router-addresses.ts";
 import { createUnassignedBlock, divideAddresses } from "./router-addresses.ts";
 

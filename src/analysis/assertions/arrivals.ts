@@ -7,6 +7,7 @@ import type { Address } from "#core/net/prefix";
 import { formatAddress, parseNetwork, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
+import type { DomainRouter } from "../reachability/domains.ts";
 import { reversePacket } from "../routing/packet.ts";
 import { findOutdatedFlows } from "../trace/failed-components.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
@@ -14,7 +15,6 @@ import type { TraceObstacle } from "../trace/steps.ts";
 import type { TraceState } from "../trace/trace-state.ts";
 import type { AssertionOutcome } from "./assertion-outcome.ts";
 import { createUnknownOutcome, SATISFIED, UNDECIDED } from "./assertion-outcome.ts";
-import type { DomainRouter } from "./domains.ts";
 import type { AddressBlock, RouterLocation } from "./router-addresses.ts";
 import { listInnerRoutes } from "./router-addresses.ts";
 
