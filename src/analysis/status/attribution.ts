@@ -20,10 +20,10 @@ import {
   listTransits,
   preferPrivate,
 } from "#deployment/tenant-transits";
+import { countAssertions, evaluateAssertions } from "../assertions/assertions.ts";
 import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { DoctorReport } from "../doctor/run-checks.ts";
-import { countAssertions, evaluateAssertions } from "../reachability/assertions.ts";
 import type { PathGroup } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
 import { countByVerdict } from "../reachability/summary.ts";
@@ -108,10 +108,10 @@ function listProblemTenants(
   const ports = rows
     .flatMap((row) => listRowTenantPorts(deployment, row))
     .filter((one) => one.transit === transit);
-  const tags = new Set(ports.map(({ tenant }) => tenant));
+  const tags = new Set(ports.map(({ tag }) => tag));
   // A port that has lost its router port has lost its tag too.
   if (tags.size === 0 && rows.some((row) => findRowPortName(deployment, row) !== undefined)) tags.add(null);
-  return Array.from(tags, (tenant) => ({ transit, tenant }));
+  return Array.from(tags, (tag) => ({ transit, tag }));
 }
 
 /** Returns a test for the transit datapaths that `--switch` and `--router` select among the tenants of a domain. */
@@ -159,7 +159,7 @@ export function omitOtherTenants(deployment: DeploymentState, report: DoctorRepo
     skipped: report.skipped.filter(
       ({ transit, tag }) =>
         transit === undefined ||
-        (isSelected(transit) && (tag === undefined || !selection?.excludesTenant({ transit, tenant: tag }))),
+        (isSelected(transit) && (tag === undefined || !selection?.excludesTenant({ transit, tag }))),
     ),
   };
 }
@@ -173,7 +173,7 @@ export function selectTransitStatuses<
   return statuses.filter(({ name, transit, tag = null }) =>
     transit === undefined
       ? isSelected(name)
-      : isSelected(transit) && !selection?.excludesTenant({ transit, tenant: tag }),
+      : isSelected(transit) && !selection?.excludesTenant({ transit, tag }),
   );
 }
 
