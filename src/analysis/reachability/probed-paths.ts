@@ -102,7 +102,8 @@ function probeDomains(
   });
 }
 
-function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
+/** Lists the transit switches and routers that the paths between two groups count against. */
+export function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
   const state = from.states.findLast((one) => one !== undefined)?.domain;
   if (state === undefined) return [];
   const listOwn = ({ router, states }: EndGroup) => {
@@ -115,7 +116,8 @@ function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
   return common.length > 0 ? preferPrivate(state.deployment, common) : [...near, ...far];
 }
 
-function probePair(
+/** Traces each class of the traffic between two groups. */
+export function probePair(
   classifier: TrafficClassifier,
   { transits, from, to }: Pick<ProbedPair, "transits" | "from" | "to">,
   states: readonly IndexedState[],
@@ -189,7 +191,7 @@ function groupPaths<R>(
 }
 
 /** Returns two networks if they form a path in their state, and null otherwise. */
-function findPathEnds(
+export function findPathEnds(
   source: LocatedNetwork | undefined,
   destination: LocatedNetwork | undefined,
 ): [LocatedNetwork, LocatedNetwork] | null {

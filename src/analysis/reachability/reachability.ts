@@ -40,12 +40,13 @@ export function analyzeReachability(deployment: DeploymentState): Reachability {
 const analyses = new WeakMap<DeploymentState, Reachability>();
 
 /** @param index the position of `deployment` among the states in which the pairs were probed */
-function buildReachability(
+export function buildReachability(
   deployment: DeploymentState,
   pairs: readonly ProbedPair[],
   index: number,
 ): Reachability {
   const groups = pairs
+    .filter(isBetweenZones)
     .filter(({ from, to }) => from.states[index] !== undefined && to.states[index] !== undefined)
     .flatMap(({ paths }) => paths)
     .flatMap(({ transits, sources, destinations, results: { [index]: results } }) =>
@@ -109,10 +110,21 @@ export function predictReachability(
     isSelected,
     selectChangedLocalPairs(before),
   );
-  const pairs = all.filter(({ from, to }) => from.zone !== to.zone);
   for (const [index, state] of [before, after].entries())
-    analyses.set(state, buildReachability(state.withOptionalIc(), pairs, index));
-  const probed = pairs.flatMap(({ paths }) => paths).filter(mayDiffer);
+    analyses.set(state, buildReachability(state.withOptionalIc(), all, index));
+  return buildPrediction(all);
+}
+
+function isBetweenZones({ from, to }: ProbedPair): boolean {
+  return from.zone !== to.zone;
+}
+
+/** Compares the results of pairs that were probed in two states. */
+export function buildPrediction(all: readonly ProbedPair[]): PathPrediction {
+  const probed = all
+    .filter(isBetweenZones)
+    .flatMap(({ paths }) => paths)
+    .filter(mayDiffer);
   return {
     changes: probed.flatMap(comparePaths),
     broken: probed.flatMap(findNewlyBrokenPaths),

@@ -3,6 +3,7 @@ import { beforeAll, expect, test, vi } from "vitest";
 import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { describeAssertion } from "#core/model/assertions";
 import { getSandboxConfigPath } from "#sandbox/directory";
+import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import type { PathCountReport } from "#test/harness/analysis/unknown-paths";
 import { checkUnknownPaths } from "#test/harness/analysis/unknown-paths";
 import { checkZoneViews, listAddedAlarms } from "#test/harness/analysis/zone-view";
@@ -130,6 +131,7 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
       await checkPackets(setup);
       await checkStatus(setup);
       const state = await readLabState(oracle.lab, {});
+      expectPathsOfEveryPair(state);
       if (setup.zoneViewAlarms === undefined) checkZoneViews(state);
       else expect.soft(listAddedAlarms(state)).toEqual(setup.zoneViewAlarms);
       await checkAssertions(setup);

@@ -1,0 +1,115 @@
+/** The reference for the reachability analysis: every pair of groups is traced in full, and the pairs share nothing. */
+import { expect } from "vitest";
+import { groupDomains } from "#analysis/reachability/domains";
+import { areTenantsLinked, listEndGroups } from "#analysis/reachability/end-groups";
+import { selectChangedLocalPairs } from "#analysis/reachability/local-pairs";
+import { isSource } from "#analysis/reachability/networks";
+import type { PathCause, PathCrossing, PathGroup, PathSet } from "#analysis/reachability/paths";
+import { getCauseKey } from "#analysis/reachability/paths";
+import type { PairFilter, ProbedPair } from "#analysis/reachability/probed-paths";
+import { findPathEnds, listPathTransits, probePair } from "#analysis/reachability/probed-paths";
+import type { PathPrediction } from "#analysis/reachability/reachability";
+import {
+  analyzeReachability,
+  buildPrediction,
+  buildReachability,
+  predictReachability,
+} from "#analysis/reachability/reachability";
+import { TrafficClassifier } from "#analysis/reachability/traffic-classes";
+import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
+
+/** Traces each pair with a classifier of its own. */
+export function traceEveryPair(
+  deployments: readonly DeploymentState[],
+  isLocalPairSelected: PairFilter = () => false,
+): ProbedPair[] {
+  const states = [...deployments.entries()];
+  const traceAll = () =>
+    groupDomains(deployments).flatMap((domains) => {
+      const groups = listEndGroups(domains);
+      return groups
+        .filter((from) => from.states.some((state) => state && isSource(state)))
+        .flatMap((from) =>
+          groups
+            .filter((to) => to.family === from.family && areTenantsLinked(from, to))
+            .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
+            .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
+            .map((to) => {
+              const pair = { transits: listPathTransits(from, to), from, to };
+              return probePair(new TrafficClassifier(from.family), pair, states);
+            }),
+        );
+    });
+  return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), traceAll)();
+}
+
+/** Returns a state with the same rows, and without the results that are cached for the original. */
+export function copyState(deployment: DeploymentState): DeploymentState {
+  const excluded = [...deployment.zones.keys()].filter((name) => !deployment.loadedZones.has(name));
+  return new DeploymentState(deployment.dumps, deployment.rows, new Set(excluded));
+}
+
+/** Checks that each path has the same verdict, causes, crossings and transits as in the reference. */
+export function expectPathsOfEveryPair(deployment: DeploymentState): void {
+  const state = copyState(deployment).withOptionalIc();
+  expect(describeGroups(analyzeReachability(copyState(deployment)).groups)).toEqual(
+    describeGroups(buildReachability(state, traceEveryPair([state]), 0).groups),
+  );
+}
+
+/** Checks that the prediction for a change, and the paths of both states, are the same as in the reference. */
+export function expectPredictionOfEveryPair(before: DeploymentState, after: DeploymentState): void {
+  const [old, now] = [copyState(before), copyState(after)];
+  const actual = describePrediction(predictReachability(old, now));
+  const states = [before, after].map((one) => copyState(one).withOptionalIc());
+  const pairs = traceEveryPair(states, selectChangedLocalPairs(before));
+  expect(actual).toEqual(describePrediction(buildPrediction(pairs)));
+  expect([old, now].map((one) => describeGroups(analyzeReachability(one).groups))).toEqual(
+    states.map((state, i) => describeGroups(buildReachability(state, pairs, i).groups)),
+  );
+}
+
+/** Returns one line for each path, so that the result does not depend on how the paths are grouped. */
+function describePaths<T extends PathSet>(sets: readonly T[], describe: (set: T) => unknown[]): string[] {
+  const format = (ends: PathSet["sources"]) =>
+    ends.map((end) => `${end.zone}/${end.router ?? end.switch}/${end.prefix}`);
+  return sets
+    .flatMap((set) => {
+      const text = describe(set).join(" | ");
+      return format(set.sources).flatMap((from) =>
+        format(set.destinations).map((to) => `${from} > ${to}: ${text}`),
+      );
+    })
+    .sort();
+}
+
+const listCauseKeys = (causes: readonly PathCause[]) => causes.map(getCauseKey).sort();
+const listCrossings = (crossings: readonly PathCrossing[]) =>
+  crossings.map((one) => JSON.stringify(one)).sort();
+
+function describeGroup({ verdict, causes, crossings, transits }: PathGroup): unknown[] {
+  return [verdict, listCauseKeys(causes), listCrossings(crossings), transits];
+}
+
+function describeGroups(groups: readonly PathGroup[]): string[] {
+  return describePaths(groups, describeGroup);
+}
+
+function describePrediction({ changes, broken, routed }: PathPrediction) {
+  return {
+    changes: describePaths(changes, (one) => [
+      one.effect,
+      one.before,
+      one.after,
+      listCauseKeys(one.causes),
+      listCrossings(one.removedCrossings),
+      listCrossings(one.addedCrossings),
+    ]),
+    broken: describePaths(broken, (one) => [...describeGroup(one), one.wasUsed]),
+    routed: routed
+      .map((one) =>
+        [one.from.label, one.to.label, one.isDelivered, one.wasDelivered, one.findBarrier()].join(),
+      )
+      .sort(),
+  };
+}
