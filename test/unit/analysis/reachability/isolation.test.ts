@@ -354,3 +354,25 @@ test.for<[string, 1 | 2, string, RegExp, object?]>([
     });
   expect(decide([dropInGroup], { ...assertion, expect: "reachable" })).toMatch(expected);
 });
+
+/** Gives lr2 a route to its VM, next to the route that it has learned. */
+const routeToVm =
+  (ip_prefix: string): Change =>
+  (fixture) =>
+    fixture
+      .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "vm-route", ip_prefix, nexthop: "10.0.2.10" })
+      .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["vm-route", "10.0.1.1/24"] });
+
+test("a drop after DNAT does not prove isolation if a route delivers the untranslated address", () => {
+  const changes = [routePublic, nat(2, FLOATING_IP), policies(2, ["drop", "ip4.dst == 10.0.2.10"])];
+  const assertion = { to_prefix: "172.16.0.1" };
+  expect(decide(changes, assertion)).toMatch(/^satisfied/);
+  expect(decide([...changes, routeToVm("172.16.0.1")], assertion)).toMatch(/^unknown.*no connection/);
+});
+
+test("a required path is violated if the destination's own default route takes the reply", () => {
+  const addDefaultRoute: Change = (fixture) =>
+    setRoutes(fixture, "keep", { ip_prefix: "0.0.0.0/0", nexthop: "10.0.1.10" });
+  const assertion = { from_prefix: "11.0.0.7", expect: "reachable" };
+  expect(decide([addDefaultRoute, routeToVm("0.0.0.0/0")], assertion)).toMatch(/^violated.*not behind az1/);
+});
