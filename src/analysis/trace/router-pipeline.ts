@@ -33,6 +33,7 @@ import { isEcho } from "../routing/packet.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { hasRouteTable, lookupRoutes } from "../routing/route-lookup.ts";
 import { checkAddedRoutes } from "./added-routes.ts";
+import { bypassTranslation, findTranslatingRow } from "./connections.ts";
 import { findMatchingVip, lacksBackend } from "./load-balancers.ts";
 import { recordLookup } from "./lookups.ts";
 import { explainMissingRoute, isForOtherTables } from "./missed-routes.ts";
@@ -67,9 +68,7 @@ export function traverseRouter(
   // When a router is pinged at its own address, it replies without first applying NAT to the ICMP echo
   // request.
   const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
-  const translated = isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin);
-  const untracked = translated.slice(0, 1).flatMap((one) => bypassTranslation(checked, one, "destination"));
-  return [...translated, ...untracked].flatMap((one) => {
+  return (isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin)).flatMap((one) => {
     if (lacksBackend(one)) return endTrace(one);
     return isRouterAddress(view, router, one.packet.destination) && isDestinationTranslated(checked, one)
       ? endTrace(reportTranslationToRouter(one, router))
@@ -240,24 +239,9 @@ function forwardToNexthop(
   if (isHairpin) return [{ to: "router", trace: translated, port, isHairpin }];
   const isReturnedWithNat = from?._uuid === port._uuid && translated.steps.length > there.steps.length;
   const checked = isReturnedWithNat ? reportNatOnIngressPort(translated, router, port) : translated;
-  return [checked, ...bypassTranslation(there, translated, "source")].flatMap((one) =>
+  return [checked, ...bypassTranslation(there, findTranslatingRow(there, translated))].flatMap((one) =>
     leaveRouterPort(deployment, one, router, port, nexthop),
   );
-}
-
-/** Returns a branch for the packets of a set that cannot create a connection, and so keep an address. */
-function bypassTranslation(
-  before: TraceState,
-  { packet, connections }: TraceState,
-  side: "source" | "destination",
-): TraceState[] {
-  if (packet.header === undefined || isSameAddress(packet[side], before.packet[side])) return [];
-  const row = connections.slice(before.connections.length).findLast((one) => one.row !== null)?.row;
-  if (!row) return [];
-  const kind = row.table === "NAT" ? "NAT rule" : "load balancer";
-  const text = `${kind} ${row.name} does not translate packets that belong to no connection, such as a TCP SYN-ACK`;
-  const untracked = updateTrace(before, { canCreateConnection: false });
-  return [addObstacle(untracked, { cause: "not-translated", text, row, certain: false })];
 }
 
 /**

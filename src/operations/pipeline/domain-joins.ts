@@ -11,13 +11,12 @@ import { compareNatural } from "#core/util/natural-order";
 import type { Hint, Problem } from "#core/util/problem";
 import { hasTransit } from "#deployment/domain-rows";
 import { findConnectedRouterPort, findZoneByUuid } from "#deployment/resolved-ports";
-import type { RoutingDomain, RoutingDomainMember } from "#deployment/routing-domains";
+import type { RouterMember, RoutingDomain, RoutingDomainMember } from "#deployment/routing-domains";
 import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TagTenants, TenantPort } from "#deployment/tag-tenants";
 import { findTagTenants, learnsTag, listAllowedTags, listTagTenants } from "#deployment/tag-tenants";
-import { isHub, listAttachedRouters, listNearestTransits } from "#deployment/tenant-transits";
-import type { RouterId } from "./router-tenancy.ts";
+import { isHub, listAttachedRouters, listNearestTransits, listTransits } from "#deployment/tenant-transits";
 import { divideAtHubs, isIntendedPair, listRouterOwners, listRouterTags } from "./router-tenancy.ts";
 import { JOIN_DOMAINS_WAIVER } from "./waivers.ts";
 
@@ -138,9 +137,9 @@ function findLinkedTenants(before: DeploymentState, after: DeploymentState, rout
 }
 
 function describeLink(before: DeploymentState, domains: readonly JoinedDomain[]): ConfiguredJoin {
-  const findIndex = (router: RouterId) => {
+  const findIndex = (router: RouterMember) => {
     const own = listNearestTransits(before, router);
-    return domains.findIndex((domain) => listNames(domain).some((name) => own.includes(name)));
+    return domains.findIndex((domain) => listTransits(domain).some((name) => own.includes(name)));
   };
   return {
     join: describeDomains(domains),
@@ -188,10 +187,10 @@ function listOpenedTags(
     return view && findConnectedRouterPort(view, port.name);
   });
   if (now === undefined || now === old) return [];
-  const others = [...portsByTenant.keys()].flatMap((tag) => (tag === null || tag === port.tenant ? [] : tag));
+  const others = [...portsByTenant.keys()].flatMap((tag) => (tag === null || tag === port.tag ? [] : tag));
   const learned = others.filter((tag) => learnsTag(now, tag));
   // With only one earlier tenant, such as a service, a rule that names it cannot be more selective.
-  const hasChoice = listTagTenants(before, port.transit).filter(({ tenant }) => tenant !== null).length > 1;
+  const hasChoice = listTagTenants(before, port.transit).filter(({ tag }) => tag !== null).length > 1;
   if (listAllowedTags(now) !== null && (learned.length < others.length || !hasChoice)) return [];
   const toRouter = ({ zone, router = "" }: TenantPort) => ({ kind: "router", zone, uuid: router }) as const;
   const isIntended = (other: TenantPort) => isIntendedPair(after, [toRouter(port), toRouter(other)]);
@@ -208,7 +207,7 @@ function findSeparateSwitches(
 ): DomainJoin | null {
   // A router without a private switch becomes a part of the tenant that the change attaches it to.
   const state = divideAtHubs(after)(from) === divideAtHubs(after)(to) ? before : after;
-  const listPrivate = (router: RouterId) =>
+  const listPrivate = (router: RouterMember) =>
     listNearestTransits(state, router).filter((name) => !isHub(after, name));
   const sides = [listPrivate(from), listPrivate(to)] as const;
   const domain = findRoutingDomain(after, from);
@@ -224,21 +223,30 @@ function findSeparateTenants(
   { from, to }: RouterPair,
 ): DomainJoin | null {
   const [a, b] = compareNatural(from.label, to.label) < 0 ? [from, to] : [to, from];
-  for (const [noun, list] of [
-    ["route tags", listRouterTags],
-    ["owners", listRouterOwners],
-  ] as const)
-    for (const state of [before, after]) {
-      const [ofA, ofB] = [list(state, a).sort(), list(state, b).sort()];
-      if (!areDisjoint(ofA, ofB)) continue;
-      const text = `joins ${a.label} and ${b.label}, which a filter kept apart (${noun} ${ofA[0]} and ${ofB[0]})`;
-      // A router of a peer has no name, so its tag identifies it.
-      const identify = (label: string, [tag = ""]: readonly string[]) =>
-        label.includes("/") ? label.split("/") : [label, `tag=${tag}`];
-      const key = [...identify(a.label, ofA), ...identify(b.label, ofB)];
-      return { kind: "filter", domains: [], text, waiver: formatIdentity(JOIN_DOMAINS_WAIVER, key) };
-    }
-  return null;
+  const findDifferent = (list: typeof listRouterTags) =>
+    [before, after]
+      .map((state) => [list(state, a), list(state, b)] as const)
+      .find((sides) => areDisjoint(...sides))
+      ?.map((names) => [...new Set(names)].sort(compareNatural).join("+"));
+  const createJoin = (text: string, key: readonly string[]): DomainJoin => ({
+    kind: "filter",
+    domains: [],
+    text,
+    waiver: formatIdentity(JOIN_DOMAINS_WAIVER, key),
+  });
+  // One waiver accepts a peering, however many routers its two tenants have.
+  const tags = findDifferent(listRouterTags)?.sort(compareNatural);
+  if (tags !== undefined)
+    return createJoin(
+      `joins the tenants with route tags ${tags.join(" and ")}`,
+      tags.map((tag) => `tag=${tag}`),
+    );
+  const owners = findDifferent(listRouterOwners);
+  if (owners === undefined) return null;
+  return createJoin(
+    `joins ${a.label} and ${b.label}, which a filter kept apart (owners ${owners.join(" and ")})`,
+    [a, b].flatMap(({ label }) => label.split("/")),
+  );
 }
 
 /** Checks whether two lists have no common item. An empty list does not distinguish a router from another. */
@@ -254,7 +262,7 @@ function describeDomains(tenants: readonly JoinedDomain[]): DomainJoin {
     text: `joins the routing domains of ${domains.map(formatDomain).join(" and ")}`,
     waiver: formatIdentity(
       JOIN_DOMAINS_WAIVER,
-      domains.map((domain) => listNames(domain).join("+")),
+      domains.map((domain) => listTransits(domain).join("+")),
     ),
   };
 }
@@ -286,10 +294,6 @@ function describeTenant(
   return { transitSwitches, transitRouters, zones: [...zones].sort(compareNatural) };
 }
 
-function listNames({ transitSwitches, transitRouters }: JoinedDomain): string[] {
-  return [...transitSwitches, ...transitRouters];
-}
-
 function formatDomain(domain: JoinedDomain): string {
-  return `${listNames(domain).join(", ")} (${domain.zones.join(", ")})`;
+  return `${listTransits(domain).join(", ")} (${domain.zones.join(", ")})`;
 }

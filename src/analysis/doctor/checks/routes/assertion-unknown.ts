@@ -1,6 +1,10 @@
+import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { excuseUnprovedAssertion, toAssertionFinding } from "#analysis/doctor/shared/assertion-findings";
-import { evaluateAssertions } from "#analysis/reachability/assertions";
+import {
+  excuseLostProof,
+  findLostProofs,
+  toAssertionFinding,
+} from "#analysis/doctor/shared/assertion-findings";
 
 export const assertionUnknown = defineCheck({
   code: "IC0654",
@@ -9,8 +13,8 @@ export const assertionUnknown = defineCheck({
   severity: "warning",
   title: "an assertion can be neither proved nor refuted",
   needsPaths: true,
-  validation: "local-harm",
-  excuse: excuseUnprovedAssertion,
+  findInChange: findLostProofs,
+  excuse: excuseLostProof,
   requires: ["icNb", "icSb"],
   find: (deployment) =>
     evaluateAssertions(deployment)

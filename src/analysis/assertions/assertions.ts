@@ -5,18 +5,19 @@ import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/a
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findRoutersByName, getNeutronRouterName, memoizeByIdentity, routerRef } from "#core/model/index";
 import { formatAddress, isPrivate, parsePrefix } from "#core/net/prefix";
+import type { LogicalRouter } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, withMemoization } from "#deployment/state/deployment-state";
+import { findDomainRouter, getDomainState } from "../reachability/domains.ts";
+import { decodeAddress } from "../reachability/packets/encoding.ts";
 import { isDefaultRouteBlock, selectAddresses } from "./asserted-networks.ts";
 import type { AssertedEnd } from "./asserted-traffic.ts";
 import { traceForbiddenTraffic, traceRequiredTraffic } from "./asserted-traffic.ts";
 import type { AssertionOutcome, AssertionState } from "./assertion-outcome.ts";
 import { SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
-import { findDomainRouter, getDomainState } from "./domains.ts";
-import { decodeAddress } from "./packets/encoding.ts";
 import type { RouterLocation } from "./router-addresses.ts";
 
 /** The number of assertions in each state. */
@@ -61,6 +62,7 @@ export function countAssertions(results: readonly AssertionResult[]): AssertionC
 
 /** Returns a sentence such as `ts1: az1/red must not reach az2/blue, but requests are delivered`. */
 export function describeAssertionResult({ key, state, reason }: AssertionResult): string {
+  if (state === "undecided") return `${key}, but this depends on a peer`;
   return `${key}, but ${state === "unknown" ? "this cannot be decided: " : ""}${reason}`;
 }
 
@@ -124,8 +126,7 @@ function locateEnd(
     };
   }
   if (!isLoaded(state)) return { state: "unknown", reason: `zone ${zone} was not read` };
-  const routers = findRoutersByName(groupRoutersByName(state.view).get(name) ?? [], name);
-  const [router, ...others] = routers;
+  const [router, ...others] = findAssertedRouters(deployment, end);
   if (router === undefined || others.length > 0)
     return {
       state: "invalid",
@@ -136,6 +137,13 @@ function locateEnd(
   const located = getDomainState(deployment, own);
   const owner = findDomainRouter(located, { zone, view: state.view, router });
   return { zone, location: { domain: located, zone, owner } };
+}
+
+/** Lists the routers that an end such as `az1/red` names. The list is empty if the zone was not read. */
+export function findAssertedRouters({ loadedZones }: DeploymentState, end: string): LogicalRouter[] {
+  const { zone, router: name } = splitEnd(end);
+  const view = loadedZones.get(zone)?.view;
+  return view === undefined ? [] : findRoutersByName(groupRoutersByName(view).get(name) ?? [], name);
 }
 
 const groupRoutersByName = memoizeByIdentity(({ nb }: ZoneView) =>

@@ -1,7 +1,7 @@
 /** Tests which addresses an assertion covers, and where their packets count as arrived. */
 import { expect, test } from "vitest";
+import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/run-checks";
-import { evaluateAssertions } from "#analysis/reachability/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
@@ -346,6 +346,17 @@ test.for<[string, "errors" | "warnings", object, object]>([
     plan[one].some(({ code }) => code === "IC0654"),
   );
   expect(listsWithCode).toEqual([list]);
+});
+
+test("removing the drop in front of a peer needs a waiver for the assertion", async () => {
+  const buildAlone = (change: Change) => {
+    const { dumps } = addAssertion(change(new Layout()).fixture, { expect: "unreachable" });
+    return new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) });
+  };
+  const before = buildAlone((layout) => layout.policy(LR1, "drop", "ip4"));
+  const after = buildAlone((layout) => layout);
+  const { errors } = await planChange(before, { edits: listEditsBetween(before, after) });
+  expect(errors).toMatchObject([{ code: "IC0654", text: expect.stringMatching(/depends on a peer$/) }]);
 });
 
 test("a scope contains the tenant that an assertion names, but not the tenants that its assertions name", () => {
