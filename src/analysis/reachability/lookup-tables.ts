@@ -89,6 +89,7 @@ export function listPartitions(
     case "protocol":
       return [["service", PROTOCOLS]];
     case "rules":
+    case "chassis":
     case "crossing":
       return [];
   }

@@ -3,10 +3,12 @@
  * and store the result. A later packet is translated only if it is looked up in the same table on the same
  * chassis.
  */
+
 import type { RowRef } from "#core/model/index";
 import { formatAddress, isSameAddress, parseAddress } from "#core/net/prefix";
 import type { TracePacket } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
+import { getLocation, isColocated } from "./chassis-dependencies.ts";
 import { recordLookup } from "./lookups.ts";
 import type { TraceStep } from "./steps.ts";
 import type { TraceState, TrackedConnection } from "./trace-state.ts";
@@ -19,28 +21,23 @@ export interface Translation {
 }
 
 /**
- * Returns the name of a connection tracking table (a conntrack zone) on the packet's current chassis.
+ * Returns the name of a connection tracking table (a conntrack zone).
  * @param owner the UUID of the router or VM port that owns the table
  */
-export function getConnectionTable(
-  { zone, chassis }: TraceState,
-  owner: string,
-  kind: "snat" | "dnat",
-): string {
-  return `${zone.name} ${chassis?.name} ${owner} ${kind}`;
+export function getConnectionTable({ zone }: TraceState, owner: string, kind: "snat" | "dnat"): string {
+  return `${zone.name} ${owner} ${kind}`;
 }
 
-/** Finds the packet's connection, whether or not the packet is already translated. */
-export function findConnection(
-  { connections, packet }: TraceState,
-  table: string,
-): TrackedConnection | undefined {
+/** Finds the packet's connection on its current chassis, whether or not the packet is already translated. */
+export function findConnection(trace: TraceState, table: string): TrackedConnection | undefined {
+  const { connections, packet } = trace;
   return connections.find(
     (one) =>
       one.table === table &&
       [one.original, one.translated].some(
         (known) => isSameFlow(known, packet) || isSameFlow(reversePacket(known), packet),
-      ),
+      ) &&
+      isColocated(trace, one.location, trace),
   );
 }
 
@@ -70,6 +67,7 @@ export function commitConnection(trace: TraceState, table: string, translation?:
   const { packet: original, connections } = trace;
   const created = {
     table,
+    location: getLocation(trace),
     original,
     translated: translation?.packet ?? original,
     row: translation?.row ?? null,

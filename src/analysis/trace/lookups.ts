@@ -11,6 +11,7 @@ import { evaluateMatchRules } from "../routing/match-rules.ts";
 import type { LogicalPorts, TracePacket } from "../routing/packet.ts";
 import { buildMatchContext } from "../routing/packet.ts";
 import { requireValidMatches } from "../routing/uninstalled-rules.ts";
+import type { ChassisDependency } from "./chassis-dependencies.ts";
 import type { TraceObstacle } from "./steps.ts";
 
 export type LookupTable =
@@ -32,6 +33,8 @@ export type LookupTable =
   | { readonly kind: "rules"; readonly rules: readonly MatchRule[]; readonly ports: LogicalPorts }
   /** Connection tracking and routers treat ICMP, TCP and UDP differently. */
   | { readonly kind: "protocol" }
+  /** The trace depends on a chassis, regardless of the packet's fields. */
+  | ({ readonly kind: "chassis" } & ChassisDependency)
   /** The packet leaves the zone for a transit port. Both zones depend on this lookup. */
   | { readonly kind: "crossing"; readonly port: string; readonly chassis: Chassis | null };
 

@@ -4,7 +4,7 @@
  * comments use the stage names that `ovn-sbctl lflow-list` prints.
  */
 
-import { findRedirectChassis, isGatewayRouter } from "#core/model/chassis";
+import { isGatewayRouter } from "#core/model/chassis";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listRouterPorts, memoizePerPass, routerRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases";
@@ -12,6 +12,7 @@ import { isSameAddress } from "#core/net/prefix";
 import type { SettingScope } from "#core/schema/forwarding-settings";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { skipsLoadBalancerReplies } from "../routing/forced-snat.ts";
+import { isColocated, locateGatewayPort } from "./chassis-dependencies.ts";
 import {
   applyConnection,
   bypassTranslation,
@@ -195,11 +196,12 @@ function trackInboundConnection(
 /**
  * Whether the router's load balancers apply on the packet's current chassis, regardless of the ingress port.
  */
-function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: LogicalRouter): boolean {
+function hostsLoadBalancers(trace: TraceState, router: LogicalRouter): boolean {
+  const { view } = trace.zone;
   return (
     isGatewayRouter(router) ||
     listLoadBalancerPorts(view, router).some(
-      (port) => chassis === null || findRedirectChassis(view, port.name)?.name === chassis.name,
+      ({ name }) => trace.chassis === null || isColocated(trace, trace, locateGatewayPort(view, name)),
     )
   );
 }

@@ -33,6 +33,7 @@ import { findTagTenants, isForeignRoute } from "#deployment/tag-tenants";
 import { listRowTenantDomains } from "#deployment/tenant-domains";
 import { explainRoute } from "../explain/explain.ts";
 import { leadsToRouter, lookupRoutes } from "../routing/route-lookup.ts";
+import { recordChassisSettings } from "./chassis-dependencies.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import { recordLookup } from "./lookups.ts";
 import { leaveSwitchPort } from "./switch-pipeline.ts";
@@ -222,6 +223,7 @@ function receive(
   const step = { zone: peer, row: switchRef(ls), from: sender.logical_port, port: name, to: zone.name };
   const arrived = addSteps(updateTrace(before, { zone, chassis }), { kind: "transit", ...step });
   recordLookup(arrived, { kind: "crossing", port: `${step.from} ${name}`, chassis });
+  recordChassisSettings(arrived);
   const fault = listPortFaults(zone, port).at(-1) ?? listUnpublishedChanges(zone, name)[0];
   const checked = fault === undefined ? checkTunnelKeys(arrived, null, name) : addFaults(arrived, fault);
   const remote = view.nbIndexes.switchPortByName.get(step.from);

@@ -33,6 +33,7 @@ import { isEcho } from "../routing/packet.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { hasRouteTable, lookupRoutes } from "../routing/route-lookup.ts";
 import { checkAddedRoutes } from "./added-routes.ts";
+import { locateGatewayPort, recordChassisSettings } from "./chassis-dependencies.ts";
 import { bypassTranslation, findTranslatingRow } from "./connections.ts";
 import { findMatchingVip, lacksBackend } from "./load-balancers.ts";
 import { recordLookup } from "./lookups.ts";
@@ -59,8 +60,10 @@ export function traverseRouter(
     );
   const home = view.sbIndexes.chassisByName.get(getPinnedChassis(router));
   const entered = checkRouterPort(trace, router, port);
-  const chassis = home ?? findRedirectChassis(view, port.name);
-  const here = chassis === undefined ? entered : moveToChassis(entered, chassis, undefined);
+  const { chassis, binding } = home
+    ? { chassis: home, binding: undefined }
+    : locateGatewayPort(view, port.name);
+  const here = chassis === null ? entered : moveToChassis(entered, chassis, undefined, trace.zone, binding);
   const hasOwnSource = !isHairpin && isRouterAddress(view, router, here.packet.source);
   const checked = hasOwnSource ? reportOwnSource(here, router) : here;
   // A packet that returns to the router is followed further, because a loop can be the cause.
@@ -300,7 +303,7 @@ function redirectToGateway(trace: TraceState, port: LogicalRouterPort): TraceSta
   if (binding === undefined) return trace;
   const chassis = findRedirectChassis(view, port.name);
   return chassis === undefined
-    ? updateTrace(addFaults(trace, findGatewayFault(trace.zone, port)), { chassis: null })
+    ? updateTrace(addFaults(trace, findGatewayFault(trace.zone, port)), { chassis: null, binding: undefined })
     : moveToChassis(checkBridgedRedirect(trace, port, chassis), chassis, binding);
 }
 
@@ -310,7 +313,9 @@ function redirectToGateway(trace: TraceState, port: LogicalRouterPort): TraceSta
  */
 function checkBridgedRedirect(trace: TraceState, port: LogicalRouterPort, gateway: Chassis): TraceState {
   const { chassis, zone } = trace;
-  if (REDIRECT_TYPE_OPTION.get(port) !== "bridged" || chassis?._uuid === gateway._uuid) return trace;
+  if (REDIRECT_TYPE_OPTION.get(port) !== "bridged") return trace;
+  recordChassisSettings(trace);
+  if (chassis?._uuid === gateway._uuid) return trace;
   const row = routerPortRef(port);
   const ls = findAttachedSwitch(zone.view, port);
   if (chassis === null || ls === undefined || hasLocalnetPort(zone.view, ls))

@@ -40,6 +40,7 @@ import {
 } from "./acl-connections.ts";
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
+import { recordChassisSettings } from "./chassis-dependencies.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
 import { selectHostPorts } from "./host-ports.ts";
 import type { VipMatch } from "./load-balancers.ts";
@@ -229,7 +230,7 @@ function deliverToNetwork(
     filtered.flatMap((left) => {
       const moved =
         chassis === null
-          ? updateTrace(left, { chassis })
+          ? updateTrace(left, { chassis, binding: undefined })
           : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, undefined);
       const there = applyConnection(moved, getConnectionTable(moved, ANY_HOST_PORT._uuid, "dnat"));
       const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
@@ -340,8 +341,10 @@ function checkGatewayAccess(
 ): TraceState {
   const { chassis, zone } = trace;
   const gateway = findRedirectChassis(zone.view, routerPort.name);
-  if (chassis === null || gateway === undefined || gateway._uuid === chassis._uuid) return trace;
+  if (chassis === null || gateway === undefined) return trace;
   if (findRedirectBinding(zone.view, port.name) !== undefined) return trace;
+  recordChassisSettings(trace);
+  if (gateway._uuid === chassis._uuid) return trace;
   if (hasLocalnetPort(zone.view, ls)) return checkPhysicalCrossing(trace, ls, gateway, true);
   const text =
     `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
@@ -365,10 +368,11 @@ function checkRecirculation(trace: TraceState, ls: LogicalSwitch): TraceState {
     chassis !== null &&
     usesUserspaceDatapath(chassis) &&
     steps.filter(({ kind }) => kind === "nat").length > 1 &&
-    !steps.some(({ kind }) => kind === "tunnel") &&
     tracksConnections(zone.view, ls) &&
     hasBehavior(zone.view, "nat-may-exceed-recirculation-limit");
   if (!isAtRisk) return trace;
+  recordChassisSettings(trace);
+  if (steps.some(({ kind }) => kind === "tunnel")) return trace;
   const text = `NAT and connection tracking on ${ls.name} may exceed the recirculation limit of the userspace datapath on chassis ${chassis.name}`;
   return addObstacle(trace, { cause: "unsupported", text, row: switchRef(ls), certain: false });
 }

@@ -17,6 +17,8 @@ import { toTunnelFault } from "#deployment/tunnel-faults";
 import type { TunnelProblem } from "#deployment/tunnels";
 import { getTunnelKeys, resolveTunnelBetween } from "#deployment/tunnels";
 import type { TracePacket } from "../routing/packet.ts";
+import type { ChassisLocation } from "./chassis-dependencies.ts";
+import { recordChassisSettings, recordTunnel } from "./chassis-dependencies.ts";
 import type { LookupContext } from "./lookups.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { OpenZoneSegment, ZoneSegment } from "./zone-segments.ts";
@@ -25,6 +27,8 @@ import { buildMicroflow, closeSegment } from "./zone-segments.ts";
 /** An entry in a connection tracking table. */
 export interface TrackedConnection {
   readonly table: string;
+  /** Each chassis has its own copy of a table. */
+  readonly location: ChassisLocation;
   /** The packet that created the entry, before and after translation. */
   readonly original: TracePacket;
   readonly translated: TracePacket;
@@ -63,9 +67,7 @@ interface PacketMark {
   readonly kind: "own" | "other" | "shared";
 }
 
-export interface TraceState extends LookupContext {
-  /** The current chassis; null if unknown. */
-  readonly chassis: Chassis | null;
+export interface TraceState extends LookupContext, ChassisLocation {
   readonly steps: readonly TraceStep[];
   /**
    * The connections that this packet created. For a reply, the list also includes the connections that the
@@ -137,6 +139,7 @@ export function updateTrace(trace: TraceState, changes: Partial<TraceState>): Tr
     packet: trace.packet,
     lookups: trace.lookups,
     chassis: trace.chassis,
+    binding: trace.binding,
     steps: trace.steps,
     obstacles: trace.obstacles,
     connections: trace.connections,
@@ -257,15 +260,20 @@ export function leaveZone(trace: TraceState, port: string | null): TraceState {
  * @param chassis a row in the SB of the current zone
  * @param binding the port to which the packet is sent, for the tunnel keys
  * @param receiver the zone of `chassis`; default: the current zone
+ * @param selector the binding that has selected `chassis`; default: `binding`
  */
 export function moveToChassis(
   trace: TraceState,
   chassis: Chassis,
   binding: PortBinding | undefined,
   receiver: ZoneState = trace.zone,
+  selector = binding,
 ): TraceState {
   const { zone, chassis: from } = trace;
-  const there = updateTrace(trace, { chassis });
+  const location = { chassis, binding: selector };
+  const there = updateTrace(trace, location);
+  recordTunnel(trace, location, receiver);
+  if (trace.mark !== null) recordChassisSettings(trace);
   if (from === null ? receiver.name === zone.name : from._uuid === chassis._uuid) return there;
   const row: RowRef = { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
   const keys = getTunnelKeys(zone.view, binding);

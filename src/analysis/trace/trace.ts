@@ -4,6 +4,7 @@ import type { DatabaseName, RowRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isSameAddress } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { DeploymentState, UnavailableDatabase } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
@@ -12,6 +13,7 @@ import { ROUTE_TABLES } from "../explain/index.ts";
 import { suggestFaultFixes } from "../faults/catalog.ts";
 import type { TracePacket, TraceService } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
+import { isColocated } from "./chassis-dependencies.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import { listComponentObstacles, listFailedComponentsOnPath } from "./failed-components.ts";
 import type { Lookup } from "./lookups.ts";
@@ -208,6 +210,7 @@ function traceReplies(
       lookups: request.lookups,
       requestSteps: request.steps,
       chassis,
+      binding: request.binding,
       connections,
       isGuess,
       isAnyHost,
@@ -252,6 +255,7 @@ function traceFrom(
   const trace: TraceState = {
     zone,
     chassis: null,
+    binding: undefined,
     steps: [],
     obstacles: [],
     connections: [],
@@ -280,10 +284,10 @@ function traceFrom(
  * first is kept.
  */
 function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
-  const found = new Map<string, TraceState>();
-  for (const trace of trails) {
+  const found = new Map<string, TraceState[]>();
+  return trails.filter((trace) => {
     const { deliveredTo, packet, connections, isGuess } = trace;
-    if (deliveredTo === null) continue;
+    if (deliveredTo === null) return false;
     const key = [
       deliveredTo.uuid,
       trace.requestPort?.name,
@@ -291,12 +295,18 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
       formatAddress(packet.destination),
       packet.service?.port,
       isGuess,
-      trace.target === null ? "" : trace.chassis?.name,
       ...connections.map(({ table }) => table),
     ].join();
-    if (!found.has(key)) found.set(key, trace);
-  }
-  return [...found.values()];
+    const isSame = (other: TraceState) =>
+      (trace.target === null || isColocated(trace, trace, other)) &&
+      connections.every(({ location }, i) =>
+        isColocated(trace, location, other.connections[i]?.location ?? location),
+      );
+    const similar = getOrCreate(found, key, () => []);
+    if (similar.some(isSame)) return false;
+    similar.push(trace);
+    return true;
+  });
 }
 
 /**

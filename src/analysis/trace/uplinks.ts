@@ -7,6 +7,7 @@ import { hasLocalnetPort, listSwitchPorts } from "#core/model/switch-ports";
 import { ALWAYS_TUNNEL_OPTION, BRIDGE_MAPPINGS_KEY, NETWORK_NAME_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
+import { recordChassisSettings } from "./chassis-dependencies.ts";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle, updateTrace } from "./trace-state.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
@@ -30,6 +31,7 @@ export function checkBridgeMapping(
   port: LogicalSwitchPort,
   chassis = trace.chassis,
 ): TraceState {
+  recordChassisSettings(trace);
   if (chassis === null || hasBridgeMapping(chassis, port)) return trace;
   const network = NETWORK_NAME_OPTION.get(port) ?? "";
   const text = `ovn-bridge-mappings of chassis ${chassis.name} lacks network "${network}" of localnet port ${port.name}`;
@@ -54,12 +56,13 @@ export function checkPhysicalCrossing(
   isRequired = false,
 ): TraceState {
   const { chassis: sender, zone } = trace;
-  if (sender === null || sender._uuid === receiver._uuid) return trace;
   const ports = listLocalnetPorts(zone.view, ls);
   const [first] = ports;
-  if (first === undefined) return trace;
+  if (sender === null || first === undefined) return trace;
   const isConnected = (chassis: Chassis) => ports.some((port) => hasBridgeMapping(chassis, port));
   if (!isRequired && alwaysTunnels(zone.view)) return trace;
+  recordChassisSettings(trace);
+  if (sender._uuid === receiver._uuid) return trace;
   if (!isConnected(sender)) return isRequired ? checkBridgeMapping(trace, first) : trace;
   return isConnected(receiver) ? trace : checkBridgeMapping(trace, first, receiver);
 }
@@ -70,9 +73,9 @@ export function checkPhysicalCrossing(
  */
 export function checkTransitUplink(trace: TraceState, ls: LogicalSwitch): TraceState {
   const { chassis, zone } = trace;
-  const port = listLocalnetPorts(zone.view, ls).find(
-    (one) => chassis === null || hasBridgeMapping(chassis, one),
-  );
+  const ports = listLocalnetPorts(zone.view, ls);
+  if (ports.length > 0) recordChassisSettings(trace);
+  const port = ports.find((one) => chassis === null || hasBridgeMapping(chassis, one));
   if (port === undefined || alwaysTunnels(zone.view)) return trace;
   const text = `transit switch ${ls.name} has localnet port ${port.name}, so a gateway with a bridge mapping for it sends packets to the physical network instead of the tunnel`;
   return reportUnsupported(updateTrace(trace, { openSegment: null }), switchPortRef(port), text);

@@ -87,7 +87,7 @@ function startWalk(deployment: DeploymentState, trace: TraceState, { table, uuid
   const home = sbIndexes.chassisByName.get(getPinnedChassis(router));
   return routePacket(
     deployment,
-    updateTrace(trace, { chassis: home ?? trace.chassis }),
+    home === undefined ? trace : updateTrace(trace, { chassis: home, binding: undefined }),
     router,
     trace.requestPort,
   );
@@ -126,7 +126,7 @@ function startFromVm(deployment: DeploymentState, trace: TraceState, port: Logic
   const chassis = findBoundChassis(view, port.name) ?? null;
   const row = switchPortRef(port);
   const step = { kind: "port", zone, row, switch: ls.name, chassis: chassis?.name ?? null } as const;
-  const begun = addSteps(updateTrace(trace, { chassis }), step);
+  const begun = addSteps(updateTrace(trace, { chassis, binding: undefined }), step);
   const ready = chassis === null ? reportUnboundPort(begun, port) : begun;
   const hops = findFirstHops(deployment, ready, ls);
   if (hops.length > 0)

@@ -24,6 +24,7 @@ import { findSwitchLinkFault, listPortFaults } from "#deployment/port-faults";
 import { findPortOwner } from "#deployment/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { isColocated, locateGatewayPort } from "./chassis-dependencies.ts";
 import { recordLookup } from "./lookups.ts";
 import type { TraceState } from "./trace-state.ts";
 import {
@@ -126,7 +127,13 @@ export function crossTransitSwitch(
     there.type === "switch" && unusable === null
       ? checkReceiverFlows(arrived, owner, findPortSwitch(owner.view, there), chassis, switchPortRef(there))
       : addFaults(arrived, unusable);
-  const moved = updateTrace(received, { zone: owner, chassis: chassis ?? null });
+  const home = locateGatewayPort(owner.view, findPeerRouterPort(owner.view, there)?.name ?? "");
+  const isHome = isColocated(received, { chassis: gateway ?? null, binding }, home);
+  const moved = updateTrace(received, {
+    zone: owner,
+    chassis: chassis ?? null,
+    binding: chassis && (isHome ? home.binding : binding),
+  });
   const come = enterZone(moved, from.name, getPortMac(view, from), getPortMac(view, port));
   // The receiving zone drops a packet that has the wrong MAC.
   return { trace: addFaults(come, findOutdated("mac-mismatch")), port: there };
@@ -182,7 +189,15 @@ export function crossTransitRouter(
   const arrived = checkReceiverFlows(sent, owner, copy, chassis, routerPortRef(port));
   // Do not record the path within the new zone for comparison with ovn-trace(8), because ovn-trace cannot
   // start a trace inside a router.
-  return { trace: updateTrace(arrived, { zone: owner, chassis: chassis ?? null, openSegment: null }), port };
+  return {
+    trace: updateTrace(arrived, {
+      zone: owner,
+      chassis: chassis ?? null,
+      binding: chassis && binding,
+      openSegment: null,
+    }),
+    port,
+  };
 }
 
 /** Records in the trace that the path continues in a zone that could not be identified or read. */

@@ -1,0 +1,73 @@
+/**
+ * The points at which a trace depends on a chassis. After gateway ports have moved, a trace differs only in the names
+ * of its chassis unless one of these has another result, so a stage that reads a chassis must record a dependency.
+ */
+
+import { findRedirectBinding } from "#core/model/chassis";
+import type { ZoneView } from "#core/model/index";
+import type { Chassis, PortBinding } from "#core/schema/sb";
+import type { LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import type { LookupContext } from "./lookups.ts";
+import { recordLookup } from "./lookups.ts";
+
+/** The place of a packet, a port or a connection. */
+export interface ChassisLocation {
+  /** null if unknown. */
+  readonly chassis: Chassis | null;
+  /** The binding that has selected the chassis. Without one, the location cannot move. */
+  readonly binding: PortBinding | undefined;
+}
+
+/** A packet is sent from one location to another. It needs a tunnel unless both are on one chassis. */
+export interface TunnelDependency {
+  readonly on: "tunnel";
+  readonly zone: LoadedZone;
+  readonly receiver: ZoneState;
+  readonly from: ChassisLocation;
+  readonly to: ChassisLocation;
+}
+
+export type ChassisDependency =
+  | TunnelDependency
+  /** Whether two locations are on one chassis. */
+  | { readonly on: "colocation"; readonly from: ChassisLocation; readonly to: ChassisLocation }
+  /** Any other property, such as the datapath type or the bridge mappings. Only a new trace can evaluate it. */
+  | { readonly on: "settings" };
+
+/** Copies the location from a trace, so that a dependency does not retain the trace. */
+export function getLocation({ chassis, binding }: ChassisLocation): ChassisLocation {
+  return { chassis, binding };
+}
+
+/** Returns the location of a distributed gateway port. */
+export function locateGatewayPort(view: ZoneView, port: string): ChassisLocation {
+  const binding = findRedirectBinding(view, port);
+  return { chassis: view.sb.Chassis.follow(binding?.chassis) ?? null, binding };
+}
+
+export function recordTunnel(
+  trace: LookupContext & ChassisLocation,
+  to: ChassisLocation,
+  receiver: ZoneState,
+): void {
+  if (trace.binding === to.binding) return;
+  recordLookup(trace, {
+    kind: "chassis",
+    on: "tunnel",
+    zone: trace.zone,
+    receiver,
+    from: getLocation(trace),
+    to,
+  });
+}
+
+/** Checks whether two locations are on one chassis, and records that the trace depends on the result. */
+export function isColocated(trace: LookupContext, from: ChassisLocation, to: ChassisLocation): boolean {
+  if (from.binding !== to.binding)
+    recordLookup(trace, { kind: "chassis", on: "colocation", from: getLocation(from), to: getLocation(to) });
+  return from.chassis?.name === to.chassis?.name;
+}
+
+export function recordChassisSettings(trace: LookupContext): void {
+  recordLookup(trace, { kind: "chassis", on: "settings" });
+}
