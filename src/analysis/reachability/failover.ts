@@ -5,7 +5,8 @@ import { copyDatabase } from "#core/sync/simulation/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
-import { areGatewaysInterchangeable } from "./gateway-dependencies.ts";
+import type { Rebinding } from "./gateway-moves.ts";
+import { GatewayMove } from "./gateway-moves.ts";
 import type { PathCause } from "./paths.ts";
 import { countPaths } from "./paths.ts";
 import type { ProbedPair, ProbedPaths } from "./probed-paths.ts";
@@ -29,7 +30,7 @@ export interface FailoverLoss {
 
 /**
  * Simulates the loss of each active gateway, which moves all of its ports at once. Only the paths that use these
- * ports are traced again, and only if the standby differs from the active gateway in a way that can affect them.
+ * ports are traced again, and only if the move changes one of their chassis dependencies.
  * The result omits the failovers that all paths survive.
  */
 export function findFailoverLosses(
@@ -42,30 +43,25 @@ export function findFailoverLosses(
 
 function simulateFailovers(deployment: DeploymentState, failovers: readonly PortFailover[]) {
   const losses = new Map<PortFailover, FailoverLoss>();
-  const doubtful = new Set(
-    failovers.filter(
-      ({ port, active, standby }) => !areGatewaysInterchangeable(deployment, port, [active, standby]),
-    ),
-  );
-  if (doubtful.size === 0) return losses;
-  const pathsByKey = groupByKeys(getProbedPairs(deployment), ({ paths }) => [
-    ...new Set(paths.flatMap(listUsageKeys)),
-  ]);
   const byGateway = groupByKeys(failovers, ({ port, active }) => [joinKey(port.zone?.name ?? "", active)]);
   for (const moves of byGateway.values()) {
+    const gatewayMove = new GatewayMove(deployment, listRebindings(deployment, moves));
+    const changed = getProbedPairs(deployment).filter(
+      ({ dependencies }) => !gatewayMove.preserves(dependencies),
+    );
+    const pathsByKey = groupByKeys(changed, ({ paths }) => [...new Set(paths.flatMap(listUsageKeys))]);
     const listPaths = ({ port: { name, zone, router } }: PortFailover) =>
       new Set(
         [name, joinKey(zone?.name ?? "", router?.name ?? "")].flatMap((key) => pathsByKey.get(key) ?? []),
       );
-    const traced = moves.filter((move) => doubtful.has(move));
-    const used = new Set(traced.flatMap((move) => [...listPaths(move)]));
+    const used = new Set(moves.flatMap((move) => [...listPaths(move)]));
     if (used.size === 0) continue;
     const moved = bindToStandbys(deployment, moves);
     const causes = withMemoization(
       moved,
       () => new Map([...used].map((pair) => [pair, listLosses(pair, deployment, moved)])),
     );
-    for (const move of traced) {
+    for (const move of moves) {
       const affected = [...listPaths(move)].flatMap((pair) => causes.get(pair) ?? []);
       const broken = affected.filter(({ cause }) => cause.verdict === "broken");
       const worst = broken.length > 0 ? broken : affected;
@@ -77,7 +73,7 @@ function simulateFailovers(deployment: DeploymentState, failovers: readonly Port
 }
 
 /** Lists the transit ports that a set of paths uses. The ports of an unknown path are represented by its routers. */
-function listUsageKeys({ sources, destinations, results: [results] }: ProbedPaths): string[] {
+export function listUsageKeys({ sources, destinations, results: [results] }: ProbedPaths): string[] {
   const routers = [sources[0], destinations[0]].map((end) => joinKey(end?.zone ?? "", end?.router ?? ""));
   const keys = (results ?? []).flatMap((result) => [
     ...[...result.crossings.values()].flatMap(({ from, to }) => [from.port, to.port]),
@@ -97,7 +93,8 @@ function listLosses(pair: ProbedPair, deployment: DeploymentState, moved: Deploy
   });
 }
 
-function findNewCause(
+/** Returns the most severe cause that a failover adds to the results of a set of paths. */
+export function findNewCause(
   before: readonly (ProbeResult | null)[],
   after: readonly (ProbeResult | null)[],
 ): PathCause | undefined {
@@ -110,33 +107,48 @@ function findNewCause(
   return causes.find(({ verdict }) => verdict === "broken") ?? causes[0];
 }
 
+/** Other zones bind a transit router port to its own chassis, whichever gateway its peer uses. */
+function isPublished({ port }: PortFailover): boolean {
+  return port.kind !== "Transit_Router_Port";
+}
+
+/** Lists the rows that a failover changes in the SB of each zone. */
+function listRebindings({ loadedZones }: DeploymentState, moves: readonly PortFailover[]): Rebinding[] {
+  return [...loadedZones.values()].flatMap((zone) =>
+    moves.flatMap((move) => {
+      const { port, standby } = move;
+      const remote = isPublished(move) ? zone.view.sbIndexes.portByName.get(port.name) : undefined;
+      const binding =
+        port.zone === zone ? findRedirectBinding(zone.view, port.routerPort?.name ?? "") : remote;
+      return binding === undefined ? [] : { zone, binding, chassis: standby };
+    }),
+  );
+}
+
 /** Returns a copy of a state in which all databases bind the ports to their standbys. */
-function bindToStandbys(deployment: DeploymentState, moves: readonly PortFailover[]): DeploymentState {
+export function bindToStandbys(deployment: DeploymentState, moves: readonly PortFailover[]): DeploymentState {
   const icSb = copyDatabase("icSb", deployment.rows.icSb);
-  // Other zones bind a transit router port to its own chassis, whichever gateway its peer uses.
-  const published = moves.filter(({ port }) => port.kind !== "Transit_Router_Port");
   icSb.change(
-    published.flatMap(({ port: { binding }, standby }) =>
-      binding === undefined
-        ? []
-        : { table: "Port_Binding", uuid: binding._uuid, row: { ...binding, gateway: standby } },
-    ),
+    moves
+      .filter(isPublished)
+      .flatMap(({ port: { binding }, standby }) =>
+        binding === undefined
+          ? []
+          : { table: "Port_Binding", uuid: binding._uuid, row: { ...binding, gateway: standby } },
+      ),
   );
   const zones = [...deployment.rows.zones];
-  for (const zone of deployment.loadedZones.values()) {
-    const { view, rows } = zone;
-    const edits = moves.flatMap((move) => {
-      const { port, standby } = move;
-      const remote = published.includes(move) ? view.sbIndexes.portByName.get(port.name) : undefined;
-      const binding = port.zone === zone ? findRedirectBinding(view, port.routerPort?.name ?? "") : remote;
-      if (binding === undefined) return [];
-      const chassis = view.sbIndexes.chassisByName.get(standby)?._uuid ?? null;
-      return { table: "Port_Binding", uuid: binding._uuid, row: { ...binding, chassis, encap: null } };
-    });
-    if (edits.length === 0) continue;
+  for (const [{ name, view, rows }, own] of groupByKeys(listRebindings(deployment, moves), ({ zone }) => [
+    zone,
+  ])) {
     const sb = copyDatabase("sb", rows.sb);
-    sb.change(edits);
-    zones[deployment.getConfigIndex(zone.name)] = { nb: rows.nb, sb };
+    sb.change(
+      own.map(({ binding, chassis: standby }) => {
+        const chassis = view.sbIndexes.chassisByName.get(standby)?._uuid ?? null;
+        return { table: "Port_Binding", uuid: binding._uuid, row: { ...binding, chassis, encap: null } };
+      }),
+    );
+    zones[deployment.getConfigIndex(name)] = { nb: rows.nb, sb };
   }
   return new DeploymentState(deployment.dumps, { icNb: deployment.rows.icNb, icSb, zones });
 }

@@ -7,11 +7,14 @@ import { getOrCreate } from "#core/util/maps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
 import { listNearestTransits, listTransits, preferPrivate } from "#deployment/tenant-transits";
+import type { ChassisDependency } from "../trace/chassis-dependencies.ts";
+import { listChassisDependencies } from "../trace/chassis-dependencies.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import type { DomainState } from "./domains.ts";
 import { groupDomains } from "./domains.ts";
 import type { EndGroup } from "./end-groups.ts";
 import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
+import type { GatewayMove } from "./gateway-moves.ts";
 import { isBehindGateway } from "./hosts.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isSource } from "./networks.ts";
@@ -37,12 +40,14 @@ export interface ProbedPair {
   readonly paths: readonly ProbedPaths[];
   /** The requests that were traced, with their result in each state. */
   readonly classes: readonly Omit<TrafficClass<StateResults>, "packets">[];
+  /** The chassis dependencies of these requests. Empty if the pair was evaluated in several states. */
+  readonly dependencies: readonly ChassisDependency[];
 }
 
 type StateResults = readonly (ProbeResult | null)[];
 
-/** A state to evaluate, with the position of its ends in `PathEnd.states`. */
-type IndexedState = readonly [index: number, deployment: DeploymentState];
+/** A state to evaluate, with the position of its ends in `PathEnd.states`, and any move that turns the first state into it. */
+type IndexedState = readonly [index: number, deployment: DeploymentState, move?: GatewayMove | undefined];
 
 /** The number of packet sets after which they are released. It limits the memory for a domain with many routers. */
 const MAX_RETAINED_SETS = 1_000_000;
@@ -68,16 +73,23 @@ export function comparePairWith(
   ]).paths;
 }
 
-/** Traces the same requests in each state of a deployment. */
+/**
+ * Traces the same requests in each state of a deployment.
+ * @param move the only difference between the first and the second state, if it is known
+ */
 export function probePairs(
   deployments: readonly DeploymentState[],
   isSelected: DomainFilter = () => true,
   isLocalPairSelected: PairFilter = () => false,
+  move?: GatewayMove,
 ): ProbedPair[] {
+  const states = deployments.map(
+    (deployment, i): IndexedState => [i, deployment, i === 1 ? move : undefined],
+  );
   const probeAll = () =>
     groupDomains(deployments)
       .filter((domains) => domains.some(isSelected))
-      .flatMap((domains) => probeDomains(domains, [...deployments.entries()], isLocalPairSelected));
+      .flatMap((domains) => probeDomains(domains, states, isLocalPairSelected));
   return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), probeAll)();
 }
 
@@ -122,23 +134,39 @@ export function probePair(
   { transits, from, to }: Pick<ProbedPair, "transits" | "from" | "to">,
   states: readonly IndexedState[],
 ): ProbedPair {
-  const classes = classifier.classify(from, to, (probe) => traceInStates(probe, states));
+  const dependencies: ChassisDependency[][] = [];
+  const classes = classifier.classify(from, to, (probe) => {
+    const traced = traceInStates(probe, states);
+    if (states.length === 1) dependencies.push(listChassisDependencies(traced.lookups[0]?.lookups ?? []));
+    return traced;
+  });
   const paths = groupPaths(classifier.space, from, to, classes).map(({ sources, destinations, own }) => ({
     transits,
     sources,
     destinations,
     results: states.map((_, i) => (own[0]?.result[i] ? own.flatMap(({ result }) => result[i] ?? []) : null)),
   }));
-  return { transits, from, to, paths, classes: classes.map(({ result, probes }) => ({ result, probes })) };
+  return {
+    transits,
+    from,
+    to,
+    paths,
+    dependencies: dependencies.flat(),
+    classes: classes.map(({ result, probes }) => ({ result, probes })),
+  };
 }
 
 /** Traces a request in each state. The result is null in a state that lacks its path. */
 export function traceInStates(probe: Probe, states: readonly IndexedState[]): TracedRequest<StateResults> {
   const lookups: { domain: DomainState; lookups: Lookup[] }[] = [];
   const isChange = states.some(([i]) => i > 0);
-  const result = states.map(([i, deployment]) => {
+  const result: (ProbeResult | null)[] = [];
+  const evaluate = ([i, deployment, move]: IndexedState) => {
     const ends = findPathEnds(probe.from.states[i], probe.to.states[i]);
     if (ends === null) return findUnreadDatabase(deployment, probe);
+    const [earlier, recorded] = [result[0], lookups[0]?.lookups];
+    const moved = earlier && recorded && move?.relocate(earlier, listChassisDependencies(recorded));
+    if (moved) return moved;
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
     const [source, destination] = ends;
@@ -147,7 +175,8 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
     const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);
     return { ...probed, delivery };
-  });
+  };
+  for (const state of states) result.push(evaluate(state));
   return { result, lookups, getKey: () => result.map((one) => one && getResultKey(one)).join() };
 }
 

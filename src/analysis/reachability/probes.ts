@@ -210,7 +210,8 @@ function selectCauses(
   return mayArrive ? [...forward, ...back.filter(({ cause }) => cause !== "address-unknown")] : forward;
 }
 
-function isIntended({ verdict }: Pick<PathCause, "verdict">): boolean {
+/** Checks whether the configuration stops the traffic on purpose. */
+export function isIntended({ verdict }: Pick<PathCause, "verdict">): boolean {
   return verdict === "blocked" || verdict === "not-connected";
 }
 
@@ -271,7 +272,8 @@ function listCrossings({ steps }: PacketPath): PathCrossing[] {
   });
 }
 
-function getCrossingKey({ transit, from, to }: PathCrossing): string {
+/** Returns the key of a crossing in `ProbeResult.crossings`. */
+export function getCrossingKey({ transit, from, to }: PathCrossing): string {
   return joinKey(transit, ...[from, to].flatMap(({ zone, port, gateway }) => [zone, port, gateway ?? ""]));
 }
 

@@ -4,6 +4,7 @@ import { getOrCreate } from "#core/util/maps";
 import { listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones } from "#deployment/state/deployment-state";
+import { findGatewayMove } from "./gateway-moves.ts";
 import { selectChangedLocalPairs } from "./local-pairs.ts";
 import type {
   PathCause,
@@ -99,16 +100,19 @@ export interface PathPrediction {
  * Afterwards, `analyzeReachability` returns the paths of the selected domains for both states, without tracing again.
  *
  * @param isSelected selects the domains in which the states can differ; default: all
+ * @param onlyMovesPorts whether the states differ only in the gateways of their ports, so that they can share traces
  */
 export function predictReachability(
   before: DeploymentState,
   after: DeploymentState,
   isSelected?: DomainFilter,
+  onlyMovesPorts = false,
 ): PathPrediction {
   const all = probePairs(
     [before.withOptionalIc(), after.withOptionalIc()],
     isSelected,
     selectChangedLocalPairs(before),
+    onlyMovesPorts ? findGatewayMove(before, after) : undefined,
   );
   for (const [index, state] of [before, after].entries())
     analyses.set(state, buildReachability(state.withOptionalIc(), all, index));

@@ -7,7 +7,7 @@ import { findRedirectBinding } from "#core/model/chassis";
 import type { ZoneView } from "#core/model/index";
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import type { LoadedZone, ZoneState } from "#deployment/state/deployment-state";
-import type { LookupContext } from "./lookups.ts";
+import type { Lookup, LookupContext } from "./lookups.ts";
 import { recordLookup } from "./lookups.ts";
 
 /** The place of a packet, a port or a connection. */
@@ -70,4 +70,8 @@ export function isColocated(trace: LookupContext, from: ChassisLocation, to: Cha
 
 export function recordChassisSettings(trace: LookupContext): void {
   recordLookup(trace, { kind: "chassis", on: "settings" });
+}
+
+export function listChassisDependencies(lookups: readonly Lookup[]): ChassisDependency[] {
+  return lookups.map(({ table }) => table).filter((table) => table.kind === "chassis");
 }

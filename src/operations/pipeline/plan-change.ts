@@ -1,6 +1,6 @@
 import { diagnoseChange, findInconsistentZones, isZoneRenamed } from "#analysis/doctor/index";
 import { selectChangedDomains } from "#analysis/reachability/changed-domains";
-import { dependsOnMovedPort } from "#analysis/reachability/gateway-dependencies";
+import { dependsOnMovedPort } from "#analysis/reachability/gateway-moves";
 import { predictReachability } from "#analysis/reachability/index";
 import type { DomainFilter } from "#analysis/reachability/probed-paths";
 import { SCHEMAS } from "#core/model/index";
@@ -113,10 +113,19 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
   // The baseline omits the databases of a retired zone, and therefore the paths that it loses.
   const before = retiredZones.some((name) => deployment.loadedZones.has(name)) ? deployment : baseline.state;
   await yieldToIo();
-  const isAffected = selectAffectedDomains(before, after, diff, request);
+  const isMove = movesOnlyPorts(request, diff);
+  // The databases of a retired zone are omitted, although their rows are the same.
+  const isAffected: DomainFilter =
+    retiredZones.length > 0
+      ? () => true
+      : isMove
+        ? (domain) => dependsOnMovedPort(domain, after)
+        : selectChangedDomains(before, after);
   // The analysis matches networks by the name of their zone, and a name does not affect traffic.
   const paths =
-    converged && !isZoneRenamed(before, after) ? predictReachability(before, after, isAffected) : null;
+    converged && !isZoneRenamed(before, after)
+      ? predictReachability(before, after, isAffected, isMove)
+      : null;
   const diagnosis = await diagnoseChange({
     current: deployment,
     baseline: baseline.state,
@@ -196,18 +205,15 @@ async function findJoinsWithoutDrains(
   return findDomainJoins(before, after, routed, recovering);
 }
 
-/** Selects the routing domains whose paths a change can affect. */
-function selectAffectedDomains(
-  before: DeploymentState,
-  after: DeploymentState,
+/** Checks whether a change has no other effect on forwarding than binding ports to other gateways. */
+function movesOnlyPorts(
+  { changesOnlyPriorities }: ChangeRequest,
   { added, removed }: ForwardingDiff,
-  { changesOnlyPriorities, retiredZones = [] }: ChangeRequest,
-): DomainFilter {
-  // The databases of a retired zone are omitted, although their rows are the same.
-  if (retiredZones.length > 0) return () => true;
-  const onlyMovesPorts =
-    changesOnlyPriorities && [...added.values(), ...removed.values()].every(({ kind }) => kind === "gateway");
-  return onlyMovesPorts ? (domain) => dependsOnMovedPort(domain, after) : selectChangedDomains(before, after);
+): boolean {
+  return (
+    changesOnlyPriorities === true &&
+    [...added.values(), ...removed.values()].every(({ kind }) => kind === "gateway")
+  );
 }
 
 /** Returns the zones that have no port in IC-SB, or whose rows do not match the IC databases. */

@@ -58,9 +58,13 @@ export function expectPathsOfEveryPair(deployment: DeploymentState): void {
 }
 
 /** Checks that the prediction for a change, and the paths of both states, are the same as in the reference. */
-export function expectPredictionOfEveryPair(before: DeploymentState, after: DeploymentState): void {
+export function expectPredictionOfEveryPair(
+  before: DeploymentState,
+  after: DeploymentState,
+  onlyMovesPorts = false,
+): void {
   const [old, now] = [copyState(before), copyState(after)];
-  const actual = describePrediction(predictReachability(old, now));
+  const actual = describePrediction(predictReachability(old, now, undefined, onlyMovesPorts));
   const states = [before, after].map((one) => copyState(one).withOptionalIc());
   const pairs = traceEveryPair(states, selectChangedLocalPairs(before));
   expect(actual).toEqual(describePrediction(buildPrediction(pairs)));

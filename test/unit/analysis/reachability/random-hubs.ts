@@ -31,7 +31,13 @@ export function createTenantRouter(separation: Separation, n: number, i: number)
   return { networks: [`10.${i}.${n}.1/24`], transitOptions: SEPARATIONS[separation](i) };
 }
 
-function generateRouter(random: () => number, separation: Separation, n: number, i: number): HubRouter {
+/** Returns tenant I's router in zone N, with random rules. */
+export function generateRouter(
+  random: () => number,
+  separation: Separation,
+  n: number,
+  i: number,
+): HubRouter {
   const pick = <T>(...values: T[]) => pickRandom(random, values);
   const rarely = <T>(create: () => T) => (random() < 0.12 ? [create()] : []);
   const network = (zone = pick(1, 2)) => `10.${pick(...TENANTS)}.${zone}`;

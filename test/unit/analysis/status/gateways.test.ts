@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { TrafficClassifier } from "#analysis/reachability/traffic-classes";
+import { GatewayMove } from "#analysis/reachability/gateway-moves";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
 import { TRACE_TABLES } from "#analysis/trace/index";
 import { formatGatewayList } from "#commands/icctl/gateway/list-format";
@@ -174,13 +174,13 @@ const moveVm =
 
 test.each<[string, Mutation[], string, boolean]>([
   ["an equivalent standby", [], "redundant", false],
-  ["a VM on the active gateway", [moveVm("gw1")], "redundant", true],
-  ["a VM on the standby", [moveVm("gw3")], "redundant", true],
+  ["a VM on the active gateway", [moveVm("gw1")], "redundant", false],
+  ["a VM on the standby", [moveVm("gw3")], "redundant", false],
   [
     "a standby with the userspace datapath",
     [setChassis("gw3", { other_config: { "is-interconn": "true", "datapath-type": "netdev" } })],
     "redundant",
-    true,
+    false,
   ],
   [
     "a hypervisor that reaches only the active gateway",
@@ -200,14 +200,17 @@ test.each<[string, Mutation[], string, boolean]>([
     "no-failover",
     true,
   ],
-])("traces a failover only if the gateways can differ: %s", (_, mutations, state, isTraced) => {
+])("traces a failover only if it changes a dependency of a path: %s", (_, mutations, state, isTraced) => {
   const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
   const chassis = [addChassis("gw3", "registered"), addChassis("hv5", "hypervisor")];
   for (const mutate of [...chassis, assign("gw1", "gw3"), moveVm("hv5"), ...mutations]) mutate(fixture);
-  const classify = vi.spyOn(TrafficClassifier.prototype, "classify");
-  onTestFinished(() => classify.mockRestore());
+  const preserves = vi.spyOn(GatewayMove.prototype, "preserves");
+  onTestFinished(() => preserves.mockRestore());
   const [port] = listGateways(new DeploymentState(fixture.dumps)).ports;
-  expect([port?.state, classify.mock.calls.length > 0]).toEqual([state, isTraced]);
+  expect([port?.state, preserves.mock.results.some(({ value }) => value === false)]).toEqual([
+    state,
+    isTraced,
+  ]);
 });
 
 test("reports a failed controller and ovn-northd although no port has a standby", () => {
