@@ -150,16 +150,8 @@ export function findRowPortName({ ic }: DeploymentState, { table, uuid, name }: 
   return route && findAdvertisingPort(ic, route)?.logical_port;
 }
 
-/** Lists the tenants that the routers with a name have on one switch. The list is empty if the zone was not read. */
-export function listRouterTenants(
-  deployment: DeploymentState,
-  transit: string,
-  zone: string,
-  name: string,
-): TagTenant[] {
-  if (findTagTenants(deployment, transit) === null) return [];
+/** Lists the tenants that the routers with a name have. The list is empty if the zone was not read. */
+export function listRouterTenants(deployment: DeploymentState, zone: string, name: string): TagTenant[] {
   const routers = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(name) ?? [];
-  return routers
-    .flatMap((router) => listRowTenantPorts(deployment, routerRef(router)))
-    .filter((port) => port.transit === transit);
+  return routers.flatMap((router) => listRowTenantPorts(deployment, routerRef(router)));
 }

@@ -1,5 +1,5 @@
 import type { CronJob } from "#core/model/cron-job";
-import { IC_DATABASES } from "#core/model/index";
+import { IC_DATABASES, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { reportProgress } from "#core/util/progress";
 import { SEVERITIES } from "#core/util/severity";
@@ -23,7 +23,8 @@ import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
 import { describeCause } from "../reachability/descriptions.ts";
-import type { PathGroup, PathSet } from "../reachability/paths.ts";
+import type { PathGroup, PathNetwork, PathSet } from "../reachability/paths.ts";
+import { splitByRouter } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import { countByVerdict } from "../reachability/summary.ts";
@@ -285,18 +286,24 @@ function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGr
   const listZones = ({ sources, destinations }: PathGroup) =>
     [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""].filter((zone) => !isPeer(zones.get(zone)));
   const readable = groups.filter((group) => listZones(group).every((zone) => loadedZones.has(zone)));
+  if (!readable.some(({ verdict }) => verdict === "unknown")) return [];
   const owners = new Map<string, Pick<SkippedChecks, "transit" | "tag">>();
+  const getTenants = memoizeByIdentity(({ zone, router }: PathNetwork) =>
+    groupByKeys(router === null ? [] : listRouterTenants(deployment, zone, router), ({ transit }) => [
+      transit,
+    ]),
+  );
   const listOwners = ({ transits, sources, destinations, verdict }: PathGroup) =>
     transits.flatMap((transit) => {
-      const tenants = [sources[0], destinations[0]].flatMap((end) =>
-        end?.router ? listRouterTenants(deployment, transit, end.zone, end.router) : [],
+      const tenants = [sources[0], destinations[0]].flatMap(
+        (end) => (end && getTenants(end).get(transit)) ?? [],
       );
       // A blocked path to another tenant does not show that a tenant's own paths can be evaluated.
       if (verdict === "blocked" && new Set(tenants.map(formatTenant)).size > 1) return [];
       for (const one of tenants) owners.set(formatTenant(one), { transit, tag: one.tag });
       return tenants.length === 0 ? [transit] : [...new Set(tenants.map(formatTenant))];
     });
-  return [...groupByKeys(readable, listOwners)].flatMap(([name, own]) => {
+  return [...groupByKeys(readable.flatMap(splitByRouter), listOwners)].flatMap(([name, own]) => {
     if (own.some(({ verdict }) => verdict !== "unknown")) return [];
     const cause = own[0]?.causes[0];
     const reason = `no path over ${name} can be evaluated${cause ? `: ${describeCause(cause)}` : ""}`;

@@ -81,7 +81,7 @@ export function buildRuleResults(
  * Returns a more specific reason when a route is rejected because an option is disabled, but enabling the
  * option would be the wrong fix.
  */
-function refineReason(zone: LoadedZone, { reason, decidedBy }: RouteRejection): RouteReason {
+export function refineReason(zone: LoadedZone, { reason, decidedBy }: RouteRejection): RouteReason {
   if (reason === "advertising-off" && isDrained(zone.view)) return "zone-drained";
   if (decidedBy?.option === undefined) return reason;
   const isSupported = supportsOption(detectController(zone), decidedBy.option, decidedBy.table);

@@ -8,7 +8,7 @@ import type { LogicalRouter } from "#core/schema/nb";
 import { findConnectedRouter } from "#deployment/resolved-ports";
 import { findRouteTenant } from "#deployment/tag-tenants";
 import { hasTagTenants } from "#deployment/tenant-domains";
-import type { RoutePath } from "../explain/index.ts";
+import type { AdvertiseResult } from "../explain/index.ts";
 import { leadsToRouter } from "../routing/route-lookup.ts";
 import type { PacketPath, TraceStep } from "../trace/index.ts";
 import type { RouterStep } from "../trace/missed-routes.ts";
@@ -72,7 +72,7 @@ function getLastZone({ steps }: PacketPath): string | undefined {
 
 /** Distinguishes the route to a network from the routes of other tenants that have the same prefix. */
 export function isRouteToNetwork(
-  { zone, router: name, advertised }: RoutePath,
+  { zone, router: name, advertised }: AdvertiseResult,
   target: LocatedNetwork,
 ): boolean {
   if (zone !== target.zone) return false;

@@ -15,7 +15,7 @@ export type {
   PathVerdict,
   ReachabilityChange,
 } from "./paths.ts";
-export { countPaths, isBroken, PATH_VERDICTS } from "./paths.ts";
+export { countPaths, isBroken, PATH_VERDICTS, splitByRouter } from "./paths.ts";
 export {
   analyzeReachability,
   compareReachability,

@@ -2,6 +2,8 @@
 
 import type { Fault, FaultKind } from "#core/model/faults";
 import { joinKey } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import { compareNatural } from "#core/util/natural-order";
 import type { Fix } from "#core/util/problem";
 import type { TraceObstacle } from "../trace/steps.ts";
 
@@ -50,7 +52,11 @@ export interface PathCause extends Pick<TraceObstacle, "zone" | "text" | "row" |
   readonly trace: readonly string[] | null;
 }
 
-/** Networks that the routers treat alike. Each source and each destination form one path. */
+/**
+ * Networks that the routers treat alike. Each source and each destination form one path. The sources belong to one
+ * router or switch, and the destinations to one zone. They belong to several routers only if the configuration stops
+ * all requests in the source's zone, so that the verdict is `blocked` or `not-connected`.
+ */
 export interface PathSet {
   readonly sources: readonly PathNetwork[];
   readonly destinations: readonly PathNetwork[];
@@ -64,7 +70,10 @@ export interface PathGroup extends PathSet {
    */
   readonly transits: readonly string[];
   readonly verdict: PathVerdict;
-  /** The causes of the verdict, followed by the less severe causes. Empty if the paths are reachable. */
+  /**
+   * The causes of the verdict, followed by the less severe causes. Empty if the paths are reachable. Their texts and
+   * `trace` arguments are those of one of the paths.
+   */
   readonly causes: readonly PathCause[];
   /** The gateways and transit switches that the working traffic uses. */
   readonly crossings: readonly PathCrossing[];
@@ -121,6 +130,19 @@ export interface ReachabilityChange extends PathSet {
 /** Returns the number of paths in a set. */
 export function countPaths({ sources, destinations }: PathSet): number {
   return sources.length * destinations.length;
+}
+
+/** Orders networks by zone, router and prefix. */
+export function compareNetworks(a: PathNetwork | undefined, b: PathNetwork | undefined): number {
+  const compare = (field: "zone" | "router" | "prefix") =>
+    a?.[field] === b?.[field] ? 0 : compareNatural(a?.[field] ?? "", b?.[field] ?? "");
+  return compare("zone") || compare("router") || compare("prefix");
+}
+
+/** Divides a set into one set for each router among its destinations. */
+export function splitByRouter<T extends PathSet>(set: T): T[] {
+  const lists = [...groupByKeys(set.destinations, ({ router }) => [router]).values()];
+  return lists.length === 1 ? [set] : lists.map((destinations) => ({ ...set, destinations }));
 }
 
 /** Checks whether a verdict means that traffic is lost because of a fault. */

@@ -22,8 +22,10 @@ import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space
 import { NO_PACKETS } from "./packets/packet-space.ts";
 import { SetTree } from "./packets/set-tree.ts";
 import type { PathGroup, PathNetwork } from "./paths.ts";
+import { compareNetworks } from "./paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { createFailure, getResultKey, runProbe } from "./probes.ts";
+import { StoppedPairs } from "./stopped-pairs.ts";
 import type { Probe, TracedRequest, TrafficClass } from "./traffic-classes.ts";
 import { TrafficClassifier } from "./traffic-classes.ts";
 
@@ -37,6 +39,8 @@ export interface ProbedPair {
   readonly transits: readonly string[];
   readonly from: EndGroup;
   readonly to: EndGroup;
+  /** Further groups for which the results of `to` hold. Their networks are among the destinations of `paths`. */
+  readonly others?: readonly EndGroup[];
   readonly paths: readonly ProbedPaths[];
   /** The requests that were traced, with their result in each state. */
   readonly classes: readonly Omit<TrafficClass<StateResults>, "packets">[];
@@ -101,16 +105,22 @@ function probeDomains(
   return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
     let classifier = new TrafficClassifier(family);
     const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
-    return sources.flatMap((from) =>
-      groups
+    // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
+    const destinations = groups.toSorted((a, b) => compareNetworks(a.networks[0], b.networks[0]));
+    return sources.flatMap((from) => {
+      const stopped = new StoppedPairs((probe) => traceInStates(probe, states));
+      return destinations
         .filter((to) => areTenantsLinked(from, to))
         .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
         .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
-        .map((to) => {
+        .flatMap((to) => {
           if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
-          return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
-        }),
-    );
+          if (stopped.addDestination(classifier, to)) return [];
+          return stopped.addPair(
+            probePair(classifier, { transits: listPathTransits(from, to), from, to }, states),
+          );
+        });
+    });
   });
 }
 
@@ -174,7 +184,7 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
     if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
     const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);
-    return { ...probed, delivery };
+    return { ...probed, delivery, isStoppedAtSource: false };
   };
   for (const state of states) result.push(evaluate(state));
   return { result, lookups, getKey: () => result.map((one) => one && getResultKey(one)).join() };

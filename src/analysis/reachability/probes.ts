@@ -6,7 +6,7 @@ import { formatAddress } from "#core/net/prefix";
 import { reportProgress } from "#core/util/progress";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { MatchRule } from "../routing/match-rules.ts";
-import type { PacketPath, TraceEndpoint, TraceService } from "../trace/index.ts";
+import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
@@ -29,6 +29,8 @@ export interface ProbeResult {
   readonly delivery?: Delivery;
   /** Whether a working branch is partly in a peer. */
   readonly usesPeer?: boolean;
+  /** Whether the configuration stops all branches of the request before they depend on the destination's location. */
+  readonly isStoppedAtSource?: boolean;
   /** The causes of the branches that fail or may fail. */
   readonly causes: readonly PathCause[];
   /** The crossings of the branches that work, by a key that identifies the crossing. */
@@ -86,7 +88,7 @@ export function runProbe(
 ): ProbeResult {
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
-  if (skipped !== null) return createFailure(skipped);
+  if (skipped !== null) return { ...createFailure(skipped), isStoppedAtSource: true };
   const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
   const traced = tracePacket(
     deployment,
@@ -112,7 +114,10 @@ export function runProbe(
   const delivery = DELIVERIES.find((one) => deliveries.includes(one));
   // A reply to an SNAT address does not need a route to the client's network.
   const repliesToClient = traced.return.destination === traced.forward.source;
-  const replies = traced.return.paths
+  // The reply cannot affect the result of a request that is stopped by intent.
+  const isStopped = requests.every((cause) => cause !== null && isIntended(cause));
+  const isStoppedAtSource = isStopped && !traced.forward.paths.some(({ steps }) => steps.some(seeksHost));
+  const replies = (isStopped ? [] : traced.return.paths)
     .map((path) => [
       ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply") : []),
       ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),
@@ -123,19 +128,26 @@ export function runProbe(
   const works = requests.includes(null) && replies.includes(null);
   // The replies to a shared network return only if the request is translated.
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
-  if (shared !== null) return { ...createFailure(shared), delivery };
+  if (shared !== null) return { ...createFailure(shared), delivery, isStoppedAtSource };
   for (const lookup of listFaultyPolicyLookups(causes, lookups)) lookups.push(lookup);
   const paths = [...traced.forward.paths, ...traced.return.paths];
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
   return {
     works,
     delivery,
+    isStoppedAtSource,
     usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
     crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
     ...(works && causes.length > 0 && { routes: paths.map(getRoutesKey).sort().join() }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
+}
+
+/** Checks whether a step passes a packet to another zone, to another address, or to a host on a connected network. */
+function seeksHost(step: TraceStep): boolean {
+  if (step.kind === "router") return step.route?.kind === "connected";
+  return step.kind === "transit" || isDestinationTranslation(step);
 }
 
 /** Returns the filter that blocks a branch, if there is one, and records that the result depends on the filters. */

@@ -6,7 +6,7 @@ import { listAttachedRouters } from "#deployment/tenant-transits";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
 import { explainMissingRoute } from "../trace/missed-routes.ts";
 import { findRouteFilter, hasRouteFault } from "./causes.ts";
-import type { PathRouter } from "./end-groups.ts";
+import type { EndGroup, PathRouter } from "./end-groups.ts";
 import { findTenantRow, isRouteToNetwork } from "./filtered-paths.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import type { PathNetwork } from "./paths.ts";
@@ -37,9 +37,13 @@ interface ComparedRequests {
 
 /** Lists the pairs whose requests are routed in the second of two states. Each direction is a pair of its own. */
 export function listRoutedPairs(probed: readonly ProbedPair[]): RouterPair[] {
-  const byPair = groupByKeys(probed, ({ from: { router: a }, to: { router: b } }) =>
-    a && b ? [joinKey(a.zone, a.uuid, b.zone, b.uuid)] : [],
-  );
+  const listKeys = ({ router: a }: EndGroup, { router: b }: EndGroup) =>
+    a && b ? [joinKey(a.zone, a.uuid, b.zone, b.uuid)] : [];
+  const byPair = groupByKeys(probed, ({ from, to }) => listKeys(from, to));
+  // Stopped requests matter only if other requests between the same routers were traced.
+  for (const pair of probed)
+    for (const to of pair.others ?? [])
+      for (const key of listKeys(pair.from, to)) byPair.get(key)?.push({ ...pair, to });
   return [...byPair.values()].flatMap((own): RouterPair[] => {
     const [from, to] = [own[0]?.from.router, own[0]?.to.router];
     // The filters of a peer are not visible. Only a reply shows that the configured zones expect its requests.

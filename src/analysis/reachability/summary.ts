@@ -3,7 +3,7 @@ import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { PathCause, PathGroup, PathNetwork, PathSet, PathVerdict, Reachability } from "./paths.ts";
-import { countPaths, getCauseKey, PATH_VERDICTS } from "./paths.ts";
+import { compareNetworks, countPaths, getCauseKey, PATH_VERDICTS } from "./paths.ts";
 
 /** The number of paths that have each verdict. */
 export type PathCounts = Readonly<Record<PathVerdict, number>>;
@@ -61,7 +61,7 @@ export function sortPathSets<T extends PathSet>(sets: readonly T[]): T[] {
   // Many sets share a list of networks.
   const lists = new Map<readonly PathNetwork[], readonly PathNetwork[]>();
   const sortList = (list: readonly PathNetwork[]) => {
-    const sorted = lists.get(list) ?? list.toSorted((a, b) => compareNatural(a.prefix, b.prefix));
+    const sorted = lists.get(list) ?? list.toSorted(compareNetworks);
     lists.set(list, sorted);
     return sorted;
   };
@@ -79,7 +79,7 @@ function comparePathSets(a: PathSet, b: PathSet): number {
   return 0;
 }
 
-/** Returns the zones of a set. All sources of a set belong to one router or switch, as do all destinations. */
+/** Returns the zones of a set. */
 function getZones(set: PathSet | undefined): [from: string, to: string] {
   return [set?.sources[0]?.zone ?? "", set?.destinations[0]?.zone ?? ""];
 }

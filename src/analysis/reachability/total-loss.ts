@@ -3,13 +3,14 @@
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { PathCause, PathGroup, PathNetwork } from "./paths.ts";
+import { splitByRouter } from "./paths.ts";
 
 /**
  * Returns a test for the paths that are part of a total loss: in one direction between two routers that route to each
  * other, some path is broken, and none works, is unknown or ends at a peer. The routers of a peer count as one.
  */
 export function createTotalLossTest(groups: readonly PathGroup[]): (group: PathGroup) => boolean {
-  const byDirection = groupByKeys(groups, ({ sources: [from], destinations: [to] }) =>
+  const byDirection = groupByKeys(groups.flatMap(splitByRouter), ({ sources: [from], destinations: [to] }) =>
     isOfRouter(from) && isOfRouter(to) ? [getDirectionKey(from, to)] : [],
   );
   const selectDirections = (isSelected: (own: readonly PathGroup[]) => boolean) =>

@@ -142,6 +142,31 @@ export class TrafficClassifier {
     return [...classes.values()];
   }
 
+  /**
+   * Returns a test for the destinations that the source's zone treats like those of some requests that stay in it,
+   * for each client and service. The reason why a route is missing is not compared.
+   */
+  createLookupTest(
+    from: EndGroup,
+    traces: readonly (Pick<TracedRequest<unknown>, "lookups"> & { readonly probe: Probe })[],
+  ): (to: EndGroup) => boolean {
+    const { space } = this;
+    let differing = NO_PACKETS;
+    for (const { probe, lookups } of traces) {
+      const forward = lookups.map((state) => ({
+        ...state,
+        lookups: state.lookups.filter(
+          ({ table, packet }) => !packet.isReply && table.kind !== "advertisements",
+        ),
+      }));
+      const part = this.#findPart(from, {}, probe, forward, "client");
+      const expected = space.substitute(part, "server", encodeAddress(probe.destination));
+      const own = space.unite(space.subtract(part, expected), space.subtract(expected, part));
+      differing = space.unite(differing, space.project(own, "client", from.addresses));
+    }
+    return (to) => space.intersect(differing, this.#toSet("server", to.addresses)) === NO_PACKETS;
+  }
+
   #getTraffic(from: EndGroup, to: EndGroup): PacketSet {
     const { space } = this;
     const served = getOrCreate(this.#sets.server, to, () =>
@@ -172,7 +197,7 @@ export class TrafficClassifier {
    */
   #findPart(
     from: Pick<EndGroup, "zone"> & Partial<EndGroup>,
-    to: EndGroup,
+    to: Partial<EndGroup>,
     probe: Probe,
     states: TracedRequest<unknown>["lookups"],
     side: "client" | "server",

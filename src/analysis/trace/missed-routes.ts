@@ -154,7 +154,7 @@ export function hasTransitPort(view: ZoneView, router: LogicalRouter | undefined
 }
 
 /** Whether an endpoint is on a switch with a localnet port, and may therefore be reachable through an uplink. */
-function isOnPhysicalNetwork(
+export function isOnPhysicalNetwork(
   deployment: DeploymentState,
   { zone, row }: NonNullable<TraceEndpoint["at"]>,
   address: string,

@@ -117,6 +117,7 @@ async function deleteRoutes(random: () => number, simulation: SimulatedDeploymen
     [...rows].sort((a, b) => getKey(a).localeCompare(getKey(b))).filter(() => random() < 0.1);
   await simulation.apply({
     database: "icSb",
+    zone: null,
     fill: (txn) => {
       for (const { _uuid } of select(txn.rows("Route"), (row) => row.ip_prefix + row.nexthop))
         txn.delete("Route", _uuid);

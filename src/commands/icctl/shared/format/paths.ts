@@ -1,7 +1,7 @@
 /** Lists the paths of a cause or of a change, for `reachability` and `snapshot diff`. */
 
 import type { PathSet } from "#analysis/reachability/index";
-import { countAllPaths, describePathSet } from "#analysis/reachability/index";
+import { countAllPaths, describePathSet, splitByRouter } from "#analysis/reachability/index";
 import { shortenList } from "#commands/shared/format/shorten";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
@@ -23,10 +23,11 @@ export interface PathListOptions {
  * @param trace the arguments of the command, or null to omit the command
  */
 export function formatPathLines(
-  sets: readonly PathSet[],
+  all: readonly PathSet[],
   trace: readonly string[] | null,
   { verbose, from }: PathListOptions,
 ): string[] {
+  const sets = all.flatMap(splitByRouter);
   const shown = verbose === true ? sets : sets.slice(0, MAX_LISTED_SETS);
   const more = countAllPaths(sets.slice(shown.length));
   const source = from?.map((file) => `--from=${file}`) ?? [];

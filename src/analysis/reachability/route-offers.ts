@@ -1,0 +1,169 @@
+/**
+ * Determines whether a router lacks the routes to two networks for the same reason, without explaining either route.
+ * The keys cover the inputs of `explainRoute` that can affect a verdict, and omit the prefix and its router.
+ */
+
+import { joinKey, memoizeByIdentity, networkKey } from "#core/model/index";
+import { formatPrefix } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import {
+  DISCARD_WARNINGS,
+  findLearnRejection,
+  listAdvertisablePrefixes,
+  listLearningPorts,
+} from "#core/sync/reconcilers/index";
+import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
+import type { DomainRows } from "#deployment/domain-rows";
+import { getDomainRows, listRouterDomains } from "#deployment/domain-rows";
+import type { RoutingDomain } from "#deployment/routing-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { withMemoization } from "#deployment/state/deployment-state";
+import type { TagTenant } from "#deployment/tag-tenants";
+import { findRouteTenant } from "#deployment/tag-tenants";
+import { includesTenant, listRowTenantDomains } from "#deployment/tenant-domains";
+import type { AdvertiseResult } from "../explain/index.ts";
+import {
+  evaluateAdvertising,
+  listFailedRules,
+  omitIgnoredOptions,
+  ROUTE_REJECTIONS,
+} from "../explain/index.ts";
+import { createLazyNetworks } from "../explain/prefix-lookup.ts";
+import { refineReason } from "../explain/rule-results.ts";
+import type { DomainState } from "./domains.ts";
+import { findTenantRow, isRouteToNetwork } from "./filtered-paths.ts";
+import type { LocatedNetwork } from "./networks.ts";
+import { encodePrefix } from "./packets/encoding.ts";
+import type { Interval } from "./packets/packet-space.ts";
+import { Partition } from "./packets/partition.ts";
+
+/** A route to a network that a router advertises, or could advertise. */
+interface RouteOffer {
+  readonly advertisement: AdvertiseResult;
+  readonly route: Route | null;
+  /** The zone and the name of the router. */
+  readonly advertiser: string;
+  readonly tenant: TagTenant | null;
+}
+
+/** The advertising side of the routes to a network. */
+export interface OfferedNetwork {
+  readonly network: string;
+  /** Equal for the networks that are advertised alike. */
+  readonly key: string;
+  /** Whether the domain has a less specific prefix. */
+  readonly isCovered: boolean;
+  readonly offers: readonly RouteOffer[];
+}
+
+/** Returns null if an aggregate or a more specific prefix decides why a route to some of the addresses is missing. */
+export function findOfferedNetwork(
+  target: LocatedNetwork,
+  addresses: readonly Interval[],
+): OfferedNetwork | null {
+  const { deployment, nesting, listOffers } = indexOffers(target.domain);
+  const { key: network, prefix } = target;
+  const parts = addresses.flatMap((one) => nesting[prefix.family].divide(one));
+  if (parts.some(({ label }) => label[0] !== network)) return null;
+  const covering = parts[0]?.label.slice(1) ?? [];
+  const offers = listOffers(network);
+  if (offers.some(({ advertisement }) => advertisement.suppressedBy !== undefined)) return null;
+  const row = findTenantRow(target);
+  const ownDomains = row === null ? [] : listRowTenantDomains(deployment, row);
+  const describe = (offer: RouteOffer) => {
+    const { zone, router, source, transitSwitch, advertised, isAggregate, checks } = offer.advertisement;
+    const configured = deployment.loadedZones.get(zone)?.view.nb.Logical_Router_Static_Route.get(source.uuid);
+    return [
+      [zone, isRouteToNetwork(offer.advertisement, target) || router, describeVisibility(ownDomains, offer)],
+      [transitSwitch, configured?.route_table, offer.route?.route_table, advertised !== null, isAggregate],
+      listFailedRules(checks).map(({ reason, decidedBy }) => [reason, decidedBy?.uuid, decidedBy?.option]),
+    ];
+  };
+  const key = JSON.stringify([covering, offers.map(describe)]);
+  return { network, key, isCovered: covering.length > 0, offers };
+}
+
+/**
+ * Returns a function whose result is equal for the networks that the routers with a name reject by the same rules. It
+ * returns null if the first rejection is a fault, because a later rule can then decide the verdict.
+ */
+export function createRejectionFinder(
+  state: DeploymentState,
+  zoneName: string,
+  name: string,
+): (offered: OfferedNetwork) => string | null {
+  const deployment = omitIgnoredOptions(state);
+  const zone = deployment.loadedZones.get(zoneName);
+  if (zone === undefined) return () => null;
+  const { view } = zone;
+  const routers = view.nb.Logical_Router.index("name").find(name);
+  const domains = listRouterDomains(deployment, zoneName, name);
+  const rows = getDomainRows(deployment, domains);
+  const hasTenants = domains.some(({ tenants }) => tenants !== undefined);
+  return ({ network, isCovered, offers }) => {
+    // An address resolves to a less specific prefix if the router's tenants do not have the network.
+    let key = hasTenants && isCovered && getNetworkKeys(rows).has(network) ? "known" : "";
+    for (const offer of offers) {
+      key += `;${describeVisibility(domains, offer)}`;
+      const { route } = offer;
+      if (route === null) continue;
+      for (const router of routers)
+        for (const port of listLearningPorts(view, router, route)) {
+          const rejection = findLearnRejection({ view, plan: DISCARD_WARNINGS, port, route, own: [] });
+          if (rejection && ROUTE_REJECTIONS[refineReason(zone, rejection)].verdict === "broken") return null;
+          key += ` ${rejection?.reason} ${rejection?.decidedBy?.uuid} ${rejection?.decidedBy?.option}`;
+        }
+    }
+    return key;
+  };
+}
+
+/** An explanation considers an offer only if the tenants of its query include the router or the route. */
+function describeVisibility(domains: readonly RoutingDomain[], { advertiser, tenant }: RouteOffer): string {
+  const hasRouter = domains.some((domain) => getRouterNames(domain).has(advertiser));
+  return `${hasRouter} ${tenant === null || domains.some((domain) => includesTenant(domain, tenant))}`;
+}
+
+const getRouterNames = memoizeByIdentity(
+  ({ routers }: RoutingDomain) => new Set(routers.map(({ zone, name }) => joinKey(zone, name ?? ""))),
+);
+
+const getNetworkKeys = memoizeByIdentity(
+  (rows: DomainRows) => new Set(createLazyNetworks(rows)().map(formatPrefix)),
+);
+
+/** Indexes a domain by network, so that the offers of one network cost only as much as its own routers. */
+const indexOffers = memoizeByIdentity((state: DomainState) => {
+  const deployment = omitIgnoredOptions(state.deployment);
+  const rows = getDomainRows(deployment, [state.domain]);
+  const advertisers = groupByKeys(rows.listRouters(), ({ view, router }) => [
+    ...new Set([...listAdvertisablePrefixes(view, router)].map(networkKey)),
+  ]);
+  const evaluate = (network: string) => {
+    const own: DomainRows = {
+      listRouters: (zone) => advertisers.get(network)?.filter((one) => one.zone === zone) ?? [],
+      listRoutes: rows.listRoutes,
+    };
+    return [...deployment.zones.values()]
+      .flatMap((zone) => evaluateAdvertising(deployment, zone, network, own))
+      .map(({ advertisement, route }) => ({
+        advertisement,
+        route,
+        advertiser: joinKey(advertisement.zone, advertisement.router ?? ""),
+        tenant: route && findRouteTenant(deployment, route),
+      }));
+  };
+  const offers = new Map<string, readonly RouteOffer[]>();
+  const listOffers = (network: string) =>
+    getOrCreate(offers, network, () => withMemoization(deployment, () => evaluate(network)));
+  return { deployment, nesting: { 4: nestNetworks(rows, 4), 6: nestNetworks(rows, 6) }, listOffers };
+});
+
+/** Labels each address with the networks that contain it, the most specific first. */
+function nestNetworks(rows: DomainRows, family: 4 | 6): Partition<readonly string[]> {
+  const entries = createLazyNetworks(rows)()
+    .filter((prefix) => prefix.family === family)
+    .map((prefix) => ({ ...encodePrefix(prefix), label: [formatPrefix(prefix)] }));
+  return new Partition<readonly string[]>(entries, [], (outer, inner) => [...inner, ...outer]);
+}

@@ -1,0 +1,192 @@
+/**
+ * Counts the destinations to which a source sends nothing in bulk.
+ *
+ * If the configuration stops all requests of a pair in the source's zone, the result does not depend on the destination's
+ * router. It holds for each destination that has the same results in the source's lookups, such as routes, policies, NAT
+ * and load balancers, and whose route is missing for the same reason.
+ */
+
+import { joinKey } from "#core/model/index";
+import { formatAddress } from "#core/net/prefix";
+import { getOrCreate } from "#core/util/maps";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
+import { listNearestTransits, listTransits } from "#deployment/tenant-transits";
+import { isOnPhysicalNetwork } from "../trace/missed-routes.ts";
+import type { EndGroup } from "./end-groups.ts";
+import type { LocatedNetwork, PathEnd } from "./networks.ts";
+import { isConnected } from "./networks.ts";
+import { decodeAddress } from "./packets/encoding.ts";
+import type { PathNetwork } from "./paths.ts";
+import type { ProbedPair } from "./probed-paths.ts";
+import type { ProbeResult } from "./probes.ts";
+import { locateAddress } from "./probes.ts";
+import type { OfferedNetwork } from "./route-offers.ts";
+import { createRejectionFinder, findOfferedNetwork } from "./route-offers.ts";
+import type { Probe, TracedRequest, TrafficClassifier } from "./traffic-classes.ts";
+
+/** The number of results that a destination is compared with. It limits the cost for a source with many distinct rules. */
+const MAX_COMPARED_RESULTS = 8;
+
+type Results = readonly (ProbeResult | null)[];
+
+/** A pair whose result is shared with further destinations. */
+interface SharedResult {
+  readonly pair: ProbedPair;
+  readonly others: EndGroup[];
+  readonly networks: PathNetwork[];
+  /** Created when the first candidate is found. */
+  holdsFor?: (to: EndGroup) => boolean;
+}
+
+/** The pairs of one source whose requests are stopped in its zone. */
+export class StoppedPairs {
+  readonly #trace: (probe: Probe) => TracedRequest<Results>;
+  /** By `Destination.key`. */
+  readonly #results = new Map<string, SharedResult[]>();
+
+  constructor(trace: (probe: Probe) => TracedRequest<Results>) {
+    this.#trace = trace;
+  }
+
+  /** Adds a destination to an earlier pair. Returns false if no result holds for it. */
+  addDestination(classifier: TrafficClassifier, to: EndGroup): boolean {
+    const destination = this.#results.size === 0 ? null : describeDestination(to);
+    for (const shared of (destination && this.#results.get(destination.key)) ?? []) {
+      shared.holdsFor ??= this.#createTest(classifier, shared.pair);
+      if (!shared.holdsFor(to)) continue;
+      shared.others.push(to);
+      for (const network of to.networks) shared.networks.push(network);
+      return true;
+    }
+    return false;
+  }
+
+  /** Returns a pair that replaces the given one. If its requests are stopped, `addDestination` can extend it. */
+  addPair(pair: ProbedPair): ProbedPair {
+    const { from, to, paths, classes } = pair;
+    const isShareable =
+      from.router !== null &&
+      from.zone !== to.zone &&
+      classes.every(({ result }) => isStopped(result)) &&
+      paths.every(({ destinations }) => destinations.length === to.networks.length);
+    const destination = isShareable ? describeDestination(to) : null;
+    if (destination === null) return pair;
+    const shared: SharedResult = { pair, others: [], networks: [...to.networks] };
+    const similar = getOrCreate(this.#results, destination.key, () => []);
+    if (similar.push(shared) > MAX_COMPARED_RESULTS) similar.shift();
+    const { others, networks } = shared;
+    return { ...pair, others, paths: paths.map((one) => ({ ...one, destinations: networks })) };
+  }
+
+  #createTest(classifier: TrafficClassifier, { from, to, classes }: ProbedPair): (to: EndGroup) => boolean {
+    // Pairs do not keep their lookups, because few pairs need them.
+    const traces = classes.flatMap(({ probes }) => probes).map((probe) => ({ probe, ...this.#trace(probe) }));
+    if (!traces.every(({ result }) => isStopped(result))) return () => false;
+    const hasSameLookups = classifier.createLookupTest(from, traces);
+    const findReasons = createReasonFinder(traces.flatMap(({ lookups }) => lookups));
+    const reasons = findReasons(to);
+    if (reasons === null || !hasSameLookups(to)) return () => false;
+    return (other) => hasSameLookups(other) && findReasons(other) === reasons;
+  }
+}
+
+/** The text of a cause without a row is part of its key, and can name the destination. */
+function isStopped(results: Results): boolean {
+  return results.every(
+    (result) =>
+      result === null ||
+      (result.isStoppedAtSource === true &&
+        result.causes.every(({ cause, row }) => row !== undefined || cause === "shared-network")),
+  );
+}
+
+/** Returns a function whose result is equal for the groups whose routes all routers of the lookups lack alike. */
+function createReasonFinder(states: TracedRequest<unknown>["lookups"]): (to: EndGroup) => string | null {
+  const finders = new Map<string, { index: number; find: ReturnType<typeof createRejectionFinder> }>();
+  for (const { domain, lookups } of states)
+    for (const { table, zone, packet } of lookups) {
+      if (table.kind !== "routes" || packet.isReply) continue;
+      const { index, deployment } = domain;
+      getOrCreate(finders, joinKey(`${index}`, table.router.name), () => ({
+        index,
+        find: createRejectionFinder(deployment, zone.name, table.router.name),
+      }));
+    }
+  return (to) => {
+    const reasons = new Set<string>();
+    for (const { position, states } of describeDestination(to)?.ends ?? []) {
+      let reason = `${position}`;
+      for (const { index, find } of finders.values()) {
+        const offered = states[index];
+        const rejections = offered === undefined ? "" : find(offered);
+        if (rejections === null) return null;
+        reason += `|${rejections}`;
+      }
+      reasons.add(reason);
+    }
+    return [...reasons].sort().join();
+  };
+}
+
+/** The properties of a group that a stopped request depends on, apart from its addresses. */
+interface Destination {
+  readonly key: string;
+  /** Each end, with the position of its properties in `key`, and its routes in each state. */
+  readonly ends: readonly {
+    readonly position: number;
+    readonly states: readonly (OfferedNetwork | undefined)[];
+  }[];
+}
+
+const destinations = new WeakMap<EndGroup, Destination | null>();
+
+/** Returns null if the group must be traced from each source. */
+function describeDestination(group: EndGroup): Destination | null {
+  return getOrCreate(destinations, group, () => describeEnds(group));
+}
+
+function describeEnds(group: EndGroup): Destination | null {
+  const ends = [];
+  for (const end of group.ends) {
+    const states = Array.from(end.states, (state) => state && describeEnd(group, end, state));
+    if (states.includes(null)) return null;
+    ends.push({
+      key: JSON.stringify(states.map((one) => one?.key)),
+      states: states.map((one) => one?.offered),
+    });
+  }
+  const keys = [...new Set(ends.map(({ key }) => key))].sort();
+  const positions = new Map(keys.map((key, i) => [key, i]));
+  return {
+    key: keys.join(),
+    ends: ends.map(({ key, states }) => ({ position: positions.get(key) ?? 0, states })),
+  };
+}
+
+function describeEnd(
+  { router }: EndGroup,
+  { network, addresses }: PathEnd,
+  target: LocatedNetwork,
+): { readonly key: unknown[]; readonly offered?: OfferedNetwork } | null {
+  const { domain, zone, kind, owner, peer, prefix, localZones, services } = target;
+  const { deployment } = domain;
+  if (kind === "host") return null;
+  const key = [
+    [zone, kind, owner === null, peer === undefined, prefix.length === 0, services],
+    [listTransits(domain.domain)[0], router && listNearestTransits(deployment, router)],
+    // A scope selects or omits the paths of a group as a whole.
+    getTenantSelection(deployment)?.excludesRouter(zone, network.router),
+    localZones.length > 0 && [target.key, localZones],
+  ];
+  // No route leads to a network that several zones use.
+  if (isConnected(target) && localZones.length > 0) return { key };
+  const address = decodeAddress(prefix.family, addresses[0]?.first ?? 0n);
+  const { at } = locateAddress(target, address);
+  const offered = findOfferedNetwork(target, addresses);
+  return (
+    offered && {
+      key: [key, offered.key, at && isOnPhysicalNetwork(deployment, at, formatAddress(address))],
+      offered,
+    }
+  );
+}
