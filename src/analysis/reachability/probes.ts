@@ -1,6 +1,6 @@
 /** Traces one request and its replies, and selects the causes of the result. */
 
-import { joinKey, memoizeByIdentity, routerRef, switchPortRef } from "#core/model/index";
+import { memoizeByIdentity, routerRef, switchPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { reportProgress } from "#core/util/progress";
@@ -12,6 +12,8 @@ import type { Lookup } from "../trace/lookups.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
+import { listCrossings } from "./crossings.ts";
+import type { LegCache } from "./legs.ts";
 import type { Delivery } from "./deliveries.ts";
 import { DELIVERIES, findDelivery } from "./deliveries.ts";
 import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
@@ -71,23 +73,34 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
   return { verdict: "not-connected", cause: "shared-network", zone: null, text, trace: null };
 }
 
-/**
- * @param lookups receives the lookups on which the result depends
- * @param checkEnd returns a further cause that stops a branch. It is set for the traffic of an assertion,
- * which must also pass the ACLs of each host.
- */
+interface ProbeOptions {
+  /** The legs that other probes have walked. Without them, the probe is traced in full. */
+  readonly legs?: LegCache | undefined;
+  /**
+   * Returns a further cause that stops a branch. It is set for the traffic of an assertion, which must also pass the
+   * ACLs of each host.
+   */
+  readonly checkEnd?: (path: PacketPath, direction: "request" | "reply") => Omit<PathCause, "trace"> | null;
+}
+
+/** @param lookups receives the lookups on which the result depends */
 export function runProbe(
   deployment: DeploymentState,
   source: LocatedNetwork,
   destination: LocatedNetwork,
   probe: Probe,
   lookups: Lookup[] = [],
-  checkEnd?: (path: PacketPath, direction: "request" | "reply") => Omit<PathCause, "trace"> | null,
+  { legs, checkEnd }: ProbeOptions = {},
 ): ProbeResult {
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return createFailure(skipped);
   const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
+  if (legs !== undefined && checkEnd === undefined && destination.kind !== "service") {
+    const packet = { source: probe.source, destination: probe.destination, service: probe.service, isReply: false };
+    const crossings = legs.composeConnection(deployment, source.domain, from, to, packet, lookups);
+    if (crossings !== null) return { works: true, delivery: "delivered", usesPeer: false, causes: [], crossings };
+  }
   const traced = tracePacket(
     deployment,
     { ...from, usesHostAcls: checkEnd !== undefined },
@@ -132,7 +145,7 @@ export function runProbe(
     delivery,
     usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
-    crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
+    crossings: new Map(working.flatMap(({ steps }) => listCrossings(steps))),
     ...(works && causes.length > 0 && { routes: paths.map(getRoutesKey).sort().join() }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
@@ -256,23 +269,6 @@ export function formatTraceArguments(
     format(to, destination),
     ...(service === null ? [] : [`--${service.protocol}=${service.port}`]),
   ];
-}
-
-function listCrossings({ steps }: PacketPath): PathCrossing[] {
-  return steps.flatMap((step, i) => {
-    if (step.kind !== "transit") return [];
-    const next = steps[i + 1];
-    const tunnel = next?.kind === "tunnel" ? next : undefined;
-    return {
-      transit: step.row.name,
-      from: { zone: step.zone, port: step.from, gateway: tunnel?.from.chassis ?? null },
-      to: { zone: step.to, port: step.port, gateway: tunnel?.to.chassis ?? null },
-    };
-  });
-}
-
-function getCrossingKey({ transit, from, to }: PathCrossing): string {
-  return joinKey(transit, ...[from, to].flatMap(({ zone, port, gateway }) => [zone, port, gateway ?? ""]));
 }
 
 /** Returns a key that is equal for equivalent results. */

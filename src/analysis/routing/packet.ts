@@ -16,7 +16,7 @@ export interface TracePacket {
   /** null for an ICMP echo. */
   readonly service: TraceService | null;
   /** Whether this is an ARP packet for the destination address instead of an IP packet. */
-  readonly isArp?: boolean;
+  readonly isArp?: boolean | undefined;
   readonly isReply: boolean;
   /** Set if the packet stands for all requests with its addresses and service, instead of a typical one. */
   readonly header?: HeaderValues | undefined;
@@ -47,9 +47,8 @@ export const IP_PROTOCOLS = { icmp4: 1, tcp: 6, udp: 17, gre: 47, icmp6: 58, sct
 const CLIENT_PORTS = { min: 1024, max: 65_535 };
 
 /** Converts a request to its reply, or a reply to its request. */
-export function reversePacket(packet: TracePacket): TracePacket {
-  const { source, destination, isReply } = packet;
-  return { ...packet, source: destination, destination: source, isReply: !isReply };
+export function reversePacket({ source, destination, service, isArp, isReply, header }: TracePacket): TracePacket {
+  return { source: destination, destination: source, service, isArp, isReply: !isReply, header };
 }
 
 /** Returns the IP protocol of a packet, or undefined if it stands for several protocols. */

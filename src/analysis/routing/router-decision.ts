@@ -140,7 +140,8 @@ export function findMarkingPolicy(
   });
 }
 
-const listMarkingPolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+/** Lists the policies of a router that set `pkt.mark`. */
+export const listMarkingPolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   listPolicies(view, router).filter(setsPacketMark),
 );
 

@@ -30,6 +30,11 @@ export function getConnectionTable(
   return `${zone.name} ${chassis?.name} ${owner} ${kind}`;
 }
 
+/** Lists the connections whose tables are in the current zone. */
+export function listZoneConnections({ connections, zone }: TraceState): TrackedConnection[] {
+  return connections.filter(({ table }) => table.startsWith(`${zone.name} `));
+}
+
 /** Finds the packet's connection, whether or not the packet is already translated. */
 export function findConnection(
   { connections, packet }: TraceState,

@@ -94,7 +94,7 @@ export function findIntendedPort(view: ZoneView, ports: readonly LogicalRouterPo
 }
 
 /** Checks whether a packet that a router sends through a port reaches neither another zone nor another router. */
-function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null): boolean {
+export function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null): boolean {
   // A route to a peer that does not exist can still be advertised, so its network remains the end of paths.
   if (port.peer !== null)
     return nexthop !== null && view.nbIndexes.routerPortByName.get(port.peer) === undefined;
@@ -117,9 +117,11 @@ export function createNetworkEndpoint(zone: string, view: ZoneView, router: Logi
 
 function findEdgeNetwork(view: ZoneView, router: LogicalRouter, address: Address): EdgeNetwork | undefined {
   const networks = getEdgeNetworks(view, router);
-  return listEdgeLengths(networks).flatMap(
-    (length) => networks.get(formatSupernet(address, length)) ?? [],
-  )[0];
+  for (const length of listEdgeLengths(networks)) {
+    const network = networks.get(formatSupernet(address, length));
+    if (network !== undefined) return network;
+  }
+  return undefined;
 }
 
 const listEdgeLengths = memoizeByIdentity((networks: ReadonlyMap<string, EdgeNetwork>) =>

@@ -45,7 +45,7 @@ import { checkSettings, reportUnsupported } from "./unsupported-settings.ts";
 import { crossTransitRouter } from "./zone-crossing.ts";
 
 /** The number of routers that a packet can traverse with the usual TTL of 64. */
-const MAX_ROUTER_HOPS = 63;
+export const MAX_ROUTER_HOPS = 63;
 
 export function traverseRouter(
   deployment: DeploymentState,
@@ -332,7 +332,7 @@ function checkBridgedRedirect(trace: TraceState, port: LogicalRouterPort, gatewa
   });
 }
 
-function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {
+export function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {
   return getRouterAddresses(view, router).has(formatAddress(address));
 }
 

@@ -20,7 +20,7 @@ import type { TracePacket } from "../routing/packet.ts";
 import type { LookupContext } from "./lookups.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { OpenZoneSegment, ZoneSegment } from "./zone-segments.ts";
-import { buildMicroflow, closeSegment } from "./zone-segments.ts";
+import { closeSegment } from "./zone-segments.ts";
 
 /** An entry in a connection tracking table. */
 export interface TrackedConnection {
@@ -232,11 +232,10 @@ export function enterZone(
   from: string | undefined,
   to: string | undefined,
 ): TraceState {
-  const { zone, packet } = trace;
-  const microflow = buildMicroflow(packet, port, from, to);
-  if (microflow === null) return trace;
-  const begun = { zone: zone.name, microflow, isReply: packet.isReply, obstacles: [] };
-  return updateTrace(trace, { openSegment: { ...begun, rewritten: listTranslationSteps(trace).length } });
+  if (from === undefined || to === undefined) return trace;
+  const entry = { packet: trace.packet, inport: port, sourceMac: from, destinationMac: to };
+  const rewritten = listTranslationSteps(trace).length;
+  return updateTrace(trace, { openSegment: { zone: trace.zone.name, entry, obstacles: [], rewritten } });
 }
 
 /**

@@ -95,27 +95,10 @@ export function tracePacket(
   if (pair === null) return null;
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
-  const isAnyHost = from.isAnyHost === true || to.isAnyHost === true;
-  const there = traceRequest(deployment, from, to, packet, lookups);
-  const deliveries = listDistinctDeliveries(there);
-  const replies = deliveries.map((trace) => reversePacket(trace.packet));
-  const back =
-    deliveries.length === 0
-      ? traceFrom(deployment, findOrigin(to, from), {
-          packet: reversePacket(packet),
-          lookups,
-          isAnyHost,
-          isHypothetical: true,
-          isGuess: there.some(({ isGuess }) => isGuess),
-          target: from.target ?? null,
-          addressee: getAddressee(from),
-        })
-      : deliveries.flatMap((request) =>
-          traceReplies(deployment, request, reversePacket(packet), locateClient(deployment, from, request)),
-        );
+  const { there, deliveries, back } = walkConnection(deployment, from, to, packet, lookups);
   const forward = summarizeDirection(packet, buildPacketPaths(deployment, there, from, to));
   const backward = summarizeDirection(
-    replies[0] ?? reversePacket(packet),
+    reversePacket(deliveries[0]?.packet ?? packet),
     buildPacketPaths(deployment, back, deliveries.length > 0 ? null : to, from),
   );
   return {
@@ -137,6 +120,35 @@ export function tracePacket(
   };
 }
 
+/** Follows a request and its replies, and returns the final state of each branch. */
+export function walkConnection(
+  deployment: DeploymentState,
+  from: TraceEndpoint,
+  to: TraceEndpoint,
+  packet: TracePacket,
+  lookups: Lookup[],
+  walk = walkPaths,
+): Record<"there" | "deliveries" | "back", readonly TraceState[]> {
+  const there = traceRequest(deployment, from, to, packet, lookups, walk);
+  const deliveries = listDistinctDeliveries(there);
+  const reply = reversePacket(packet);
+  const back =
+    deliveries.length === 0
+      ? traceFrom(deployment, findOrigin(to, from), walk, {
+          packet: reply,
+          lookups,
+          isAnyHost: from.isAnyHost === true || to.isAnyHost === true,
+          isHypothetical: true,
+          isGuess: there.some(({ isGuess }) => isGuess),
+          target: from.target ?? null,
+          addressee: getAddressee(from),
+        })
+      : deliveries.flatMap((request) =>
+          traceReplies(deployment, request, reply, locateClient(deployment, from, request), walk),
+        );
+  return { there, deliveries, back };
+}
+
 /** Traces only a request, and returns the final state of each branch. The list is empty if the source has no location. */
 export function traceRequest(
   deployment: DeploymentState,
@@ -144,8 +156,9 @@ export function traceRequest(
   to: TraceEndpoint,
   packet: TracePacket,
   lookups: Lookup[],
+  walk = walkPaths,
 ): TraceState[] {
-  return traceFrom(deployment, findOrigin(from, to), {
+  return traceFrom(deployment, findOrigin(from, to), walk, {
     packet,
     lookups,
     isAnyHost: from.isAnyHost === true || to.isAnyHost === true,
@@ -164,7 +177,7 @@ interface TraceOrigin {
 }
 
 function findOrigin({ at, peer, target }: TraceEndpoint, other: TraceEndpoint): TraceOrigin | null {
-  if (at !== null) return { ...at, requestPort: target?.network?.port };
+  if (at !== null) return { zone: at.zone, row: at.row, requestPort: target?.network?.port };
   return peer === undefined || other.at === null ? null : { zone: other.at.zone, row: peer };
 }
 
@@ -199,11 +212,12 @@ function traceReplies(
   request: TraceState,
   expected: TracePacket,
   target: NetworkTarget | null,
+  walk: typeof walkPaths,
 ): TraceState[] {
   const { zone, deliveredTo: row, chassis, connections, isGuess, isAnyHost, requestPort } = request;
   const packet = reversePacket(request.packet);
   const send = (canCreateConnection: boolean) =>
-    traceFrom(deployment, row && { zone: zone.name, row: findReceivingPeer(request) ?? row }, {
+    traceFrom(deployment, row && { zone: zone.name, row: findReceivingPeer(request) ?? row }, walk, {
       packet,
       lookups: request.lookups,
       requestSteps: request.steps,
@@ -245,6 +259,7 @@ function locateClient(
 function traceFrom(
   deployment: DeploymentState,
   from: TraceOrigin | null,
+  walk: typeof walkPaths,
   start: Pick<TraceState, "packet" | "lookups"> & Partial<TraceState>,
 ): TraceState[] {
   const zone = deployment.zones.get(from?.zone);
@@ -272,7 +287,7 @@ function traceFrom(
     packet: start.packet,
     lookups: start.lookups,
   };
-  return walkPaths(deployment, updateTrace(trace, start), from.row);
+  return walk(deployment, updateTrace(trace, start), from.row);
 }
 
 /**

@@ -57,7 +57,8 @@ export function checkTranslationRelease(trace: TraceState, row: RowRef): TraceSt
   return requireBehavior(trace, "simulated-translation", row, text);
 }
 
-const listSettings = memoizePerPass((view: ZoneView, contents: object, table: string) =>
+/** Lists the settings of a row that the simulation does not cover. */
+export const listSettings = memoizePerPass((view: ZoneView, contents: object, table: string) =>
   listUnsupportedSettings(table, contents).filter(({ isKnown }) => isKnown || isNewerThanTable(view)),
 );
 

@@ -38,7 +38,7 @@ import { getPortMac } from "./zone-segments.ts";
  * The maximum number of paths to trace. A limit is needed because each router with ECMP routes multiplies the
  * number of paths.
  */
-const MAX_PATHS = 500;
+export const MAX_PATHS = 500;
 
 /**
  * Follows a packet along every possible path, and returns the final state of each path.
@@ -49,16 +49,27 @@ export function walkPaths(
   trace: TraceState,
   origin: RowRef | PeerOrigin,
 ): TraceState[] {
-  const ended: TraceState[] = [];
-  const open = (
-    "ports" in origin ? startFromPeer(deployment, trace, origin) : startWalk(deployment, trace, origin)
-  ).reverse();
+  const stages =
+    "ports" in origin ? startFromPeer(deployment, trace, origin) : startWalk(deployment, trace, origin);
+  return followStages(deployment, stages, (stage) => isIsolated(stage.trace)).map((last) =>
+    leaveZone(last.trace, getDeliveryPort(last.trace)),
+  );
+}
+
+/** Runs the pipeline until each branch ends or reaches a stage that `isLast` selects, and returns these stages. */
+export function followStages(
+  deployment: DeploymentState,
+  first: readonly NextStage[],
+  isLast: (stage: NextStage) => boolean,
+): NextStage[] {
+  const ended: NextStage[] = [];
+  const open = first.toReversed();
   for (let one = open.pop(); one !== undefined; one = open.pop()) {
-    if (one.to === "end" || isIsolated(one.trace))
-      ended.push(leaveZone(one.trace, getDeliveryPort(one.trace)));
+    if (one.to === "end" || isLast(one)) ended.push(one);
     else if (ended.length === MAX_PATHS) {
       const text = `more than ${MAX_PATHS} paths: the rest were not traced`;
-      return [...ended, addObstacle(one.trace, { cause: "too-many-paths", text, certain: false })];
+      const cut = updateTrace(one.trace, { openSegment: null });
+      return [...ended, ...endTrace(addObstacle(cut, { cause: "too-many-paths", text, certain: false }))];
     } else {
       const stages = one.to === "switch" ? traverseSwitch(deployment, one) : traverseRouter(deployment, one);
       for (const stage of stages.reverse()) open.push(stage);
@@ -76,7 +87,8 @@ function getDeliveryPort({ deliveredTo }: TraceState): string | null {
   return deliveredTo?.table === "Logical_Switch_Port" ? deliveredTo.name : null;
 }
 
-function startWalk(deployment: DeploymentState, trace: TraceState, { table, uuid }: RowRef): NextStage[] {
+/** Returns the first stages of a packet that a port, a switch or a router sends. */
+export function startWalk(deployment: DeploymentState, trace: TraceState, { table, uuid }: RowRef): NextStage[] {
   const { nb, nbIndexes, sbIndexes } = trace.zone.view;
   const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
   if (port !== undefined) return startFromVm(deployment, trace, port);

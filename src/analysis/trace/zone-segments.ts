@@ -12,11 +12,17 @@ import type { TracePacket } from "../routing/packet.ts";
 import { ICMP_ECHO_TYPES } from "../routing/packet.ts";
 import type { TraceObstacle } from "./steps.ts";
 
+/** A packet on entry to a zone. */
+interface ZoneEntry {
+  readonly packet: TracePacket;
+  readonly inport: string;
+  readonly sourceMac: string;
+  readonly destinationMac: string;
+}
+
 export interface ZoneSegment {
   readonly zone: string;
-  /** The packet on entry to the zone, as an ovn-trace(8) microflow. */
-  readonly microflow: string;
-  readonly isReply: boolean;
+  readonly entry: ZoneEntry;
   /**
    * The switch port where the packet leaves the zone or is delivered; null if the packet does not reach such
    * a port.
@@ -30,7 +36,7 @@ export interface ZoneSegment {
 }
 
 /** A segment that is still being traced. */
-export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "microflow" | "isReply"> {
+export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "entry"> {
   /**
    * The problems found in this segment of the path. A problem is included even if it also occurred in an
    * earlier segment.
@@ -39,23 +45,18 @@ export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "microflow" 
   readonly rewritten: number;
 }
 
-/** Builds an ovn-trace(8) microflow. Returns null if either MAC is unknown. */
-export function buildMicroflow(
-  { source, destination, service, isReply }: TracePacket,
-  port: string,
-  from: string | undefined,
-  to: string | undefined,
-): string | null {
-  if (from === undefined || to === undefined) return null;
+/** Builds an ovn-trace(8) microflow. */
+export function buildMicroflow({ packet, inport, sourceMac, destinationMac }: ZoneEntry): string {
+  const { source, destination, service, isReply } = packet;
   const { family } = source;
   const what =
     service === null
       ? [`icmp${family}.type==${ICMP_ECHO_TYPES[family][isReply ? 1 : 0]}`]
       : [`${service.protocol}.${isReply ? "src" : "dst"}==${service.port}`];
   return [
-    `inport==${JSON.stringify(port)}`,
-    `eth.src==${from}`,
-    `eth.dst==${to}`,
+    `inport==${JSON.stringify(inport)}`,
+    `eth.src==${sourceMac}`,
+    `eth.dst==${destinationMac}`,
     `ip${family}.src==${formatAddress(source)}`,
     `ip${family}.dst==${formatAddress(destination)}`,
     "ip.ttl==64",
@@ -83,11 +84,11 @@ const NON_LOGICAL_FLOW_CAUSES: readonly FaultKind[] = [
 ];
 
 export function closeSegment(open: OpenZoneSegment, rewritten: number, port: string | null): ZoneSegment {
-  const { zone, microflow, isReply } = open;
+  const { zone, entry } = open;
   const own = open.obstacles.filter(({ cause }) => !NON_LOGICAL_FLOW_CAUSES.includes(cause));
   const isStopped = own.some(({ certain }) => certain);
   // ovn-trace(8) cannot reproduce the reverse translation that connection tracking applies to a reply.
-  const isReverseTranslated = isReply && rewritten > open.rewritten;
+  const isReverseTranslated = entry.packet.isReply && rewritten > open.rewritten;
   const certain = !isReverseTranslated && own.every((one) => one.certain) && (isStopped || port !== null);
-  return { zone, microflow, isReply, port: isStopped ? null : port, certain };
+  return { zone, entry, port: isStopped ? null : port, certain };
 }

@@ -3,6 +3,7 @@
 
 import { execFile } from "node:child_process";
 import type { TraceResult, ZoneSegment } from "#analysis/trace/index";
+import { buildMicroflow } from "#analysis/trace/index";
 import { CommandError } from "#commands/shared/index";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 
@@ -60,7 +61,8 @@ export async function compareWithOvnTrace(
       : segment,
   );
   for (const segments of groupByPacket(all).slice(0, MAX_COMPARED_PACKETS)) {
-    const [{ zone, microflow, isReply }] = segments;
+    const [{ zone, entry }] = segments;
+    const { isReply } = entry.packet;
     const endpoint = findSbEndpoint(zone);
     if (endpoint === null) continue;
     if (endpoint.commands !== undefined)
@@ -70,7 +72,7 @@ export async function compareWithOvnTrace(
     // ovn-trace uses one --ct option for each lookup in the connection tracker.
     const states = Array.from({ length: 8 }, () => (isReply ? "--ct=est,rpl" : "--ct=new"));
     const server = [`--db=${endpoint.remotes}`, "--no-leader-only", ...formatTlsArguments(endpoint)];
-    const argv = ["ovn-trace", "--minimal", "--no-friendly-names", ...server, ...states, microflow];
+    const argv = ["ovn-trace", "--minimal", "--no-friendly-names", ...server, ...states, buildMicroflow(entry)];
     const { stdout, stderr } = await execOvnTrace(argv, timeout);
     const ports = parseOutputPorts(stdout);
     const expected = [...new Set(segments.map(({ port }) => port))];
@@ -103,8 +105,8 @@ function groupByPacket(segments: readonly ZoneSegment[]): ZoneTraversals[] {
   return [...packets.values()].filter((group) => group.every(({ certain }) => certain));
 }
 
-function getPacketKey({ zone, isReply, microflow }: ZoneSegment): string {
-  return `${zone} ${isReply} ${microflow}`;
+function getPacketKey({ zone, entry }: ZoneSegment): string {
+  return `${zone} ${entry.packet.isReply} ${buildMicroflow(entry)}`;
 }
 
 /**
@@ -117,7 +119,7 @@ function listRouterReplySegments({ verdict, forward, return: back }: TraceResult
   const [request, ...others] = forward.paths;
   const [segment, delivery] = [request?.segments.at(-1), request?.steps.at(-1)];
   if (verdict !== "reachable" || others.length > 0 || delivery?.row.table !== "Logical_Router") return [];
-  if (segment?.zone !== delivery.zone || !/ icmp[46]\.type==/.test(segment.microflow)) return [];
+  if (segment?.zone !== delivery.zone || segment.entry.packet.service !== null) return [];
   const steps = [...forward.paths, ...back.paths].flatMap((path) => path.steps);
   if (steps.some(({ kind, zone }) => zone === segment.zone && (kind === "nat" || kind === "load-balancer")))
     return [];

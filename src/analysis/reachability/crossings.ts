@@ -1,0 +1,26 @@
+/** Finds the points at which a traced path changes its zone. */
+
+import { joinKey } from "#core/model/index";
+import type { TraceStep } from "../trace/index.ts";
+import type { PathCrossing } from "./paths.ts";
+
+/** A crossing with a key that identifies it. */
+export type KeyedCrossing = readonly [key: string, crossing: PathCrossing];
+
+export function listCrossings(steps: readonly TraceStep[]): KeyedCrossing[] {
+  return steps.flatMap((step, i): KeyedCrossing[] => {
+    if (step.kind !== "transit") return [];
+    const next = steps[i + 1];
+    const tunnel = next?.kind === "tunnel" ? next : undefined;
+    const crossing = {
+      transit: step.row.name,
+      from: { zone: step.zone, port: step.from, gateway: tunnel?.from.chassis ?? null },
+      to: { zone: step.to, port: step.port, gateway: tunnel?.to.chassis ?? null },
+    };
+    return [[getCrossingKey(crossing), crossing]];
+  });
+}
+
+function getCrossingKey({ transit, from, to }: PathCrossing): string {
+  return joinKey(transit, from.zone, from.port, from.gateway ?? "", to.zone, to.port, to.gateway ?? "");
+}
