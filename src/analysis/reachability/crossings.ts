@@ -21,6 +21,7 @@ export function listCrossings(steps: readonly TraceStep[]): KeyedCrossing[] {
   });
 }
 
-function getCrossingKey({ transit, from, to }: PathCrossing): string {
+/** Returns the key of a crossing in `ProbeResult.crossings`. */
+export function getCrossingKey({ transit, from, to }: PathCrossing): string {
   return joinKey(transit, from.zone, from.port, from.gateway ?? "", to.zone, to.port, to.gateway ?? "");
 }

@@ -13,6 +13,7 @@ import { groupDomains } from "./domains.ts";
 import type { EndGroup } from "./end-groups.ts";
 import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
 import { isBehindGateway } from "./hosts.ts";
+import { LegCache } from "./leg-cache.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isSource } from "./networks.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
@@ -88,6 +89,7 @@ function probeDomains(
 ): ProbedPair[] {
   return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
     let classifier = new TrafficClassifier(family);
+    const legs = new LegCache();
     const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
     return sources.flatMap((from) =>
       groups
@@ -96,7 +98,7 @@ function probeDomains(
         .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
         .map((to) => {
           if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
-          return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
+          return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states, legs);
         }),
     );
   });
@@ -121,8 +123,9 @@ export function probePair(
   classifier: TrafficClassifier,
   { transits, from, to }: Pick<ProbedPair, "transits" | "from" | "to">,
   states: readonly IndexedState[],
+  legs?: LegCache,
 ): ProbedPair {
-  const classes = classifier.classify(from, to, (probe) => traceInStates(probe, states));
+  const classes = classifier.classify(from, to, (probe) => traceInStates(probe, states, legs));
   const paths = groupPaths(classifier.space, from, to, classes).map(({ sources, destinations, own }) => ({
     transits,
     sources,
@@ -133,7 +136,11 @@ export function probePair(
 }
 
 /** Traces a request in each state. The result is null in a state that lacks its path. */
-export function traceInStates(probe: Probe, states: readonly IndexedState[]): TracedRequest<StateResults> {
+export function traceInStates(
+  probe: Probe,
+  states: readonly IndexedState[],
+  legs?: LegCache,
+): TracedRequest<StateResults> {
   const lookups: { domain: DomainState; lookups: Lookup[] }[] = [];
   const isChange = states.some(([i]) => i > 0);
   const result = states.map(([i, deployment]) => {
@@ -142,7 +149,7 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
     const [source, destination] = ends;
-    const probed = runProbe(deployment, source, destination, probe, own.lookups);
+    const probed = runProbe(deployment, source, destination, probe, own.lookups, { legs });
     // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
     if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
     const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);

@@ -13,10 +13,10 @@ import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
 import { listCrossings } from "./crossings.ts";
-import type { LegCache } from "./legs.ts";
 import type { Delivery } from "./deliveries.ts";
 import { DELIVERIES, findDelivery } from "./deliveries.ts";
 import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
+import type { LegCache } from "./leg-cache.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import { isConnected } from "./networks.ts";
 import type { PathCause, PathCrossing } from "./paths.ts";
@@ -97,9 +97,15 @@ export function runProbe(
   if (skipped !== null) return createFailure(skipped);
   const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
   if (legs !== undefined && checkEnd === undefined && destination.kind !== "service") {
-    const packet = { source: probe.source, destination: probe.destination, service: probe.service, isReply: false };
+    const packet = {
+      source: probe.source,
+      destination: probe.destination,
+      service: probe.service,
+      isReply: false,
+    };
     const crossings = legs.composeConnection(deployment, source.domain, from, to, packet, lookups);
-    if (crossings !== null) return { works: true, delivery: "delivered", usesPeer: false, causes: [], crossings };
+    if (crossings !== null)
+      return { works: true, delivery: "delivered", usesPeer: false, causes: [], crossings };
   }
   const traced = tracePacket(
     deployment,

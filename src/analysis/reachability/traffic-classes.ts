@@ -25,6 +25,7 @@ import {
   decodeService,
   divideServices,
   encodeAddress,
+  encodeRequest,
   encodeService,
   getConnectionEnds,
 } from "./packets/encoding.ts";
@@ -257,15 +258,6 @@ function createProbe(
     source: decodeAddress(family, client),
     destination: decodeAddress(family, server),
     service: decodeService(service),
-  };
-}
-
-function encodeRequest(packet: TracePacket): PacketValues {
-  const { client, server } = getConnectionEnds(packet);
-  return {
-    client: encodeAddress(client),
-    server: encodeAddress(server),
-    service: encodeService(packet.service),
   };
 }
 

@@ -47,7 +47,14 @@ export const IP_PROTOCOLS = { icmp4: 1, tcp: 6, udp: 17, gre: 47, icmp6: 58, sct
 const CLIENT_PORTS = { min: 1024, max: 65_535 };
 
 /** Converts a request to its reply, or a reply to its request. */
-export function reversePacket({ source, destination, service, isArp, isReply, header }: TracePacket): TracePacket {
+export function reversePacket({
+  source,
+  destination,
+  service,
+  isArp,
+  isReply,
+  header,
+}: TracePacket): TracePacket {
   return { source: destination, destination: source, service, isArp, isReply: !isReply, header };
 }
 

@@ -57,10 +57,14 @@ export function checkTranslationRelease(trace: TraceState, row: RowRef): TraceSt
   return requireBehavior(trace, "simulated-translation", row, text);
 }
 
-/** Lists the settings of a row that the simulation does not cover. */
-export const listSettings = memoizePerPass((view: ZoneView, contents: object, table: string) =>
+const listSettings = memoizePerPass((view: ZoneView, contents: object, table: string) =>
   listUnsupportedSettings(table, contents).filter(({ isKnown }) => isKnown || isNewerThanTable(view)),
 );
+
+/** Checks whether `checkSettings` can report a row. */
+export function hasUnsupportedSettings(view: ZoneView, table: string, contents: object | undefined): boolean {
+  return contents !== undefined && listSettings(view, contents, table).length > 0;
+}
 
 /**
  * Checks the columns and options of an NB row on the packet's path.

@@ -88,7 +88,11 @@ function getDeliveryPort({ deliveredTo }: TraceState): string | null {
 }
 
 /** Returns the first stages of a packet that a port, a switch or a router sends. */
-export function startWalk(deployment: DeploymentState, trace: TraceState, { table, uuid }: RowRef): NextStage[] {
+export function startWalk(
+  deployment: DeploymentState,
+  trace: TraceState,
+  { table, uuid }: RowRef,
+): NextStage[] {
   const { nb, nbIndexes, sbIndexes } = trace.zone.view;
   const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
   if (port !== undefined) return startFromVm(deployment, trace, port);

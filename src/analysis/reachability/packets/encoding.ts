@@ -2,7 +2,7 @@
 
 import type { TracePacket, TraceService } from "#analysis/routing/packet";
 import type { Address, Prefix } from "#core/net/prefix";
-import type { Interval } from "./packet-space.ts";
+import type { Interval, PacketValues } from "./packet-space.ts";
 
 export function encodeAddress({ words }: Address): bigint {
   return words.reduce((value, word) => (value << 32n) | BigInt(word), 0n);
@@ -51,4 +51,14 @@ export function divideServices(ports: readonly number[] = []): Interval[] {
 /** Returns the addresses of a request or a reply by their role in the connection. */
 export function getConnectionEnds({ source, destination, isReply }: TracePacket) {
   return isReply ? { client: destination, server: source } : { client: source, server: destination };
+}
+
+/** Encodes the request of the connection to which a packet belongs. */
+export function encodeRequest(packet: TracePacket): PacketValues {
+  const { client, server } = getConnectionEnds(packet);
+  return {
+    client: encodeAddress(client),
+    server: encodeAddress(server),
+    service: encodeService(packet.service),
+  };
 }

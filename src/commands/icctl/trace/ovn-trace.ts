@@ -72,7 +72,14 @@ export async function compareWithOvnTrace(
     // ovn-trace uses one --ct option for each lookup in the connection tracker.
     const states = Array.from({ length: 8 }, () => (isReply ? "--ct=est,rpl" : "--ct=new"));
     const server = [`--db=${endpoint.remotes}`, "--no-leader-only", ...formatTlsArguments(endpoint)];
-    const argv = ["ovn-trace", "--minimal", "--no-friendly-names", ...server, ...states, buildMicroflow(entry)];
+    const argv = [
+      "ovn-trace",
+      "--minimal",
+      "--no-friendly-names",
+      ...server,
+      ...states,
+      buildMicroflow(entry),
+    ];
     const { stdout, stderr } = await execOvnTrace(argv, timeout);
     const ports = parseOutputPorts(stdout);
     const expected = [...new Set(segments.map(({ port }) => port))];
