@@ -16,6 +16,7 @@ import type { EndGroup } from "./end-groups.ts";
 import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
 import type { GatewayMove } from "./gateway-moves.ts";
 import { isBehindGateway } from "./hosts.ts";
+import { LegCache } from "./leg-cache.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isSource } from "./networks.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
@@ -79,7 +80,7 @@ export function comparePairWith(
  */
 export function probePairs(
   deployments: readonly DeploymentState[],
-  isSelected: DomainFilter = () => true,
+  isSelected: (domains: readonly DomainState[]) => boolean = () => true,
   isLocalPairSelected: PairFilter = () => false,
   move?: GatewayMove,
 ): ProbedPair[] {
@@ -88,7 +89,7 @@ export function probePairs(
   );
   const probeAll = () =>
     groupDomains(deployments)
-      .filter((domains) => domains.some(isSelected))
+      .filter(isSelected)
       .flatMap((domains) => probeDomains(domains, states, isLocalPairSelected));
   return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), probeAll)();
 }
@@ -100,6 +101,7 @@ function probeDomains(
 ): ProbedPair[] {
   return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
     let classifier = new TrafficClassifier(family);
+    const legs = new LegCache();
     const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
     return sources.flatMap((from) =>
       groups
@@ -108,7 +110,7 @@ function probeDomains(
         .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
         .map((to) => {
           if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
-          return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
+          return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states, legs);
         }),
     );
   });
@@ -133,10 +135,11 @@ export function probePair(
   classifier: TrafficClassifier,
   { transits, from, to }: Pick<ProbedPair, "transits" | "from" | "to">,
   states: readonly IndexedState[],
+  legs?: LegCache,
 ): ProbedPair {
   const dependencies: ChassisDependency[][] = [];
   const classes = classifier.classify(from, to, (probe) => {
-    const traced = traceInStates(probe, states);
+    const traced = traceInStates(probe, states, legs);
     if (states.length === 1) dependencies.push(listChassisDependencies(traced.lookups[0]?.lookups ?? []));
     return traced;
   });
@@ -157,7 +160,11 @@ export function probePair(
 }
 
 /** Traces a request in each state. The result is null in a state that lacks its path. */
-export function traceInStates(probe: Probe, states: readonly IndexedState[]): TracedRequest<StateResults> {
+export function traceInStates(
+  probe: Probe,
+  states: readonly IndexedState[],
+  legs?: LegCache,
+): TracedRequest<StateResults> {
   const lookups: { domain: DomainState; lookups: Lookup[] }[] = [];
   const isChange = states.some(([i]) => i > 0);
   const result: (ProbeResult | null)[] = [];
@@ -170,7 +177,7 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
     const [source, destination] = ends;
-    const probed = runProbe(deployment, source, destination, probe, own.lookups);
+    const probed = runProbe(deployment, source, destination, probe, own.lookups, { legs });
     // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
     if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
     const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);
