@@ -15,6 +15,8 @@ import { getOrCreate } from "#core/util/maps";
 import { reportProgress } from "#core/util/progress";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
+import { listTransits } from "#deployment/tenant-transits";
+import { omitIgnoredOptions } from "../explain/index.ts";
 import { FAULT_CATALOG } from "../faults/catalog.ts";
 import type { PacketPath, TraceObstacle, TraceService } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
@@ -68,10 +70,28 @@ interface VipTrace {
 /** Returns the networks with the longest prefix that contains an address. */
 type NetworkLookup<T> = (address: Address) => readonly T[];
 
+/** The transit switches and routers of the domains that a change can affect, by simulated state. */
+const changedTransits = new WeakMap<DeploymentState, ReadonlySet<string>>();
+
+/** Restricts `findBackendLosses` for the states before and after a change. Other domains have the same losses in both. */
+export function restrictBackendLosses(
+  states: readonly DeploymentState[],
+  changed: readonly DomainState[],
+): void {
+  const transits = new Set(changed.flatMap(({ domain }) => listTransits(domain)));
+  // The checks examine a state without its ignored options.
+  for (const state of states) changedTransits.set(omitIgnoredOptions(state), transits);
+}
+
 /** Traces the requests to each VIP that has a backend outside of its own zone. */
 export const findBackendLosses = memoizeByIdentity((state: DeploymentState): BackendLoss[] => {
   const deployment = state.withOptionalIc();
-  return withMemoization(deployment, () => groupDomains([deployment]).flat().flatMap(findDomainLosses));
+  const changed = changedTransits.get(state);
+  const isSelected = ({ domain }: DomainState) =>
+    !changed || listTransits(domain).some((name) => changed.has(name));
+  return withMemoization(deployment, () =>
+    groupDomains([deployment]).flat().filter(isSelected).flatMap(findDomainLosses),
+  );
 });
 
 function findDomainLosses(domain: DomainState): BackendLoss[] {

@@ -4,6 +4,8 @@ import { getOrCreate } from "#core/util/maps";
 import { listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones } from "#deployment/state/deployment-state";
+import { restrictBackendLosses } from "./backends.ts";
+import type { DomainState } from "./domains.ts";
 import { findGatewayMove } from "./gateway-moves.ts";
 import { selectChangedLocalPairs } from "./local-pairs.ts";
 import type {
@@ -98,6 +100,7 @@ export interface PathPrediction {
  * that are new, and therefore lose no traffic. An unknown path is omitted if the change does not alter its trace.
  *
  * Afterwards, `analyzeReachability` returns the paths of the selected domains for both states, without tracing again.
+ * The backends of load balancers are also checked only in these domains.
  *
  * @param isSelected selects the domains in which the states can differ; default: all
  * @param onlyMovesPorts whether the states differ only in the gateways of their ports, so that they can share traces
@@ -105,15 +108,22 @@ export interface PathPrediction {
 export function predictReachability(
   before: DeploymentState,
   after: DeploymentState,
-  isSelected?: DomainFilter,
+  isSelected: DomainFilter = () => true,
   onlyMovesPorts = false,
 ): PathPrediction {
+  const selected: (readonly DomainState[])[] = [];
+  const select = (domains: readonly DomainState[]) => {
+    if (!domains.some(isSelected)) return false;
+    selected.push(domains);
+    return true;
+  };
   const all = probePairs(
     [before.withOptionalIc(), after.withOptionalIc()],
-    isSelected,
+    select,
     selectChangedLocalPairs(before),
     onlyMovesPorts ? findGatewayMove(before, after) : undefined,
   );
+  restrictBackendLosses([before, after], selected.flat());
   for (const [index, state] of [before, after].entries())
     analyses.set(state, buildReachability(state.withOptionalIc(), all, index));
   return buildPrediction(all);

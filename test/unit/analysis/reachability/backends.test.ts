@@ -1,6 +1,7 @@
 /** Tests which VIPs lose packets because of a backend in another zone. */
 import { expect, test } from "vitest";
 import { findBackendLosses } from "#analysis/reachability/backends";
+import { predictReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addShop, drainFixtureZone } from "../doctor/cases/load-balancers.ts";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
@@ -90,3 +91,18 @@ test.each([
 
   expect(losses.sort()).toEqual(["second replies az1/10.0.3.2%lr1", "third replies az1/10.0.3.2%lr1"]);
 });
+
+test.each([
+  ["selects", true, 1],
+  ["does not select", false, 0],
+])(
+  "checks the backends only in the domains of a change: a filter that %s the domain",
+  (_, isSelected, count) => {
+    const { dumps } = drainFixtureZone(addShop(createDeploymentWithVms()), 2);
+    const [before, after] = [new DeploymentState(dumps), new DeploymentState(dumps)];
+    predictReachability(before, after, ({ index }) => isSelected && index === 1);
+    expect(
+      [before, after].map((state) => new Set(findBackendLosses(state).map(({ vip }) => vip)).size),
+    ).toEqual([count, count]);
+  },
+);
