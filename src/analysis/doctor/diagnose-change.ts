@@ -2,7 +2,7 @@
 
 import type { ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { getFaultId } from "#core/model/faults";
-import { joinKey } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { yieldToIo } from "#core/util/event-loop";
 import { groupByKeys } from "#core/util/group-by";
@@ -36,8 +36,8 @@ interface ChangeDiagnosis {
   /** The reasons to refuse the change, one for each cause. */
   readonly errors: readonly Problem[];
   readonly warnings: readonly Problem[];
-  /** The problems of all diagnosed states. */
-  readonly known: readonly DoctorProblem[];
+  /** Returns the problems of all states. The states must not have changed. */
+  readonly listKnown: () => readonly DoctorProblem[];
 }
 
 function isSimulated({ group, validation }: DoctorCheck): boolean {
@@ -79,16 +79,21 @@ export function isZoneRenamed(before: DeploymentState, after: DeploymentState): 
 /** Runs the checks of `doctor` before and after a change. Yields to the event loop between the states. */
 export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDiagnosis> {
   const { before, after, paths } = change;
-  const diagnose = async (state: DeploymentState) => {
-    await yieldToIo();
+  const diagnose = (state: DeploymentState) => {
     const { problems } = runChecks(state, DOCTOR_CHECKS, { withoutPaths: paths === null });
     return problems.filter(({ severity }) => severity !== "info");
   };
-  const problems = await diagnose(after);
-  let known = await diagnose(before);
-  for (const state of change.earlier) {
+  const diagnoseEarlier = memoizeByIdentity((state: DeploymentState) =>
+    state === before ? diagnose(state) : findRowProblems(state),
+  );
+  await yieldToIo();
+  const problems = diagnose(after);
+  const earlier = [before, ...change.earlier];
+  let known: DoctorProblem[] = [];
+  // The earlier states only show which of the problems are new.
+  for (const state of problems.length === 0 ? [] : earlier) {
     await yieldToIo();
-    known = [...known, ...findRowProblems(state)];
+    known = [...known, ...diagnoseEarlier(state)];
   }
   await yieldToIo();
   // An identity includes the name of its zone.
@@ -115,7 +120,7 @@ export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDi
   return {
     errors: refused.map((problem) => ({ ...toChangeProblem(problem), waiver: problem.id })),
     warnings: describe("warn", "warning").map(toChangeProblem),
-    known: [...known, ...problems],
+    listKnown: () => [...earlier.flatMap(diagnoseEarlier), ...problems],
   };
 }
 

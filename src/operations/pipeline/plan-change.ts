@@ -47,7 +47,7 @@ function createNotConvergingProblem(): Problem {
  * Planning can take longer than a server's inactivity probe, so the function yields to the event loop between its
  * phases. The writer lock would otherwise be lost in every attempt.
  *
- * @param deployment must not change until the result is available
+ * @param deployment must not change while the result is in use
  * @throws PreconditionError if an edit cannot be applied
  */
 export async function planChange(deployment: DeploymentState, request: ChangeRequest): Promise<ChangePlan> {
@@ -184,7 +184,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
       after: forwarding,
       ...work,
       gatewayPorts: [...diff.removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])),
-      knownProblems: diagnosis.known,
+      listKnownProblems: diagnosis.listKnown,
       configuredRows: new Set(),
       retiredZones,
     },

@@ -64,7 +64,7 @@ export async function predictRemainingWork(
       diff,
       writes: work.writes,
       gatewayPorts,
-      knownProblems: null,
+      listKnownProblems: null,
       configuredRows,
       retiredZones,
     },

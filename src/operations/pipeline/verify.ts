@@ -28,10 +28,10 @@ export interface PredictedOutcome extends PredictedEffects {
   /** The transit ports whose current gateway must be visible in every zone. */
   readonly gatewayPorts: readonly string[];
   /**
-   * The problems that existed before the change or that the plan reported. Null if nothing is written, so that
+   * Returns the problems that existed before the change or that the plan reported. Null if nothing is written, so that
    * no problem can result from the change.
    */
-  readonly knownProblems: readonly DoctorProblem[] | null;
+  readonly listKnownProblems: (() => readonly DoctorProblem[]) | null;
   /**
    * The UUIDs of the ports that an empty plan configures. An earlier run may have caused their errors, so each of
    * them is reported.
@@ -60,7 +60,7 @@ export interface Observation {
 
 /** Determines which parts of a predicted outcome are visible in the live databases. */
 export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome): Observation {
-  const { before, after, diff, knownProblems, retiredZones } = outcome;
+  const { before, after, diff, listKnownProblems, retiredZones } = outcome;
   const deployment = new DeploymentState(live.dumps, live.rows, new Set(retiredZones));
   const state = summarizeForwarding(deployment);
   const missing = [...diff.added].flatMap(([key, entry]) => (state.has(key) ? [] : entry));
@@ -101,7 +101,7 @@ export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome)
   const lost = new Map(
     [...before].filter(
       ([key, entry]) =>
-        knownProblems !== null && !state.has(key) && after.has(key) && footprint.includesRule(entry),
+        listKnownProblems !== null && !state.has(key) && after.has(key) && footprint.includesRule(entry),
     ),
   );
   const selectOwn = (entries: ForwardingState, planned: ForwardingState) =>
@@ -134,15 +134,16 @@ export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome)
 /** Returns the new errors within the footprint or, for an empty plan, all errors of the configured ports. */
 function findOwnErrors(
   deployment: DeploymentState,
-  { knownProblems, configuredRows }: PredictedOutcome,
+  { listKnownProblems, configuredRows }: PredictedOutcome,
   footprint: ChangeFootprint,
   dryRuns: ZoneDryRuns,
 ): DoctorProblem[] {
-  if (knownProblems === null && configuredRows.size === 0) return [];
+  if (listKnownProblems === null && configuredRows.size === 0) return [];
   const errors = findRowProblems(deployment, dryRuns).filter(({ severity }) => severity === "error");
-  return knownProblems === null
+  if (errors.length === 0) return [];
+  return listKnownProblems === null
     ? errors.filter(({ rows }) => rows.some(({ uuid }) => configuredRows.has(uuid)))
-    : subtractProblems(errors, knownProblems).filter((problem) => footprint.includesProblem(problem));
+    : subtractProblems(errors, listKnownProblems()).filter((problem) => footprint.includesProblem(problem));
 }
 
 /**
