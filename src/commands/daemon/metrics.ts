@@ -115,9 +115,11 @@ function registerWorkMetrics(
   series.counter("ovn_ic_units_planned_total", ["planner"], () =>
     stats.stages.map(({ name, items }) => [{ planner: name }, items] as const),
   );
-  series.gauge("ovn_ic_dropped_candidates", ["reason"], () =>
-    [...rejections.counts].map(([reason, count]) => [{ reason }, count] as const),
-  );
+  series.gauge("ovn_ic_dropped_candidates", ["reason"], () => {
+    const counts =
+      controller.state === "active" ? rejections.countAll(controller.scheduler.view) : rejections.counts;
+    return [...counts].map(([reason, count]) => [{ reason }, count] as const);
+  });
   series.gauge("ovn_ic_findings", ["reason"], () => {
     const { blockedReason } = controller;
     const counts = [

@@ -3,11 +3,13 @@
  * rejection reason.
  */
 
+import type { ZoneView } from "#core/model/index";
 import type { ControllerOptions } from "#core/sync/controller/index";
 import type { PlanObserver, WorkItem } from "#core/sync/plan/index";
+import { countSkippedOffers } from "#core/sync/reconcilers/index";
 
 export class RejectionCounter implements PlanObserver {
-  /** Number of rejected candidates, by reason. */
+  /** Number of candidates that the planned work items reject, by reason. */
   readonly counts = new Map<string, number>();
   readonly #reasonsByItem = new Map<string, string[]>();
   #currentItem = "";
@@ -28,6 +30,13 @@ export class RejectionCounter implements PlanObserver {
     else reasons.push(reason);
     this.#add(reason, 1);
   };
+
+  /** Returns `counts` plus the routes that routers skip because of their tag, which have no work items. */
+  countAll(view: ZoneView): ReadonlyMap<string, number> {
+    const skipped = view.passCache.run(() => countSkippedOffers(view));
+    if (skipped === 0) return this.counts;
+    return new Map(this.counts).set("tag", (this.counts.get("tag") ?? 0) + skipped);
+  }
 
   /** Resets all counts. Called when the controller stops being active. */
   clear(): void {

@@ -53,6 +53,7 @@ export interface ControllerOptions extends ZoneOptions {
   /**
    * Called for each route, port or other object that a rule rejects. Setting this callback slows
    * reconciliation. While route learning is disabled, most advertised routes are not evaluated or reported.
+   * Neither are the routes that a router skips because its `allow:` rules do not list their tag.
    */
   readonly explain?: (diagnostic: Diagnostic) => void;
   /** Called for configuration that is valid but probably a mistake. */

@@ -43,6 +43,7 @@ import { isLearningEnabled } from "./learning-rules.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
 import { freesRouteQuota, hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
 import { findChangedStaticRoutes } from "./static-route-changes.ts";
+import { isSkippedByTag, listAffectedRouters, listEvaluatedRoutes } from "./tag-index.ts";
 import {
   createGatewayGracePeriod,
   findPortsToggledByPeer,
@@ -175,7 +176,7 @@ function keysForChangedBinding(change: RowChange<PortBinding>, view: ControllerV
 
 function keysForIcRoute(view: ZoneView, route: Route): string[] {
   if (!isLearningEnabled(view)) return [];
-  return listAttachedRouters(view, route.transit_switch).map((uuid) => makeWorkKey(uuid, route.ip_prefix));
+  return listAffectedRouters(view, route).map((uuid) => makeWorkKey(uuid, route.ip_prefix));
 }
 
 const keysForIcRoutes = createKeyListMapper(keysForIcRoute);
@@ -200,26 +201,27 @@ function findQuotaCompetitors(
   ];
 }
 
-/** Returns the work keys of all routes that a router has learned or could learn. */
+/**
+ * Returns the work keys of a router's learned routes and of all routes on its transit switches. The routes that the
+ * router now skips are included, because their earlier findings and rejection counts must be cleared.
+ */
 const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
   lazyKeys(function* () {
-    if (isLearningEnabled(view)) yield* keysForOfferedRoutes(view, uuid);
+    if (isLearningEnabled(view))
+      for (const name of listAttachedTransitSwitches(view, uuid)) yield* keysForSwitch(view, uuid, name);
     for (const key of keysForOrphanRoutes(view, uuid)) if (key !== null) yield key;
   }),
 );
 
-/** Yields a work key for each combination of a router and a route on the router's transit switches. */
+/** Yields a work key for each combination of a router and a route that the router evaluates. */
 export function* keysForAllOffers(view: ZoneView): Generator<string, void, void> {
-  for (const router of view.nb.Logical_Router) yield* keysForOfferedRoutes(view, router._uuid);
-}
-
-/** Yields the work keys of the routes on a router's transit switches. */
-function* keysForOfferedRoutes(view: ZoneView, uuid: Uuid): Generator<string, void, void> {
-  for (const name of listAttachedTransitSwitches(view, uuid)) yield* keysForSwitch(view, uuid, name);
+  for (const { _uuid: uuid } of view.nb.Logical_Router)
+    for (const name of listAttachedTransitSwitches(view, uuid))
+      for (const route of listEvaluatedRoutes(view, uuid, name)) yield makeWorkKey(uuid, route.ip_prefix);
 }
 
 /**
- * Yields the work key of each learned route that is no longer advertised to the router. Yields null for every
+ * Yields the work key of each learned route that the router no longer evaluates. Yields null for every
  * other learned route. If learning is disabled, yields the work keys of all learned routes.
  */
 export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<string | null, void, void> {
@@ -230,7 +232,7 @@ export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<stri
     if (route === undefined || from === undefined) continue;
     const source = view.icSb.Route.get(from);
     const isOffered = source?.ip_prefix === route.ip_prefix && switches.has(source.transit_switch);
-    yield isOffered ? null : makeWorkKey(uuid, route.ip_prefix);
+    yield isOffered && !isSkippedByTag(view, uuid, source) ? null : makeWorkKey(uuid, route.ip_prefix);
   }
 }
 

@@ -38,6 +38,7 @@ import { findLearnRejection, isLearningEnabled } from "./learning-rules.ts";
 import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
 import { LEARNED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
 import { ROUTE_CONDITIONS } from "./tables.ts";
+import { isSkippedByTag } from "./tag-index.ts";
 
 export const learnedRouteReconciler: Reconciler = {
   name: "learned-routes",
@@ -159,6 +160,7 @@ function selectAcceptedRoutes(
   const accepted: AcceptedRoute[] = [];
   if (!isLearningEnabled(view) && plan.explain === null) return accepted;
   for (const route of findIcRoutesForRouter(view, router, network)) {
+    if (isSkippedByTag(view, router._uuid, route)) continue;
     let misconfiguration: { readonly port: TransitPort; readonly reason: RouteReason } | null = null;
     for (const port of listLearningPorts(view, router, route)) {
       const rejection = findLearnRejection({ view, plan, port, route, own });
