@@ -29,7 +29,7 @@ import { listDisabledFaults, listPortFaults } from "#deployment/port-faults";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { findView, isLoaded, listPeerZones } from "#deployment/state/deployment-state";
+import { findView, isLoaded, listPeerZones, withMemoization } from "#deployment/state/deployment-state";
 import { findPortTunnelFault } from "#deployment/tunnel-faults";
 import { usesIpsec } from "#deployment/tunnels";
 import type { FailoverLoss, PortFailover } from "../reachability/index.ts";
@@ -100,6 +100,10 @@ type PortVerdict = Pick<ListedTransitPort, "state" | "text">;
  * @example for (const { name, active, state } of listGateways(deployment).ports) console.log(name, active, state);
  */
 export function listGateways(deployment: DeploymentState): GatewayList {
+  return withMemoization(deployment, () => buildGatewayList(deployment));
+}
+
+function buildGatewayList(deployment: DeploymentState): GatewayList {
   const assessed = [...deployment.zones.values()].map((zone) => ({
     zone,
     all: listZonePorts(deployment, zone),

@@ -143,7 +143,10 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
       ),
     isControllerOptional: (zone) => request.isOptional?.({ zone, kind: "controller" }) === true,
   });
-  let domainJoins = findDomainJoins(baseline.state, after, paths?.routed ?? [], recovering);
+  const routed = paths?.routed ?? [];
+  // A move changes no link and no filter, so it can join domains only by delivering requests that were lost.
+  const mayJoin = !isMove || routed.some(({ wasDelivered }) => !wasDelivered);
+  let domainJoins = mayJoin ? findDomainJoins(baseline.state, after, routed, recovering) : [];
   // An undrain needs no waiver for the paths that it restores, so a drain must neither hide a join nor look like a filter.
   const drained = listDrainedZones(before);
   const mayHideJoin =
