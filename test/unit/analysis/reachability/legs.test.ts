@@ -1,0 +1,247 @@
+// Compares the probes that share their legs with full traces, in meshes in which single routers differ.
+import { expect, test, vi } from "vitest";
+import { groupDomains } from "#analysis/reachability/domains";
+import { listEndGroups } from "#analysis/reachability/end-groups";
+import { LegCache } from "#analysis/reachability/leg-cache";
+import { decodeAddress } from "#analysis/reachability/packets/encoding";
+import { traceInStates } from "#analysis/reachability/probed-paths";
+import type { Probe } from "#analysis/reachability/traffic-classes";
+import type { TraceService } from "#analysis/trace/index";
+import { formatAddress } from "#core/net/prefix";
+import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
+import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
+import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { STOPPED } from "../doctor/deployment-fixture.ts";
+import type { HubRouter } from "./hub-fixture.ts";
+import { buildHubFixture } from "./hub-fixture.ts";
+
+type Row = Readonly<Record<string, unknown>>;
+
+/** The columns of single routers, by name, and any further change. */
+interface Mesh {
+  readonly [router: `r${1 | 2}-${number}`]: Partial<HubRouter>;
+  readonly change?: (fixture: DeploymentFixture) => unknown;
+}
+
+const ROUTERS = [1, 2];
+const SERVICES: readonly (TraceService | null)[] = [
+  null,
+  { protocol: "tcp", port: 80 },
+  { protocol: "tcp", port: 81 },
+];
+
+/** Router I of zone N has the network 10.I.N.0/24. A route in `mesh` replaces the usual route to its prefix. */
+function buildMesh(mesh: Mesh): DeploymentState {
+  const createRouter = (n: 1 | 2, i: number): HubRouter => {
+    const { static_routes: own = [], ...columns } = mesh[`r${n}-${i}`] ?? {};
+    const usual = ROUTERS.map((k) => route(`10.${k}.${3 - n}.0/24`, `169.254.${3 - n}.${k}`)).filter(
+      (one) => !own.some((other) => other["ip_prefix"] === one["ip_prefix"]),
+    );
+    return { networks: [`10.${i}.${n}.1/24`], static_routes: [...usual, ...own], ...columns };
+  };
+  const fixture = buildHubFixture({
+    1: ROUTERS.map((i) => createRouter(1, i)),
+    2: ROUTERS.map((i) => createRouter(2, i)),
+  });
+  mesh.change?.(fixture);
+  return new DeploymentState(fixture.dumps);
+}
+
+function route(ip_prefix: string, nexthop: string, columns: Row = {}): Row {
+  return { ip_prefix, nexthop, ...columns };
+}
+
+function policy(match: string, action: string, columns: Row = {}): Partial<HubRouter> {
+  return { policies: [{ priority: 1, match, action, ...columns }] };
+}
+
+function acl(direction: string, match: string, action = "drop"): Row {
+  return { direction, match, action, priority: action === "drop" ? 2 : 1 };
+}
+
+function addTransitAcls(fixture: DeploymentFixture, n: 1 | 2, ...acls: readonly Row[]): DeploymentFixture {
+  return fixture
+    .add(`az${n}.nb`, "ACL", ...acls.map((one, i) => ({ _uuid: `acl${i}`, ...one })))
+    .set(`az${n}.nb`, "Logical_Switch", "ts1", { acls: acls.map((_, i) => `acl${i}`) });
+}
+
+/** Lists requests between two addresses of each network and all networks of the other zone. */
+function listProbes(deployment: DeploymentState): Probe[] {
+  const hosts = groupDomains([deployment])
+    .flatMap(listEndGroups)
+    .flatMap(({ ends }) => ends)
+    .flatMap((end) =>
+      [end.addresses[0]?.first, end.addresses.at(-1)?.last].map((value = 0n) => ({
+        end,
+        address: decodeAddress(4, value),
+      })),
+    );
+  return hosts.flatMap(({ end: from, address: source }) =>
+    hosts
+      .filter(({ end }) => end.network.zone !== from.network.zone)
+      .flatMap(({ end: to, address: destination }) =>
+        SERVICES.map((service) => ({ from, to, source, destination, service })),
+      ),
+  );
+}
+
+function describeProbe(deployment: DeploymentState, probe: Probe, legs?: LegCache): string {
+  const { result, lookups } = traceInStates(probe, [[0, deployment]], legs);
+  const recorded = lookups
+    .flatMap((state) => state.lookups)
+    .filter(({ packet }) => packet.isArp !== true)
+    .map(({ table, zone, packet }) => {
+      const subject = "router" in table ? table.router.name : "from" in table && table.from.binding?.logical_port;
+      return `${zone.name} ${table.kind} ${subject} ${formatAddress(packet.destination)} ${packet.isReply}`;
+    });
+  return JSON.stringify([
+    [probe.source, probe.destination].map(formatAddress),
+    probe.service,
+    result.map((one) => one && [one.works, one.delivery, one.usesPeer, one.causes, [...one.crossings]]),
+    [...new Set(recorded)].sort(),
+  ]);
+}
+
+/** Checks all probes against full traces, and returns the share of them that were composed from legs. */
+function compareProbes(deployment: DeploymentState): number {
+  const compose = vi.spyOn(LegCache.prototype, "composeConnection");
+  return withMemoization(deployment, () => {
+    const probes = listProbes(deployment);
+    const expected = probes.map((probe) => describeProbe(deployment, probe));
+    // The first packet of a class decides what is cached.
+    const [forward, backward] = [new LegCache(), new LegCache()];
+    expect(probes.map((probe) => describeProbe(deployment, probe, forward))).toEqual(expected);
+    const reversed = probes.toReversed().map((probe) => describeProbe(deployment, probe, backward));
+    expect(reversed.reverse()).toEqual(expected);
+    const composed = compose.mock.results.filter(({ value }) => value !== null).length;
+    compose.mockRestore();
+    return composed / (2 * probes.length);
+  });
+}
+
+test.for<[string, Mesh]>([
+  ["no rules", {}],
+  ["a stateful ACL", { "r2-2": { acls: [acl("to-lport", "ip", "allow-related")] } }],
+  ["a policy that allows one network", { "r1-1": policy("ip4.dst == 10.2.2.0/24", "allow") }],
+  ["a gateway router", { "r1-1": { options: { chassis: "gw1" } } }],
+  [
+    "ECMP over a second router",
+    {
+      "r1-1": { static_routes: [route("10.2.2.0/24", "169.254.2.1"), route("10.2.2.0/24", "169.254.2.2")] },
+      "r2-1": { static_routes: [route("10.2.2.0/24", "169.254.2.2")] },
+    },
+  ],
+  [
+    "a policy that reroutes over a second router",
+    {
+      "r1-1": policy("ip4.dst == 10.0.0.0/8 && ip4.src == 10.1.1.0/24", "reroute", { nexthops: ["169.254.2.1"] }),
+      "r2-1": { static_routes: [route("10.2.2.0/24", "169.254.2.2")] },
+    },
+  ],
+])("composes all paths of a mesh with %s", ([, mesh]) => {
+  const deployment = buildMesh(mesh);
+  expect(compareProbes(deployment)).toBe(1);
+  expectPathsOfEveryPair(deployment);
+});
+
+test.for<[string, Mesh]>([
+  ["a route to a missing next hop", { "r1-1": { static_routes: [route("10.2.2.0/24", "169.254.2.9")] } }],
+  ["a route to a VM", { "r1-1": { static_routes: [route("10.2.2.0/24", "10.1.1.10")] } }],
+  [
+    "a route with an option that is not simulated",
+    { "r1-1": { static_routes: [route("10.2.2.0/24", "169.254.2.2", { options: { ecmp_symmetric_reply: "true" } })] } },
+  ],
+  ["a src-ip route for a remote network", { "r2-1": { static_routes: [route("10.2.1.0/25", "discard", { policy: "src-ip" })] } }],
+  ["a src-ip route for a local network", { "r1-1": { static_routes: [route("10.1.1.0/25", "169.254.2.1", { policy: "src-ip" })] } }],
+  [
+    "a route table on a transit port",
+    {
+      "r1-1": { static_routes: [route("10.2.2.0/24", "169.254.2.1")] },
+      "r2-1": {
+        transitOptions: { route_table: "other" },
+        static_routes: [route("10.2.2.0/24", "169.254.2.2"), route("10.2.2.0/25", "169.254.2.2", { route_table: "other" })],
+      },
+    },
+  ],
+  [
+    "a loop between the zones",
+    {
+      "r1-1": { static_routes: [route("10.2.2.0/24", "169.254.2.1")] },
+      "r2-1": { static_routes: [route("10.2.2.0/24", "169.254.1.1")] },
+    },
+  ],
+  [
+    "a router that has a remote host's address",
+    {
+      "r2-1": {
+        networks: ["10.1.2.1/24", "10.2.1.2/32"],
+        static_routes: [route("10.2.1.0/24", "169.254.1.2")],
+      },
+    },
+  ],
+  ["a policy that drops one source", { "r2-1": policy("ip4.src == 10.2.1.0/25", "drop") }],
+  ["a policy that drops one port", { "r1-1": policy("tcp.dst == 81", "drop") }],
+  ["a policy that reroutes one network", { "r1-1": policy("ip4.dst == 10.1.2.0/24", "reroute", { nexthops: ["169.254.2.2"] }) }],
+  [
+    "a policy that marks packets for one next hop",
+    {
+      "r1-1": policy("udp", "reroute", { nexthops: ["169.254.2.2"], options: { pkt_mark: "1" } }),
+      change: (fixture) => fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "datapath-type": "netdev" } }),
+    },
+  ],
+  ["an ACL that drops one source", { "r2-1": { acls: [acl("to-lport", "ip4.src == 10.2.1.0/24")] } }],
+  [
+    "an ACL that drops only new connections",
+    { "r2-1": { acls: [acl("to-lport", "ip"), acl("from-lport", "ip", "allow-related")] } },
+  ],
+  [
+    "a NAT address in a remote network",
+    { "r1-1": { nat: [{ type: "dnat", external_ip: "10.2.2.254", logical_ip: "10.1.1.10" }] } },
+  ],
+  ["SNAT for some hosts", { "r1-1": { nat: [{ type: "snat", external_ip: "169.254.1.1", logical_ip: "10.1.1.128/25" }] } }],
+  ["a VIP in a remote network", { "r1-1": { load_balancer: [{ name: "lb", vips: { "10.2.2.254:81": "10.1.1.10:81" } }] } }],
+  [
+    "an ACL on the transit switch that drops some replies",
+    { change: (fixture) => addTransitAcls(fixture, 1, acl("to-lport", "tcp.src == 81 && ip4.src == 10.2.2.0/25")) },
+  ],
+  [
+    "a VXLAN tunnel and an ACL for one remote port",
+    {
+      change: (fixture) => {
+        for (const database of ["az1.sb", "az2.sb", "ic.sb"] as const)
+          for (const name of ["gw1", "gw2"]) fixture.set(database, "Encap", name, { type: "vxlan" });
+        addTransitAcls(fixture, 2, acl("to-lport", 'inport == "ts1-r1-2"'));
+      },
+    },
+  ],
+  [
+    "a stale MAC binding",
+    {
+      "r1-1": { static_routes: [route("10.2.2.0/24", "169.254.2.22")] },
+      "r1-2": { static_routes: [route("10.2.2.0/24", "169.254.2.22")] },
+      "r2-2": { nat: [{ type: "snat", external_ip: "169.254.2.22", logical_ip: "10.9.0.0/24" }] },
+      change: (fixture) =>
+        fixture.add("az1.sb", "MAC_Binding", { logical_port: "r1-2-ts1", ip: "169.254.2.22", mac: "02:00:00:00:00:09" }),
+    },
+  ],
+  [
+    "a duplicate MAC",
+    { change: (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "r1-2-ts1", { mac: "02:00:02:02:09:01" }) },
+  ],
+  ["a transit port without a gateway", { "r2-2": { gateway: null } }],
+  [
+    "a VM on a failed chassis",
+    {
+      change: (fixture) =>
+        fixture
+          .add("az2.sb", "Encap", { _uuid: "hv", type: "geneve", ip: "10.255.0.9", chassis_name: "hv" })
+          .add("az2.sb", "Chassis", { name: "hv", encaps: ["hv"] })
+          .set("az2.sb", "Port_Binding", "r2-2-s0-host", { chassis: "hv" })
+          .setLiveness("az2", { gateways: [{ name: "hv", liveness: STOPPED }] }),
+    },
+  ],
+])("a mesh with %s has the results of full traces", ([, mesh]) => {
+  const deployment = buildMesh(mesh);
+  expect(compareProbes(deployment)).toBeLessThan(1);
+  expectPathsOfEveryPair(deployment);
+});
