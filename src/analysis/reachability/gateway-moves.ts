@@ -10,10 +10,11 @@ import { listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { canCarryDatapathKey, getTunnelKeys, resolveTunnelBetween } from "#deployment/tunnels";
 import type { ChassisDependency, ChassisLocation, TunnelDependency } from "../trace/chassis-dependencies.ts";
+import { getCrossingKey } from "./crossings.ts";
 import type { DomainState } from "./domains.ts";
 import type { PathCrossing } from "./paths.ts";
 import type { ProbeResult } from "./probes.ts";
-import { getCrossingKey, isIntended } from "./probes.ts";
+import { isIntended } from "./probes.ts";
 
 /** A row in the SB of a zone, with its new chassis. */
 export interface Rebinding {

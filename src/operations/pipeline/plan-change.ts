@@ -47,7 +47,7 @@ function createNotConvergingProblem(): Problem {
  * Planning can take longer than a server's inactivity probe, so the function yields to the event loop between its
  * phases. The writer lock would otherwise be lost in every attempt.
  *
- * @param deployment must not change until the result is available
+ * @param deployment must not change while the result is in use
  * @throws PreconditionError if an edit cannot be applied
  */
 export async function planChange(deployment: DeploymentState, request: ChangeRequest): Promise<ChangePlan> {
@@ -143,7 +143,10 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
       ),
     isControllerOptional: (zone) => request.isOptional?.({ zone, kind: "controller" }) === true,
   });
-  let domainJoins = findDomainJoins(baseline.state, after, paths?.routed ?? [], recovering);
+  const routed = paths?.routed ?? [];
+  // A move changes no link and no filter, so it can join domains only by delivering requests that were lost.
+  const mayJoin = !isMove || routed.some(({ wasDelivered }) => !wasDelivered);
+  let domainJoins = mayJoin ? findDomainJoins(baseline.state, after, routed, recovering) : [];
   // An undrain needs no waiver for the paths that it restores, so a drain must neither hide a join nor look like a filter.
   const drained = listDrainedZones(before);
   const mayHideJoin =
@@ -184,7 +187,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
       after: forwarding,
       ...work,
       gatewayPorts: [...diff.removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])),
-      knownProblems: diagnosis.known,
+      listKnownProblems: diagnosis.listKnown,
       configuredRows: new Set(),
       retiredZones,
     },
