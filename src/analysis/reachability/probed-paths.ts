@@ -1,11 +1,12 @@
 /** Evaluates the traffic between all groups of ends, and merges the paths that have the same results. */
 
-import { memoizeByIdentity } from "#core/model/index";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
+import type { Steps } from "#core/util/steps";
+import { memoizeSteps, runSteps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { isPeer, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
+import { isPeer, listUnavailableDatabases, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import { listNearestTransits, listTransits, preferPrivate } from "#deployment/tenant-transits";
 import type { Lookup } from "../trace/lookups.ts";
 import type { DomainState } from "./domains.ts";
@@ -54,7 +55,10 @@ export type DomainFilter = (domain: DomainState) => boolean;
 export type PairFilter = (from: EndGroup, to: EndGroup) => boolean;
 
 /** Evaluates one state. The verdicts and the simulation of failovers share the result. */
-export const getProbedPairs = memoizeByIdentity((deployment: DeploymentState) => probePairs([deployment]));
+export const getProbedPairs = (deployment: DeploymentState) => runSteps(getProbedPairsInSteps(deployment));
+
+/** Like `getProbedPairs`, with which it shares the result. */
+export const getProbedPairsInSteps = memoizeSteps((state: DeploymentState) => probePairsInSteps([state]));
 
 /** Evaluates a pair of `getProbedPairs` in its state, and in a copy that differs only in its port bindings. */
 export function comparePairWith(
@@ -69,37 +73,46 @@ export function comparePairWith(
 }
 
 /** Traces the same requests in each state of a deployment. */
-export function probePairs(
+export function probePairs(...args: Parameters<typeof probePairsInSteps>): ProbedPair[] {
+  return runSteps(probePairsInSteps(...args));
+}
+
+function probePairsInSteps(
   deployments: readonly DeploymentState[],
   isSelected: DomainFilter = () => true,
   isLocalPairSelected: PairFilter = () => false,
-): ProbedPair[] {
-  const probeAll = () =>
-    groupDomains(deployments)
-      .filter((domains) => domains.some(isSelected))
-      .flatMap((domains) => probeDomains(domains, [...deployments.entries()], isLocalPairSelected));
-  return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), probeAll)();
+): Steps<ProbedPair[]> {
+  function* probeAll(): Steps<ProbedPair[]> {
+    const pairs: ProbedPair[][] = [];
+    for (const domains of groupDomains(deployments))
+      if (domains.some(isSelected))
+        pairs.push(yield* probeDomains(domains, [...deployments.entries()], isLocalPairSelected));
+    return pairs.flat();
+  }
+  return deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll());
 }
 
-function probeDomains(
+function* probeDomains(
   domains: readonly DomainState[],
   states: readonly IndexedState[],
   isLocalPairSelected: PairFilter,
-): ProbedPair[] {
-  return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
+): Steps<ProbedPair[]> {
+  const pairs: ProbedPair[] = [];
+  for (const [family, groups] of groupByKeys(listEndGroups(domains), ({ family }) => [family])) {
     let classifier = new TrafficClassifier(family);
-    const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
-    return sources.flatMap((from) =>
-      groups
+    for (const from of groups.filter((from) => from.states.some((state) => state && isSource(state)))) {
+      const destinations = groups
         .filter((to) => areTenantsLinked(from, to))
         .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
-        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
-        .map((to) => {
-          if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
-          return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
-        }),
-    );
-  });
+        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])));
+      for (const to of destinations) {
+        if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
+        pairs.push(probePair(classifier, { transits: listPathTransits(from, to), from, to }, states));
+        yield;
+      }
+    }
+  }
+  return pairs;
 }
 
 function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {

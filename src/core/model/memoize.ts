@@ -4,6 +4,8 @@
  * Planning is synchronous, so rows do not change during a pass. Use `memoizePerPass` for values that depend
  * on several rows. Rows are immutable, so use `memoizeByIdentity` for values that depend on a single row.
  */
+import type { Steps } from "../util/steps.ts";
+
 type CacheKey = string | number | object;
 
 interface HasPassCache {
@@ -37,6 +39,17 @@ export class PassCache {
     this.#entries = new Array(functionCount);
     try {
       return work();
+    } finally {
+      this.#entries = null;
+    }
+  }
+
+  /** Like `run`, for a computation in steps. The cache is kept while the computation is suspended. */
+  *runInSteps<R>(steps: Steps<R>): Steps<R> {
+    if (this.#entries !== null) return yield* steps;
+    this.#entries = new Array(functionCount);
+    try {
+      return yield* steps;
     } finally {
       this.#entries = null;
     }

@@ -6,6 +6,7 @@ import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core
 import { memoizeByIdentity, SCHEMAS, ZoneView } from "#core/model/index";
 import { ProblemError } from "#core/util/problem";
 import { reportProgress } from "#core/util/progress";
+import type { Steps } from "#core/util/steps";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
@@ -326,6 +327,11 @@ export function withMemoization<R>({ loadedZones }: DeploymentState, work: () =>
         view.passCache.run(inner),
     work,
   )();
+}
+
+/** Like `withMemoization`, for a computation in steps. The rows must not change while it is suspended either. */
+export function withMemoizationInSteps<R>({ loadedZones }: DeploymentState, steps: Steps<R>): Steps<R> {
+  return [...loadedZones.values()].reduce((inner, { view }) => view.passCache.runInSteps(inner), steps);
 }
 
 /** Returns the liveness of an IC database. It is `unknown` if the servers were not probed. */
