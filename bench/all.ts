@@ -1,5 +1,5 @@
 /**
- * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes about ten
+ * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes about twenty
  * minutes on two idle cores. The failover section requires root.
  *
  *     npm run bench [-- --trial]
@@ -15,6 +15,7 @@ import { ROOT } from "#test/harness/programs/built-programs";
 import { reportCommands } from "./results/commands.ts";
 import { CONTROLLERS } from "./results/comparison.ts";
 import { reportController, reportLogicalFlows } from "./results/controller.ts";
+import { reportDiagnosis } from "./results/diagnosis.ts";
 import { reportFailover } from "./results/failover.ts";
 import { runOnce } from "./sync/controller-process.ts";
 import { describeMachine } from "./sync/report.ts";
@@ -29,6 +30,7 @@ const sections = {
   "Controller in a small zone": () => reportController(scale(1000), runs),
   "Controller in a large zone": () => reportController(scale(50_000), runs),
   "Time to logical flows": () => reportLogicalFlows(scale(10_000), runs),
+  "Diagnosis of large deployments": async () => reportDiagnosis(runs, trial),
   "Gateway failover": () => reportFailover(runs),
 };
 

@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { CommandUnderTest } from "./ctl/measure.ts";
-import { measureCommands, measurePeakMemory } from "./ctl/measure.ts";
+import { measureCommands, measureUsage } from "./ctl/measure.ts";
 import { findUpstreamProgram } from "./ctl/scenarios.ts";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
@@ -56,7 +56,7 @@ async function printMeasurements(variants: readonly CommandUnderTest[]): Promise
   const times = measureCommands(variants, Number(values.runs));
   for (const variant of variants) {
     const milliseconds = times.get(variant.name)?.median ?? Number.NaN;
-    const memory = await measurePeakMemory(variant);
+    const { memory } = await measureUsage(variant);
     console.log(
       `${variant.name.padEnd(46)} ${milliseconds.toFixed(0).padStart(6)} ms ${memory.toFixed(0).padStart(5)} MiB`,
     );

@@ -1,10 +1,12 @@
 /**
- * Measures commands in a deployment with many tenants: 3 zones with 2 gateways each, and for each tenant a transit
- * switch, and a router and 20 VM ports per zone. ovn-northd and the controllers are running.
+ * Measures the CPU time and peak memory of commands with many tenants: 3 zones with 2 gateways each, and for each
+ * tenant a transit switch, and a router and 20 VM ports per zone. ovn-northd and the controllers are running.
  *
  *     npm run bench -- tenants [--tenants=N,...] [--runs=N] [--only=NAME,...] [--against=CHECKOUT] [--keep]
+ *                              [--vms-on-gateways]
  *
  * `--against` compares with another built checkout. `--only` selects commands by their key in `COMMANDS`.
+ * `--vms-on-gateways` spreads the VMs over the gateways of their zone; by default they run on one hypervisor.
  * `--keep` leaves each deployment running and prints its environment; with `--runs=0`, nothing is measured.
  */
 import { execFileSync } from "node:child_process";
@@ -13,12 +15,13 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { nb } from "#core/schema/nb";
+import { sb } from "#core/schema/sb";
 import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
 import { formatShellExports, startSandbox } from "#sandbox/index";
 import { createTenants } from "#sandbox/tenants";
 import type { CommandUnderTest } from "./ctl/measure.ts";
-import { measureCommands, measurePeakMemory } from "./ctl/measure.ts";
+import { formatUsageCells, listUsageColumns, measureMedianUsage } from "./ctl/measure.ts";
 import { describeMachine } from "./sync/report.ts";
 
 const ZONES = ["az1", "az2", "az3"];
@@ -27,15 +30,14 @@ const LEARN_TIMEOUT_MS = 600_000;
 /** The exit status of a dry run whose plan is valid and not empty. */
 const PENDING_CHANGES_STATUS = 2;
 
-/** The command lines. The `--against` checkout runs the second one, if there is one. */
-const COMMANDS: Readonly<Record<string, readonly [line: string, againstLine?: string]>> = {
-  attach: ["attach az1/vpc-new ts-t1 --dry-run"],
-  "status-switch": ["status --switch ts-t1", "status"],
-  trace: ["trace t1-az1-vm1 t1-az2-vm1"],
-  explain: ["route explain 10.2.0.0/24 --to az1/vpc-t1"],
-  status: ["status"],
-  list: ["gateway list"],
-  drain: ["gateway drain az1-gw1 --dry-run"],
+const COMMANDS: Readonly<Record<string, string>> = {
+  attach: "attach az1/vpc-new ts-t1 --dry-run",
+  "status-switch": "status --switch ts-t1",
+  trace: "trace t1-az1-vm1 t1-az2-vm1",
+  explain: "route explain 10.2.0.0/24 --to az1/vpc-t1",
+  status: "status",
+  list: "gateway list",
+  drain: "gateway drain az1-gw1 --dry-run",
 };
 
 const { values } = parseArgs({
@@ -45,6 +47,7 @@ const { values } = parseArgs({
     only: { type: "string", default: Object.keys(COMMANDS).join(",") },
     against: { type: "string" },
     keep: { type: "boolean", default: false },
+    "vms-on-gateways": { type: "boolean", default: false },
   },
 });
 // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
@@ -61,11 +64,29 @@ function parseCount(option: string, text: string, minimum: number): number {
   return exitWithError(`${option}: expected an integer of at least ${minimum}, got "${text}"`);
 }
 
+async function moveVmsToGateways(zone: string, remotes: string): Promise<void> {
+  const client = await OvsdbClient.connect({ remotes, schema: sb });
+  try {
+    const replica = await client.replica({ Chassis: {}, Port_Binding: {} }).synced();
+    const gateways = [...replica.table("Chassis")].filter(({ name }) => name.startsWith(`${zone}-gw`));
+    const vms = [...replica.table("Port_Binding")].filter(({ type }) => type === "");
+    vms.sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1));
+    await replica.transact((transaction) => {
+      for (const [i, { _uuid }] of vms.entries())
+        transaction.update("Port_Binding", _uuid, { chassis: gateways[i % gateways.length]?._uuid ?? null });
+    });
+  } finally {
+    await client.close();
+  }
+}
+
 /** Creates the tenants and the router that `attach` is measured with, and waits until all routes are in the flows. */
 async function populate(sandbox: Sandbox, tenants: number): Promise<void> {
   const router = ["lr-add vpc-new", "lrp-add vpc-new lrp-vpc-new-net 0a:00:00:00:99:01 10.99.0.1/24"];
   await sandbox.run("ovn-nbctl", joinCtlCommands(...router), "az1");
   const routes = await createTenants(sandbox, { tenants, vms: VMS_PER_ZONE });
+  if (values["vms-on-gateways"])
+    for (const zone of sandbox.azs.values()) await moveVmsToGateways(zone.name, zone.sb);
   // `ovn-icctl wait` is too slow for thousands of routes.
   for (const zone of sandbox.azs.values()) {
     const client = await OvsdbClient.connect({ remotes: zone.nb, schema: nb });
@@ -79,35 +100,24 @@ async function populate(sandbox: Sandbox, tenants: number): Promise<void> {
     execFileSync("ovn-nbctl", [`--db=${zone.nb}`, "--wait=sb", "sync"], { timeout: LEARN_TIMEOUT_MS });
 }
 
-/** Returns the table cells for one command: the time and memory of each checkout, then their ratios. */
-async function measureCells(sandbox: Sandbox, line: string, againstLine: string): Promise<string[]> {
+/** Returns the table cells for one command: the CPU time and memory of each checkout, then their ratios. */
+async function measureCells(sandbox: Sandbox, line: string): Promise<string[]> {
   const environment = Object.fromEntries(Object.entries(sandbox.env).map(([key, text]) => [key, text ?? ""]));
-  const describe = (checkout: string, words: string): CommandUnderTest => ({
-    name: `${words} (${checkout})`,
-    command: [process.execPath, join(checkout, "bin/ovn-ic"), ...words.split(" ")],
+  const describe = (checkout: string): CommandUnderTest => ({
+    name: `${line} (${checkout})`,
+    command: [process.execPath, join(checkout, "bin/ovn-ic"), ...line.split(" ")],
     environment,
-    exitStatus: words.includes("--dry-run") ? PENDING_CHANGES_STATUS : 0,
+    exitStatus: line.includes("--dry-run") ? PENDING_CHANGES_STATUS : 0,
   });
-  const variants = [describe(root, line)];
-  if (values.against !== undefined) variants.push(describe(values.against, againstLine));
-  const times = measureCommands(variants, runs);
-  const results: { seconds: number; memory: number }[] = [];
-  for (const variant of variants) {
-    const seconds = (times.get(variant.name)?.median ?? Number.NaN) / 1000;
-    results.push({ seconds, memory: await measurePeakMemory(variant) });
-  }
-  const cells = results.flatMap(({ seconds, memory }) => [seconds.toFixed(2), memory.toFixed(0)]);
-  const [own, other] = results;
-  if (own === undefined || other === undefined) return cells;
-  return [...cells, (own.seconds / other.seconds).toFixed(2), (own.memory / other.memory).toFixed(2)];
+  const checkouts = values.against === undefined ? [root] : [root, values.against];
+  return formatUsageCells(await measureMedianUsage(checkouts.map(describe), runs));
 }
 
 async function printTable(sandbox: Sandbox, tenants: number): Promise<void> {
-  const comparison = ["against: s", "against: MiB", "time ratio", "memory ratio"];
-  const columns = ["s", "MiB", ...(values.against === undefined ? [] : comparison)];
+  const columns = listUsageColumns(values.against !== undefined);
   console.log(`| ${tenants} tenants | ${columns.join(" | ")} |\n|---|${"--:|".repeat(columns.length)}`);
-  for (const [line, againstLine = line] of commands)
-    console.log(`| \`${line}\` | ${(await measureCells(sandbox, line, againstLine)).join(" | ")} |`);
+  for (const line of commands)
+    console.log(`| \`${line}\` | ${(await measureCells(sandbox, line)).join(" | ")} |`);
   console.log(`\nMachine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)}.\n`);
 }
 

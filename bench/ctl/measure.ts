@@ -1,7 +1,9 @@
-// Measures the elapsed time and peak memory use of programs.
+// Measures the elapsed time, CPU time and peak memory use of programs.
 
 import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { text as readText } from "node:stream/consumers";
 
 /** A command and its standard input. */
 export interface CommandUnderTest {
@@ -75,20 +77,43 @@ export function summarize(values: readonly number[]): SampleSummary {
   return { median: at(0.5), from: at(0.25), to: at(0.75) };
 }
 
+/** The resources that one run of a program used. */
+export interface Usage {
+  /** The user and system time of all threads. It is infinite if the program was stopped at the limit. */
+  readonly cpuSeconds: number;
+  /** The peak resident memory in MiB. */
+  readonly memory: number;
+  readonly stdout: string;
+}
+
+/** The unit of the times in /proc, see proc(5). */
+const TICKS_PER_SECOND = 100;
+const MEMORY_POLL_INTERVAL_MS = 2;
+
+/** Returns the CPU time of the child processes that have exited, which Node.js does not report. */
+function readChildCpuSeconds(): number {
+  const fields = readFileSync("/proc/self/stat", "latin1").split(") ").at(-1)?.split(" ") ?? [];
+  const [user, system] = fields.slice(13, 15);
+  return (Number(user) + Number(system)) / TICKS_PER_SECOND;
+}
+
 /**
- * Returns a program's peak resident memory in MiB. The value is polled from the kernel until the program
- * exits.
+ * Runs a program once. The memory is polled from the kernel until the program exits. No other child process may
+ * exit meanwhile.
+ *
+ * @param cpuLimit the CPU seconds after which the program is stopped
+ * @throws Error if the program fails.
  */
-export function measurePeakMemory({
-  name,
-  command,
-  environment: more,
-  exitStatus = 0,
-}: CommandUnderTest): Promise<number> {
-  const [program = "", ...args] = command;
+export async function measureUsage(
+  { name, command, environment: more, exitStatus = 0 }: CommandUnderTest,
+  cpuLimit?: number,
+): Promise<Usage> {
+  const limit = cpuLimit === undefined ? [] : ["prlimit", `--cpu=${cpuLimit}`];
+  const [program = "", ...args] = [...limit, ...command];
+  const before = readChildCpuSeconds();
   const child = spawn(program, args, {
     env: { ...environment, ...more },
-    stdio: ["ignore", "ignore", "inherit"],
+    stdio: ["ignore", "pipe", "inherit"],
   });
   let kilobytes = 0;
   const look = () => {
@@ -99,13 +124,53 @@ export function measurePeakMemory({
       // The process has exited.
     }
   };
-  const timer = setInterval(look, 2);
-  return new Promise((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", (status) => {
-      clearInterval(timer);
-      if (status === exitStatus) resolve(kilobytes / 1024);
-      else reject(new Error(`${name} failed (${status})`));
-    });
-  });
+  const timer = setInterval(look, MEMORY_POLL_INTERVAL_MS);
+  const [stdout] = await Promise.all([readText(child.stdout), once(child, "close")]).finally(() =>
+    clearInterval(timer),
+  );
+  const isStopped = cpuLimit !== undefined && child.signalCode === "SIGKILL";
+  if (!isStopped && child.exitCode !== exitStatus)
+    throw new Error(`${name} failed (${child.exitCode ?? child.signalCode})`);
+  const cpuSeconds = isStopped ? Number.POSITIVE_INFINITY : readChildCpuSeconds() - before;
+  return { cpuSeconds, memory: kilobytes / 1024, stdout };
+}
+
+/**
+ * Runs the commands in turn, and returns the medians of each with its first output. A command that was stopped at
+ * `cpuLimit` is not repeated.
+ */
+export async function measureMedianUsage(
+  variants: readonly CommandUnderTest[],
+  runs: number,
+  cpuLimit?: number,
+): Promise<Usage[]> {
+  const series = variants.map((variant) => ({ variant, samples: [] as Usage[] }));
+  for (let run = 0; run < runs; run++)
+    for (const { variant, samples } of series)
+      if (samples.every(({ cpuSeconds }) => Number.isFinite(cpuSeconds)))
+        samples.push(await measureUsage(variant, cpuLimit));
+  return series.map(({ samples }) => ({
+    cpuSeconds: summarize(samples.map(({ cpuSeconds }) => cpuSeconds)).median,
+    memory: summarize(samples.map(({ memory }) => memory)).median,
+    stdout: samples[0]?.stdout ?? "",
+  }));
+}
+
+/** Returns the titles of the columns that `formatUsageCells` fills. */
+export function listUsageColumns(isComparison: boolean): string[] {
+  const comparison = ["against: CPU s", "against: MiB", "CPU ratio", "memory ratio"];
+  return ["CPU s", "MiB", ...(isComparison ? comparison : [])];
+}
+
+/** Formats the usage of one checkout, or that of two checkouts and their ratios. */
+export function formatUsageCells(usages: readonly Usage[]): string[] {
+  const cells = usages.flatMap(({ cpuSeconds, memory }) => [
+    Number.isFinite(cpuSeconds) ? cpuSeconds.toFixed(2) : "stopped",
+    memory.toFixed(0),
+  ]);
+  const [own, other] = usages;
+  if (own === undefined || other === undefined) return cells;
+  const ratios = [own.cpuSeconds / other.cpuSeconds, own.memory / other.memory];
+  const isComplete = Number.isFinite(own.cpuSeconds + other.cpuSeconds);
+  return [...cells, ...ratios.map((ratio) => (isComplete ? ratio.toFixed(2) : ""))];
 }

@@ -11,7 +11,7 @@ import { programAt } from "../upstream.ts";
 import type { ShowSize } from "./databases.ts";
 import { SIZES } from "./databases.ts";
 import type { CommandUnderTest, SampleSummary } from "./measure.ts";
-import { measureCommands, measurePeakMemory, summarize } from "./measure.ts";
+import { measureCommands, measureUsage, summarize } from "./measure.ts";
 
 const RUNS = 21;
 const SLOW_SCENARIO_RUNS = 3;
@@ -222,7 +222,7 @@ async function benchPeakMemory({
   upstream,
 }: CtlScenario): Promise<CtlBenchResult> {
   const of = async (variant: Omit<CommandUnderTest, "name">) =>
-    summarize([await measurePeakMemory({ name: what, ...variant })]);
+    summarize([(await measureUsage({ name: what, ...variant })).memory]);
   return {
     what: `${what}, peak`,
     unit: "MiB",

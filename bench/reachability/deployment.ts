@@ -40,7 +40,7 @@ export class ShapeDeployment {
   populate(size: number): void {
     const { getTransitSwitch, prepare, addItem } = this.#shape;
     if (getTransitSwitch !== undefined) {
-      const commands = range(size).map((i) => `ts-add ${getTransitSwitch(i)}`);
+      const commands = new Set(range(size).map((i) => `ts-add ${getTransitSwitch(i)}`));
       run(
         "ovn-ic-nbctl",
         `--db=unix:${this.#directory}/ic/ovn_ic_nb_db.sock`,

@@ -101,13 +101,40 @@ function addSubnet(zone: number, i: number): string[] {
 
 /** Adds a router with one network, and attaches it to a transit switch. */
 function addRouter(zone: number, i: number, transitSwitch: string, transitNetwork: string): string[] {
-  const [router, network] = [`r${zone}x${i}`, `10.${100 + zone}.${i}`];
+  const [router, network] = [`r${zone}x${i}`, `10.${50 * zone + (i >> 8)}.${i & 255}`];
   return [
     `lr-add ${router}`,
     `ls-add s${i}`,
     ...addLink(router, `s${i}`, formatMac(zone, 1, i), `${network}.1/24`),
     ...addVmPort(`s${i}`, `p${zone}-${i}`, [formatMac(zone, 2, i), `${network}.10`]),
     ...addTransitLink(zone, router, transitSwitch, i, transitNetwork),
+  ];
+}
+
+const TAG_SWITCH = "shared";
+
+function setRouteTags(router: string, own: string, learned: readonly string[]): string {
+  const rules = learned.length === 0 ? "" : ` 'options:ic-route-learn-tag-rules="allow:${learned.join()}"'`;
+  return `set Logical_Router_Port ${router}-${TAG_SWITCH} options:ic-route-tag=${own}${rules}`;
+}
+
+/** Adds a tenant's router, which learns only the routes with the tenant's tag or one of `sharedTags`. */
+function addTagTenant(zone: number, i: number, sharedTags: readonly string[] = []): string[] {
+  return [
+    ...addRouter(zone, i, TAG_SWITCH, `100.${64 + zone}.${formatHost(i)}/10`),
+    setRouteTags(`r${zone}x${i}`, `t${i}`, [`t${i}`, ...sharedTags]),
+  ];
+}
+
+/** The number of the router that hosts the shared service. It is above those of the tenants. */
+const SERVICE_ITEM = 9999;
+
+/** The service is in the first zone, and learns the routes of all tenants. */
+function addSharedService(zone: number): string[] {
+  if (zone !== 1) return [];
+  return [
+    ...addRouter(zone, SERVICE_ITEM, TAG_SWITCH, "100.64.0.1/10"),
+    setRouteTags(`r${zone}x${SERVICE_ITEM}`, "service", []),
   ];
 }
 
@@ -198,8 +225,21 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
   nodes: { sizes: [100, 1000], isKubeOvn: true, addItem: addNode, outage: NO_ALLOW_POLICY },
   subnets: { sizes: [50, 200], isKubeOvn: true, addItem: addSubnet, outage: NO_ALLOW_POLICY },
   routers: {
-    sizes: [15, 45],
+    sizes: [15, 45, 100],
     addItem: (zone, i) => addRouter(zone, i, "ts1", `169.254.100.${10 + 2 * i + zone}/24`),
+    outage: GATEWAY_DOWN,
+  },
+  tags: {
+    sizes: [100, 300],
+    getTransitSwitch: () => TAG_SWITCH,
+    addItem: addTagTenant,
+    outage: GATEWAY_DOWN,
+  },
+  "tags-service": {
+    sizes: [100, 300],
+    getTransitSwitch: () => TAG_SWITCH,
+    prepare: addSharedService,
+    addItem: (zone, i) => addTagTenant(zone, i, ["service"]),
     outage: GATEWAY_DOWN,
   },
   "floating-ips": {
