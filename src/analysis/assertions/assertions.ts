@@ -7,10 +7,12 @@ import { findRoutersByName, getNeutronRouterName, memoizeByIdentity, routerRef }
 import { formatAddress, isPrivate, parsePrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
+import type { Steps } from "#core/util/steps";
+import { memoizeSteps, runSteps } from "#core/util/steps";
 import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { isLoaded, isPeer, withMemoization } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import { findDomainRouter, getDomainState } from "../reachability/domains.ts";
 import { decodeAddress } from "../reachability/packets/encoding.ts";
 import { isDefaultRouteBlock, selectAddresses } from "./asserted-networks.ts";
@@ -33,22 +35,32 @@ export interface AssertionResult extends AssertionOutcome {
 }
 
 /** Evaluates all assertions. IC-NB and IC-SB must have been read. */
-export const evaluateAssertions = memoizeByIdentity((deployment: DeploymentState): AssertionResult[] =>
-  withMemoization(deployment, () =>
-    [...deployment.ic.icNb.Transit_Switch].flatMap(({ _uuid: uuid, name, external_ids }) =>
-      listStoredAssertions(external_ids)
-        .filter(() => !deployment.scope?.assertedTransits?.includes(name))
-        .flatMap(({ assertions }) => assertions)
-        .map((assertion) => ({
-          ...evaluateAssertion(deployment, name, assertion),
-          assertion,
-          transitSwitch: { database: "icNb", table: "Transit_Switch", uuid, name } as const,
-          zone: listAssertedZones(assertion).find((zone) => deployment.loadedZones.has(zone)) ?? null,
-          key: `${name}: ${describeAssertion(assertion)}`,
-        })),
-    ),
-  ),
+export function evaluateAssertions(deployment: DeploymentState): AssertionResult[] {
+  return runSteps(evaluateAssertionsInSteps(deployment));
+}
+
+/** Like `evaluateAssertions`, with which it shares the result. */
+export const evaluateAssertionsInSteps = memoizeSteps((deployment: DeploymentState) =>
+  withMemoizationInSteps(deployment, evaluateStoredAssertions(deployment)),
 );
+
+function* evaluateStoredAssertions(deployment: DeploymentState): Steps<AssertionResult[]> {
+  const results: AssertionResult[] = [];
+  for (const { _uuid: uuid, name, external_ids } of deployment.ic.icNb.Transit_Switch) {
+    if (deployment.scope?.assertedTransits?.includes(name)) continue;
+    for (const assertion of listStoredAssertions(external_ids).flatMap(({ assertions }) => assertions)) {
+      results.push({
+        ...evaluateAssertion(deployment, name, assertion),
+        assertion,
+        transitSwitch: { database: "icNb", table: "Transit_Switch", uuid, name },
+        zone: listAssertedZones(assertion).find((zone) => deployment.loadedZones.has(zone)) ?? null,
+        key: `${name}: ${describeAssertion(assertion)}`,
+      });
+      yield;
+    }
+  }
+  return results;
+}
 
 export function listAssertedZones({ from, to }: Assertion): string[] {
   return [from, to].map((end) => splitEnd(end).zone);

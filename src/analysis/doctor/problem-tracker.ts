@@ -4,6 +4,8 @@
  */
 
 import { groupByKeys, joinKey } from "#core/model/index";
+import type { Steps } from "#core/util/steps";
+import { runSteps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isBroken, summarizeReachability } from "../reachability/index.ts";
 import type { PathGroup, PathNetwork, PathSet } from "../reachability/paths.ts";
@@ -11,7 +13,7 @@ import { brokenPath } from "./checks/routes/broken-path.ts";
 import type { DoctorCheck } from "./framework/check.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
 import type { DoctorReport, InspectOptions } from "./run-checks.ts";
-import { inspectDeployment } from "./run-checks.ts";
+import { inspectInSteps } from "./run-checks.ts";
 
 /** The confirmed results of one observation. */
 interface TrackedReport {
@@ -64,8 +66,17 @@ export class ProblemTracker {
 
   /** Runs the checks on a state that is not older than the time `now`, in milliseconds. */
   observe(deployment: DeploymentState, checks: readonly DoctorCheck[], now: number): TrackedReport {
+    return runSteps(this.observeInSteps(deployment, checks, now));
+  }
+
+  /** Like `observe`. Observations must not overlap. */
+  *observeInSteps(
+    deployment: DeploymentState,
+    checks: readonly DoctorCheck[],
+    now: number,
+  ): Steps<TrackedReport> {
     const expired = new Set([...this.#deadlines].flatMap(([key, deadline]) => (deadline <= now ? key : [])));
-    const { report, pending, scheduled, reportsPaths, groups, pathsByProblem } = inspectDeployment(
+    const { report, pending, scheduled, reportsPaths, groups, pathsByProblem } = yield* inspectInSteps(
       deployment,
       checks,
       {

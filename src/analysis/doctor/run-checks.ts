@@ -3,6 +3,8 @@ import { IC_DATABASES } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { reportProgress } from "#core/util/progress";
 import { SEVERITIES } from "#core/util/severity";
+import type { Steps } from "#core/util/steps";
+import { runSteps } from "#core/util/steps";
 import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
 import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
@@ -12,18 +14,19 @@ import {
   isLoaded,
   isPeer,
   listPeerZones,
-  withMemoization,
+  withMemoizationInSteps,
 } from "#deployment/state/deployment-state";
 import { formatTenant } from "#deployment/tag-tenants";
 import { listRouterTenants } from "#deployment/tenant-domains";
 import type { AssertionCounts, AssertionResult } from "../assertions/assertions.ts";
-import { countAssertions, evaluateAssertions } from "../assertions/assertions.ts";
+import { countAssertions, evaluateAssertionsInSteps } from "../assertions/assertions.ts";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
 import { describeCause } from "../reachability/descriptions.ts";
 import type { PathGroup, PathSet } from "../reachability/paths.ts";
+import { getProbedPairsInSteps } from "../reachability/probed-paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import { countByVerdict } from "../reachability/summary.ts";
@@ -132,11 +135,16 @@ export interface InspectOptions {
 }
 
 /** Like `runChecks`, but also returns the pending changes. */
-export function inspectDeployment(
+export function inspectDeployment(...args: Parameters<typeof inspectInSteps>): Inspection {
+  return runSteps(inspectInSteps(...args));
+}
+
+/** Like `inspectDeployment`. It yields between the checks, the zones, the paths and the assertions. */
+export function* inspectInSteps(
   rawDeployment: DeploymentState,
   checks: readonly DoctorCheck[],
   { verbose, withoutPaths, overdue, dryRuns = new ZoneDryRuns() }: InspectOptions,
-): Inspection {
+): Steps<Inspection> {
   const inconsistent = findInconsistentZones(rawDeployment);
   const names = new Set(inconsistent.keys());
   const deployment = omitIgnoredOptions(
@@ -175,7 +183,7 @@ export function inspectDeployment(
     [...listDuplicateNamePairs(deployment)].flatMap((pair) => pair.map(({ name }) => name)),
   );
   const peers = listPeerZones(deployment);
-  const runCheck = (check: DoctorCheck) => {
+  function* runCheck(check: DoctorCheck): Steps<void> {
     reportProgress();
     // Both IC databases are required for per-zone checks and for paths.
     const away = findUnreachableIcDatabase(
@@ -191,6 +199,7 @@ export function inspectDeployment(
       else skip(check, null, reason, false);
     } else
       for (const zone of deployment.zones.values()) {
+        yield;
         const inconsistency = inconsistent.get(zone.name);
         if (inconsistency !== undefined) skip(check, zone.name, inconsistency, true);
         else if (shared.has(zone.name)) skip(check, zone.name, DUPLICATE_NAME_REASON, true);
@@ -208,18 +217,22 @@ export function inspectDeployment(
           collect(check, check.findInUnread?.(zone, deployment) ?? []);
         }
       }
-  };
+    yield;
+  }
   const hasPaths = !withoutPaths && findUnreachableIcDatabase(deployment, IC_DATABASES) === undefined;
-  return withMemoization(deployment, () => {
-    (hasPaths ? DOCTOR_CHECKS : checks).forEach(runCheck);
+  function* inspect(): Steps<Inspection> {
+    // A check that needs the paths would otherwise trace all of them in one step.
+    if (hasPaths) yield* getProbedPairsInSteps(deployment);
+    for (const check of hasPaths ? DOCTOR_CHECKS : checks) yield* runCheck(check);
     const sorted = [...found.values()].sort((a, b) => compareProblems(a.problem, b.problem));
     const { detections, groups, pathsByProblem } = hasPaths
       ? assessPaths(deployment, getCheck, sorted)
       : { detections: sorted, groups: [], pathsByProblem: new Map() };
+    yield;
     const reportsPaths = hasPaths && selected.has(registry.brokenPath.code);
     const canCount =
       reportsPaths && (groups.length > 0 || analyzeReachability(deployment).unreadZones.length === 0);
-    const assertions = hasPaths ? evaluateAssertions(deployment) : [];
+    const assertions = hasPaths ? yield* evaluateAssertionsInSteps(deployment) : [];
     const icImpact = describeIcOutage(deployment);
     const report = {
       problems: detections
@@ -246,7 +259,8 @@ export function inspectDeployment(
     }
     const pending = new Map(waiting.map((one) => [one.problem.id, one.pending]));
     return { report, pending, scheduled, reportsPaths, groups, pathsByProblem };
-  });
+  }
+  return yield* withMemoizationInSteps(deployment, inspect());
 }
 
 function completeProblem(

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Change } from "ovsdb-client-ts";
 import { CRON_LAST_RUN_KEY } from "#core/schema/keys/index";
+import type { Steps } from "#core/util/steps";
 import { exceedsSharedLimit } from "#deployment/scope/select-domains";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -20,8 +21,8 @@ const MIN_SEEDS_TO_SHARD = 48;
 const MAX_SEEDS_PER_SHARD = { switches: 4, routers: 16 } as const;
 /** A change that affects more shards is not specific to a tenant, and gives them no priority. */
 const MAX_URGENT_SHARDS = 4;
-/** After this time, `evaluate` starts no further shard, so that the caller can serve its connections. */
-const TIME_SLICE_MS = 100;
+/** After this time, `evaluate` starts no further shard, so that the caller can publish the results. */
+const MAX_ROUND_MS = 100;
 
 /** The pause between two evaluations of a shard, as a multiple of their CPU time. */
 const PAUSE_FACTOR = 2;
@@ -47,8 +48,6 @@ export class IncrementalHealth {
   #remainder: Shard | null = null;
   #mode: "whole" | "sharded" | "without-ic" | null = null;
   #inputs: SharedInputs | null = null;
-  /** When the shared inputs changed, or earlier if some results were already outdated. */
-  #inputsChangedAt = 0;
   #needsAssignment = true;
   /**
    * The shard that evaluates a change of a hypervisor on behalf of the shards that do not use it. All shards have the
@@ -81,10 +80,10 @@ export class IncrementalHealth {
     return this.#inputs !== null && this.#listActive().every(isKnown);
   }
 
-  /** When the first result of a domain became outdated; `Infinity` if all are current. */
-  get outdatedSince(): number {
+  /** The time up to which the results of all domains include all changes. */
+  get currentAt(): number {
     const shards = this.#listActive().filter((shard) => !this.#isCounting(shard));
-    return findEarliest(shards.map((shard) => this.#getChangeTime(shard)));
+    return findEarliest(shards.map(({ currentAt }) => currentAt));
   }
 
   /** When `evaluate` has work to do if nothing else changes. */
@@ -109,24 +108,25 @@ export class IncrementalHealth {
   }
 
   /**
-   * Evaluates some of the shards that are due. Call it after any change, and again at `dueAt`.
+   * Evaluates some of the shards that are due. Call it after any change, and again at `dueAt`. Until the last step, the
+   * caller must not change the rows, and must not use any other member.
    *
    * @param maxDuration postpones the shards whose last evaluation took longer
    */
-  evaluate(
+  *evaluate(
     deployment: DeploymentState,
     mutes: readonly Mute[],
     maxDuration = Number.POSITIVE_INFINITY,
-  ): void {
+  ): Steps<void> {
+    const now = performance.now();
     const inputs = describeSharedInputs(deployment, omitExpiredMutes(mutes, new Date()));
     if (inputs.key !== this.#inputs?.key) {
-      this.#inputsChangedAt = Math.min(performance.now(), this.outdatedSince);
       this.#inputs = inputs;
       this.#needsAssignment = true;
       this.#merged = null;
     }
     if (this.#needsAssignment) this.#assign(deployment);
-    const [now, wasComplete] = [performance.now(), this.isComplete];
+    const wasComplete = this.isComplete;
     const due = this.#listActive().filter(
       (shard) => this.#getDueTime(shard) <= now && shard.duration <= maxDuration,
     );
@@ -134,16 +134,17 @@ export class IncrementalHealth {
     const [oldest, ...others] = due.sort((a, b) => a.finishedAt - b.finishedAt || 0);
     others.sort((a, b) => Number(b.isUrgent) - Number(a.isUrgent));
     for (const [i, shard] of (oldest === undefined ? [] : [oldest, ...others]).entries()) {
-      if (i > 1 && performance.now() - now > TIME_SLICE_MS) break;
-      this.#evaluateShard(shard, deployment, inputs);
+      if (i > 1 && performance.now() - now > MAX_ROUND_MS) break;
+      yield* this.#evaluateShard(shard, deployment, inputs, now);
     }
     this.#needsAssignment ||= !wasComplete && this.isComplete;
     if (this.#needsAssignment) this.#assign(deployment);
+    for (const shard of this.#listActive()) if (!this.#isOutdated(shard)) shard.currentAt = now;
   }
 
-  #evaluateShard(shard: Shard, deployment: DeploymentState, inputs: SharedInputs): void {
+  *#evaluateShard(shard: Shard, deployment: DeploymentState, inputs: SharedInputs, now: number): Steps<void> {
     const { seeds, members, result } = shard;
-    if (!shard.evaluate(deployment, inputs)) return;
+    if (!(yield* shard.evaluate(deployment, inputs, now))) return;
     this.evaluations++;
     this.#merged = null;
     // An assignment visits all domains. Routers are assigned last, so at first only further switches require one.
@@ -172,14 +173,13 @@ export class IncrementalHealth {
     return shard === this.#remainder && this.#mode === "sharded";
   }
 
-  #getChangeTime({ changedAt, finishedAt, result }: Shard): number {
-    const hasOtherInputs = result !== null && result.inputs.key !== this.#inputs?.key;
-    return hasOtherInputs ? Math.min(changedAt, Math.max(finishedAt, this.#inputsChangedAt)) : changedAt;
+  #isOutdated({ hasChange, result }: Shard): boolean {
+    return hasChange || result?.inputs.key !== this.#inputs?.key;
   }
 
   #getDueTime(shard: Shard): number {
     const { expiresAt, finishedAt, cpuTime } = shard;
-    const outdatedAt = Math.min(this.#getChangeTime(shard), expiresAt);
+    const outdatedAt = this.#isOutdated(shard) ? 0 : expiresAt;
     return Math.max(outdatedAt, finishedAt + cpuTime * this.#getPauseFactor(shard));
   }
 

@@ -3,7 +3,7 @@ import type { HealthSummary } from "./health-summary.ts";
 
 /** The latest results of a `HealthMonitor`. */
 export interface MonitorReport {
-  /** The state of the databases and components. Its rows are live. */
+  /** The state of the databases and components. Its rows change when the next evaluation starts. */
   readonly deployment: DeploymentState;
   readonly health: HealthSummary;
   /** False at the start, and after a database was lost or has returned, until all domains are evaluated. */

@@ -1,5 +1,6 @@
 /** A few routing domains that are evaluated together, with their last result and the rows on which it depends. */
 import type { AnyRow, Change } from "ovsdb-client-ts";
+import type { Steps } from "#core/util/steps";
 import { RowCollector } from "#deployment/scope/row-collector";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import { buildScopedState } from "#deployment/scope/select-domains";
@@ -42,8 +43,10 @@ export class Shard {
   /** The seeds that the last evaluation reached. */
   members: DomainSeeds = { switches: [], routers: [] };
   result: { readonly health: HealthSummary; readonly inputs: SharedInputs } | null = null;
-  /** When the result became outdated; `Infinity` if it is current. */
-  changedAt = performance.now();
+  /** Whether a change may have made the result outdated. */
+  hasChange = true;
+  /** The time of the last state for which the result was current. */
+  currentAt = Number.NEGATIVE_INFINITY;
   /** Whether a row has changed that belongs to no domain. */
   hasSharedChange = false;
   /** Whether a row has changed that concerns few other shards. */
@@ -72,7 +75,7 @@ export class Shard {
 
   /** Requests an evaluation. */
   invalidate(): void {
-    this.changedAt = Math.min(this.changedAt, performance.now());
+    this.hasChange = true;
   }
 
   /** Requests an evaluation that runs even if the rows of the domains are the same. */
@@ -98,18 +101,22 @@ export class Shard {
     return match;
   }
 
-  /** Brings the result up to date. Returns false if the analyses did not run, because their inputs are the same. */
-  evaluate(unscoped: DeploymentState, inputs: SharedInputs): boolean {
+  /**
+   * Brings the result up to date. Returns false if the analyses did not run, because their inputs are the same.
+   *
+   * @param now the time of the state
+   */
+  *evaluate(unscoped: DeploymentState, inputs: SharedInputs, now: number): Steps<boolean> {
     const startedAt = performance.now();
     const usageAtStart = process.cpuUsage();
-    const isValid =
-      this.result?.inputs.key === inputs.key && !this.hasSharedChange && startedAt < this.expiresAt;
+    const isValid = this.result?.inputs.key === inputs.key && !this.hasSharedChange && now < this.expiresAt;
     const deployment = this.seeds === null ? unscoped : this.#select(unscoped, this.seeds, isValid);
-    this.changedAt = Number.POSITIVE_INFINITY;
+    this.hasChange = false;
     this.hasSharedChange = false;
     this.isUrgent = false;
     if (deployment === null) return false;
-    const observation = this.#tracker.observe(deployment, this.#checks, startedAt);
+    const observation = yield* this.#tracker.observeInSteps(deployment, this.#checks, now);
+    yield;
     this.result = { health: summarizeHealth(deployment, unscoped, observation, inputs.mutes), inputs };
     this.expiresAt = observation.expiresAt;
     this.finishedAt = performance.now();

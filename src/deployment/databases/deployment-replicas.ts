@@ -28,6 +28,7 @@ import { createEmptyRowSource, DeploymentState } from "../state/deployment-state
 import type { DatabaseLookups, DeploymentLookups } from "../state/row-lookups.ts";
 import { toMonitorCondition } from "../state/row-lookups.ts";
 import type { DatabaseSelection, TableSelection } from "../state/table-selection.ts";
+import type { BufferedRows } from "./buffered-rows.ts";
 import { catchUp } from "./catch-up.ts";
 import { BINDING_REQUESTS, followTransitBindings, waitForConditions } from "./transit-bindings.ts";
 import { getUnavailableReason } from "./unavailable-reason.ts";
@@ -109,8 +110,12 @@ export class DeploymentReplicas {
     return this.#buildState((monitored, database) => monitored.snapshot(database));
   }
 
-  /** Like `deployment`, but a database that is disconnected or split is unreachable, instead of keeping its last rows. */
-  currentDeployment(): DeploymentState {
+  /**
+   * Like `deployment`, but a database that is disconnected or split is unreachable, instead of keeping its last rows.
+   *
+   * @param buffered provides the rows; default: the replicas
+   */
+  currentDeployment(buffered?: BufferedRows): DeploymentState {
     const describe = ({ database, dumpResult, unavailableReason }: MonitoredDatabase): DumpResult => {
       const { remote, probe } = dumpResult;
       const split =
@@ -118,11 +123,10 @@ export class DeploymentReplicas {
       const reason = split?.message ?? unavailableReason;
       return reason === null ? dumpResult : { database, remote, reason, ...(probe && { probe }) };
     };
-    return this.#buildState(
-      (monitored, database) =>
-        isDatabaseDump(describe(monitored)) ? monitored.rows(database) : createEmptyRowSource(database),
-      describe,
-    );
+    return this.#buildState((monitored, database) => {
+      if (!isDatabaseDump(describe(monitored))) return createEmptyRowSource(database);
+      return buffered?.read<typeof database>(monitored) ?? monitored.rows(database);
+    }, describe);
   }
 
   /** Probes the servers of all databases. `endpoints` must be those of the clients. */

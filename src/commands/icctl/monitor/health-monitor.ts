@@ -8,6 +8,9 @@ import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints } from "#core/connection/endpoints";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
+import type { Steps } from "#core/util/steps";
+import { BufferedRows } from "#deployment/databases/buffered-rows";
+import type { MonitoredDatabase } from "#deployment/databases/deployment-replicas";
 import { DeploymentReplicas } from "#deployment/databases/deployment-replicas";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
@@ -24,6 +27,9 @@ interface HealthMonitorOptions extends ConnectionLimits {
 /** How long to wait after a change, so that one evaluation covers the reactions of the controllers. */
 const BATCH_WINDOW_MS = 200;
 
+/** After this time, the evaluation is suspended at its next step, so that the process can serve its connections. */
+const TIME_SLICE_MS = 50;
+
 /** The pause between two time slices of the evaluation. */
 const YIELD_MS = 5;
 
@@ -31,7 +37,7 @@ const YIELD_MS = 5;
 const INTERVALS_PER_SERVER_PROBE = 6;
 
 /**
- * An evaluation blocks the event loop, and could make a probe miss a response. While a probe runs, an evaluation
+ * An evaluation delays the event loop, and could make a probe miss a response. While a probe runs, an evaluation
  * may therefore take only this share of the time for which the probe has been waiting.
  */
 const MAX_SHARE_OF_PROBE_TIME = 0.2;
@@ -46,7 +52,13 @@ export class HealthMonitor {
   readonly #options: HealthMonitorOptions;
   readonly #pool: ConnectionPool;
   readonly #replicas: DeploymentReplicas;
+  /** The replicas keep changing during an evaluation, which therefore reads these copies. */
+  readonly #rows = new BufferedRows();
   readonly #incremental: IncrementalHealth;
+  /** The running or the last evaluation. */
+  #evaluation = Promise.resolve();
+  /** Whether a row, a connection or the result of a probe has changed since the start of the last evaluation. */
+  #hasNewInput = false;
   #report: MonitorReport;
   #mutes: readonly Mute[] = [];
   /** The start of the running probe, and the end of the last one, on the clock of `performance.now`. */
@@ -67,15 +79,16 @@ export class HealthMonitor {
     this.#pool = options.pool ?? new ConnectionPool(options);
     // Without inactivity probes, the replica of a frozen server on a Unix socket would appear to be current.
     const clients = this.#pool.openAll(endpoints, { retry: true, probeInterval: responseTimeout });
-    const onStateChange = () => {
+    const onStateChange = (database: MonitoredDatabase) => {
+      this.#rows.reset(database);
       this.#hasStateChange = true;
       this.#wakeProbes();
-      this.#wakeEvaluation();
+      this.#requestEvaluation();
     };
     this.#replicas = new DeploymentReplicas(clients, {
       rowChanged: (database, change) => {
-        this.#incremental.markChanged(database, change);
-        this.#wakeEvaluation();
+        this.#rows.add(database, change);
+        this.#requestEvaluation();
       },
       loaded: onStateChange,
       stateChanged: onStateChange,
@@ -83,7 +96,7 @@ export class HealthMonitor {
     this.#report = this.#buildReport(this.#replicas.currentDeployment());
   }
 
-  /** The results of the last evaluation. */
+  /** The results of the last completed evaluation. */
   get report(): MonitorReport {
     return this.#report;
   }
@@ -136,6 +149,8 @@ export class HealthMonitor {
         });
       // A flapping database must not keep a probe running at all times, which would postpone long evaluations.
       await interruptibleSleep(2 * BATCH_WINDOW_MS, signal);
+      // A step of a long evaluation could make the probe miss a response.
+      await this.#evaluation;
       await this.#probe(signal, count % INTERVALS_PER_SERVER_PROBE === 0);
     }
   }
@@ -157,6 +172,11 @@ export class HealthMonitor {
     this.#mutes = this.#options.readMutes();
     this.#probingSince = null;
     this.#probedAt = performance.now();
+    this.#requestEvaluation();
+  }
+
+  #requestEvaluation(): void {
+    this.#hasNewInput = true;
     this.#wakeEvaluation();
   }
 
@@ -167,20 +187,39 @@ export class HealthMonitor {
   }
 
   async #runEvaluations(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
-    const incremental = this.#incremental;
     while (!signal.aborted) {
-      const deployment = markIgnoredZones(this.#replicas.currentDeployment());
-      incremental.evaluate(deployment, this.#mutes, this.maxBlockingMs);
-      const wait = Math.min(incremental.dueAt - performance.now(), this.#options.interval);
-      if (incremental.isComplete)
-        this.#advanceAnalysisTime(Math.min(this.#probedAt, incremental.outdatedSince));
-      this.#report = this.#buildReport(deployment);
+      this.#evaluation = runInTimeSlices(this.#evaluate(), signal);
+      await this.#evaluation;
+      if (signal.aborted) return;
       onUpdate(this.#report);
-      if (wait > 0)
+      const wait = Math.min(this.#incremental.dueAt - performance.now(), this.#options.interval);
+      if (wait > 0 && !this.#hasNewInput)
         await interruptibleSleep(wait, signal, (wake) => {
           this.#wakeEvaluation = wake;
         });
       await interruptibleSleep(wait > 0 || this.#probingSince !== null ? BATCH_WINDOW_MS : YIELD_MS, signal);
     }
+  }
+
+  /** Evaluates the current state, and replaces the report in the last step. */
+  *#evaluate(): Steps<void> {
+    const [incremental, probedAt] = [this.#incremental, this.#probedAt];
+    this.#hasNewInput = false;
+    this.#rows.flush((database, change) => incremental.markChanged(database, change));
+    const deployment = markIgnoredZones(this.#replicas.currentDeployment(this.#rows));
+    yield* incremental.evaluate(deployment, this.#mutes, this.maxBlockingMs);
+    if (incremental.isComplete) this.#advanceAnalysisTime(Math.min(probedAt, incremental.currentAt));
+    this.#report = this.#buildReport(deployment);
+  }
+}
+
+/** Runs a computation until it ends or `signal` is aborted, and lets the event loop run between time slices. */
+async function runInTimeSlices(steps: Steps<void>, signal: AbortSignal): Promise<void> {
+  let sliceStart = performance.now();
+  for (const _ of steps) {
+    if (performance.now() - sliceStart < TIME_SLICE_MS) continue;
+    await interruptibleSleep(YIELD_MS, signal);
+    if (signal.aborted) return;
+    sliceStart = performance.now();
   }
 }

@@ -44,6 +44,8 @@ export const MONITOR_METRICS = {
     "Number of changes that a running controller, a cron job or ovn-northd has not applied in time, by az.",
   ovn_ic_analysis_timestamp_seconds:
     "Time up to which all changes are analyzed, in seconds since the Unix epoch. Zero before the first analysis.",
+  ovn_ic_analysis_age_seconds:
+    "Age of the exported results: the time since ovn_ic_analysis_timestamp_seconds. Absent before the first analysis.",
   ovn_ic_analysis_evaluations_total: "Number of times that a group of routing domains was analyzed.",
 } as const;
 
@@ -67,6 +69,10 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
       series.gauge("ovn_ic_analysis_timestamp_seconds", [], () => [
         [{}, Math.round(read().analyzedAt) / 1000],
       ]);
+      series.gauge("ovn_ic_analysis_age_seconds", [], () => {
+        const { analyzedAt } = read();
+        return analyzedAt === 0 ? [] : [[{}, Math.max(0, Math.round(Date.now() - analyzedAt)) / 1000]];
+      });
       series.counter("ovn_ic_analysis_evaluations_total", [], () => [[{}, read().evaluations]]);
     },
     checkReadiness: () => (read().analyzedAt === 0 ? "the first analysis is not complete" : null),

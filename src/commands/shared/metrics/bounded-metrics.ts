@@ -53,6 +53,8 @@ export class BoundedMetrics<Name extends string> {
       registers: [this.#registry],
       collect: () => {
         metric.reset();
+        // `reset` leaves a metric without labels at zero, but a metric without a sample must be absent.
+        metric.remove({});
         for (const [labels, value] of this.#limitSamples(name, values())) metric.inc(labels, value);
       },
     });

@@ -9,6 +9,7 @@ import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
 import { computeStatus } from "#analysis/status/status";
 import { SCHEMAS } from "#core/model/index";
+import { runSteps } from "#core/util/steps";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import { CASES } from "../doctor/cases/all.ts";
@@ -72,7 +73,7 @@ class Follower {
 
   advance(milliseconds: number): this {
     vi.advanceTimersByTime(milliseconds);
-    do this.incremental.evaluate(this.#deployment, this.mutes);
+    do runSteps(this.incremental.evaluate(this.#deployment, this.mutes));
     while (this.incremental.dueAt <= performance.now());
     return this;
   }
@@ -185,11 +186,11 @@ test("a fault next to a pending change is reported without waiting for that chan
 
 test("a suspension of the process during an evaluation does not postpone the next one", () => {
   const hourMs = 3_600_000;
-  const observe = vi.spyOn(ProblemTracker.prototype, "observe");
+  const observe = vi.spyOn(ProblemTracker.prototype, "observeInSteps");
   observe.mockImplementationOnce(function (this: ProblemTracker, ...args) {
     observe.mockRestore();
     vi.advanceTimersByTime(24 * hourMs);
-    return this.observe(...args);
+    return this.observeInSteps(...args);
   });
   expect(new Follower().change(buildDeployment(disablePort)).advance(hourMs).codes).toContain("IC0412 az2");
 });

@@ -1,0 +1,54 @@
+/** Copies of live replicas that change only on request, so that a suspended analysis keeps a consistent state. */
+import type { Change, OvsSchema } from "ovsdb-client-ts";
+import { MemoryDatabase } from "ovsdb-client-ts";
+import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
+import type { AnyRowSource } from "../state/deployment-state.ts";
+import { getTable } from "../state/deployment-state.ts";
+import type { MonitoredDatabase } from "./deployment-replicas.ts";
+
+/**
+ * The copies share the rows with the replicas. Unlike snapshots, they keep their indexes, so the cost of an update
+ * depends only on the number of changes.
+ */
+export class BufferedRows {
+  readonly #copies = new Map<MonitoredDatabase, MemoryDatabase>();
+  #queue: (readonly [MonitoredDatabase, Change])[] = [];
+
+  /** Queues a change of a replica for the next `flush`. */
+  add(database: MonitoredDatabase, change: Change): void {
+    this.#queue.push([database, change]);
+  }
+
+  /** Makes `read` copy a replica again, because its schema may have changed. Earlier results of `read` stay valid. */
+  reset(database: MonitoredDatabase): void {
+    this.#copies.delete(database);
+  }
+
+  /** Applies the queued changes to the copies, and passes each of them to `onChange`. */
+  flush(onChange: (database: MonitoredDatabase, change: Change) => void): void {
+    for (const [database, change] of this.#queue) {
+      const copy = this.#copies.get(database);
+      if (change.new === null) copy?.unload(change.table, [change.uuid]);
+      else copy?.loadDecoded(change.table, [change.new]);
+      onChange(database, change);
+    }
+    this.#queue = [];
+  }
+
+  /** Returns the rows of a replica, which do not change until the next `flush`. Call it directly after `flush`. */
+  read<D extends DatabaseName>(monitored: MonitoredDatabase): RowSource<Schemas[D]> {
+    const copy = getOrCreate(this.#copies, monitored, () => copyReplica(monitored));
+    // The cast is safe because the copy was created from this database's schema.
+    return copy as unknown as RowSource<Schemas[D]>;
+  }
+}
+
+function copyReplica(monitored: MonitoredDatabase): MemoryDatabase {
+  const schema: OvsSchema = SCHEMAS[monitored.database];
+  const rows = monitored.rows(monitored.database) as AnyRowSource;
+  const copy = new MemoryDatabase(schema, rows.serverSchema ?? undefined);
+  for (const name of Object.keys(schema.tables)) copy.loadDecoded(name, getTable(rows, name));
+  return copy;
+}

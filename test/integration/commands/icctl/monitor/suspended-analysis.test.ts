@@ -1,0 +1,99 @@
+// Holds an analysis of `monitor` between two of its steps, in a deployment that is evaluated as one shard.
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { Shard } from "#analysis/monitoring/shard";
+import { HealthMonitor } from "#commands/icctl/monitor/health-monitor";
+import { createMonitorExporter } from "#commands/icctl/monitor/metrics";
+import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { serveExporter } from "#commands/shared/metrics/exporter";
+import { BufferedRows } from "#deployment/databases/buffered-rows";
+import { describeTenant } from "#sandbox/layouts/tenants";
+import { shareTenants } from "#test/harness/icctl/tenants";
+import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
+
+const TENANTS = 3;
+const getSandbox = shareTenants({ tenants: TENANTS });
+
+/** Makes each analysis run its first step, and then continue only when the test allows it. */
+function holdAnalyses() {
+  const counts = { started: 0, allowed: 0, finished: 0 };
+  const { evaluate } = Shard.prototype;
+  vi.spyOn(Shard.prototype, "evaluate").mockImplementation(function* (this: Shard, ...args) {
+    const steps = evaluate.apply(this, args);
+    expect(steps.next().done).toBe(false);
+    counts.started++;
+    while (counts.allowed < counts.started) yield;
+    const result = yield* steps;
+    counts.finished++;
+    return result;
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+  return counts;
+}
+
+/** Runs a monitor in this process until the test ends. */
+async function runMonitor() {
+  const monitor = new HealthMonitor(resolveDeploymentEndpoints({}, (await getSandbox()).env), {
+    timeout: WAIT_TIMEOUT_MS,
+    interval: 600_000,
+    readMutes: () => [],
+  });
+  const exporter = { ...createMonitorExporter(() => monitor.report), cacheTtlMs: 0 };
+  const server = await serveExporter(exporter, "127.0.0.1:0");
+  const stop = new AbortController();
+  const reports: MonitorReport[] = [];
+  const running = monitor.run(stop.signal, (report) => reports.push(report));
+  onTestFinished(async () => {
+    stop.abort();
+    await Promise.all([running, monitor.close(), server.close()]);
+  });
+  return { reports, get: (path: string) => fetch(`http://${server.address}${path}`) };
+}
+
+function countReachable(report: MonitorReport | undefined): number | undefined {
+  return report?.health.paths.reduce((sum, { counts }) => sum + counts.reachable, 0);
+}
+
+test("during the first analysis, the monitor is alive but not ready, and reports every zone as unknown", async () => {
+  const analyses = holdAnalyses();
+  const { get } = await runMonitor();
+  await waitUntil(() => analyses.started === 1, "the first analysis has started");
+  expect([(await get("/healthz")).status, (await get("/readyz")).status]).toEqual([200, 503]);
+  const metrics = await (await get("/metrics")).text();
+  expect(metrics).toMatch(/^ovn_ic_zone_state\{az="az1",state="unknown"\} 1$/m);
+  expect(metrics).not.toMatch(/state="(healthy|working)"\} [1-9]|^ovn_ic_(paths|analysis_age_seconds)/m);
+  expect(analyses.finished).toBe(0);
+});
+
+test("a change during an analysis affects only the next one, during which scrapes return the last result", async () => {
+  const sandbox = await getSandbox();
+  const analyses = holdAnalyses();
+  const received = vi.spyOn(BufferedRows.prototype, "add");
+  const { get, reports } = await runMonitor();
+  await waitUntil(() => analyses.started === 1, "the first analysis has started");
+  const ports = Array.from({ length: TENANTS }, (_, i) => describeTenant(i + 1, { name: "az1", n: 1 }));
+  const setPorts = (state: string) =>
+    sandbox.run(
+      "ovn-nbctl",
+      ports.flatMap(({ routerPort }) => ["--", "lrp-set-enabled", routerPort, state]),
+      "az1",
+    );
+  await setPorts("disabled");
+  onTestFinished(async () => void (await setPorts("enabled")));
+  await waitUntil(
+    () => received.mock.calls.some(([, { table }]) => table === "Logical_Router_Port"),
+    "the replica has the change",
+  );
+
+  analyses.allowed = 1;
+  await waitUntil(() => analyses.started === 2, "the change has started another analysis");
+  expect(countReachable(reports[0])).toBe(2 * TENANTS);
+  expect(reports[0]?.health.problems.filter(({ severity }) => severity === "error")).toEqual([]);
+  const metrics = await (await get("/metrics")).text();
+  expect(metrics).toContain(`ovn_ic_paths{verdict="reachable"} ${2 * TENANTS}\n`);
+  expect(metrics).toMatch(/^ovn_ic_analysis_age_seconds \d/m);
+  expect(analyses.finished).toBe(1);
+
+  analyses.allowed = Number.POSITIVE_INFINITY;
+  await waitUntil(() => countReachable(reports.at(-1)) === 0, "the result includes the change");
+});
