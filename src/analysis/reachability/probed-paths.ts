@@ -8,12 +8,16 @@ import { memoizeSteps, runSteps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer, listUnavailableDatabases, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import { listNearestTransits, listTransits, preferPrivate } from "#deployment/tenant-transits";
+import type { ChassisDependency } from "../trace/chassis-dependencies.ts";
+import { listChassisDependencies } from "../trace/chassis-dependencies.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import type { DomainState } from "./domains.ts";
 import { groupDomains } from "./domains.ts";
 import type { EndGroup } from "./end-groups.ts";
 import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
+import type { GatewayMove } from "./gateway-moves.ts";
 import { isBehindGateway } from "./hosts.ts";
+import { LegCache } from "./leg-cache.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isSource } from "./networks.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
@@ -38,12 +42,14 @@ export interface ProbedPair {
   readonly paths: readonly ProbedPaths[];
   /** The requests that were traced, with their result in each state. */
   readonly classes: readonly Omit<TrafficClass<StateResults>, "packets">[];
+  /** The chassis dependencies of these requests. Empty if the pair was evaluated in several states. */
+  readonly dependencies: readonly ChassisDependency[];
 }
 
 type StateResults = readonly (ProbeResult | null)[];
 
-/** A state to evaluate, with the position of its ends in `PathEnd.states`. */
-type IndexedState = readonly [index: number, deployment: DeploymentState];
+/** A state to evaluate, with the position of its ends in `PathEnd.states`, and any move that turns the first state into it. */
+type IndexedState = readonly [index: number, deployment: DeploymentState, move?: GatewayMove | undefined];
 
 /** The number of packet sets after which they are released. It limits the memory for a domain with many routers. */
 const MAX_RETAINED_SETS = 1_000_000;
@@ -72,21 +78,28 @@ export function comparePairWith(
   ]).paths;
 }
 
-/** Traces the same requests in each state of a deployment. */
+/**
+ * Traces the same requests in each state of a deployment.
+ * @param move the only difference between the first and the second state, if it is known
+ */
 export function probePairs(...args: Parameters<typeof probePairsInSteps>): ProbedPair[] {
   return runSteps(probePairsInSteps(...args));
 }
 
 function probePairsInSteps(
   deployments: readonly DeploymentState[],
-  isSelected: DomainFilter = () => true,
+  isSelected: (domains: readonly DomainState[]) => boolean = () => true,
   isLocalPairSelected: PairFilter = () => false,
+  move?: GatewayMove,
 ): Steps<ProbedPair[]> {
+  const states = deployments.map(
+    (deployment, i): IndexedState => [i, deployment, i === 1 ? move : undefined],
+  );
   function* probeAll(): Steps<ProbedPair[]> {
     const pairs: ProbedPair[][] = [];
     for (const domains of groupDomains(deployments))
-      if (domains.some(isSelected))
-        pairs.push(yield* probeDomains(domains, [...deployments.entries()], isLocalPairSelected));
+      if (isSelected(domains))
+        pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
     return pairs.flat();
   }
   return deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll());
@@ -100,6 +113,7 @@ function* probeDomains(
   const pairs: ProbedPair[] = [];
   for (const [family, groups] of groupByKeys(listEndGroups(domains), ({ family }) => [family])) {
     let classifier = new TrafficClassifier(family);
+    const legs = new LegCache();
     for (const from of groups.filter((from) => from.states.some((state) => state && isSource(state)))) {
       const destinations = groups
         .filter((to) => areTenantsLinked(from, to))
@@ -107,7 +121,7 @@ function* probeDomains(
         .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])));
       for (const to of destinations) {
         if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
-        pairs.push(probePair(classifier, { transits: listPathTransits(from, to), from, to }, states));
+        pairs.push(probePair(classifier, { transits: listPathTransits(from, to), from, to }, states, legs));
         yield;
       }
     }
@@ -115,7 +129,8 @@ function* probeDomains(
   return pairs;
 }
 
-function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
+/** Lists the transit switches and routers that the paths between two groups count against. */
+export function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
   const state = from.states.findLast((one) => one !== undefined)?.domain;
   if (state === undefined) return [];
   const listOwn = ({ router, states }: EndGroup) => {
@@ -128,37 +143,60 @@ function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
   return common.length > 0 ? preferPrivate(state.deployment, common) : [...near, ...far];
 }
 
-function probePair(
+/** Traces each class of the traffic between two groups. */
+export function probePair(
   classifier: TrafficClassifier,
   { transits, from, to }: Pick<ProbedPair, "transits" | "from" | "to">,
   states: readonly IndexedState[],
+  legs?: LegCache,
 ): ProbedPair {
-  const classes = classifier.classify(from, to, (probe) => traceInStates(probe, states));
+  const dependencies: ChassisDependency[][] = [];
+  const classes = classifier.classify(from, to, (probe) => {
+    const traced = traceInStates(probe, states, legs);
+    if (states.length === 1) dependencies.push(listChassisDependencies(traced.lookups[0]?.lookups ?? []));
+    return traced;
+  });
   const paths = groupPaths(classifier.space, from, to, classes).map(({ sources, destinations, own }) => ({
     transits,
     sources,
     destinations,
     results: states.map((_, i) => (own[0]?.result[i] ? own.flatMap(({ result }) => result[i] ?? []) : null)),
   }));
-  return { transits, from, to, paths, classes: classes.map(({ result, probes }) => ({ result, probes })) };
+  return {
+    transits,
+    from,
+    to,
+    paths,
+    dependencies: dependencies.flat(),
+    classes: classes.map(({ result, probes }) => ({ result, probes })),
+  };
 }
 
 /** Traces a request in each state. The result is null in a state that lacks its path. */
-export function traceInStates(probe: Probe, states: readonly IndexedState[]): TracedRequest<StateResults> {
+export function traceInStates(
+  probe: Probe,
+  states: readonly IndexedState[],
+  legs?: LegCache,
+): TracedRequest<StateResults> {
   const lookups: { domain: DomainState; lookups: Lookup[] }[] = [];
   const isChange = states.some(([i]) => i > 0);
-  const result = states.map(([i, deployment]) => {
+  const result: (ProbeResult | null)[] = [];
+  const evaluate = ([i, deployment, move]: IndexedState) => {
     const ends = findPathEnds(probe.from.states[i], probe.to.states[i]);
     if (ends === null) return findUnreadDatabase(deployment, probe);
+    const [earlier, recorded] = [result[0], lookups[0]?.lookups];
+    const moved = earlier && recorded && move?.relocate(earlier, listChassisDependencies(recorded));
+    if (moved) return moved;
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
     const [source, destination] = ends;
-    const probed = runProbe(deployment, source, destination, probe, own.lookups);
+    const probed = runProbe(deployment, source, destination, probe, own.lookups, { legs });
     // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
     if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
     const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);
     return { ...probed, delivery };
-  });
+  };
+  for (const state of states) result.push(evaluate(state));
   return { result, lookups, getKey: () => result.map((one) => one && getResultKey(one)).join() };
 }
 
@@ -202,7 +240,7 @@ function groupPaths<R>(
 }
 
 /** Returns two networks if they form a path in their state, and null otherwise. */
-function findPathEnds(
+export function findPathEnds(
   source: LocatedNetwork | undefined,
   destination: LocatedNetwork | undefined,
 ): [LocatedNetwork, LocatedNetwork] | null {

@@ -4,6 +4,9 @@ import { getOrCreate } from "#core/util/maps";
 import { listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones } from "#deployment/state/deployment-state";
+import { restrictBackendLosses } from "./backends.ts";
+import type { DomainState } from "./domains.ts";
+import { findGatewayMove } from "./gateway-moves.ts";
 import { selectChangedLocalPairs } from "./local-pairs.ts";
 import type {
   PathCause,
@@ -40,12 +43,13 @@ export function analyzeReachability(deployment: DeploymentState): Reachability {
 const analyses = new WeakMap<DeploymentState, Reachability>();
 
 /** @param index the position of `deployment` among the states in which the pairs were probed */
-function buildReachability(
+export function buildReachability(
   deployment: DeploymentState,
   pairs: readonly ProbedPair[],
   index: number,
 ): Reachability {
   const groups = pairs
+    .filter(isBetweenZones)
     .filter(({ from, to }) => from.states[index] !== undefined && to.states[index] !== undefined)
     .flatMap(({ paths }) => paths)
     .flatMap(({ transits, sources, destinations, results: { [index]: results } }) =>
@@ -96,23 +100,45 @@ export interface PathPrediction {
  * that are new, and therefore lose no traffic. An unknown path is omitted if the change does not alter its trace.
  *
  * Afterwards, `analyzeReachability` returns the paths of the selected domains for both states, without tracing again.
+ * The backends of load balancers are also checked only in these domains.
  *
  * @param isSelected selects the domains in which the states can differ; default: all
+ * @param onlyMovesPorts whether the states differ only in the gateways of their ports, so that they can share traces
  */
 export function predictReachability(
   before: DeploymentState,
   after: DeploymentState,
-  isSelected?: DomainFilter,
+  isSelected: DomainFilter = () => true,
+  onlyMovesPorts = false,
 ): PathPrediction {
+  const selected: (readonly DomainState[])[] = [];
+  const select = (domains: readonly DomainState[]) => {
+    if (!domains.some(isSelected)) return false;
+    selected.push(domains);
+    return true;
+  };
   const all = probePairs(
     [before.withOptionalIc(), after.withOptionalIc()],
-    isSelected,
+    select,
     selectChangedLocalPairs(before),
+    onlyMovesPorts ? findGatewayMove(before, after) : undefined,
   );
-  const pairs = all.filter(({ from, to }) => from.zone !== to.zone);
+  restrictBackendLosses([before, after], selected.flat());
   for (const [index, state] of [before, after].entries())
-    analyses.set(state, buildReachability(state.withOptionalIc(), pairs, index));
-  const probed = pairs.flatMap(({ paths }) => paths).filter(mayDiffer);
+    analyses.set(state, buildReachability(state.withOptionalIc(), all, index));
+  return buildPrediction(all);
+}
+
+function isBetweenZones({ from, to }: ProbedPair): boolean {
+  return from.zone !== to.zone;
+}
+
+/** Compares the results of pairs that were probed in two states. */
+export function buildPrediction(all: readonly ProbedPair[]): PathPrediction {
+  const probed = all
+    .filter(isBetweenZones)
+    .flatMap(({ paths }) => paths)
+    .filter(mayDiffer);
   return {
     changes: probed.flatMap(comparePaths),
     broken: probed.flatMap(findNewlyBrokenPaths),
