@@ -1,11 +1,12 @@
 /** Evaluates the traffic between all groups of ends, and merges the paths that have the same results. */
 
-import { memoizeByIdentity } from "#core/model/index";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
+import type { Steps } from "#core/util/steps";
+import { memoizeSteps, runSteps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { isPeer, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
+import { isPeer, listUnavailableDatabases, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import { listNearestTransits, listTransits, preferPrivate } from "#deployment/tenant-transits";
 import type { ChassisDependency } from "../trace/chassis-dependencies.ts";
 import { listChassisDependencies } from "../trace/chassis-dependencies.ts";
@@ -64,7 +65,10 @@ export type DomainFilter = (domain: DomainState) => boolean;
 export type PairFilter = (from: EndGroup, to: EndGroup) => boolean;
 
 /** Evaluates one state. The verdicts and the simulation of failovers share the result. */
-export const getProbedPairs = memoizeByIdentity((deployment: DeploymentState) => probePairs([deployment]));
+export const getProbedPairs = (deployment: DeploymentState) => runSteps(getProbedPairsInSteps(deployment));
+
+/** Like `getProbedPairs`, with which it shares the result. */
+export const getProbedPairsInSteps = memoizeSteps((state: DeploymentState) => probePairsInSteps([state]));
 
 /** Evaluates a pair of `getProbedPairs` in its state, and in a copy that differs only in its port bindings. */
 export function comparePairWith(
@@ -82,48 +86,56 @@ export function comparePairWith(
  * Traces the same requests in each state of a deployment.
  * @param move the only difference between the first and the second state, if it is known
  */
-export function probePairs(
+export function probePairs(...args: Parameters<typeof probePairsInSteps>): ProbedPair[] {
+  return runSteps(probePairsInSteps(...args));
+}
+
+function probePairsInSteps(
   deployments: readonly DeploymentState[],
   isSelected: (domains: readonly DomainState[]) => boolean = () => true,
   isLocalPairSelected: PairFilter = () => false,
   move?: GatewayMove,
-): ProbedPair[] {
+): Steps<ProbedPair[]> {
   const states = deployments.map(
     (deployment, i): IndexedState => [i, deployment, i === 1 ? move : undefined],
   );
-  const probeAll = () =>
-    groupDomains(deployments)
-      .filter(isSelected)
-      .flatMap((domains) => probeDomains(domains, states, isLocalPairSelected));
-  return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), probeAll)();
+  function* probeAll(): Steps<ProbedPair[]> {
+    const pairs: ProbedPair[][] = [];
+    for (const domains of groupDomains(deployments))
+      if (isSelected(domains))
+        pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
+    return pairs.flat();
+  }
+  return deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll());
 }
 
-function probeDomains(
+function* probeDomains(
   domains: readonly DomainState[],
   states: readonly IndexedState[],
   isLocalPairSelected: PairFilter,
-): ProbedPair[] {
-  return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
+): Steps<ProbedPair[]> {
+  const pairs: ProbedPair[] = [];
+  for (const [family, groups] of groupByKeys(listEndGroups(domains), ({ family }) => [family])) {
     let classifier = new TrafficClassifier(family);
     const legs = new LegCache();
-    const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
     // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
-    const destinations = groups.toSorted((a, b) => compareNetworks(a.networks[0], b.networks[0]));
-    return sources.flatMap((from) => {
+    const sorted = groups.toSorted((a, b) => compareNetworks(a.networks[0], b.networks[0]));
+    for (const from of groups.filter((from) => from.states.some((state) => state && isSource(state)))) {
       const stopped = new StoppedPairs((probe) => traceInStates(probe, states));
-      return destinations
+      const destinations = sorted
         .filter((to) => areTenantsLinked(from, to))
         .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
-        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
-        .flatMap((to) => {
-          if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
-          if (stopped.addDestination(classifier, to)) return [];
-          return stopped.addPair(
-            probePair(classifier, { transits: listPathTransits(from, to), from, to }, states, legs),
-          );
-        });
-    });
-  });
+        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])));
+      for (const to of destinations) {
+        if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
+        if (stopped.addDestination(classifier, to)) continue;
+        const pair = probePair(classifier, { transits: listPathTransits(from, to), from, to }, states, legs);
+        pairs.push(stopped.addPair(pair));
+        yield;
+      }
+    }
+  }
+  return pairs;
 }
 
 /** Lists the transit switches and routers that the paths between two groups count against. */
