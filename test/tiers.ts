@@ -42,6 +42,7 @@ const TOO_SLOW = [
   "packages/ovsdb-client-ts/test/relays/relay-manager.test.ts",
   "test/unit/analysis/doctor/platforms.test.ts",
   "test/unit/analysis/monitoring/incremental-health.test.ts",
+  "test/unit/analysis/reachability/every-pair.test.ts",
   "test/unit/analysis/reachability/gateway-moves.test.ts",
   "test/unit/analysis/reachability/traffic-classes.test.ts",
   "test/unit/deployment/scope/select-domains.test.ts",

@@ -81,11 +81,11 @@ export function evaluateAdvertising(
   if (!isLoaded(zone)) return rows.map((route) => createSourcelessResult(zone, route, []));
   const { view } = zone;
   const found = domain.listRouters(zone.name).flatMap(({ router }) => {
-    const { all, byNetwork } = indexAdvertisablePrefixes(view, router);
-    const texts = network === null ? all : (byNetwork.get(network) ?? []);
-    return texts.length === 0 && network !== null
-      ? evaluateTransitNetwork(zone, router, network)
-      : evaluateRouterAdvertising(zone, router, texts);
+    const { all, byNetwork, connected } = indexAdvertisablePrefixes(view, router);
+    if (network === null) return evaluateRouterAdvertising(zone, router, all);
+    const texts = byNetwork.get(network);
+    if (texts !== undefined) return evaluateRouterAdvertising(zone, router, texts);
+    return connected.has(network) ? evaluateTransitNetwork(zone, router, network) : [];
   });
   const matched = found.map((candidate) => attachExistingRoute(view, candidate));
   return [...matched, ...listSourcelessRoutes(zone, rows, matched)];
@@ -93,7 +93,9 @@ export function evaluateAdvertising(
 
 const indexAdvertisablePrefixes = memoizePerPass((view: ZoneView, router: LogicalRouter) => {
   const all = [...new Set(listAdvertisablePrefixes(view, router))];
-  return { all, byNetwork: groupByKeys(all, (text) => [networkKey(text)]) };
+  const ports = view.nb.Logical_Router_Port.follow(router.ports);
+  const connected = new Set(ports.flatMap(({ networks }) => networks.map(networkKey)));
+  return { all, byNetwork: groupByKeys(all, (text) => [networkKey(text)]), connected };
 });
 
 /**

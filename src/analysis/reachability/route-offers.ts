@@ -3,16 +3,14 @@
  * The keys cover the inputs of `explainRoute` that can affect a verdict, and omit the prefix and its router.
  */
 
-import { joinKey, memoizeByIdentity, networkKey } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { formatPrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import {
   DISCARD_WARNINGS,
   findLearnRejection,
-  listAdvertisablePrefixes,
   listLearningPorts,
 } from "#core/sync/reconcilers/index";
-import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { DomainRows } from "#deployment/domain-rows";
 import { getDomainRows, listRouterDomains } from "#deployment/domain-rows";
@@ -133,27 +131,19 @@ const getNetworkKeys = memoizeByIdentity(
   (rows: DomainRows) => new Set(createLazyNetworks(rows)().map(formatPrefix)),
 );
 
-/** Indexes a domain by network, so that the offers of one network cost only as much as its own routers. */
+/** Caches the advertising side of a domain, which is the same for all learning routers. */
 const indexOffers = memoizeByIdentity((state: DomainState) => {
   const deployment = omitIgnoredOptions(state.deployment);
   const rows = getDomainRows(deployment, [state.domain]);
-  const advertisers = groupByKeys(rows.listRouters(), ({ view, router }) => [
-    ...new Set([...listAdvertisablePrefixes(view, router)].map(networkKey)),
-  ]);
-  const evaluate = (network: string) => {
-    const own: DomainRows = {
-      listRouters: (zone) => advertisers.get(network)?.filter((one) => one.zone === zone) ?? [],
-      listRoutes: rows.listRoutes,
-    };
-    return [...deployment.zones.values()]
-      .flatMap((zone) => evaluateAdvertising(deployment, zone, network, own))
+  const evaluate = (network: string) =>
+    [...deployment.zones.values()]
+      .flatMap((zone) => evaluateAdvertising(deployment, zone, network, rows))
       .map(({ advertisement, route }) => ({
         advertisement,
         route,
         advertiser: joinKey(advertisement.zone, advertisement.router ?? ""),
         tenant: route && findRouteTenant(deployment, route),
       }));
-  };
   const offers = new Map<string, readonly RouteOffer[]>();
   const listOffers = (network: string) =>
     getOrCreate(offers, network, () => withMemoization(deployment, () => evaluate(network)));

@@ -2,6 +2,7 @@
 import { createRandom, pickRandom } from "#test/harness/random";
 import { MUTATIONS } from "./catalog.ts";
 import type { Judgement } from "./judge-mutation.ts";
+import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import { judgeMutation } from "./judge-mutation.ts";
 import type { Mutation, MutationContext } from "./mutation.ts";
 import type { MutationTestbed } from "./mutation-testbed.ts";
@@ -48,8 +49,10 @@ export async function* runMutations(
   testbed: MutationTestbed,
   cases: readonly MutationCase[],
 ): AsyncGenerator<MutationResult> {
-  for await (const { recording, ...drawn } of recordCases(testbed, cases))
+  for await (const { recording, ...drawn } of recordCases(testbed, cases)) {
+    if (recording !== null) expectPathsOfEveryPair(recording.after);
     yield { ...drawn, ...(recording === null ? DROPPED : judgeMutation(recording)) };
+  }
 }
 
 /** Like `runMutations`, but does not judge the recordings. */

@@ -4,6 +4,7 @@ import {
   createPrefixFilter,
   getZoneFilter,
   isStrict,
+  memoizeByIdentity,
   memoizePerPass,
   routerPortRef,
   routerRef,
@@ -153,6 +154,5 @@ export function getDenyListOption(zone: Pick<NBGlobal, "options">): ZoneOption<s
   return current === undefined || current === "" ? BLACKLIST_OPTION : DENYLIST_OPTION;
 }
 
-function toOptionRef({ subject, option, value }: PrefixFilter) {
-  return { ...subject, option, value };
-}
+/** A filter on a large switch rejects most routes. */
+const toOptionRef = memoizeByIdentity(({ subject, option, value }: PrefixFilter) => ({ ...subject, option, value }));

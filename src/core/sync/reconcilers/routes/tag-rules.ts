@@ -35,13 +35,17 @@ export function checkTag(
   tag: string | undefined,
 ): RouteRejection | null {
   const rules = getTagRules(port);
-  if (rules !== null)
-    return acceptsTag(rules, tag) ? null : { reason: "tag", decidedBy: toOptionRef(port, TAG_RULES_OPTION) };
+  if (rules !== null) return acceptsTag(rules, tag) ? null : getRuleRejection(port);
   if (TAG_RULES_OPTION.has(port)) warnInvalidRules(plan, port);
   // As in OVN, an unset option counts as the empty string, so the port rejects routes whose tag is empty.
   if (tag !== (FILTER_TAG_OPTION.get(port) ?? "")) return null;
   return { reason: "tag", decidedBy: toOptionRef(port, FILTER_TAG_OPTION) };
 }
+
+/** A port of a large switch rejects most routes. */
+const getRuleRejection = memoizeByIdentity(
+  (port: LogicalRouterPort): RouteRejection => ({ reason: "tag", decidedBy: toOptionRef(port, TAG_RULES_OPTION) }),
+);
 
 function warnInvalidRules(plan: WarningSink, port: LogicalRouterPort): void {
   const decidedBy = toOptionRef(port, TAG_RULES_OPTION);
