@@ -1,6 +1,7 @@
 /** Looks up the MAC bindings with which a router resolves the addresses that ovn-northd does not resolve. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
+import { memoizePerPass } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
@@ -28,17 +29,21 @@ export function listTransitRouterPorts(ports: readonly PortBinding[]): string[] 
  * without `override_dynamic_mac` (ovn-nb(5), Static_MAC_Binding).
  */
 export function findMacBinding(
-  { sb }: ZoneView,
+  view: ZoneView,
   port: LogicalRouterPort,
   address: Address,
 ): { readonly row: RowRef; readonly mac: string } | undefined {
-  const key = formatAddress(address);
-  const hasAddress = ({ ip }: { readonly ip: string }) => hostKey(ip) === key;
-  const learned = sb.MAC_Binding.index("logical_port").find(port.name).find(hasAddress);
-  const fixed = sb.Static_MAC_Binding.index("logical_port").find(port.name).find(hasAddress);
+  const hasAddress = ({ ip }: { readonly ip: string }) => hostKey(ip) === formatAddress(address);
+  const bindings = listBindings(view, port);
+  const [learned, fixed] = [bindings.learned.find(hasAddress), bindings.fixed.find(hasAddress)];
   const used = fixed?.override_dynamic_mac ? fixed : (learned ?? fixed);
   if (used === undefined) return undefined;
   const table = used === fixed ? "Static_MAC_Binding" : "MAC_Binding";
   const row = { database: "sb", table, uuid: used._uuid, name: `${port.name} ${used.ip}` } as const;
   return { row, mac: hostKey(used.mac) ?? used.mac };
 }
+
+const listBindings = memoizePerPass(({ sb }: ZoneView, { name }: LogicalRouterPort) => ({
+  learned: sb.MAC_Binding.index("logical_port").find(name),
+  fixed: sb.Static_MAC_Binding.index("logical_port").find(name),
+}));

@@ -10,6 +10,7 @@ import type { ChassisLocation } from "../trace/chassis-dependencies.ts";
 import { listZoneConnections } from "../trace/connections.ts";
 import type { TraceEndpoint } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
+import { isPacketIndependent } from "../trace/lookups.ts";
 import { MAX_ROUTER_HOPS } from "../trace/router-pipeline.ts";
 import { traverseSwitch } from "../trace/switch-pipeline.ts";
 import { walkConnection } from "../trace/trace.ts";
@@ -199,10 +200,6 @@ function findCrossing(
     known.set(key, cached);
   }
   return cached === "filtered" ? walkCrossing(deployment, trace, exit, nexthop).arrival : cached;
-}
-
-function isPacketIndependent({ table }: Lookup): boolean {
-  return table.kind === "crossing" || table.kind === "chassis";
 }
 
 function walkCrossing(

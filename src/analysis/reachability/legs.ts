@@ -25,8 +25,9 @@ import { lookupRoutes } from "../routing/route-lookup.ts";
 import { listMarkingPolicies } from "../routing/router-decision.ts";
 import { usesFailedComponent } from "../trace/failed-components.ts";
 import type { Lookup } from "../trace/lookups.ts";
+import { isPacketIndependent } from "../trace/lookups.ts";
 import type { RouterStep } from "../trace/missed-routes.ts";
-import { isEdge } from "../trace/network-endpoints.ts";
+import { isEdge, isTransitPort } from "../trace/network-endpoints.ts";
 import { isRouterAddress } from "../trace/router-pipeline.ts";
 import type { TraceStep } from "../trace/steps.ts";
 import type { NextStage, TraceState } from "../trace/trace-state.ts";
@@ -158,7 +159,7 @@ export function getLegKey(leg: Leg, { packet, target }: TraceState, domain: Doma
   }
   if (leg.reroutes.length > 0) key += leg.reroutes.includes(formatAddress(packet.destination));
   for (const lookup of leg.lookups)
-    if (lookup.packet.isArp !== true) key += describeResult(repeatLookup(lookup, packet), domain, delivers);
+    if (lookup.packet.isArp !== true && !isPacketIndependent(lookup)) key += describeResult(repeatLookup(lookup, packet), domain, delivers);
   return key;
 }
 
@@ -182,10 +183,6 @@ function describeResult(lookup: Lookup, domain: DomainState, delivers: boolean):
       );
       return `|${matched?.effect} ${blocker === null}`;
     }
-    // These results are the same for all packets with the same start.
-    case "chassis":
-    case "protocol":
-      return "";
     default: {
       const values = encodeRequest(packet);
       const partitions = listPartitions(lookup, domain);
@@ -201,6 +198,6 @@ function describeChoice(
 ): string {
   const row = view.nb.Logical_Router_Static_Route.get(route?.row.uuid);
   const hasSettings = hasUnsupportedSettings(view, "Logical_Router_Static_Route", row);
-  const isForwarded = isOnTransitSwitch(view, port) && !isSameAddress(nexthop, packet.destination);
-  return `${port?._uuid} ${hasSettings} ${isForwarded ? "" : formatAddress(nexthop)}`;
+  const isForwarded = port !== null && isTransitPort(view, port) && !isSameAddress(nexthop, packet.destination);
+  return `${port?.name} ${hasSettings} ${isForwarded ? "" : formatAddress(nexthop)}`;
 }

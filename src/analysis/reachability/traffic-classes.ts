@@ -15,6 +15,7 @@ import { getOrCreate } from "#core/util/maps";
 import type { MatchRule } from "../routing/match-rules.ts";
 import type { LogicalPorts, TracePacket } from "../routing/packet.ts";
 import type { Lookup } from "../trace/lookups.ts";
+import { isPacketIndependent } from "../trace/lookups.ts";
 import type { DomainState } from "./domains.ts";
 import type { EndGroup } from "./end-groups.ts";
 import type { FieldPartition } from "./lookup-tables.ts";
@@ -199,6 +200,7 @@ export class TrafficClassifier {
       for (const lookup of lookups) {
         const { table, zone, packet } = lookup;
         if ((zone.name === from.zone) !== (side === "client") || packet.isArp === true) continue;
+        if (isPacketIndependent(lookup)) continue;
         // The rule that has translated a field has already fixed its value.
         const translated = listTranslatedFields(packet, probe);
         for (const one of listPartitions(lookup, domain)) if (!translated.includes(one[0])) narrow(one);

@@ -152,9 +152,12 @@ function hasConnectedOrigin(view: ZoneView, route: LogicalRouterStaticRoute): bo
   );
 }
 
+const groupDynamicRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  groupByKeys(listDynamicRoutes(view, router), (route) => [networkKey(route.ip_prefix)]),
+);
+
 function rankDynamicRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {
-  return listDynamicRoutes(view, router)
-    .filter((route) => networkKey(route.ip_prefix) === network)
+  return (groupDynamicRoutes(view, router).get(network) ?? [])
     .map((route) => ({
       kind: "dynamic",
       row: { database: "sb", table: "Learned_Route", uuid: route._uuid, name: route.ip_prefix },

@@ -41,15 +41,16 @@ export function lookupRoutes(
   router: LogicalRouter,
   { source, destination }: TracePacket,
   table: string,
-): ForwardingChoice[] {
+): readonly ForwardingChoice[] {
   const cache = getLookupCache(view, router, table);
   const byDestination = lookupDestination(view, router, destination, table);
+  if (cache.lengths.source.length === 0) return byDestination.choices;
   const lookupSource = (length: number) =>
     lookupSourceRoutes(view, router, formatSupernet(source, length), destination, table);
   const { length } = findLongestMatch(cache.bySource, source, cache.lengths.source, lookupSource);
   // The src-ip routes are looked up again, because the cached choices can be for another destination.
   const isBySource = length >= 0 && length >= getMinSourceLength(view, router, destination, table);
-  return (isBySource ? lookupSource(length) : byDestination.choices).toSorted(compareChoices);
+  return isBySource ? lookupSource(length).sort(compareChoices) : byDestination.choices;
 }
 
 /** Returns the prefix length that a src-ip route needs to take precedence over the best route to a destination. */
@@ -91,13 +92,16 @@ interface LongestMatch {
   readonly choices: readonly ForwardingChoice[];
 }
 
+/** The word of an IPv4 address, or the joined words of an IPv6 address. */
+type AddressKey = number | string | undefined;
+
 const NO_MATCH: LongestMatch = { length: -1, choices: [] };
 
 /** The matches in one route table, by address. The reachability analysis looks up each address many times. */
 const getLookupCache = memoizePerPass((view: ZoneView, router: LogicalRouter, _table: string) => ({
   lengths: listPrefixLengths(view, router),
-  byDestination: new Map<string, LongestMatch>(),
-  bySource: new Map<string, LongestMatch>(),
+  byDestination: new Map<AddressKey, LongestMatch>(),
+  bySource: new Map<AddressKey, LongestMatch>(),
 }));
 
 /** All prefix lengths, the longest first. */
@@ -123,13 +127,13 @@ function listPrefixLengths(view: ZoneView, router: LogicalRouter) {
 }
 
 function findLongestMatch(
-  cache: Map<string, LongestMatch>,
+  cache: Map<AddressKey, LongestMatch>,
   { words }: Address,
   lengths: readonly number[],
   lookup: (length: number) => ForwardingChoice[],
 ): LongestMatch {
   if (lengths.length === 0) return NO_MATCH;
-  const key = words.join();
+  const key = words.length === 1 ? words[0] : words.join();
   const cached = cache.get(key);
   if (cached !== undefined) return cached;
   let match = NO_MATCH;
@@ -137,7 +141,7 @@ function findLongestMatch(
     if (match !== NO_MATCH) break;
     if (length > words.length * 32) continue;
     const choices = lookup(length);
-    if (choices.length > 0) match = { length, choices };
+    if (choices.length > 0) match = { length, choices: choices.sort(compareChoices) };
   }
   cache.set(key, match);
   return match;

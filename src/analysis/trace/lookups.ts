@@ -57,6 +57,11 @@ export function isIsolated({ packet, obstacles }: LookupContext): boolean {
   return packet.header !== undefined && obstacles.some(({ certain }) => certain);
 }
 
+/** Checks whether a lookup only records where a packet is, and so has the same result for all packets. */
+export function isPacketIndependent({ table }: Lookup): boolean {
+  return table.kind === "crossing" || table.kind === "chassis";
+}
+
 export function recordLookup(trace: LookupContext, table: LookupTable): void {
   const { lookups, zone, packet } = trace;
   // A crossing after a drop would attribute the drop to the other zone.

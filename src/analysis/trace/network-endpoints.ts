@@ -93,12 +93,15 @@ export function findIntendedPort(view: ZoneView, ports: readonly LogicalRouterPo
   return isOnTransitSwitch(view, onLink) ? onLink : named;
 }
 
+/** Caches `isOnTransitSwitch`, which each path asks at each hop. */
+export const isTransitPort = memoizePerPass((view: ZoneView, port: LogicalRouterPort) => isOnTransitSwitch(view, port));
+
 /** Checks whether a packet that a router sends through a port reaches neither another zone nor another router. */
 export function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null): boolean {
   // A route to a peer that does not exist can still be advertised, so its network remains the end of paths.
   if (port.peer !== null)
     return nexthop !== null && view.nbIndexes.routerPortByName.get(port.peer) === undefined;
-  if (isOnTransitSwitch(view, port)) return false;
+  if (isTransitPort(view, port)) return false;
   const isRemote =
     findTransitRouterOfLink(view, port) !== undefined && findAttachedSwitch(view, port) === undefined;
   return !isRemote && (nexthop === null || findAdjacentRouterPort(view, port, nexthop) === undefined);
@@ -134,11 +137,12 @@ export function hasReachedTarget(
   port: LogicalRouterPort,
   nexthop: Address,
 ): boolean {
-  if (target === null || isOnRouterLink(zone.view, port)) return false;
+  if (target === null) return false;
   const isOnLink = isSameAddress(nexthop, packet.destination);
   // The address stands for any host on an external network, even if another tenant's router has it.
   const isTarget = isOnLink && target.network?.port === port && isSameAddress(nexthop, target.address);
   if (!isEdge(zone.view, port, isTarget && isExternalPort(zone.view, port) ? null : nexthop)) return false;
+  if (isOnRouterLink(zone.view, port)) return false;
   // A load balancer or a NAT rule has selected another host.
   if (!isSameAddress(packet.destination, target.address)) return isOnLink;
   const { network } = target;

@@ -253,10 +253,9 @@ function locateClient(
 ): NetworkTarget | null {
   const [first] = steps;
   if (target === undefined || first?.kind !== "port") return target ?? null;
-  return {
-    ...target,
-    chassis: loadedZones.get(target.zone)?.view.sbIndexes.chassisByName.get(first.chassis) ?? null,
-  };
+  const { zone, address, router, network } = target;
+  const chassis = loadedZones.get(zone)?.view.sbIndexes.chassisByName.get(first.chassis) ?? null;
+  return { zone, address, router, network, chassis };
 }
 
 function traceFrom(

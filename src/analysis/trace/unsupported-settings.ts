@@ -57,13 +57,13 @@ export function checkTranslationRelease(trace: TraceState, row: RowRef): TraceSt
   return requireBehavior(trace, "simulated-translation", row, text);
 }
 
-const listSettings = memoizePerPass((view: ZoneView, contents: object, table: string) =>
+const listSettings = memoizePerPass((view: ZoneView, table: string, contents: object) =>
   listUnsupportedSettings(table, contents).filter(({ isKnown }) => isKnown || isNewerThanTable(view)),
 );
 
 /** Checks whether `checkSettings` can report a row. */
 export function hasUnsupportedSettings(view: ZoneView, table: string, contents: object | undefined): boolean {
-  return contents !== undefined && listSettings(view, contents, table).length > 0;
+  return contents !== undefined && listSettings(view, table, contents).length > 0;
 }
 
 /**
@@ -78,7 +78,7 @@ export function checkSettings(
   scope: SettingScope = "row",
 ): TraceState {
   if (contents === undefined) return trace;
-  return listSettings(trace.zone.view, contents, row.table).reduce((now, setting) => {
+  return listSettings(trace.zone.view, row.table, contents).reduce((now, setting) => {
     if (setting.scope !== scope) return now;
     const text = `trace does not simulate ${setting.text} of ${row.table} ${row.name}`;
     return setting.preservesRequest && !now.packet.isReply

@@ -4,6 +4,7 @@ import { setHas } from "ovsdb-client-ts/internal";
 import { hostKey, hostKeys } from "../net/port-addresses.ts";
 import { ROUTER_PORT_OPTION } from "../schema/keys/index.ts";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
+import { memoizeByIdentity } from "./memoize.ts";
 import type { ZoneView } from "./zone-view.ts";
 
 /** Finds the logical switch that has a port. */
@@ -41,6 +42,13 @@ export function findPeerSwitchPort(
 export function listPortAddresses({ addresses, dynamic_addresses: dynamic }: LogicalSwitchPort): string[] {
   return hostKeys(dynamic === null ? addresses : [...addresses, dynamic]);
 }
+
+/** Checks whether a port lists an address. Only the ports that are next hops are asked, so the lists are cached. */
+export function listsAddress(port: LogicalSwitchPort, key: string): boolean {
+  return getPortAddresses(port).includes(key);
+}
+
+const getPortAddresses = memoizeByIdentity(listPortAddresses);
 
 /** Finds the ports that have the given address, searching all switches. */
 export function findPortsByAddressKey({ nb }: ZoneView, key: string): readonly LogicalSwitchPort[] {

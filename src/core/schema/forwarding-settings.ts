@@ -4,6 +4,8 @@
  * setting needs a value in `test/oracle/analysis/settings/samples.ts`, and evidence if it changes a logical flow.
  */
 
+import { getOrCreate } from "../util/maps.ts";
+
 /** Each value is a whitespace-separated list of names. A trailing `*` matches any suffix. */
 export interface SettingClasses {
   /** The simulation takes these settings into account, directly or through the rows derived from them. */
@@ -236,7 +238,9 @@ export function listUnsupportedSettings(table: string, row: object): Unsupported
   }));
 }
 
+const namesByText = new Map<string, readonly string[]>();
+
 /** Splits a value of `SettingClasses` into names. */
-export function splitNames(names: string | undefined): string[] {
-  return names?.split(/\s+/) ?? [];
+export function splitNames(names: string | undefined): readonly string[] {
+  return names === undefined ? [] : getOrCreate(namesByText, names, () => names.split(/\s+/));
 }

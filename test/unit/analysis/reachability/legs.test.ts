@@ -173,10 +173,8 @@ test.for<[string, Mesh]>([
   [
     "a router that has a remote host's address",
     {
-      "r2-1": {
-        networks: ["10.1.2.1/24", "10.2.1.2/32"],
-        static_routes: [route("10.2.1.0/24", "169.254.1.2")],
-      },
+      change: (fixture) =>
+        fixture.set("az2.nb", "Logical_Router_Port", "r2-1-ts1", { networks: ["169.254.2.1/16", "10.2.1.254/16"] }),
     },
   ],
   ["a policy that drops one source", { "r2-1": policy("ip4.src == 10.2.1.0/25", "drop") }],
