@@ -65,6 +65,16 @@ function addTransitAcls(fixture: DeploymentFixture, n: 1 | 2, ...acls: readonly 
     .set(`az${n}.nb`, "Logical_Switch", "ts1", { acls: acls.map((_, i) => `acl${i}`) });
 }
 
+/** Adds a second VM to the network of r2-2, on the chassis `hv`. */
+function addHypervisor(fixture: DeploymentFixture): DeploymentFixture {
+  return fixture
+    .add("az2.sb", "Encap", { _uuid: "hv", type: "geneve", ip: "10.255.0.9", chassis_name: "hv" })
+    .add("az2.sb", "Chassis", { name: "hv", encaps: ["hv"] })
+    .add("az2.sb", "Port_Binding", { logical_port: "vm", datapath: "r2-2-s0", tunnel_key: 2, chassis: "hv" })
+    .add("az2.nb", "Logical_Switch_Port", { name: "vm", addresses: ["02:00:00:00:00:11 10.2.2.11"] })
+    .set("az2.nb", "Logical_Switch", "r2-2-s0", { ports: ["r2-2-s0", "r2-2-s0-host", "vm"] });
+}
+
 /** Lists requests between two addresses of each network and all networks of the other zone. */
 function listProbes(deployment: DeploymentState): Probe[] {
   const hosts = groupDomains([deployment])
@@ -91,7 +101,9 @@ function describeProbe(deployment: DeploymentState, probe: Probe, legs?: LegCach
     .flatMap((state) => state.lookups)
     .filter(({ packet }) => packet.isArp !== true)
     .map(({ table, zone, packet }) => {
-      const subject = "router" in table ? table.router.name : "from" in table && table.from.binding?.logical_port;
+      const ends = "from" in table ? [table.from, table.to] : [];
+      const subject =
+        "router" in table ? table.router.name : ends.map((end) => [end.chassis?.name, end.binding?.logical_port]);
       return `${zone.name} ${table.kind} ${subject} ${formatAddress(packet.destination)} ${packet.isReply}`;
     });
   return JSON.stringify([
@@ -123,6 +135,7 @@ test.for<[string, Mesh]>([
   ["no rules", {}],
   ["a stateful ACL", { "r2-2": { acls: [acl("to-lport", "ip", "allow-related")] } }],
   ["a policy that allows one network", { "r1-1": policy("ip4.dst == 10.2.2.0/24", "allow") }],
+  ["VMs on two chassis", { change: addHypervisor }],
   ["a gateway router", { "r1-1": { options: { chassis: "gw1" } } }],
   [
     "ECMP over a second router",
@@ -231,11 +244,7 @@ test.for<[string, Mesh]>([
     "a VM on a failed chassis",
     {
       change: (fixture) =>
-        fixture
-          .add("az2.sb", "Encap", { _uuid: "hv", type: "geneve", ip: "10.255.0.9", chassis_name: "hv" })
-          .add("az2.sb", "Chassis", { name: "hv", encaps: ["hv"] })
-          .set("az2.sb", "Port_Binding", "r2-2-s0-host", { chassis: "hv" })
-          .setLiveness("az2", { gateways: [{ name: "hv", liveness: STOPPED }] }),
+addHypervisor(fixture).setLiveness("az2", { gateways: [{ name: "hv", liveness: STOPPED }] }),
     },
   ],
 ])("a mesh with %s has the results of full traces", ([, mesh]) => {
