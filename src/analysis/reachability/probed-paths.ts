@@ -1,17 +1,21 @@
 /** Evaluates the traffic between all groups of ends, and merges the paths that have the same results. */
 
-import { memoizeByIdentity } from "#core/model/index";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
+import type { Steps } from "#core/util/steps";
+import { memoizeSteps, runSteps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { isPeer, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
+import { isPeer, listUnavailableDatabases, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import { listNearestTransits, listTransits, preferPrivate } from "#deployment/tenant-transits";
+import type { ChassisDependency } from "../trace/chassis-dependencies.ts";
+import { listChassisDependencies } from "../trace/chassis-dependencies.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import type { DomainState } from "./domains.ts";
 import { groupDomains } from "./domains.ts";
 import type { EndGroup } from "./end-groups.ts";
 import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
+import type { GatewayMove } from "./gateway-moves.ts";
 import { isBehindGateway } from "./hosts.ts";
 import { LegCache } from "./leg-cache.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
@@ -20,8 +24,10 @@ import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space
 import { NO_PACKETS } from "./packets/packet-space.ts";
 import { SetTree } from "./packets/set-tree.ts";
 import type { PathGroup, PathNetwork } from "./paths.ts";
+import { compareNetworks } from "./paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { createFailure, getResultKey, runProbe } from "./probes.ts";
+import { StoppedPairs } from "./stopped-pairs.ts";
 import type { Probe, TracedRequest, TrafficClass } from "./traffic-classes.ts";
 import { TrafficClassifier } from "./traffic-classes.ts";
 
@@ -35,15 +41,19 @@ export interface ProbedPair {
   readonly transits: readonly string[];
   readonly from: EndGroup;
   readonly to: EndGroup;
+  /** Further groups for which the results of `to` hold. Their networks are among the destinations of `paths`. */
+  readonly others?: readonly EndGroup[];
   readonly paths: readonly ProbedPaths[];
   /** The requests that were traced, with their result in each state. */
   readonly classes: readonly Omit<TrafficClass<StateResults>, "packets">[];
+  /** The chassis dependencies of these requests. Empty if the pair was evaluated in several states. */
+  readonly dependencies: readonly ChassisDependency[];
 }
 
 type StateResults = readonly (ProbeResult | null)[];
 
-/** A state to evaluate, with the position of its ends in `PathEnd.states`. */
-type IndexedState = readonly [index: number, deployment: DeploymentState];
+/** A state to evaluate, with the position of its ends in `PathEnd.states`, and any move that turns the first state into it. */
+type IndexedState = readonly [index: number, deployment: DeploymentState, move?: GatewayMove | undefined];
 
 /** The number of packet sets after which they are released. It limits the memory for a domain with many routers. */
 const MAX_RETAINED_SETS = 1_000_000;
@@ -55,7 +65,10 @@ export type DomainFilter = (domain: DomainState) => boolean;
 export type PairFilter = (from: EndGroup, to: EndGroup) => boolean;
 
 /** Evaluates one state. The verdicts and the simulation of failovers share the result. */
-export const getProbedPairs = memoizeByIdentity((deployment: DeploymentState) => probePairs([deployment]));
+export const getProbedPairs = (deployment: DeploymentState) => runSteps(getProbedPairsInSteps(deployment));
+
+/** Like `getProbedPairs`, with which it shares the result. */
+export const getProbedPairsInSteps = memoizeSteps((state: DeploymentState) => probePairsInSteps([state]));
 
 /** Evaluates a pair of `getProbedPairs` in its state, and in a copy that differs only in its port bindings. */
 export function comparePairWith(
@@ -69,39 +82,60 @@ export function comparePairWith(
   ]).paths;
 }
 
-/** Traces the same requests in each state of a deployment. */
-export function probePairs(
-  deployments: readonly DeploymentState[],
-  isSelected: DomainFilter = () => true,
-  isLocalPairSelected: PairFilter = () => false,
-): ProbedPair[] {
-  const probeAll = () =>
-    groupDomains(deployments)
-      .filter((domains) => domains.some(isSelected))
-      .flatMap((domains) => probeDomains(domains, [...deployments.entries()], isLocalPairSelected));
-  return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), probeAll)();
+/**
+ * Traces the same requests in each state of a deployment.
+ * @param move the only difference between the first and the second state, if it is known
+ */
+export function probePairs(...args: Parameters<typeof probePairsInSteps>): ProbedPair[] {
+  return runSteps(probePairsInSteps(...args));
 }
 
-function probeDomains(
+function probePairsInSteps(
+  deployments: readonly DeploymentState[],
+  isSelected: (domains: readonly DomainState[]) => boolean = () => true,
+  isLocalPairSelected: PairFilter = () => false,
+  move?: GatewayMove,
+): Steps<ProbedPair[]> {
+  const states = deployments.map(
+    (deployment, i): IndexedState => [i, deployment, i === 1 ? move : undefined],
+  );
+  function* probeAll(): Steps<ProbedPair[]> {
+    const pairs: ProbedPair[][] = [];
+    for (const domains of groupDomains(deployments))
+      if (isSelected(domains))
+        pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
+    return pairs.flat();
+  }
+  return deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll());
+}
+
+function* probeDomains(
   domains: readonly DomainState[],
   states: readonly IndexedState[],
   isLocalPairSelected: PairFilter,
-): ProbedPair[] {
-  return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
+): Steps<ProbedPair[]> {
+  const pairs: ProbedPair[] = [];
+  for (const [family, groups] of groupByKeys(listEndGroups(domains), ({ family }) => [family])) {
     let classifier = new TrafficClassifier(family);
     const legs = new LegCache();
-    const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
-    return sources.flatMap((from) =>
-      groups
+    // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
+    const sorted = groups.toSorted((a, b) => compareNetworks(a.networks[0], b.networks[0]));
+    for (const from of groups.filter((from) => from.states.some((state) => state && isSource(state)))) {
+      const stopped = new StoppedPairs((probe) => traceInStates(probe, states));
+      const destinations = sorted
         .filter((to) => areTenantsLinked(from, to))
         .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
-        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
-        .map((to) => {
-          if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
-          return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states, legs);
-        }),
-    );
-  });
+        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])));
+      for (const to of destinations) {
+        if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
+        if (stopped.addDestination(classifier, to)) continue;
+        const pair = probePair(classifier, { transits: listPathTransits(from, to), from, to }, states, legs);
+        pairs.push(stopped.addPair(pair));
+        yield;
+      }
+    }
+  }
+  return pairs;
 }
 
 /** Lists the transit switches and routers that the paths between two groups count against. */
@@ -125,14 +159,26 @@ export function probePair(
   states: readonly IndexedState[],
   legs?: LegCache,
 ): ProbedPair {
-  const classes = classifier.classify(from, to, (probe) => traceInStates(probe, states, legs));
+  const dependencies: ChassisDependency[][] = [];
+  const classes = classifier.classify(from, to, (probe) => {
+    const traced = traceInStates(probe, states, legs);
+    if (states.length === 1) dependencies.push(listChassisDependencies(traced.lookups[0]?.lookups ?? []));
+    return traced;
+  });
   const paths = groupPaths(classifier.space, from, to, classes).map(({ sources, destinations, own }) => ({
     transits,
     sources,
     destinations,
     results: states.map((_, i) => (own[0]?.result[i] ? own.flatMap(({ result }) => result[i] ?? []) : null)),
   }));
-  return { transits, from, to, paths, classes: classes.map(({ result, probes }) => ({ result, probes })) };
+  return {
+    transits,
+    from,
+    to,
+    paths,
+    dependencies: dependencies.flat(),
+    classes: classes.map(({ result, probes }) => ({ result, probes })),
+  };
 }
 
 /** Traces a request in each state. The result is null in a state that lacks its path. */
@@ -143,9 +189,13 @@ export function traceInStates(
 ): TracedRequest<StateResults> {
   const lookups: { domain: DomainState; lookups: Lookup[] }[] = [];
   const isChange = states.some(([i]) => i > 0);
-  const result = states.map(([i, deployment]) => {
+  const result: (ProbeResult | null)[] = [];
+  const evaluate = ([i, deployment, move]: IndexedState) => {
     const ends = findPathEnds(probe.from.states[i], probe.to.states[i]);
     if (ends === null) return findUnreadDatabase(deployment, probe);
+    const [earlier, recorded] = [result[0], lookups[0]?.lookups];
+    const moved = earlier && recorded && move?.relocate(earlier, listChassisDependencies(recorded));
+    if (moved) return moved;
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
     const [source, destination] = ends;
@@ -153,8 +203,9 @@ export function traceInStates(
     // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
     if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
     const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);
-    return { ...probed, delivery };
-  });
+    return { ...probed, delivery, isStoppedAtSource: false };
+  };
+  for (const state of states) result.push(evaluate(state));
   return { result, lookups, getKey: () => result.map((one) => one && getResultKey(one)).join() };
 }
 
