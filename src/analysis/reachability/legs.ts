@@ -159,7 +159,8 @@ export function getLegKey(leg: Leg, { packet, target }: TraceState, domain: Doma
   }
   if (leg.reroutes.length > 0) key += leg.reroutes.includes(formatAddress(packet.destination));
   for (const lookup of leg.lookups)
-    if (lookup.packet.isArp !== true && !isPacketIndependent(lookup)) key += describeResult(repeatLookup(lookup, packet), domain, delivers);
+    if (lookup.packet.isArp !== true && !isPacketIndependent(lookup))
+      key += describeResult(repeatLookup(lookup, packet), domain, delivers);
   return key;
 }
 
@@ -198,6 +199,7 @@ function describeChoice(
 ): string {
   const row = view.nb.Logical_Router_Static_Route.get(route?.row.uuid);
   const hasSettings = hasUnsupportedSettings(view, "Logical_Router_Static_Route", row);
-  const isForwarded = port !== null && isTransitPort(view, port) && !isSameAddress(nexthop, packet.destination);
+  const isForwarded =
+    port !== null && isTransitPort(view, port) && !isSameAddress(nexthop, packet.destination);
   return `${port?.name} ${hasSettings} ${isForwarded ? "" : formatAddress(nexthop)}`;
 }

@@ -1,5 +1,6 @@
 /** Evaluates the traffic between all groups of ends, and merges the paths that have the same results. */
 
+import { memoizeByIdentity } from "#core/model/index";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
@@ -13,7 +14,7 @@ import { listChassisDependencies } from "../trace/chassis-dependencies.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import type { DomainState } from "./domains.ts";
 import { groupDomains } from "./domains.ts";
-import type { EndGroup } from "./end-groups.ts";
+import type { EndGroup, PathRouter } from "./end-groups.ts";
 import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
 import type { GatewayMove } from "./gateway-moves.ts";
 import { isBehindGateway } from "./hosts.ts";
@@ -102,8 +103,7 @@ function probePairsInSteps(
   function* probeAll(): Steps<ProbedPair[]> {
     const pairs: ProbedPair[][] = [];
     for (const domains of groupDomains(deployments))
-      if (isSelected(domains))
-        pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
+      if (isSelected(domains)) pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
     return pairs.flat();
   }
   return deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll());
@@ -145,12 +145,17 @@ export function listPathTransits(from: EndGroup, to: EndGroup): readonly string[
   const listOwn = ({ router, states }: EndGroup) => {
     const ofHost = TRANSIT_SWITCH_KEY.get(states[state.index]?.host?.ls);
     if (ofHost !== undefined) return [ofHost];
-    return router === null ? listTransits(state.domain) : listNearestTransits(state.deployment, router);
+    return router === null ? listTransits(state.domain) : getNearestTransits(state.deployment)(router);
   };
   const [near, far] = [listOwn(from), listOwn(to)];
   const common = near.filter((name) => far.includes(name));
   return common.length > 0 ? preferPrivate(state.deployment, common) : [...near, ...far];
 }
+
+/** A router of a mesh is an end of many pairs. */
+const getNearestTransits = memoizeByIdentity((deployment: DeploymentState) =>
+  memoizeByIdentity((router: PathRouter) => listNearestTransits(deployment, router)),
+);
 
 /** Traces each class of the traffic between two groups. */
 export function probePair(

@@ -157,15 +157,14 @@ const groupDynamicRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter
 );
 
 function rankDynamicRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {
-  return (groupDynamicRoutes(view, router).get(network) ?? [])
-    .map((route) => ({
-      kind: "dynamic",
-      row: { database: "sb", table: "Learned_Route", uuid: route._uuid, name: route.ip_prefix },
-      nexthop: route.nexthop,
-      port: view.sb.Port_Binding.follow(route.logical_port)?.logical_port ?? null,
-      // The flow matches only the default table (`lr_in_ip_routing`, observed in 26.03.1).
-      routeTable: "",
-      rank: RANK_DYNAMIC,
-      supportsEcmp: true,
-    }));
+  return (groupDynamicRoutes(view, router).get(network) ?? []).map((route) => ({
+    kind: "dynamic",
+    row: { database: "sb", table: "Learned_Route", uuid: route._uuid, name: route.ip_prefix },
+    nexthop: route.nexthop,
+    port: view.sb.Port_Binding.follow(route.logical_port)?.logical_port ?? null,
+    // The flow matches only the default table (`lr_in_ip_routing`, observed in 26.03.1).
+    routeTable: "",
+    rank: RANK_DYNAMIC,
+    supportsEcmp: true,
+  }));
 }

@@ -51,7 +51,7 @@ export function listComponentObstacles(
   });
 }
 
-/** Checks whether a part of a path gives `listComponentObstacles` a reason to report the whole path. */
+/** Checks whether `listComponentObstacles` can report a path that contains some steps. */
 export function usesFailedComponent(deployment: DeploymentState, steps: readonly TraceStep[]): boolean {
   return getFailedComponents(deployment).some(
     (one) => one.kind !== "controller" && findDependentStep(steps, one) >= 0,

@@ -93,8 +93,10 @@ export function findIntendedPort(view: ZoneView, ports: readonly LogicalRouterPo
   return isOnTransitSwitch(view, onLink) ? onLink : named;
 }
 
-/** Caches `isOnTransitSwitch`, which each path asks at each hop. */
-export const isTransitPort = memoizePerPass((view: ZoneView, port: LogicalRouterPort) => isOnTransitSwitch(view, port));
+/** Caches `isOnTransitSwitch`, because each path needs it at each hop. */
+export const isTransitPort = memoizePerPass((view: ZoneView, port: LogicalRouterPort) =>
+  isOnTransitSwitch(view, port),
+);
 
 /** Checks whether a packet that a router sends through a port reaches neither another zone nor another router. */
 export function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null): boolean {

@@ -12,8 +12,8 @@ import {
   findPeerSwitchPort,
   findPortSwitch,
   hasLocalnetPort,
-  listsAddress,
   listSwitchPorts,
+  listsAddress,
   receivesRouterMac,
 } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";

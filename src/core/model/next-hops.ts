@@ -30,7 +30,8 @@ import {
   findPortSwitch,
   findPortsByAddressKey,
   hasLocalnetPort,
-  listPortAddresses, listsAddress,
+  listPortAddresses,
+  listsAddress,
 } from "./switch-ports.ts";
 import { findTransitSwitchOfRouterPort } from "./transit-ports.ts";
 import type { ZoneView } from "./zone-view.ts";
@@ -300,9 +301,7 @@ export function findStaticNeighbor(
   address: Address,
 ): LogicalSwitchPort | undefined {
   const port = findConfiguredPort(view, ls, address);
-  return port?.type === "remote" && !listsAddress(port, formatAddress(address))
-    ? undefined
-    : port;
+  return port?.type === "remote" && !listsAddress(port, formatAddress(address)) ? undefined : port;
 }
 
 /**

@@ -43,7 +43,7 @@ export function listPortAddresses({ addresses, dynamic_addresses: dynamic }: Log
   return hostKeys(dynamic === null ? addresses : [...addresses, dynamic]);
 }
 
-/** Checks whether a port lists an address. Only the ports that are next hops are asked, so the lists are cached. */
+/** Checks whether a port lists an address. It caches the list, because many paths can have the same next hop. */
 export function listsAddress(port: LogicalSwitchPort, key: string): boolean {
   return getPortAddresses(port).includes(key);
 }

@@ -103,7 +103,9 @@ function describeProbe(deployment: DeploymentState, probe: Probe, legs?: LegCach
     .map(({ table, zone, packet }) => {
       const ends = "from" in table ? [table.from, table.to] : [];
       const subject =
-        "router" in table ? table.router.name : ends.map((end) => [end.chassis?.name, end.binding?.logical_port]);
+        "router" in table
+          ? table.router.name
+          : ends.map((end) => [end.chassis?.name, end.binding?.logical_port]);
       return `${zone.name} ${table.kind} ${subject} ${formatAddress(packet.destination)} ${packet.isReply}`;
     });
   return JSON.stringify([
@@ -147,7 +149,9 @@ test.for<[string, Mesh]>([
   [
     "a policy that reroutes over a second router",
     {
-      "r1-1": policy("ip4.dst == 10.0.0.0/8 && ip4.src == 10.1.1.0/24", "reroute", { nexthops: ["169.254.2.1"] }),
+      "r1-1": policy("ip4.dst == 10.0.0.0/8 && ip4.src == 10.1.1.0/24", "reroute", {
+        nexthops: ["169.254.2.1"],
+      }),
       "r2-1": { static_routes: [route("10.2.2.0/24", "169.254.2.2")] },
     },
   ],
@@ -162,17 +166,30 @@ test.for<[string, Mesh]>([
   ["a route to a VM", { "r1-1": { static_routes: [route("10.2.2.0/24", "10.1.1.10")] } }],
   [
     "a route with an option that is not simulated",
-    { "r1-1": { static_routes: [route("10.2.2.0/24", "169.254.2.2", { options: { ecmp_symmetric_reply: "true" } })] } },
+    {
+      "r1-1": {
+        static_routes: [route("10.2.2.0/24", "169.254.2.2", { options: { ecmp_symmetric_reply: "true" } })],
+      },
+    },
   ],
-  ["a src-ip route for a remote network", { "r2-1": { static_routes: [route("10.2.1.0/25", "discard", { policy: "src-ip" })] } }],
-  ["a src-ip route for a local network", { "r1-1": { static_routes: [route("10.1.1.0/25", "169.254.2.1", { policy: "src-ip" })] } }],
+  [
+    "a src-ip route for a remote network",
+    { "r2-1": { static_routes: [route("10.2.1.0/25", "discard", { policy: "src-ip" })] } },
+  ],
+  [
+    "a src-ip route for a local network",
+    { "r1-1": { static_routes: [route("10.1.1.0/25", "169.254.2.1", { policy: "src-ip" })] } },
+  ],
   [
     "a route table on a transit port",
     {
       "r1-1": { static_routes: [route("10.2.2.0/24", "169.254.2.1")] },
       "r2-1": {
         transitOptions: { route_table: "other" },
-        static_routes: [route("10.2.2.0/24", "169.254.2.2"), route("10.2.2.0/25", "169.254.2.2", { route_table: "other" })],
+        static_routes: [
+          route("10.2.2.0/24", "169.254.2.2"),
+          route("10.2.2.0/25", "169.254.2.2", { route_table: "other" }),
+        ],
       },
     },
   ],
@@ -187,17 +204,23 @@ test.for<[string, Mesh]>([
     "a router that has a remote host's address",
     {
       change: (fixture) =>
-        fixture.set("az2.nb", "Logical_Router_Port", "r2-1-ts1", { networks: ["169.254.2.1/16", "10.2.1.254/16"] }),
+        fixture.set("az2.nb", "Logical_Router_Port", "r2-1-ts1", {
+          networks: ["169.254.2.1/16", "10.2.1.254/16"],
+        }),
     },
   ],
   ["a policy that drops one source", { "r2-1": policy("ip4.src == 10.2.1.0/25", "drop") }],
   ["a policy that drops one port", { "r1-1": policy("tcp.dst == 81", "drop") }],
-  ["a policy that reroutes one network", { "r1-1": policy("ip4.dst == 10.1.2.0/24", "reroute", { nexthops: ["169.254.2.2"] }) }],
+  [
+    "a policy that reroutes one network",
+    { "r1-1": policy("ip4.dst == 10.1.2.0/24", "reroute", { nexthops: ["169.254.2.2"] }) },
+  ],
   [
     "a policy that marks packets for one next hop",
     {
       "r1-1": policy("udp", "reroute", { nexthops: ["169.254.2.2"], options: { pkt_mark: "1" } }),
-      change: (fixture) => fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "datapath-type": "netdev" } }),
+      change: (fixture) =>
+        fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "datapath-type": "netdev" } }),
     },
   ],
   ["an ACL that drops one source", { "r2-1": { acls: [acl("to-lport", "ip4.src == 10.2.1.0/24")] } }],
@@ -209,11 +232,20 @@ test.for<[string, Mesh]>([
     "a NAT address in a remote network",
     { "r1-1": { nat: [{ type: "dnat", external_ip: "10.2.2.254", logical_ip: "10.1.1.10" }] } },
   ],
-  ["SNAT for some hosts", { "r1-1": { nat: [{ type: "snat", external_ip: "169.254.1.1", logical_ip: "10.1.1.128/25" }] } }],
-  ["a VIP in a remote network", { "r1-1": { load_balancer: [{ name: "lb", vips: { "10.2.2.254:81": "10.1.1.10:81" } }] } }],
+  [
+    "SNAT for some hosts",
+    { "r1-1": { nat: [{ type: "snat", external_ip: "169.254.1.1", logical_ip: "10.1.1.128/25" }] } },
+  ],
+  [
+    "a VIP in a remote network",
+    { "r1-1": { load_balancer: [{ name: "lb", vips: { "10.2.2.254:81": "10.1.1.10:81" } }] } },
+  ],
   [
     "an ACL on the transit switch that drops some replies",
-    { change: (fixture) => addTransitAcls(fixture, 1, acl("to-lport", "tcp.src == 81 && ip4.src == 10.2.2.0/25")) },
+    {
+      change: (fixture) =>
+        addTransitAcls(fixture, 1, acl("to-lport", "tcp.src == 81 && ip4.src == 10.2.2.0/25")),
+    },
   ],
   [
     "a VXLAN tunnel and an ACL for one remote port",
@@ -232,19 +264,26 @@ test.for<[string, Mesh]>([
       "r1-2": { static_routes: [route("10.2.2.0/24", "169.254.2.22")] },
       "r2-2": { nat: [{ type: "snat", external_ip: "169.254.2.22", logical_ip: "10.9.0.0/24" }] },
       change: (fixture) =>
-        fixture.add("az1.sb", "MAC_Binding", { logical_port: "r1-2-ts1", ip: "169.254.2.22", mac: "02:00:00:00:00:09" }),
+        fixture.add("az1.sb", "MAC_Binding", {
+          logical_port: "r1-2-ts1",
+          ip: "169.254.2.22",
+          mac: "02:00:00:00:00:09",
+        }),
     },
   ],
   [
     "a duplicate MAC",
-    { change: (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "r1-2-ts1", { mac: "02:00:02:02:09:01" }) },
+    {
+      change: (fixture) =>
+        fixture.set("az1.nb", "Logical_Router_Port", "r1-2-ts1", { mac: "02:00:02:02:09:01" }),
+    },
   ],
   ["a transit port without a gateway", { "r2-2": { gateway: null } }],
   [
     "a VM on a failed chassis",
     {
       change: (fixture) =>
-addHypervisor(fixture).setLiveness("az2", { gateways: [{ name: "hv", liveness: STOPPED }] }),
+        addHypervisor(fixture).setLiveness("az2", { gateways: [{ name: "hv", liveness: STOPPED }] }),
     },
   ],
 ])("a mesh with %s has the results of full traces", ([, mesh]) => {
