@@ -30,7 +30,6 @@ import {
   findPortSwitch,
   findPortsByAddressKey,
   hasLocalnetPort,
-  listPortAddresses,
   listsAddress,
 } from "./switch-ports.ts";
 import { findTransitSwitchOfRouterPort } from "./transit-ports.ts";
