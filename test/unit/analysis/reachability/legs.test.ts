@@ -80,12 +80,10 @@ function listProbes(deployment: DeploymentState): Probe[] {
   const hosts = groupDomains([deployment])
     .flatMap(listEndGroups)
     .flatMap(({ ends }) => ends)
-    .flatMap((end) =>
-      [end.addresses[0]?.first, end.addresses.at(-1)?.last].map((value = 0n) => ({
-        end,
-        address: decodeAddress(4, value),
-      })),
-    );
+    .flatMap((end) => {
+      const first = end.addresses[0]?.first ?? 0n;
+      return [first, (first | 255n) - 1n].map((value) => ({ end, address: decodeAddress(4, value) }));
+    });
   return hosts.flatMap(({ end: from, address: source }) =>
     hosts
       .filter(({ end }) => end.network.zone !== from.network.zone)
@@ -227,6 +225,13 @@ test.for<[string, Mesh]>([
   [
     "an ACL that drops only new connections",
     { "r2-1": { acls: [acl("to-lport", "ip"), acl("from-lport", "ip", "allow-related")] } },
+  ],
+  [
+    "an ACL that drops the requests of hosts without a chassis",
+    {
+      "r2-1": { acls: [acl("from-lport", "ip"), acl("to-lport", "ip", "allow-related")] },
+      change: (fixture) => fixture.set("az2.sb", "Port_Binding", "r2-1-s0-host", { chassis: null }),
+    },
   ],
   [
     "a NAT address in a remote network",
