@@ -86,7 +86,7 @@ export class LegCache {
       works = followLeg(composition, trace, start, (own) => startWalk(deployment, own, origin), ended);
       return works ? ended : [];
     };
-    if (walkConnection(deployment, from, to, packet, lookups, walk).back.length > 0 && works)
+    if (walkConnection(deployment, from, to, packet, lookups, walk).walkBack().length > 0 && works)
       return composition.used;
     lookups.length = count;
     return null;

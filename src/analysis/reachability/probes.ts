@@ -109,16 +109,8 @@ export function runProbe(
     if (crossings !== null)
       return { works: true, delivery: "delivered", usesPeer: false, causes: [], crossings };
   }
-  const traced = tracePacket(
-    deployment,
-    { ...from, usesHostAcls: checkEnd !== undefined },
-    to,
-    probe.service,
-    lookups,
-  );
-  if (traced === null) return createFailure();
   const getArguments = () => formatTraceArguments(source, destination, probe);
-  const branches = traced.forward.paths.map((path) => {
+  const assessRequest = memoizeByIdentity((path: PacketPath) => {
     const isTranslated = path.steps.some(isDestinationTranslation);
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
     const filters = listBlockingFilters(path, destination, lookups, "request");
@@ -128,15 +120,29 @@ export function runProbe(
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
     return isClosed ? [describeClosedPort(destination, probe)] : found;
   });
+  // The reply cannot affect the result of such a request.
+  const isStoppedEarly = (paths: readonly PacketPath[]) =>
+    paths.every(
+      (path) =>
+        !path.steps.some(seeksHost) && assessRequest(path).every((one) => one !== null && isIntended(one)),
+    );
+  const traced = tracePacket(
+    deployment,
+    { ...from, usesHostAcls: checkEnd !== undefined },
+    to,
+    probe.service,
+    lookups,
+    (paths) => !isStoppedEarly(paths),
+  );
+  if (traced === null) return createFailure();
+  const isStoppedAtSource = isStoppedEarly(traced.forward.paths);
+  const branches = traced.forward.paths.map(assessRequest);
   const requests = branches.flat();
   const deliveries = traced.forward.paths.map((path, i) => findDelivery(path, branches[i]?.[0], destination));
   const delivery = DELIVERIES.find((one) => deliveries.includes(one));
   // A reply to an SNAT address does not need a route to the client's network.
   const repliesToClient = traced.return.destination === traced.forward.source;
-  // The reply cannot affect the result of a request that is stopped by intent.
-  const isStopped = requests.every((cause) => cause !== null && isIntended(cause));
-  const isStoppedAtSource = isStopped && !traced.forward.paths.some(({ steps }) => steps.some(seeksHost));
-  const replies = (isStopped ? [] : traced.return.paths)
+  const replies = traced.return.paths
     .map((path) => [
       ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply") : []),
       ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),

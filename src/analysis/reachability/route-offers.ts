@@ -6,11 +6,7 @@
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { formatPrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
-import {
-  DISCARD_WARNINGS,
-  findLearnRejection,
-  listLearningPorts,
-} from "#core/sync/reconcilers/index";
+import { DISCARD_WARNINGS, findLearnRejection, listLearningPorts } from "#core/sync/reconcilers/index";
 import { getOrCreate } from "#core/util/maps";
 import type { DomainRows } from "#deployment/domain-rows";
 import { getDomainRows, listRouterDomains } from "#deployment/domain-rows";

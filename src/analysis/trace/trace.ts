@@ -85,6 +85,7 @@ export interface TraceResult {
 /**
  * Traces a request and its reply. Returns null if the endpoints have no address family in common.
  * @param lookups receives the lookups on which the result depends
+ * @param needsReply decides from the paths of the request whether the reply is traced; default: always
  */
 export function tracePacket(
   deployment: DeploymentState,
@@ -92,13 +93,15 @@ export function tracePacket(
   to: TraceEndpoint,
   service: TraceService | null,
   lookups: Lookup[] = [],
+  needsReply: (request: readonly PacketPath[]) => boolean = () => true,
 ): TraceResult | null {
   const pair = pickAddressPair(from.addresses, to.addresses);
   if (pair === null) return null;
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
-  const { there, deliveries, back } = walkConnection(deployment, from, to, packet, lookups);
+  const { there, deliveries, walkBack } = walkConnection(deployment, from, to, packet, lookups);
   const forward = summarizeDirection(packet, buildPacketPaths(deployment, there, from, to));
+  const back = needsReply(forward.paths) ? walkBack() : [];
   const backward = summarizeDirection(
     reversePacket(deliveries[0]?.packet ?? packet),
     buildPacketPaths(deployment, back, deliveries.length > 0 ? null : to, from),
@@ -122,7 +125,7 @@ export function tracePacket(
   };
 }
 
-/** Follows a request and its replies, and returns the final state of each branch. */
+/** Follows a request, and returns the final state of each branch. `walkBack` does the same for the replies. */
 export function walkConnection(
   deployment: DeploymentState,
   from: TraceEndpoint,
@@ -130,11 +133,11 @@ export function walkConnection(
   packet: TracePacket,
   lookups: Lookup[],
   walk = walkPaths,
-): Record<"there" | "deliveries" | "back", readonly TraceState[]> {
+): Record<"there" | "deliveries", readonly TraceState[]> & { readonly walkBack: () => TraceState[] } {
   const there = traceRequest(deployment, from, to, packet, lookups, walk);
   const deliveries = listDistinctDeliveries(there);
   const reply = reversePacket(packet);
-  const back =
+  const walkBack = () =>
     deliveries.length === 0
       ? traceFrom(deployment, findOrigin(to, from), walk, {
           packet: reply,
@@ -148,7 +151,7 @@ export function walkConnection(
       : deliveries.flatMap((request) =>
           traceReplies(deployment, request, reply, locateClient(deployment, from, request), walk),
         );
-  return { there, deliveries, back };
+  return { there, deliveries, walkBack };
 }
 
 /** Traces only a request, and returns the final state of each branch. The list is empty if the source has no location. */

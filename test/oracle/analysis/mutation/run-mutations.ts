@@ -1,8 +1,9 @@
 /** Draws the mutation of each seed, and runs it. */
+
+import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import { createRandom, pickRandom } from "#test/harness/random";
 import { MUTATIONS } from "./catalog.ts";
 import type { Judgement } from "./judge-mutation.ts";
-import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import { judgeMutation } from "./judge-mutation.ts";
 import type { Mutation, MutationContext } from "./mutation.ts";
 import type { MutationTestbed } from "./mutation-testbed.ts";

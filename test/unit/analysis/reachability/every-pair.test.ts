@@ -16,8 +16,8 @@ const KINDS = Object.keys(SEPARATIONS) as Separation[];
 const SEPARATED = KINDS.filter((kind) => kind !== "mesh");
 
 const DEFAULT_ROUTE = {
-    hasUplink: true,
-    static_routes: [{ ip_prefix: "0.0.0.0/0", nexthop: "192.0.2.254" }],
+  hasUplink: true,
+  static_routes: [{ ip_prefix: "0.0.0.0/0", nexthop: "192.0.2.254" }],
 };
 
 const RULES: Record<string, (n: number, i: number) => Partial<HubRouter>> = {

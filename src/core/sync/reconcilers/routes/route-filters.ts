@@ -155,4 +155,8 @@ export function getDenyListOption(zone: Pick<NBGlobal, "options">): ZoneOption<s
 }
 
 /** A filter on a large switch rejects most routes. */
-const toOptionRef = memoizeByIdentity(({ subject, option, value }: PrefixFilter) => ({ ...subject, option, value }));
+const toOptionRef = memoizeByIdentity(({ subject, option, value }: PrefixFilter) => ({
+  ...subject,
+  option,
+  value,
+}));

@@ -44,7 +44,10 @@ export function checkTag(
 
 /** A port of a large switch rejects most routes. */
 const getRuleRejection = memoizeByIdentity(
-  (port: LogicalRouterPort): RouteRejection => ({ reason: "tag", decidedBy: toOptionRef(port, TAG_RULES_OPTION) }),
+  (port: LogicalRouterPort): RouteRejection => ({
+    reason: "tag",
+    decidedBy: toOptionRef(port, TAG_RULES_OPTION),
+  }),
 );
 
 function warnInvalidRules(plan: WarningSink, port: LogicalRouterPort): void {
