@@ -100,7 +100,7 @@ export function routePacket(
     const step = { kind: "delivery", zone: name, row, chassis: trace.chassis?.name ?? null } as const;
     return endTrace(updateTrace(addSteps(trace, step), { deliveredTo: row, requestPort: port }));
   }
-  const visitKey = `${router._uuid} ${port?._uuid} ${destination}`;
+  const visitKey = getVisitKey(trace, router, port);
   if (trace.visited.includes(visitKey)) return endTrace(reportLoop(trace, router, visitKey));
   if (trace.visited.length === MAX_ROUTER_HOPS)
     return endTrace(
@@ -132,6 +132,16 @@ export function routePacket(
   return applyPolicies(now, router, port, choices).flatMap(({ trace: branch, legs }) =>
     legs.flatMap((choice) => forwardToNexthop(deployment, branch, router, port, choice)),
   );
+}
+
+/** A packet that returns to a port is in a loop only if nothing has changed on which a rule can depend. */
+function getVisitKey(
+  { packet, chassis, mark }: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort | null,
+): string {
+  const flow = `${formatAddress(packet.source)} ${formatAddress(packet.destination)} ${packet.service?.port}`;
+  return `${router._uuid} ${port?._uuid} ${flow} ${chassis?.name} ${mark?.policy.uuid}`;
 }
 
 /**

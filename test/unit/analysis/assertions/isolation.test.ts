@@ -336,6 +336,14 @@ test.for<[string, RegExp, Change[], object?]>([
       policies(2, ["drop", "ip4.src == 169.254.100.1"]),
     ],
   ],
+  [
+    "a policy that returns the request, which SNAT lets pass on its second visit",
+    /^unknown.*translates the packet and returns it/,
+    [
+      nat(2, { type: "snat", external_ip: "172.16.0.9", logical_ip: "0.0.0.0/0" }),
+      policies(2, ["reroute", "ip4.src == 10.0.1.0/24", { nexthops: ["169.254.100.1"] }]),
+    ],
+  ],
   ...(["Logical_Router", "Logical_Switch"] as const).map((table): [string, RegExp, Change[], object] => [
     `a VIP of the source's ${table} that hides the host`,
     /^unknown.*load balancer shadow.*SYN-ACK/,
