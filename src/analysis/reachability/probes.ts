@@ -1,20 +1,22 @@
 /** Traces one request and its replies, and selects the causes of the result. */
 
-import { joinKey, memoizeByIdentity, routerRef, switchPortRef } from "#core/model/index";
+import { memoizeByIdentity, routerRef, switchPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { reportProgress } from "#core/util/progress";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { MatchRule } from "../routing/match-rules.ts";
-import type { PacketPath, TraceEndpoint, TraceService } from "../trace/index.ts";
+import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
+import { listCrossings } from "./crossings.ts";
 import type { Delivery } from "./deliveries.ts";
 import { DELIVERIES, findDelivery } from "./deliveries.ts";
 import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
+import type { LegCache } from "./leg-cache.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import { isConnected } from "./networks.ts";
 import type { PathCause, PathCrossing } from "./paths.ts";
@@ -29,6 +31,8 @@ export interface ProbeResult {
   readonly delivery?: Delivery;
   /** Whether a working branch is partly in a peer. */
   readonly usesPeer?: boolean;
+  /** Whether the configuration stops all branches of the request before they depend on the destination's location. */
+  readonly isStoppedAtSource?: boolean;
   /** The causes of the branches that fail or may fail. */
   readonly causes: readonly PathCause[];
   /** The crossings of the branches that work, by a key that identifies the crossing. */
@@ -71,33 +75,42 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
   return { verdict: "not-connected", cause: "shared-network", zone: null, text, trace: null };
 }
 
-/**
- * @param lookups receives the lookups on which the result depends
- * @param checkEnd returns a further cause that stops a branch. It is set for the traffic of an assertion,
- * which must also pass the ACLs of each host.
- */
+interface ProbeOptions {
+  /** The legs that other probes have walked. Without them, the probe is traced in full. */
+  readonly legs?: LegCache | undefined;
+  /**
+   * Returns a further cause that stops a branch. It is set for the traffic of an assertion, which must also pass the
+   * ACLs of each host.
+   */
+  readonly checkEnd?: (path: PacketPath, direction: "request" | "reply") => Omit<PathCause, "trace"> | null;
+}
+
+/** @param lookups receives the lookups on which the result depends */
 export function runProbe(
   deployment: DeploymentState,
   source: LocatedNetwork,
   destination: LocatedNetwork,
   probe: Probe,
   lookups: Lookup[] = [],
-  checkEnd?: (path: PacketPath, direction: "request" | "reply") => Omit<PathCause, "trace"> | null,
+  { legs, checkEnd }: ProbeOptions = {},
 ): ProbeResult {
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
-  if (skipped !== null) return createFailure(skipped);
+  if (skipped !== null) return { ...createFailure(skipped), isStoppedAtSource: true };
   const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
-  const traced = tracePacket(
-    deployment,
-    { ...from, usesHostAcls: checkEnd !== undefined },
-    to,
-    probe.service,
-    lookups,
-  );
-  if (traced === null) return createFailure();
+  if (legs !== undefined && checkEnd === undefined && destination.kind !== "service") {
+    const packet = {
+      source: probe.source,
+      destination: probe.destination,
+      service: probe.service,
+      isReply: false,
+    };
+    const crossings = legs.composeConnection(deployment, source.domain, from, to, packet, lookups);
+    if (crossings !== null)
+      return { works: true, delivery: "delivered", usesPeer: false, causes: [], crossings };
+  }
   const getArguments = () => formatTraceArguments(source, destination, probe);
-  const branches = traced.forward.paths.map((path) => {
+  const assessRequest = memoizeByIdentity((path: PacketPath) => {
     const isTranslated = path.steps.some(isDestinationTranslation);
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
     const filters = listBlockingFilters(path, destination, lookups, "request");
@@ -107,6 +120,23 @@ export function runProbe(
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
     return isClosed ? [describeClosedPort(destination, probe)] : found;
   });
+  // The reply cannot affect the result of such a request.
+  const isStoppedEarly = (paths: readonly PacketPath[]) =>
+    paths.every(
+      (path) =>
+        !path.steps.some(seeksHost) && assessRequest(path).every((one) => one !== null && isIntended(one)),
+    );
+  const traced = tracePacket(
+    deployment,
+    { ...from, usesHostAcls: checkEnd !== undefined },
+    to,
+    probe.service,
+    lookups,
+    (paths) => !isStoppedEarly(paths),
+  );
+  if (traced === null) return createFailure();
+  const isStoppedAtSource = isStoppedEarly(traced.forward.paths);
+  const branches = traced.forward.paths.map(assessRequest);
   const requests = branches.flat();
   const deliveries = traced.forward.paths.map((path, i) => findDelivery(path, branches[i]?.[0], destination));
   const delivery = DELIVERIES.find((one) => deliveries.includes(one));
@@ -123,19 +153,26 @@ export function runProbe(
   const works = requests.includes(null) && replies.includes(null);
   // The replies to a shared network return only if the request is translated.
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
-  if (shared !== null) return { ...createFailure(shared), delivery };
+  if (shared !== null) return { ...createFailure(shared), delivery, isStoppedAtSource };
   for (const lookup of listFaultyPolicyLookups(causes, lookups)) lookups.push(lookup);
   const paths = [...traced.forward.paths, ...traced.return.paths];
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
   return {
     works,
     delivery,
+    isStoppedAtSource,
     usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
-    crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
+    crossings: new Map(working.flatMap(({ steps }) => listCrossings(steps))),
     ...(works && causes.length > 0 && { routes: paths.map(getRoutesKey).sort().join() }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
+}
+
+/** Checks whether a step passes a packet to another zone, to another address, or to a host on a connected network. */
+function seeksHost(step: TraceStep): boolean {
+  if (step.kind === "router") return step.route?.kind === "connected";
+  return step.kind === "transit" || isDestinationTranslation(step);
 }
 
 /** Returns the filter that blocks a branch, if there is one, and records that the result depends on the filters. */
@@ -210,7 +247,8 @@ function selectCauses(
   return mayArrive ? [...forward, ...back.filter(({ cause }) => cause !== "address-unknown")] : forward;
 }
 
-function isIntended({ verdict }: Pick<PathCause, "verdict">): boolean {
+/** Checks whether the configuration stops the traffic on purpose. */
+export function isIntended({ verdict }: Pick<PathCause, "verdict">): boolean {
   return verdict === "blocked" || verdict === "not-connected";
 }
 
@@ -256,23 +294,6 @@ export function formatTraceArguments(
     format(to, destination),
     ...(service === null ? [] : [`--${service.protocol}=${service.port}`]),
   ];
-}
-
-function listCrossings({ steps }: PacketPath): PathCrossing[] {
-  return steps.flatMap((step, i) => {
-    if (step.kind !== "transit") return [];
-    const next = steps[i + 1];
-    const tunnel = next?.kind === "tunnel" ? next : undefined;
-    return {
-      transit: step.row.name,
-      from: { zone: step.zone, port: step.from, gateway: tunnel?.from.chassis ?? null },
-      to: { zone: step.to, port: step.port, gateway: tunnel?.to.chassis ?? null },
-    };
-  });
-}
-
-function getCrossingKey({ transit, from, to }: PathCrossing): string {
-  return joinKey(transit, ...[from, to].flatMap(({ zone, port, gateway }) => [zone, port, gateway ?? ""]));
 }
 
 /** Returns a key that is equal for equivalent results. */

@@ -15,6 +15,7 @@ import { getOrCreate } from "#core/util/maps";
 import type { MatchRule } from "../routing/match-rules.ts";
 import type { LogicalPorts, TracePacket } from "../routing/packet.ts";
 import type { Lookup } from "../trace/lookups.ts";
+import { isPacketIndependent } from "../trace/lookups.ts";
 import type { DomainState } from "./domains.ts";
 import type { EndGroup } from "./end-groups.ts";
 import type { FieldPartition } from "./lookup-tables.ts";
@@ -25,6 +26,7 @@ import {
   decodeService,
   divideServices,
   encodeAddress,
+  encodeRequest,
   encodeService,
   getConnectionEnds,
 } from "./packets/encoding.ts";
@@ -142,6 +144,31 @@ export class TrafficClassifier {
     return [...classes.values()];
   }
 
+  /**
+   * Returns a test for the destinations that the source's zone treats like those of some requests that stay in it,
+   * for each client and service. The reason why a route is missing is not compared.
+   */
+  createLookupTest(
+    from: EndGroup,
+    traces: readonly (Pick<TracedRequest<unknown>, "lookups"> & { readonly probe: Probe })[],
+  ): (to: EndGroup) => boolean {
+    const { space } = this;
+    let differing = NO_PACKETS;
+    for (const { probe, lookups } of traces) {
+      const forward = lookups.map((state) => ({
+        ...state,
+        lookups: state.lookups.filter(
+          ({ table, packet }) => !packet.isReply && table.kind !== "advertisements",
+        ),
+      }));
+      const part = this.#findPart(from, {}, probe, forward, "client");
+      const expected = space.substitute(part, "server", encodeAddress(probe.destination));
+      const own = space.unite(space.subtract(part, expected), space.subtract(expected, part));
+      differing = space.unite(differing, space.project(own, "client", from.addresses));
+    }
+    return (to) => space.intersect(differing, this.#toSet("server", to.addresses)) === NO_PACKETS;
+  }
+
   #getTraffic(from: EndGroup, to: EndGroup): PacketSet {
     const { space } = this;
     const served = getOrCreate(this.#sets.server, to, () =>
@@ -172,7 +199,7 @@ export class TrafficClassifier {
    */
   #findPart(
     from: Pick<EndGroup, "zone"> & Partial<EndGroup>,
-    to: EndGroup,
+    to: Partial<EndGroup>,
     probe: Probe,
     states: TracedRequest<unknown>["lookups"],
     side: "client" | "server",
@@ -198,6 +225,7 @@ export class TrafficClassifier {
       for (const lookup of lookups) {
         const { table, zone, packet } = lookup;
         if ((zone.name === from.zone) !== (side === "client") || packet.isArp === true) continue;
+        if (isPacketIndependent(lookup)) continue;
         // The rule that has translated a field has already fixed its value.
         const translated = listTranslatedFields(packet, probe);
         for (const one of listPartitions(lookup, domain)) if (!translated.includes(one[0])) narrow(one);
@@ -257,15 +285,6 @@ function createProbe(
     source: decodeAddress(family, client),
     destination: decodeAddress(family, server),
     service: decodeService(service),
-  };
-}
-
-function encodeRequest(packet: TracePacket): PacketValues {
-  const { client, server } = getConnectionEnds(packet);
-  return {
-    client: encodeAddress(client),
-    server: encodeAddress(server),
-    service: encodeService(packet.service),
   };
 }
 

@@ -11,6 +11,7 @@ import { evaluateMatchRules } from "../routing/match-rules.ts";
 import type { LogicalPorts, TracePacket } from "../routing/packet.ts";
 import { buildMatchContext } from "../routing/packet.ts";
 import { requireValidMatches } from "../routing/uninstalled-rules.ts";
+import type { ChassisDependency } from "./chassis-dependencies.ts";
 import type { TraceObstacle } from "./steps.ts";
 
 export type LookupTable =
@@ -32,6 +33,8 @@ export type LookupTable =
   | { readonly kind: "rules"; readonly rules: readonly MatchRule[]; readonly ports: LogicalPorts }
   /** Connection tracking and routers treat ICMP, TCP and UDP differently. */
   | { readonly kind: "protocol" }
+  /** The trace depends on a chassis, regardless of the packet's fields. */
+  | ({ readonly kind: "chassis" } & ChassisDependency)
   /** The packet leaves the zone for a transit port. Both zones depend on this lookup. */
   | { readonly kind: "crossing"; readonly port: string; readonly chassis: Chassis | null };
 
@@ -52,6 +55,11 @@ export interface LookupContext extends Omit<Lookup, "table"> {
 /** Checks whether a set of packets is stopped. Unlike for a typical packet, the rest of the path is of no interest. */
 export function isIsolated({ packet, obstacles }: LookupContext): boolean {
   return packet.header !== undefined && obstacles.some(({ certain }) => certain);
+}
+
+/** Checks whether a lookup only records where a packet is, and so has the same result for all packets. */
+export function isPacketIndependent({ table }: Lookup): boolean {
+  return table.kind === "crossing" || table.kind === "chassis";
 }
 
 export function recordLookup(trace: LookupContext, table: LookupTable): void {

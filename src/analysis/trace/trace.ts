@@ -4,6 +4,7 @@ import type { DatabaseName, RowRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isSameAddress } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { DeploymentState, UnavailableDatabase } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
@@ -12,6 +13,7 @@ import { ROUTE_TABLES } from "../explain/index.ts";
 import { suggestFaultFixes } from "../faults/catalog.ts";
 import type { TracePacket, TraceService } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
+import { isColocated } from "./chassis-dependencies.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import { listComponentObstacles, listFailedComponentsOnPath } from "./failed-components.ts";
 import type { Lookup } from "./lookups.ts";
@@ -83,6 +85,7 @@ export interface TraceResult {
 /**
  * Traces a request and its reply. Returns null if the endpoints have no address family in common.
  * @param lookups receives the lookups on which the result depends
+ * @param needsReply decides from the paths of the request whether the reply is traced; default: always
  */
 export function tracePacket(
   deployment: DeploymentState,
@@ -90,32 +93,17 @@ export function tracePacket(
   to: TraceEndpoint,
   service: TraceService | null,
   lookups: Lookup[] = [],
+  needsReply: (request: readonly PacketPath[]) => boolean = () => true,
 ): TraceResult | null {
   const pair = pickAddressPair(from.addresses, to.addresses);
   if (pair === null) return null;
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
-  const isAnyHost = from.isAnyHost === true || to.isAnyHost === true;
-  const there = traceRequest(deployment, from, to, packet, lookups);
-  const deliveries = listDistinctDeliveries(there);
-  const replies = deliveries.map((trace) => reversePacket(trace.packet));
-  const back =
-    deliveries.length === 0
-      ? traceFrom(deployment, findOrigin(to, from), {
-          packet: reversePacket(packet),
-          lookups,
-          isAnyHost,
-          isHypothetical: true,
-          isGuess: there.some(({ isGuess }) => isGuess),
-          target: from.target ?? null,
-          addressee: getAddressee(from),
-        })
-      : deliveries.flatMap((request) =>
-          traceReplies(deployment, request, reversePacket(packet), locateClient(deployment, from, request)),
-        );
+  const { there, deliveries, walkBack } = walkConnection(deployment, from, to, packet, lookups);
   const forward = summarizeDirection(packet, buildPacketPaths(deployment, there, from, to));
+  const back = needsReply(forward.paths) ? walkBack() : [];
   const backward = summarizeDirection(
-    replies[0] ?? reversePacket(packet),
+    reversePacket(deliveries[0]?.packet ?? packet),
     buildPacketPaths(deployment, back, deliveries.length > 0 ? null : to, from),
   );
   return {
@@ -137,6 +125,35 @@ export function tracePacket(
   };
 }
 
+/** Follows a request, and returns the final state of each branch. `walkBack` does the same for the replies. */
+export function walkConnection(
+  deployment: DeploymentState,
+  from: TraceEndpoint,
+  to: TraceEndpoint,
+  packet: TracePacket,
+  lookups: Lookup[],
+  walk = walkPaths,
+): Record<"there" | "deliveries", readonly TraceState[]> & { readonly walkBack: () => TraceState[] } {
+  const there = traceRequest(deployment, from, to, packet, lookups, walk);
+  const deliveries = listDistinctDeliveries(there);
+  const reply = reversePacket(packet);
+  const walkBack = () =>
+    deliveries.length === 0
+      ? traceFrom(deployment, findOrigin(to, from), walk, {
+          packet: reply,
+          lookups,
+          isAnyHost: from.isAnyHost === true || to.isAnyHost === true,
+          isHypothetical: true,
+          isGuess: there.some(({ isGuess }) => isGuess),
+          target: from.target ?? null,
+          addressee: getAddressee(from),
+        })
+      : deliveries.flatMap((request) =>
+          traceReplies(deployment, request, reply, locateClient(deployment, from, request), walk),
+        );
+  return { there, deliveries, walkBack };
+}
+
 /** Traces only a request, and returns the final state of each branch. The list is empty if the source has no location. */
 export function traceRequest(
   deployment: DeploymentState,
@@ -144,8 +161,9 @@ export function traceRequest(
   to: TraceEndpoint,
   packet: TracePacket,
   lookups: Lookup[],
+  walk = walkPaths,
 ): TraceState[] {
-  return traceFrom(deployment, findOrigin(from, to), {
+  return traceFrom(deployment, findOrigin(from, to), walk, {
     packet,
     lookups,
     isAnyHost: from.isAnyHost === true || to.isAnyHost === true,
@@ -164,7 +182,7 @@ interface TraceOrigin {
 }
 
 function findOrigin({ at, peer, target }: TraceEndpoint, other: TraceEndpoint): TraceOrigin | null {
-  if (at !== null) return { ...at, requestPort: target?.network?.port };
+  if (at !== null) return { zone: at.zone, row: at.row, requestPort: target?.network?.port };
   return peer === undefined || other.at === null ? null : { zone: other.at.zone, row: peer };
 }
 
@@ -199,15 +217,17 @@ function traceReplies(
   request: TraceState,
   expected: TracePacket,
   target: NetworkTarget | null,
+  walk: typeof walkPaths,
 ): TraceState[] {
   const { zone, deliveredTo: row, chassis, connections, isGuess, isAnyHost, requestPort } = request;
   const packet = reversePacket(request.packet);
   const send = (canCreateConnection: boolean) =>
-    traceFrom(deployment, row && { zone: zone.name, row: findReceivingPeer(request) ?? row }, {
+    traceFrom(deployment, row && { zone: zone.name, row: findReceivingPeer(request) ?? row }, walk, {
       packet,
       lookups: request.lookups,
       requestSteps: request.steps,
       chassis,
+      binding: request.binding,
       connections,
       isGuess,
       isAnyHost,
@@ -236,15 +256,15 @@ function locateClient(
 ): NetworkTarget | null {
   const [first] = steps;
   if (target === undefined || first?.kind !== "port") return target ?? null;
-  return {
-    ...target,
-    chassis: loadedZones.get(target.zone)?.view.sbIndexes.chassisByName.get(first.chassis) ?? null,
-  };
+  const { zone, address, router, network } = target;
+  const chassis = loadedZones.get(zone)?.view.sbIndexes.chassisByName.get(first.chassis) ?? null;
+  return { zone, address, router, network, chassis };
 }
 
 function traceFrom(
   deployment: DeploymentState,
   from: TraceOrigin | null,
+  walk: typeof walkPaths,
   start: Pick<TraceState, "packet" | "lookups"> & Partial<TraceState>,
 ): TraceState[] {
   const zone = deployment.zones.get(from?.zone);
@@ -252,6 +272,7 @@ function traceFrom(
   const trace: TraceState = {
     zone,
     chassis: null,
+    binding: undefined,
     steps: [],
     obstacles: [],
     connections: [],
@@ -272,7 +293,7 @@ function traceFrom(
     packet: start.packet,
     lookups: start.lookups,
   };
-  return walkPaths(deployment, updateTrace(trace, start), from.row);
+  return walk(deployment, updateTrace(trace, start), from.row);
 }
 
 /**
@@ -280,10 +301,10 @@ function traceFrom(
  * first is kept.
  */
 function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
-  const found = new Map<string, TraceState>();
-  for (const trace of trails) {
+  const found = new Map<string, TraceState[]>();
+  return trails.filter((trace) => {
     const { deliveredTo, packet, connections, isGuess } = trace;
-    if (deliveredTo === null) continue;
+    if (deliveredTo === null) return false;
     const key = [
       deliveredTo.uuid,
       trace.requestPort?.name,
@@ -291,12 +312,18 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
       formatAddress(packet.destination),
       packet.service?.port,
       isGuess,
-      trace.target === null ? "" : trace.chassis?.name,
       ...connections.map(({ table }) => table),
     ].join();
-    if (!found.has(key)) found.set(key, trace);
-  }
-  return [...found.values()];
+    const isSame = (other: TraceState) =>
+      (trace.target === null || isColocated(trace, trace, other)) &&
+      connections.every(({ location }, i) =>
+        isColocated(trace, location, other.connections[i]?.location ?? location),
+      );
+    const similar = getOrCreate(found, key, () => []);
+    if (similar.some(isSame)) return false;
+    similar.push(trace);
+    return true;
+  });
 }
 
 /**

@@ -1,4 +1,6 @@
 /** Draws the mutation of each seed, and runs it. */
+
+import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import { createRandom, pickRandom } from "#test/harness/random";
 import { MUTATIONS } from "./catalog.ts";
 import type { Judgement } from "./judge-mutation.ts";
@@ -48,8 +50,10 @@ export async function* runMutations(
   testbed: MutationTestbed,
   cases: readonly MutationCase[],
 ): AsyncGenerator<MutationResult> {
-  for await (const { recording, ...drawn } of recordCases(testbed, cases))
+  for await (const { recording, ...drawn } of recordCases(testbed, cases)) {
+    if (recording !== null) expectPathsOfEveryPair(recording.after);
     yield { ...drawn, ...(recording === null ? DROPPED : judgeMutation(recording)) };
+  }
 }
 
 /** Like `runMutations`, but does not judge the recordings. */
