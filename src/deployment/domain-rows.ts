@@ -10,7 +10,7 @@ import { getOrCreate } from "#core/util/maps";
 import type { RoutingDomain } from "./routing-domains.ts";
 import { findRoutingDomain, listRoutingDomains } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
-import { findRouteTenant } from "./tag-tenants.ts";
+import { findRouteTenant, findTagTenants, listTenantRoutes } from "./tag-tenants.ts";
 import {
   findTenantDomain,
   includesTenant,
@@ -96,23 +96,34 @@ function collectRows(deployment: DeploymentState, domains: readonly RoutingDomai
   // Tenant domains can overlap.
   const listed = domains.flatMap((domain) => listDomainRouters(deployment, domain));
   const routers = [...new Map(listed.map((one) => [one.router, one])).values()];
-  const listRoutes = (find: (transit: string) => readonly Route[]) => [
-    ...new Set(
-      domains.flatMap((domain) =>
-        domain.transitSwitches.flatMap(find).filter((route) => includesRoute(deployment, domain, route)),
-      ),
-    ),
+  const listRoutes = (find: (domain: RoutingDomain, transit: string) => readonly Route[]) => [
+    ...new Set(domains.flatMap((domain) => domain.transitSwitches.flatMap((name) => find(domain, name)))),
   ];
   const routesByNetwork = new Map<string, readonly Route[]>();
   return {
     listRouters: (zone) => (zone === undefined ? routers : routers.filter((one) => one.zone === zone)),
     listRoutes: (network) =>
       network === undefined
-        ? listRoutes((name) => ic.icSbIndexes.routeBySwitch.find(name))
+        ? listRoutes((domain, name) => listSwitchRoutes(deployment, domain, name))
         : getOrCreate(routesByNetwork, network, () =>
-            listRoutes((name) => findIcRoutesOnSwitch(ic, name, network)),
+            listRoutes((domain, name) =>
+              findIcRoutesOnSwitch(ic, name, network).filter((route) =>
+                includesRoute(deployment, domain, route),
+              ),
+            ),
           ),
   };
+}
+
+function listSwitchRoutes(
+  deployment: DeploymentState,
+  domain: RoutingDomain,
+  transit: string,
+): readonly Route[] {
+  const tags = domain.tenants?.get(transit);
+  return tags === undefined || findTagTenants(deployment, transit) === null
+    ? deployment.ic.icSbIndexes.routeBySwitch.find(transit)
+    : listTenantRoutes(deployment, transit, tags);
 }
 
 function includesRoute(deployment: DeploymentState, domain: RoutingDomain, route: Route): boolean {

@@ -11,6 +11,7 @@ import { findPeerRouterPort, hasLocalnetPort } from "#core/model/switch-ports";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import { findZoneByUuid } from "./resolved-ports.ts";
 import type { DeploymentState, LoadedZone } from "./state/deployment-state.ts";
@@ -52,6 +53,8 @@ export class LogicalLinks {
   readonly #readZones = new Map<string, LoadedZone>();
   /** The names of the zones that were not read. */
   readonly #unreadZones = new Set<string>();
+  /** A cache, because each tenant of a shared switch is a separate part of the domain and asks again. */
+  readonly #unreadZonesBySwitch = new Map<string, readonly string[]>();
 
   constructor(deployment: DeploymentState) {
     this.#deployment = deployment;
@@ -120,12 +123,14 @@ export class LogicalLinks {
   }
 
   /** Lists the zones that were not read and may contain further links of a node. */
-  listUnreadZones(node: LinkNode): string[] {
+  listUnreadZones(node: LinkNode): readonly string[] {
     if (node.kind === "router" || node.kind === "switch") return node.row === null ? [node.zone] : [];
     // Every zone has a copy of a transit router, and IC-SB does not record the links of the copies.
     if (node.kind === "transit-router" || !this.#deployment.isAvailable("icSb"))
       return [...this.#unreadZones];
-    return this.#listIcPorts(node).flatMap((port) => this.#findUnreadZone(port) ?? []);
+    return getOrCreate(this.#unreadZonesBySwitch, node.name, () => [
+      ...new Set(this.#listIcPorts(node).flatMap((port) => this.#findUnreadZone(port) ?? [])),
+    ]);
   }
 
   /** Whether a database has the transit switch or router, or IC-NB was not read. */

@@ -115,13 +115,40 @@ export function findRouteTenant(deployment: DeploymentState, route: Route): TagT
   return { transit, tag: tag ?? null };
 }
 
+const getRouteCache = memoizeByIdentity(
+  (_: DeploymentState) => new Map<string, Map<string | null, { route: Route; position: number }[]>>(),
+);
+
+/** Lists the IC-SB routes of some tenants of a switch, in the order of all routes of the switch. */
+export function listTenantRoutes(
+  deployment: DeploymentState,
+  transit: string,
+  tags: Iterable<string | null>,
+): Route[] {
+  const byTag = getOrCreate(getRouteCache(deployment), transit, () => {
+    const all = deployment.ic.icSbIndexes.routeBySwitch.find(transit);
+    const numbered = all.map((route, position) => ({ route, position }));
+    return groupByKeys(numbered, ({ route }) => [findRouteTenant(deployment, route)?.tag ?? null]);
+  });
+  return [...tags]
+    .flatMap((tag) => byTag.get(tag) ?? [])
+    .sort((a, b) => a.position - b.position)
+    .map(({ route }) => route);
+}
+
 /** Checks whether a route belongs to a tenant with which a router is not meant to exchange routes on that switch. */
 export function isForeignRoute(deployment: DeploymentState, router: string, route: Route): boolean {
   const owner = findRouteTenant(deployment, route);
   const ports = owner && findTagTenants(deployment, owner.transit)?.portsByRouter.get(router);
   if (!ports) return false;
-  return !ports.some((port) => listRelatedTenants(deployment, port).some(({ tag }) => tag === owner.tag));
+  const listTags = (port: TenantPort) => new Set(listRelatedTenants(deployment, port).map(({ tag }) => tag));
+  const cache = getRelatedTagCache(deployment);
+  return !ports.some((port) => getOrCreate(cache, port, () => listTags(port)).has(owner.tag));
 }
+
+const getRelatedTagCache = memoizeByIdentity(
+  (_: DeploymentState) => new Map<TenantPort, Set<string | null>>(),
+);
 
 /** Lists the tags of a port's `allow:` rule. Returns null if it has no such rule, or was not read. */
 export function listAllowedTags(port: LogicalRouterPort | undefined): string[] | null {

@@ -75,6 +75,7 @@ export const findBackendLosses = memoizeByIdentity((state: DeploymentState): Bac
 });
 
 function findDomainLosses(domain: DomainState): BackendLoss[] {
+  if (domain.routers.every(({ view }) => view.nb.Load_Balancer.size === 0)) return [];
   return [...groupByKeys(domain.routers, ({ zone }) => [zone])].flatMap(([zone, routers]) => {
     const ofRouters = new Set(routers.flatMap(({ view, router }) => listLoadBalancers(view, router)));
     const own = routers.flatMap((owner) =>

@@ -13,6 +13,7 @@ import type {
   TableName,
   Uuid,
 } from "ovsdb-client-ts";
+import { getOrCreate } from "../util/maps.ts";
 
 /** The source of one database's rows, such as a `Replica`. */
 export interface RowSource<S extends OvsSchema> {
@@ -64,6 +65,8 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
   readonly #table: ReplicaTable<R, C>;
   readonly #reads: ReadCounter;
   readonly #filter: RowFilter<R>;
+  readonly #columnIndexes = new Map<C, CountedIndex<R>>();
+  readonly #computedIndexes = new Map<string, CountedIndex<R>>();
 
   constructor(table: ReplicaTable<R, C>, reads: ReadCounter, filter: RowFilter<R>) {
     this.#table = table;
@@ -123,11 +126,15 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
   }
 
   index(column: C): CountedIndex<R> {
-    return new CountedIndex(this.#table.index([column]), this.#reads, this.#filter);
+    return getOrCreate(this.#columnIndexes, column, () => this.#wrap(this.#table.index([column])));
   }
 
   indexBy(name: string, key: (row: R) => IndexKey | readonly IndexKey[] | undefined): CountedIndex<R> {
-    return new CountedIndex(this.#table.indexBy(name, key), this.#reads, this.#filter);
+    return getOrCreate(this.#computedIndexes, name, () => this.#wrap(this.#table.indexBy(name, key)));
+  }
+
+  #wrap(index: Index<R>): CountedIndex<R> {
+    return new CountedIndex(index, this.#reads, this.#filter);
   }
 }
 

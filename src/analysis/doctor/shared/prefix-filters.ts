@@ -39,15 +39,11 @@ export function* listFilters(
   options: readonly RouterOption[],
   zoneWide: readonly ZoneOption[] = [],
 ): Generator<PrefixFilter> {
-  const all = [
-    ...zoneWide.map((option) => getZoneFilter(view, option)),
-    ...[...view.nb.Logical_Router].flatMap((row) =>
-      options.map((option) => getRouterFilter(view, row, option)),
-    ),
-    ...[...view.nb.Logical_Router_Port].flatMap((row) =>
-      options.map((option) => getPortFilter(view, row, option)),
-    ),
-  ];
+  const all = zoneWide.map((option) => getZoneFilter(view, option));
+  for (const row of view.nb.Logical_Router)
+    for (const option of options) if (option.has(row)) all.push(getRouterFilter(view, row, option));
+  for (const row of view.nb.Logical_Router_Port)
+    for (const option of options) if (option.has(row)) all.push(getPortFilter(view, row, option));
   for (const filter of all) if (filter.list.exists) yield filter;
 }
 

@@ -23,7 +23,7 @@ export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
 export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";
 export { getDenyListOption } from "./routes/route-filters.ts";
 export { ROUTE_QUOTA } from "./routes/route-guards.ts";
-export { countSkippedOffers, isSkippedByTag, listEvaluatedRoutes } from "./routes/tag-index.ts";
+export { countSkippedOffers } from "./routes/tag-index.ts";
 export { acceptsTag, checkTag, getTagRules } from "./routes/tag-rules.ts";
 export { SERVICE_MONITORS_FEATURE } from "./service-monitors/tables.ts";
 export type { RouteRejection } from "./shared/rejection.ts";
