@@ -3,6 +3,7 @@
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { SEVERITIES } from "#core/util/severity";
+import type { Steps } from "#core/util/steps";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorProblem, DoctorReport, Mute, ProblemTracker } from "../doctor/index.ts";
@@ -12,7 +13,7 @@ import type { PathCounts, PathGroup } from "../reachability/index.ts";
 import { isBroken } from "../reachability/index.ts";
 import { countAllPaths, countByVerdict } from "../reachability/summary.ts";
 import type { ListedTransitPort } from "../status/gateways.ts";
-import { listGateways } from "../status/gateways.ts";
+import { listGatewaysInSteps } from "../status/gateways.ts";
 import type { TenantStatus, ZoneStatus } from "../status/status.ts";
 import { deriveStatus, HEALTH_STATES, isDoubtful, listTagZones, listUsedZones } from "../status/status.ts";
 
@@ -51,12 +52,14 @@ export interface HealthSummary {
  *
  * @param unscoped the state from which `deployment` was selected
  */
-export function summarizeHealth(
+export function* summarizeHealth(
   deployment: DeploymentState,
   unscoped: DeploymentState,
   { report, reportsPaths, groups, pathsByProblem, overdue }: ReturnType<ProblemTracker["observe"]>,
   mutes: readonly Mute[],
-): HealthSummary {
+): Steps<HealthSummary> {
+  const ports = reportsPaths ? (yield* listGatewaysInSteps(deployment)).ports : [];
+  yield;
   const { diagnosis } = applyMutes(report, mutes, new Date());
   const { problems } = diagnosis;
   const { zones, ic, transits, detachedRouters } = deriveStatus(deployment, diagnosis, unscoped);
@@ -88,9 +91,7 @@ export function summarizeHealth(
       ...countPaths(own),
       groups: own,
     })),
-    ports: reportsPaths
-      ? listGateways(deployment).ports.map(({ zone, name, state }) => ({ zone, name, state }))
-      : [],
+    ports: ports.map(({ zone, name, state }) => ({ zone, name, state })),
     problems,
     skipped: report.skipped,
     overdueChanges: problems.flatMap(({ id, zone }) => overdue.get(id)?.map((key) => ({ zone, key })) ?? []),

@@ -117,7 +117,8 @@ export class Shard {
     if (deployment === null) return false;
     const observation = yield* this.#tracker.observeInSteps(deployment, this.#checks, now);
     yield;
-    this.result = { health: summarizeHealth(deployment, unscoped, observation, inputs.mutes), inputs };
+    const health = yield* summarizeHealth(deployment, unscoped, observation, inputs.mutes);
+    this.result = { health, inputs };
     this.expiresAt = observation.expiresAt;
     this.finishedAt = performance.now();
     this.duration = this.finishedAt - startedAt;

@@ -1,16 +1,18 @@
 /** Determines whether paths survive when transit ports move to their standby gateways. */
+
 import { findRedirectBinding } from "#core/model/chassis";
 import { joinKey } from "#core/model/index";
 import { copyDatabase } from "#core/sync/simulation/index";
 import { groupByKeys } from "#core/util/group-by";
+import type { Steps } from "#core/util/steps";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
-import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
+import { DeploymentState, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import type { Rebinding } from "./gateway-moves.ts";
 import { GatewayMove } from "./gateway-moves.ts";
 import type { PathCause } from "./paths.ts";
 import { countPaths } from "./paths.ts";
 import type { ProbedPair, ProbedPaths } from "./probed-paths.ts";
-import { comparePairWith, getProbedPairs, traceInStates } from "./probed-paths.ts";
+import { comparePairWith, getProbedPairsInSteps, traceInStates } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { isUnknown, listNewFaults } from "./reachability.ts";
 
@@ -36,17 +38,21 @@ export interface FailoverLoss {
 export function findFailoverLosses(
   deployment: DeploymentState,
   failovers: readonly PortFailover[],
-): Map<PortFailover, FailoverLoss> {
+): Steps<Map<PortFailover, FailoverLoss>> {
   // Each probe locates its endpoints in the current state, also when it is traced again.
-  return withMemoization(deployment, () => simulateFailovers(deployment, failovers));
+  return withMemoizationInSteps(deployment, simulateFailovers(deployment, failovers));
 }
 
-function simulateFailovers(deployment: DeploymentState, failovers: readonly PortFailover[]) {
+function* simulateFailovers(
+  deployment: DeploymentState,
+  failovers: readonly PortFailover[],
+): Steps<Map<PortFailover, FailoverLoss>> {
   const losses = new Map<PortFailover, FailoverLoss>();
   const byGateway = groupByKeys(failovers, ({ port, active }) => [joinKey(port.zone?.name ?? "", active)]);
   for (const moves of byGateway.values()) {
+    yield;
     const gatewayMove = new GatewayMove(deployment, listRebindings(deployment, moves));
-    const changed = getProbedPairs(deployment).filter(
+    const changed = (yield* getProbedPairsInSteps(deployment)).filter(
       ({ dependencies }) => !gatewayMove.preserves(dependencies),
     );
     const pathsByKey = groupByKeys(changed, ({ paths }) => [...new Set(paths.flatMap(listUsageKeys))]);
@@ -57,10 +63,7 @@ function simulateFailovers(deployment: DeploymentState, failovers: readonly Port
     const used = new Set(moves.flatMap((move) => [...listPaths(move)]));
     if (used.size === 0) continue;
     const moved = bindToStandbys(deployment, moves);
-    const causes = withMemoization(
-      moved,
-      () => new Map([...used].map((pair) => [pair, listLosses(pair, deployment, moved)])),
-    );
+    const causes = yield* withMemoizationInSteps(moved, findLossesByPair(used, deployment, moved));
     for (const move of moves) {
       const affected = [...listPaths(move)].flatMap((pair) => causes.get(pair) ?? []);
       const broken = affected.filter(({ cause }) => cause.verdict === "broken");
@@ -80,6 +83,19 @@ export function listUsageKeys({ sources, destinations, results: [results] }: Pro
     ...(isUnknown(result) ? routers : []),
   ]);
   return [...new Set(keys)];
+}
+
+function* findLossesByPair(
+  pairs: Iterable<ProbedPair>,
+  deployment: DeploymentState,
+  moved: DeploymentState,
+): Steps<Map<ProbedPair, FailoverLoss[]>> {
+  const losses = new Map<ProbedPair, FailoverLoss[]>();
+  for (const pair of pairs) {
+    losses.set(pair, listLosses(pair, deployment, moved));
+    yield;
+  }
+  return losses;
 }
 
 function listLosses(pair: ProbedPair, deployment: DeploymentState, moved: DeploymentState): FailoverLoss[] {

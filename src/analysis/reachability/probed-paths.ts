@@ -98,8 +98,7 @@ function probePairsInSteps(
   function* probeAll(): Steps<ProbedPair[]> {
     const pairs: ProbedPair[][] = [];
     for (const domains of groupDomains(deployments))
-      if (isSelected(domains))
-        pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
+      if (isSelected(domains)) pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
     return pairs.flat();
   }
   return deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll());

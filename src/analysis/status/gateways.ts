@@ -16,6 +16,8 @@ import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { reportProgress } from "#core/util/progress";
 import type { Severity } from "#core/util/severity";
+import type { Steps } from "#core/util/steps";
+import { runSteps } from "#core/util/steps";
 import type { GatewayDrainState } from "#deployment/gateway-drains";
 import { listGatewayDrains } from "#deployment/gateway-drains";
 import { listIpsecMismatches } from "#deployment/ipsec";
@@ -29,7 +31,12 @@ import { listDisabledFaults, listPortFaults } from "#deployment/port-faults";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { findView, isLoaded, listPeerZones, withMemoization } from "#deployment/state/deployment-state";
+import {
+  findView,
+  isLoaded,
+  listPeerZones,
+  withMemoizationInSteps,
+} from "#deployment/state/deployment-state";
 import { findPortTunnelFault } from "#deployment/tunnel-faults";
 import { usesIpsec } from "#deployment/tunnels";
 import type { FailoverLoss, PortFailover } from "../reachability/index.ts";
@@ -100,15 +107,20 @@ type PortVerdict = Pick<ListedTransitPort, "state" | "text">;
  * @example for (const { name, active, state } of listGateways(deployment).ports) console.log(name, active, state);
  */
 export function listGateways(deployment: DeploymentState): GatewayList {
-  return withMemoization(deployment, () => buildGatewayList(deployment));
+  return runSteps(listGatewaysInSteps(deployment));
 }
 
-function buildGatewayList(deployment: DeploymentState): GatewayList {
+/** @internal Like `listGateways`. It yields between the paths of a simulated failover. */
+export function listGatewaysInSteps(deployment: DeploymentState): Steps<GatewayList> {
+  return withMemoizationInSteps(deployment, buildGatewayList(deployment));
+}
+
+function* buildGatewayList(deployment: DeploymentState): Steps<GatewayList> {
   const assessed = [...deployment.zones.values()].map((zone) => ({
     zone,
     all: listZonePorts(deployment, zone),
   }));
-  const losses = findFailoverLosses(
+  const losses = yield* findFailoverLosses(
     deployment,
     assessed.flatMap(({ all }) => all.flatMap(({ failover }) => failover ?? [])),
   );

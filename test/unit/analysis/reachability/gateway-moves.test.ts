@@ -1,5 +1,6 @@
 // Compares the effect of a gateway move with a full trace of every pair in the moved state. OVSDB_TEST_RULE_SETS sets
 // the number of random deployments of each kind.
+
 import { describe, expect, test } from "vitest";
 import type { PortFailover } from "#analysis/reachability/failover";
 import {
@@ -10,6 +11,7 @@ import {
 } from "#analysis/reachability/failover";
 import { countPaths } from "#analysis/reachability/paths";
 import { joinKey } from "#core/model/index";
+import { runSteps } from "#core/util/steps";
 import { listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPredictionOfEveryPair, traceEveryPair } from "#test/harness/analysis/every-pair";
@@ -155,7 +157,7 @@ describe.each(Object.entries(LAYOUTS).map(([name, layout], position) => ({ name,
             .map((port) => ({ port, active, standby: pickRandom(random, standbys) }));
           if (moves.length === 0) continue;
           const after = bindToStandbys(before, moves);
-          const losses = findFailoverLosses(before, moves);
+          const losses = runSteps(findFailoverLosses(before, moves));
           expect(
             moves
               .map((move) => losses.get(move))

@@ -9,6 +9,7 @@ import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
 import { formatStatus } from "#commands/icctl/status/format";
 import { selectPalette } from "#commands/shared/colours";
+import { runSteps } from "#core/util/steps";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
@@ -250,7 +251,7 @@ test.each([
       const observation = tracker.observe(deployment, DOCTOR_CHECKS, now);
       expect(observation.awaited).toEqual(new Set());
       expect(deriveStatus(deployment, observation.report).zones[0]).toMatchObject(health);
-      const { overdueChanges } = summarizeHealth(deployment, deployment, observation, []);
+      const { overdueChanges } = runSteps(summarizeHealth(deployment, deployment, observation, []));
       expect(overdueChanges.length > 0).toBe(health.state === "failed");
     }
   },
@@ -270,7 +271,9 @@ test("the monitor counts neither a muted fault nor its paths", () => {
   const deployment = new DeploymentState(dumps);
   const observation = new ProblemTracker(1000).observe(deployment, DOCTOR_CHECKS, 0);
   const summarize = (ids: string[]) =>
-    summarizeHealth(deployment, deployment, observation, [{ code: "IC0412", row: null, until: null, ids }]);
+    runSteps(
+      summarizeHealth(deployment, deployment, observation, [{ code: "IC0412", row: null, until: null, ids }]),
+    );
   expect(summarize([]).paths).toMatchObject([{ counts: { broken: 2 } }]);
   expect(summarize(observation.report.problems.map(({ id }) => id))).toMatchObject({
     zones: [{ state: "healthy" }, { state: "healthy" }],
