@@ -4,17 +4,17 @@ import type { PathGroup, PathNetwork } from "../reachability/index.ts";
 import { describeCause, sortPathSets, splitByRouter } from "../reachability/index.ts";
 import type { TopologyDestination, TopologySource } from "./model.ts";
 
+/** The paths to one router, with the description of their most severe cause. */
+interface DescribedPaths extends PathGroup {
+  readonly cause: string | null;
+}
+
 /** Arranges the routed paths by destination, so that a large class of networks is listed only once. */
 export function buildDestinations(paths: readonly PathGroup[]): TopologyDestination[] {
   const routed = paths.filter(
     ({ sources, destinations }) => (sources[0]?.switch ?? destinations[0]?.switch) === undefined,
   );
-  const groups = sortPathSets(routed).flatMap((group) =>
-    splitByRouter(group).map((part, i) => ({
-      ...part,
-      example: i === 0 ? undefined : group.destinations[0],
-    })),
-  );
+  const groups = sortPathSets(routed).flatMap(splitWithCause);
   const byNetworks = groupByKeys(groups, ({ destinations }) => [getListKey(destinations)]);
   return [...byNetworks.values()].flatMap((own) => {
     const networks = own[0]?.destinations ?? [];
@@ -25,27 +25,29 @@ export function buildDestinations(paths: readonly PathGroup[]): TopologyDestinat
   });
 }
 
+/** Divides a sorted group by router. Its cause can have an address of the first router, so later parts name that router. */
+function splitWithCause(group: PathGroup): DescribedPaths[] {
+  const [[cause], [traced]] = [group.causes, group.destinations];
+  const reference = `same cause as for the paths to ${traced?.zone}/${traced?.router}: `;
+  return splitByRouter(group).map((part, i) => ({
+    ...part,
+    cause: cause === undefined ? null : (i === 0 ? "" : reference) + describeCause(cause),
+  }));
+}
+
 function getListKey(networks: readonly PathNetwork[]): string {
   const { zone, router } = networks[0] ?? {};
   return JSON.stringify([zone, router, networks.map(({ prefix }) => prefix)]);
 }
 
-/** @param example the network that the cause names, if it belongs to another router with the same result */
-function buildSource({
-  sources,
-  verdict,
-  causes: [cause],
-  crossings,
-  example,
-}: PathGroup & { readonly example: PathNetwork | undefined }): TopologySource[] {
-  const comparison = example ? `as for ${example.zone}/${example.router ?? example.prefix}: ` : "";
+function buildSource({ sources, verdict, cause, crossings }: DescribedPaths): TopologySource[] {
   const listPorts = (end: "from" | "to") =>
     [...new Set(crossings.map((crossing) => crossing[end].port))].sort(compareNatural);
   return sources.slice(0, 1).map((first) => ({
     ...first,
     networkCount: sources.length,
     verdict,
-    cause: cause === undefined ? null : comparison + describeCause(cause),
+    cause,
     sendingPorts: listPorts("from"),
     receivingPorts: listPorts("to"),
   }));

@@ -91,7 +91,7 @@ test("the topology lists each router of a group, and marks a cause that names an
       .find((one) => one.router === router)
       ?.sources.find((one) => one.router === "r1-2")?.cause;
   expect(findCause("r2-3")).toMatch(/^in az1, router r1-2 has no route to 10\.3\.2\.2;/);
-  expect(findCause("r2-5")).toBe(`as for az2/r2-3: ${findCause("r2-3")}`);
+  expect(findCause("r2-5")).toBe(`same cause as for the paths to az2/r2-3: ${findCause("r2-3")}`);
 });
 
 describe.each(KINDS)("a hub with %s", (separation) => {
