@@ -62,7 +62,7 @@ export function describeCause({ cause, zone, text }: Pick<PathCause, "cause" | "
 }
 
 /**
- * Describes a set of paths, with up to three networks at each end.
+ * Describes a set of paths to one router (see `splitByRouter`), with up to three networks at each end.
  * @example describePathSet(set); // "az1/lr1 10.0.1.0/24 to az2/lr2 10.0.2.0/24, 10.0.3.0/24"
  */
 export function describePathSet({ sources, destinations }: PathSet): string {
