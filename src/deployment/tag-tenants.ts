@@ -141,13 +141,13 @@ export function isForeignRoute(deployment: DeploymentState, router: string, rout
   const owner = findRouteTenant(deployment, route);
   const ports = owner && findTagTenants(deployment, owner.transit)?.portsByRouter.get(router);
   if (!ports) return false;
-  const listTags = (port: TenantPort) => new Set(listRelatedTenants(deployment, port).map(({ tag }) => tag));
-  const cache = getRelatedTagCache(deployment);
-  return !ports.some((port) => getOrCreate(cache, port, () => listTags(port)).has(owner.tag));
+  return !ports.some((port) => getRelatedTags(deployment)(port).has(owner.tag));
 }
 
-const getRelatedTagCache = memoizeByIdentity(
-  (_: DeploymentState) => new Map<TenantPort, Set<string | null>>(),
+const getRelatedTags = memoizeByIdentity((deployment: DeploymentState) =>
+  memoizeByIdentity(
+    (port: TenantPort) => new Set(listRelatedTenants(deployment, port).map(({ tag }) => tag)),
+  ),
 );
 
 /** Lists the tags of a port's `allow:` rule. Returns null if it has no such rule, or was not read. */

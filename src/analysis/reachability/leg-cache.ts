@@ -22,7 +22,7 @@ import type { KeyedCrossing } from "./crossings.ts";
 import { listCrossings } from "./crossings.ts";
 import type { DomainState } from "./domains.ts";
 import type { Leg, LegExit } from "./legs.ts";
-import { getLegKey, isClean, repeatLookup, walkLeg } from "./legs.ts";
+import { forwardsUnchanged, getLegKey, repeatLookup, walkLeg } from "./legs.ts";
 import type { PathCrossing } from "./paths.ts";
 
 /** A leg, and the legs of the packets that have the same start and other results in its lookups. */
@@ -86,7 +86,7 @@ export class LegCache {
       works = followLeg(composition, trace, start, (own) => startWalk(deployment, own, origin), ended);
       return works ? ended : [];
     };
-    if (walkConnection(deployment, from, to, packet, lookups, walk).walkBack().length > 0 && works)
+    if (walkConnection(deployment, from, to, packet, lookups, walk).walkReplies().length > 0 && works)
       return composition.used;
     lookups.length = count;
     return null;
@@ -211,7 +211,7 @@ function walkCrossing(
   const lookups: Lookup[] = [];
   const trace = updateTrace(before, { steps: [], lookups });
   const [stage, other] = traverseSwitch(deployment, { to: "switch", trace, ls, port, nexthop });
-  if (stage?.to !== "router" || other !== undefined || !isClean(deployment, stage.trace))
+  if (stage?.to !== "router" || other !== undefined || !forwardsUnchanged(deployment, stage.trace))
     return { arrival: null, lookups };
   const { zone, chassis, binding, steps } = stage.trace;
   const connections = stage.trace.connections.slice(before.connections.length);

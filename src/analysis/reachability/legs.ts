@@ -27,7 +27,7 @@ import { usesFailedComponent } from "../trace/failed-components.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import { isPacketIndependent } from "../trace/lookups.ts";
 import type { RouterStep } from "../trace/missed-routes.ts";
-import { isEdge, isTransitPort } from "../trace/network-endpoints.ts";
+import { isEdge, isOnTransitSwitchCached } from "../trace/network-endpoints.ts";
 import { isRouterAddress } from "../trace/router-pipeline.ts";
 import type { TraceStep } from "../trace/steps.ts";
 import type { NextStage, TraceState } from "../trace/trace-state.ts";
@@ -38,10 +38,10 @@ import type { DomainState } from "./domains.ts";
 import { listPartitions } from "./lookup-tables.ts";
 import { encodeRequest } from "./packets/encoding.ts";
 
-export type SwitchStage = Extract<NextStage, { to: "switch" }>;
+type SwitchStage = Extract<NextStage, { to: "switch" }>;
 
 /** The changes that one branch of a leg makes to the state of a trace. */
-export interface LegBranch
+interface LegBranch
   extends Pick<TraceState, "chassis" | "binding" | "connections" | "deliveredTo" | "requestPort"> {
   /** The first step, which has the chassis of the sender if the leg starts at a network. */
   readonly steps: readonly TraceStep[];
@@ -87,7 +87,7 @@ function isExit(stage: NextStage): stage is SwitchStage {
 }
 
 /** Checks whether a branch is certain to forward its packet, and has not changed it. */
-export function isClean(deployment: DeploymentState, trace: TraceState): boolean {
+export function forwardsUnchanged(deployment: DeploymentState, trace: TraceState): boolean {
   return (
     trace.obstacles.length === 0 &&
     trace.connections.every(({ row }) => row === null) &&
@@ -99,7 +99,7 @@ export function isClean(deployment: DeploymentState, trace: TraceState): boolean
 function toBranch(deployment: DeploymentState, start: TraceState, stage: NextStage): LegBranch | null {
   const { trace } = stage;
   const { steps, zone, target, chassis, binding, deliveredTo, requestPort } = trace;
-  if (!isClean(deployment, trace) || steps.some(({ kind }) => kind === "transit")) return null;
+  if (!forwardsUnchanged(deployment, trace) || steps.some(({ kind }) => kind === "transit")) return null;
   const hops = steps.filter((step) => step.kind === "router");
   const routers = hops.flatMap(({ row }) => zone.view.nb.Logical_Router.get(row.uuid) ?? []);
   const [hop, router] = [hops.at(-1), routers.at(-1)];
@@ -160,12 +160,12 @@ export function getLegKey(leg: Leg, { packet, target }: TraceState, domain: Doma
   if (leg.reroutes.length > 0) key += leg.reroutes.includes(formatAddress(packet.destination));
   for (const lookup of leg.lookups)
     if (lookup.packet.isArp !== true && !isPacketIndependent(lookup))
-      key += describeResult(repeatLookup(lookup, packet), domain, delivers);
+      key += getLookupKey(repeatLookup(lookup, packet), domain, delivers);
   return key;
 }
 
 /** @param delivers whether the leg ends at a network, which a route must name if it is behind a next hop */
-function describeResult(lookup: Lookup, domain: DomainState, delivers: boolean): string {
+function getLookupKey(lookup: Lookup, domain: DomainState, delivers: boolean): string {
   const { table, zone, packet } = lookup;
   const { view } = zone;
   switch (table.kind) {
@@ -174,7 +174,7 @@ function describeResult(lookup: Lookup, domain: DomainState, delivers: boolean):
       // A router checks for its own addresses before it looks up a route.
       let text = `|${isRouterAddress(view, router, packet.source)} ${isRouterAddress(view, router, packet.destination)}`;
       for (const choice of lookupRoutes(view, router, packet, routeTable))
-        text += `,${describeChoice(view, choice, packet)} ${delivers && choice.route?.network}`;
+        text += `,${getChoiceKey(view, choice, packet)} ${delivers && choice.route?.network}`;
       return text;
     }
     case "rules": {
@@ -192,7 +192,7 @@ function describeResult(lookup: Lookup, domain: DomainState, delivers: boolean):
   }
 }
 
-function describeChoice(
+function getChoiceKey(
   view: ZoneView,
   { port, nexthop, route }: ForwardingChoice,
   packet: TracePacket,
@@ -200,6 +200,6 @@ function describeChoice(
   const row = view.nb.Logical_Router_Static_Route.get(route?.row.uuid);
   const hasSettings = hasUnsupportedSettings(view, "Logical_Router_Static_Route", row);
   const isForwarded =
-    port !== null && isTransitPort(view, port) && !isSameAddress(nexthop, packet.destination);
+    port !== null && isOnTransitSwitchCached(view, port) && !isSameAddress(nexthop, packet.destination);
   return `${port?.name} ${hasSettings} ${isForwarded ? "" : formatAddress(nexthop)}`;
 }

@@ -43,7 +43,7 @@ export interface ProbedPair {
   readonly from: EndGroup;
   readonly to: EndGroup;
   /** Further groups for which the results of `to` hold. Their networks are among the destinations of `paths`. */
-  readonly others?: readonly EndGroup[];
+  readonly otherDestinations?: readonly EndGroup[];
   readonly paths: readonly ProbedPaths[];
   /** The requests that were traced, with their result in each state. */
   readonly classes: readonly Omit<TrafficClass<StateResults>, "packets">[];
@@ -51,7 +51,8 @@ export interface ProbedPair {
   readonly dependencies: readonly ChassisDependency[];
 }
 
-type StateResults = readonly (ProbeResult | null)[];
+/** The result of a request in each state; null if the state lacks its path. */
+export type StateResults = readonly (ProbeResult | null)[];
 
 /** A state to evaluate, with the position of its ends in `PathEnd.states`, and any move that turns the first state into it. */
 type IndexedState = readonly [index: number, deployment: DeploymentState, move?: GatewayMove | undefined];
@@ -152,7 +153,7 @@ export function listPathTransits(from: EndGroup, to: EndGroup): readonly string[
   return common.length > 0 ? preferPrivate(state.deployment, common) : [...near, ...far];
 }
 
-/** A router of a mesh is an end of many pairs. */
+/** Cached, because a router of a mesh is an end of many pairs. */
 const getNearestTransits = memoizeByIdentity((deployment: DeploymentState) =>
   memoizeByIdentity((router: PathRouter) => listNearestTransits(deployment, router)),
 );

@@ -69,7 +69,7 @@ export function findOfferedNetwork(
     const { zone, router, source, transitSwitch, advertised, isAggregate, checks } = offer.advertisement;
     const configured = deployment.loadedZones.get(zone)?.view.nb.Logical_Router_Static_Route.get(source.uuid);
     return [
-      [zone, isRouteToNetwork(offer.advertisement, target) || router, describeVisibility(ownDomains, offer)],
+      [zone, isRouteToNetwork(offer.advertisement, target) || router, getVisibilityKey(ownDomains, offer)],
       [transitSwitch, configured?.route_table, offer.route?.route_table, advertised !== null, isAggregate],
       listFailedRules(checks).map(({ reason, decidedBy }) => [reason, decidedBy?.uuid, decidedBy?.option]),
     ];
@@ -82,7 +82,7 @@ export function findOfferedNetwork(
  * Returns a function whose result is equal for the networks that the routers with a name reject by the same rules. It
  * returns null if the first rejection is a fault, because a later rule can then decide the verdict.
  */
-export function createRejectionFinder(
+export function createRejectionKeyGetter(
   state: DeploymentState,
   zoneName: string,
   name: string,
@@ -99,7 +99,7 @@ export function createRejectionFinder(
     // An address resolves to a less specific prefix if the router's tenants do not have the network.
     let key = hasTenants && isCovered && getNetworkKeys(rows).has(network) ? "known" : "";
     for (const offer of offers) {
-      key += `;${describeVisibility(domains, offer)}`;
+      key += `;${getVisibilityKey(domains, offer)}`;
       const { route } = offer;
       if (route === null) continue;
       for (const router of routers)
@@ -114,7 +114,7 @@ export function createRejectionFinder(
 }
 
 /** An explanation considers an offer only if the tenants of its query include the router or the route. */
-function describeVisibility(domains: readonly RoutingDomain[], { advertiser, tenant }: RouteOffer): string {
+function getVisibilityKey(domains: readonly RoutingDomain[], { advertiser, tenant }: RouteOffer): string {
   const hasRouter = domains.some((domain) => getRouterNames(domain).has(advertiser));
   return `${hasRouter} ${tenant === null || domains.some((domain) => includesTenant(domain, tenant))}`;
 }

@@ -42,7 +42,7 @@ export function listRoutedPairs(probed: readonly ProbedPair[]): RouterPair[] {
   const byPair = groupByKeys(probed, ({ from, to }) => listKeys(from, to));
   // Stopped requests matter only if other requests between the same routers were traced.
   for (const pair of probed)
-    for (const to of pair.others ?? [])
+    for (const to of pair.otherDestinations ?? [])
       for (const key of listKeys(pair.from, to)) byPair.get(key)?.push({ ...pair, to });
   return [...byPair.values()].flatMap((own): RouterPair[] => {
     const [from, to] = [own[0]?.from.router, own[0]?.to.router];

@@ -1,5 +1,5 @@
 /**
- * Counts the destinations to which a source sends nothing in bulk.
+ * Shares one result among the destinations to which a source sends nothing.
  *
  * If the configuration stops all requests of a pair in the source's zone, the result does not depend on the destination's
  * router. It holds for each destination that has the same results in the source's lookups, such as routes, policies, NAT
@@ -17,22 +17,19 @@ import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isConnected } from "./networks.ts";
 import { decodeAddress } from "./packets/encoding.ts";
 import type { PathNetwork } from "./paths.ts";
-import type { ProbedPair } from "./probed-paths.ts";
-import type { ProbeResult } from "./probes.ts";
+import type { ProbedPair, StateResults } from "./probed-paths.ts";
 import { locateAddress } from "./probes.ts";
 import type { OfferedNetwork } from "./route-offers.ts";
-import { createRejectionFinder, findOfferedNetwork } from "./route-offers.ts";
+import { createRejectionKeyGetter, findOfferedNetwork } from "./route-offers.ts";
 import type { Probe, TracedRequest, TrafficClassifier } from "./traffic-classes.ts";
 
 /** The number of results that a destination is compared with. It limits the cost for a source with many distinct rules. */
 const MAX_COMPARED_RESULTS = 8;
 
-type Results = readonly (ProbeResult | null)[];
-
 /** A pair whose result is shared with further destinations. */
 interface SharedResult {
   readonly pair: ProbedPair;
-  readonly others: EndGroup[];
+  readonly otherDestinations: EndGroup[];
   readonly networks: PathNetwork[];
   /** Created when the first candidate is found. */
   holdsFor?: (to: EndGroup) => boolean;
@@ -40,21 +37,21 @@ interface SharedResult {
 
 /** The pairs of one source whose requests are stopped in its zone. */
 export class StoppedPairs {
-  readonly #trace: (probe: Probe) => TracedRequest<Results>;
+  readonly #trace: (probe: Probe) => TracedRequest<StateResults>;
   /** By `Destination.key`. */
   readonly #results = new Map<string, SharedResult[]>();
 
-  constructor(trace: (probe: Probe) => TracedRequest<Results>) {
+  constructor(trace: (probe: Probe) => TracedRequest<StateResults>) {
     this.#trace = trace;
   }
 
   /** Adds a destination to an earlier pair. Returns false if no result holds for it. */
   addDestination(classifier: TrafficClassifier, to: EndGroup): boolean {
-    const destination = this.#results.size === 0 ? null : describeDestination(to);
+    const destination = this.#results.size === 0 ? null : classifyDestination(to);
     for (const shared of (destination && this.#results.get(destination.key)) ?? []) {
       shared.holdsFor ??= this.#createTest(classifier, shared.pair);
       if (!shared.holdsFor(to)) continue;
-      shared.others.push(to);
+      shared.otherDestinations.push(to);
       for (const network of to.networks) shared.networks.push(network);
       return true;
     }
@@ -69,13 +66,13 @@ export class StoppedPairs {
       from.zone !== to.zone &&
       classes.every(({ result }) => isStopped(result)) &&
       paths.every(({ destinations }) => destinations.length === to.networks.length);
-    const destination = isShareable ? describeDestination(to) : null;
+    const destination = isShareable ? classifyDestination(to) : null;
     if (destination === null) return pair;
-    const shared: SharedResult = { pair, others: [], networks: [...to.networks] };
+    const shared: SharedResult = { pair, otherDestinations: [], networks: [...to.networks] };
     const similar = getOrCreate(this.#results, destination.key, () => []);
     if (similar.push(shared) > MAX_COMPARED_RESULTS) similar.shift();
-    const { others, networks } = shared;
-    return { ...pair, others, paths: paths.map((one) => ({ ...one, destinations: networks })) };
+    const { otherDestinations, networks } = shared;
+    return { ...pair, otherDestinations, paths: paths.map((one) => ({ ...one, destinations: networks })) };
   }
 
   #createTest(classifier: TrafficClassifier, { from, to, classes }: ProbedPair): (to: EndGroup) => boolean {
@@ -83,15 +80,18 @@ export class StoppedPairs {
     const traces = classes.flatMap(({ probes }) => probes).map((probe) => ({ probe, ...this.#trace(probe) }));
     if (!traces.every(({ result }) => isStopped(result))) return () => false;
     const hasSameLookups = classifier.createLookupTest(from, traces);
-    const findReasons = createReasonFinder(traces.flatMap(({ lookups }) => lookups));
-    const reasons = findReasons(to);
+    const getReasonKey = createReasonKeyGetter(traces.flatMap(({ lookups }) => lookups));
+    const reasons = getReasonKey(to);
     if (reasons === null || !hasSameLookups(to)) return () => false;
-    return (other) => hasSameLookups(other) && findReasons(other) === reasons;
+    return (other) => hasSameLookups(other) && getReasonKey(other) === reasons;
   }
 }
 
-/** The text of a cause without a row is part of its key, and can name the destination. */
-function isStopped(results: Results): boolean {
+/**
+ * Checks whether a request is stopped by causes that can hold for other destinations. The text of a cause without a row
+ * is part of its key, and can name the destination.
+ */
+function isStopped(results: StateResults): boolean {
   return results.every(
     (result) =>
       result === null ||
@@ -101,20 +101,20 @@ function isStopped(results: Results): boolean {
 }
 
 /** Returns a function whose result is equal for the groups whose routes all routers of the lookups lack alike. */
-function createReasonFinder(states: TracedRequest<unknown>["lookups"]): (to: EndGroup) => string | null {
-  const finders = new Map<string, { index: number; find: ReturnType<typeof createRejectionFinder> }>();
+function createReasonKeyGetter(states: TracedRequest<unknown>["lookups"]): (to: EndGroup) => string | null {
+  const finders = new Map<string, { index: number; find: ReturnType<typeof createRejectionKeyGetter> }>();
   for (const { domain, lookups } of states)
     for (const { table, zone, packet } of lookups) {
       if (table.kind !== "routes" || packet.isReply) continue;
       const { index, deployment } = domain;
       getOrCreate(finders, joinKey(`${index}`, table.router.name), () => ({
         index,
-        find: createRejectionFinder(deployment, zone.name, table.router.name),
+        find: createRejectionKeyGetter(deployment, zone.name, table.router.name),
       }));
     }
   return (to) => {
     const reasons = new Set<string>();
-    for (const { position, states } of describeDestination(to)?.ends ?? []) {
+    for (const { position, states } of classifyDestination(to)?.ends ?? []) {
       let reason = `${position}`;
       for (const { index, find } of finders.values()) {
         const offered = states[index];
@@ -141,14 +141,14 @@ interface Destination {
 const destinations = new WeakMap<EndGroup, Destination | null>();
 
 /** Returns null if the group must be traced from each source. */
-function describeDestination(group: EndGroup): Destination | null {
-  return getOrCreate(destinations, group, () => describeEnds(group));
+function classifyDestination(group: EndGroup): Destination | null {
+  return getOrCreate(destinations, group, () => classifyEnds(group));
 }
 
-function describeEnds(group: EndGroup): Destination | null {
+function classifyEnds(group: EndGroup): Destination | null {
   const ends = [];
   for (const end of group.ends) {
-    const states = Array.from(end.states, (state) => state && describeEnd(group, end, state));
+    const states = Array.from(end.states, (state) => state && classifyEnd(group, end, state));
     if (states.includes(null)) return null;
     ends.push({
       key: JSON.stringify(states.map((one) => one?.key)),
@@ -163,7 +163,7 @@ function describeEnds(group: EndGroup): Destination | null {
   };
 }
 
-function describeEnd(
+function classifyEnd(
   { router }: EndGroup,
   { network, addresses }: PathEnd,
   target: LocatedNetwork,

@@ -94,7 +94,7 @@ export function findIntendedPort(view: ZoneView, ports: readonly LogicalRouterPo
 }
 
 /** Caches `isOnTransitSwitch`, because each path needs it at each hop. */
-export const isTransitPort = memoizePerPass((view: ZoneView, port: LogicalRouterPort) =>
+export const isOnTransitSwitchCached = memoizePerPass((view: ZoneView, port: LogicalRouterPort) =>
   isOnTransitSwitch(view, port),
 );
 
@@ -103,7 +103,7 @@ export function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address
   // A route to a peer that does not exist can still be advertised, so its network remains the end of paths.
   if (port.peer !== null)
     return nexthop !== null && view.nbIndexes.routerPortByName.get(port.peer) === undefined;
-  if (isTransitPort(view, port)) return false;
+  if (isOnTransitSwitchCached(view, port)) return false;
   const isRemote =
     findTransitRouterOfLink(view, port) !== undefined && findAttachedSwitch(view, port) === undefined;
   return !isRemote && (nexthop === null || findAdjacentRouterPort(view, port, nexthop) === undefined);

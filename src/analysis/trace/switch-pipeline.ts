@@ -12,8 +12,8 @@ import {
   findPeerSwitchPort,
   findPortSwitch,
   hasLocalnetPort,
+  hasPortAddress,
   listSwitchPorts,
-  listsAddress,
   receivesRouterMac,
 } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
@@ -160,7 +160,7 @@ function forwardOnSwitch(
   // If this zone's copy of the remote port does not list the next hop address, the address must be resolved
   // with ARP. ovn-trace(8) does not simulate ARP. Therefore, do not record this zone's part of the path for
   // comparison with ovn-trace.
-  const isKnown = listsAddress(out, formatAddress(nexthop));
+  const isKnown = hasPortAddress(out, formatAddress(nexthop));
   // The sending zone drops the packet if its copy of the port is disabled (ls_in_l2_lkup).
   const sent = checkSwitchPort(isKnown ? resolved : updateTrace(resolved, { openSegment: null }), ls, out);
   const tunneled = checkTransitUplink(sent, ls);

@@ -99,9 +99,9 @@ export function tracePacket(
   if (pair === null) return null;
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
-  const { there, deliveries, walkBack } = walkConnection(deployment, from, to, packet, lookups);
-  const forward = summarizeDirection(packet, buildPacketPaths(deployment, there, from, to));
-  const back = needsReply(forward.paths) ? walkBack() : [];
+  const { requests, deliveries, walkReplies } = walkConnection(deployment, from, to, packet, lookups);
+  const forward = summarizeDirection(packet, buildPacketPaths(deployment, requests, from, to));
+  const back = needsReply(forward.paths) ? walkReplies() : [];
   const backward = summarizeDirection(
     reversePacket(deliveries[0]?.packet ?? packet),
     buildPacketPaths(deployment, back, deliveries.length > 0 ? null : to, from),
@@ -118,14 +118,25 @@ export function tracePacket(
     return: backward,
     failedComponents: listFailedComponentsOnPath(
       deployment,
-      [...there, ...back].flatMap(({ steps }) => steps),
+      [...requests, ...back].flatMap(({ steps }) => steps),
       [from, to].flatMap(({ at }) => at?.zone ?? []),
     ),
     unavailable: listUnavailableDatabases(deployment),
   };
 }
 
-/** Follows a request, and returns the final state of each branch. `walkBack` does the same for the replies. */
+/** The final states of the branches of a connection. */
+interface ConnectionWalk {
+  readonly requests: readonly TraceState[];
+  /** The requests that are delivered and need separate replies. */
+  readonly deliveries: readonly TraceState[];
+  readonly walkReplies: () => TraceState[];
+}
+
+/**
+ * Follows a request, and its replies on demand.
+ * @param walk follows one packet; `LegCache` substitutes cached legs
+ */
 export function walkConnection(
   deployment: DeploymentState,
   from: TraceEndpoint,
@@ -133,25 +144,25 @@ export function walkConnection(
   packet: TracePacket,
   lookups: Lookup[],
   walk = walkPaths,
-): Record<"there" | "deliveries", readonly TraceState[]> & { readonly walkBack: () => TraceState[] } {
-  const there = traceRequest(deployment, from, to, packet, lookups, walk);
-  const deliveries = listDistinctDeliveries(there);
+): ConnectionWalk {
+  const requests = traceRequest(deployment, from, to, packet, lookups, walk);
+  const deliveries = listDistinctDeliveries(requests);
   const reply = reversePacket(packet);
-  const walkBack = () =>
+  const walkReplies = () =>
     deliveries.length === 0
       ? traceFrom(deployment, findOrigin(to, from), walk, {
           packet: reply,
           lookups,
           isAnyHost: from.isAnyHost === true || to.isAnyHost === true,
           isHypothetical: true,
-          isGuess: there.some(({ isGuess }) => isGuess),
+          isGuess: requests.some(({ isGuess }) => isGuess),
           target: from.target ?? null,
           addressee: getAddressee(from),
         })
       : deliveries.flatMap((request) =>
           traceReplies(deployment, request, reply, locateClient(deployment, from, request), walk),
         );
-  return { there, deliveries, walkBack };
+  return { requests, deliveries, walkReplies };
 }
 
 /** Traces only a request, and returns the final state of each branch. The list is empty if the source has no location. */

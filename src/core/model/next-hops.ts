@@ -30,7 +30,7 @@ import {
   findPortSwitch,
   findPortsByAddressKey,
   hasLocalnetPort,
-  listsAddress,
+  hasPortAddress,
 } from "./switch-ports.ts";
 import { findTransitSwitchOfRouterPort } from "./transit-ports.ts";
 import type { ZoneView } from "./zone-view.ts";
@@ -300,7 +300,7 @@ export function findStaticNeighbor(
   address: Address,
 ): LogicalSwitchPort | undefined {
   const port = findConfiguredPort(view, ls, address);
-  return port?.type === "remote" && !listsAddress(port, formatAddress(address)) ? undefined : port;
+  return port?.type === "remote" && !hasPortAddress(port, formatAddress(address)) ? undefined : port;
 }
 
 /**

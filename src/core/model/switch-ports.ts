@@ -44,7 +44,7 @@ export function listPortAddresses({ addresses, dynamic_addresses: dynamic }: Log
 }
 
 /** Checks whether a port lists an address. It caches the list, because many paths can have the same next hop. */
-export function listsAddress(port: LogicalSwitchPort, key: string): boolean {
+export function hasPortAddress(port: LogicalSwitchPort, key: string): boolean {
   return getPortAddresses(port).includes(key);
 }
 

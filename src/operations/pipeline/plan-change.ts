@@ -115,12 +115,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
   await yieldToIo();
   const isMove = movesOnlyPorts(request, diff);
   // The databases of a retired zone are omitted, although their rows are the same.
-  const isAffected: DomainFilter =
-    retiredZones.length > 0
-      ? () => true
-      : isMove
-        ? (domain) => dependsOnMovedPort(domain, after)
-        : selectChangedDomains(before, after);
+  const isAffected = retiredZones.length > 0 ? () => true : selectAffectedDomains(before, after, isMove);
   // The analysis matches networks by the name of their zone, and a name does not affect traffic.
   const paths =
     converged && !isZoneRenamed(before, after)
@@ -206,6 +201,15 @@ async function findJoinsWithoutDrains(
     isAffected({ ...domain, deployment: states[domain.index] ?? domain.deployment }),
   );
   return findDomainJoins(before, after, routed, recovering);
+}
+
+/** Selects the routing domains whose paths a change can affect. */
+function selectAffectedDomains(
+  before: DeploymentState,
+  after: DeploymentState,
+  isMove: boolean,
+): DomainFilter {
+  return isMove ? (domain) => dependsOnMovedPort(domain, after) : selectChangedDomains(before, after);
 }
 
 /** Checks whether a change has no other effect on forwarding than binding ports to other gateways. */

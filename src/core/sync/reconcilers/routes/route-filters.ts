@@ -154,7 +154,7 @@ export function getDenyListOption(zone: Pick<NBGlobal, "options">): ZoneOption<s
   return current === undefined || current === "" ? BLACKLIST_OPTION : DENYLIST_OPTION;
 }
 
-/** A filter on a large switch rejects most routes. */
+/** Cached, because a filter on a large switch rejects most routes. */
 const toOptionRef = memoizeByIdentity(({ subject, option, value }: PrefixFilter) => ({
   ...subject,
   option,

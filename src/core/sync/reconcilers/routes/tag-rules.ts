@@ -42,7 +42,7 @@ export function checkTag(
   return { reason: "tag", decidedBy: toOptionRef(port, FILTER_TAG_OPTION) };
 }
 
-/** A port of a large switch rejects most routes. */
+/** Cached, because a port of a large switch rejects most routes. */
 const getRuleRejection = memoizeByIdentity(
   (port: LogicalRouterPort): RouteRejection => ({
     reason: "tag",
