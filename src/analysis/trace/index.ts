@@ -8,4 +8,3 @@ export type { PacketPath, TraceDirection, TraceResult } from "./trace.ts";
 export { TRACE_TABLES, tracePacket } from "./trace.ts";
 export { traceTraffic } from "./trace-traffic.ts";
 export type { ZoneSegment } from "./zone-segments.ts";
-export { buildMicroflow } from "./zone-segments.ts";

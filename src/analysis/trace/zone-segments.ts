@@ -22,7 +22,9 @@ interface ZoneEntry {
 
 export interface ZoneSegment {
   readonly zone: string;
-  readonly entry: ZoneEntry;
+  /** The packet on entry to the zone, as an ovn-trace(8) microflow. */
+  readonly microflow: string;
+  readonly isReply: boolean;
   /**
    * The switch port where the packet leaves the zone or is delivered; null if the packet does not reach such
    * a port.
@@ -36,7 +38,9 @@ export interface ZoneSegment {
 }
 
 /** A segment that is still being traced. */
-export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "entry"> {
+export interface OpenZoneSegment extends Pick<ZoneSegment, "zone"> {
+  /** Most segments are abandoned, so the microflow is built only when one is closed. */
+  readonly entry: ZoneEntry;
   /**
    * The problems found in this segment of the path. A problem is included even if it also occurred in an
    * earlier segment.
@@ -46,7 +50,7 @@ export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "entry"> {
 }
 
 /** Builds an ovn-trace(8) microflow. */
-export function buildMicroflow({ packet, inport, sourceMac, destinationMac }: ZoneEntry): string {
+function buildMicroflow({ packet, inport, sourceMac, destinationMac }: ZoneEntry): string {
   const { source, destination, service, isReply } = packet;
   const { family } = source;
   const what =
@@ -85,10 +89,11 @@ const NON_LOGICAL_FLOW_CAUSES: readonly FaultKind[] = [
 
 export function closeSegment(open: OpenZoneSegment, rewritten: number, port: string | null): ZoneSegment {
   const { zone, entry } = open;
+  const { isReply } = entry.packet;
   const own = open.obstacles.filter(({ cause }) => !NON_LOGICAL_FLOW_CAUSES.includes(cause));
   const isStopped = own.some(({ certain }) => certain);
   // ovn-trace(8) cannot reproduce the reverse translation that connection tracking applies to a reply.
-  const isReverseTranslated = entry.packet.isReply && rewritten > open.rewritten;
+  const isReverseTranslated = isReply && rewritten > open.rewritten;
   const certain = !isReverseTranslated && own.every((one) => one.certain) && (isStopped || port !== null);
-  return { zone, entry, port: isStopped ? null : port, certain };
+  return { zone, microflow: buildMicroflow(entry), isReply, port: isStopped ? null : port, certain };
 }

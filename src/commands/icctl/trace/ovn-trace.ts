@@ -3,7 +3,6 @@
 
 import { execFile } from "node:child_process";
 import type { TraceResult, ZoneSegment } from "#analysis/trace/index";
-import { buildMicroflow } from "#analysis/trace/index";
 import { CommandError } from "#commands/shared/index";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 
@@ -61,8 +60,7 @@ export async function compareWithOvnTrace(
       : segment,
   );
   for (const segments of groupByPacket(all).slice(0, MAX_COMPARED_PACKETS)) {
-    const [{ zone, entry }] = segments;
-    const { isReply } = entry.packet;
+    const [{ zone, microflow, isReply }] = segments;
     const endpoint = findSbEndpoint(zone);
     if (endpoint === null) continue;
     if (endpoint.commands !== undefined)
@@ -72,14 +70,7 @@ export async function compareWithOvnTrace(
     // ovn-trace uses one --ct option for each lookup in the connection tracker.
     const states = Array.from({ length: 8 }, () => (isReply ? "--ct=est,rpl" : "--ct=new"));
     const server = [`--db=${endpoint.remotes}`, "--no-leader-only", ...formatTlsArguments(endpoint)];
-    const argv = [
-      "ovn-trace",
-      "--minimal",
-      "--no-friendly-names",
-      ...server,
-      ...states,
-      buildMicroflow(entry),
-    ];
+    const argv = ["ovn-trace", "--minimal", "--no-friendly-names", ...server, ...states, microflow];
     const { stdout, stderr } = await execOvnTrace(argv, timeout);
     const ports = parseOutputPorts(stdout);
     const expected = [...new Set(segments.map(({ port }) => port))];
@@ -112,8 +103,8 @@ function groupByPacket(segments: readonly ZoneSegment[]): ZoneTraversals[] {
   return [...packets.values()].filter((group) => group.every(({ certain }) => certain));
 }
 
-function getPacketKey({ zone, entry }: ZoneSegment): string {
-  return `${zone} ${entry.packet.isReply} ${buildMicroflow(entry)}`;
+function getPacketKey({ zone, isReply, microflow }: ZoneSegment): string {
+  return `${zone} ${isReply} ${microflow}`;
 }
 
 /**
@@ -126,7 +117,7 @@ function listRouterReplySegments({ verdict, forward, return: back }: TraceResult
   const [request, ...others] = forward.paths;
   const [segment, delivery] = [request?.segments.at(-1), request?.steps.at(-1)];
   if (verdict !== "reachable" || others.length > 0 || delivery?.row.table !== "Logical_Router") return [];
-  if (segment?.zone !== delivery.zone || segment.entry.packet.service !== null) return [];
+  if (segment?.zone !== delivery.zone || !/ icmp[46]\.type==/.test(segment.microflow)) return [];
   const steps = [...forward.paths, ...back.paths].flatMap((path) => path.steps);
   if (steps.some(({ kind, zone }) => zone === segment.zone && (kind === "nat" || kind === "load-balancer")))
     return [];
