@@ -135,7 +135,8 @@ export function runProbe(
     (paths) => !isStoppedEarly(paths),
   );
   if (traced === null) return createFailure();
-  const isStoppedAtSource = isStoppedEarly(traced.forward.paths);
+  // The route that a peer takes is inferred from the routers of the destination's zone.
+  const isStoppedAtSource = source.peer === undefined && isStoppedEarly(traced.forward.paths);
   const branches = traced.forward.paths.map(assessRequest);
   const requests = branches.flat();
   const deliveries = traced.forward.paths.map((path, i) => findDelivery(path, branches[i]?.[0], destination));

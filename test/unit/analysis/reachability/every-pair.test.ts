@@ -2,8 +2,11 @@
 import { describe, expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { buildDestinations } from "#analysis/topology/destinations";
-import type { DeploymentState } from "#deployment/state/deployment-state";
-import { expectPathsOfEveryPair, expectPredictionOfEveryPair } from "#test/harness/analysis/every-pair";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import {
+  expectPathsOfEveryPair,
+  expectPredictionOfEveryPair,
+} from "#test/harness/analysis/every-pair";
 import type { HubRouter } from "./hub-fixture.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";
 import type { Separation } from "./random-hubs.ts";
@@ -81,6 +84,20 @@ test.each<[string, number, Partial<HubRouter>]>([
 ])("a tenant that differs by %s is not part of the group", async (_, zone, change) => {
   const deployment = await buildHub("tags", (n, i) => (n === zone && i === 2 * zone ? change : {}));
   expect(describeTenantPaths(deployment)).toContain("blocked r2-3,r2-5");
+  expectPathsOfEveryPair(deployment);
+});
+
+test("a peer's path over a static route is traced, although its other paths to the zone are not connected", () => {
+  const routes = ["10.9.2.0/24", "10.0.0.0/8"].map((ip_prefix) => ({ ip_prefix, nexthop: "169.254.2.1" }));
+  const { dumps } = buildHubFixture({
+    1: [{ networks: ["10.1.1.1/24"] }, { networks: ["10.2.1.1/24"], static_routes: routes }],
+    2: [{ networks: ["10.9.2.1/24"] }],
+  }).set("az1.nb", "NB_Global", "az1", { options: { "ic-route-adv": "false", "ic-route-learn": "false" } });
+  const deployment = new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) });
+  const verdicts = analyzeReachability(deployment)
+    .groups.filter(({ sources }) => sources.some(({ prefix }) => prefix === "10.9.2.0/24"))
+    .map(({ verdict, destinations }) => `${verdict} ${destinations.map(({ router }) => router)}`);
+  expect(verdicts).toEqual(["not-connected r1-1", "peer r1-2"]);
   expectPathsOfEveryPair(deployment);
 });
 
