@@ -122,7 +122,7 @@ function* probeDomains(
     // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
     const sorted = groups.toSorted((a, b) => compareNetworks(a.networks[0], b.networks[0]));
     for (const from of groups.filter((from) => from.states.some((state) => state && isSource(state)))) {
-      const stopped = new StoppedPairs((probe) => traceInStates(probe, states));
+      const stopped = new StoppedPairs((probe) => traceInStates(probe, states, legs));
       const destinations = sorted
         .filter((to) => areTenantsLinked(from, to))
         .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))

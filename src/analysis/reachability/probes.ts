@@ -76,7 +76,7 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
 }
 
 interface ProbeOptions {
-  /** The legs that other probes have walked. Without them, the probe is traced in full. */
+  /** The legs that other probes have walked. Without them, the request and its replies are traced in full. */
   readonly legs?: LegCache | undefined;
   /**
    * Returns a further cause that stops a branch. It is set for the traffic of an assertion, which must also pass the
@@ -132,7 +132,7 @@ export function runProbe(
     to,
     probe.service,
     lookups,
-    (paths) => !isStoppedEarly(paths),
+    (paths) => legs === undefined || !isStoppedEarly(paths),
   );
   if (traced === null) return createFailure();
   // The route that a peer takes is inferred from the routers of the destination's zone.
