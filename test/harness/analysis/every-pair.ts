@@ -1,9 +1,11 @@
 /** The reference for the reachability analysis: every pair of groups is traced in full, and the pairs share nothing. */
 import { expect } from "vitest";
+import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { groupDomains } from "#analysis/reachability/domains";
 import { areTenantsLinked, listEndGroups } from "#analysis/reachability/end-groups";
 import { selectChangedLocalPairs } from "#analysis/reachability/local-pairs";
-import { isSource } from "#analysis/reachability/networks";
+import type { PathEnd } from "#analysis/reachability/networks";
+import { getOfferTest, isSource } from "#analysis/reachability/networks";
 import type { PathCause, PathCrossing, PathGroup, PathSet } from "#analysis/reachability/paths";
 import { getCauseKey } from "#analysis/reachability/paths";
 import type { PairFilter, ProbedPair } from "#analysis/reachability/probed-paths";
@@ -16,6 +18,7 @@ import {
   predictReachability,
 } from "#analysis/reachability/reachability";
 import { TrafficClassifier } from "#analysis/reachability/traffic-classes";
+import type { Assertion } from "#core/model/assertions";
 import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
 
 /** Traces each pair with a classifier of its own. */
@@ -55,6 +58,29 @@ export function expectPathsOfEveryPair(deployment: DeploymentState): void {
   expect(describeGroups(analyzeReachability(copyState(deployment)).groups)).toEqual(
     describeGroups(buildReachability(state, traceEveryPair([state]), 0).groups),
   );
+}
+
+/**
+ * Checks that an assertion is violated if a request of the reference refutes it. Only the assertions without a prefix or
+ * a protocol are compared, because they cover all requests between the offered networks of their routers.
+ */
+export function expectAssertionsOfEveryPair(deployment: DeploymentState): void {
+  const isCovered = ({ states: [end] }: PathEnd) =>
+    end?.kind === "connected" && end.localZones.length === 0 && getOfferTest(end.domain)(end);
+  const pairs = traceEveryPair([copyState(deployment).withOptionalIc()]);
+  const isRefuted = ({ from, to, expect: expected, ...restrictions }: Assertion) =>
+    Object.keys(restrictions).length === 0 &&
+    pairs
+      .filter((pair) => pair.from.router?.label === from && pair.to.router?.label === to)
+      .flatMap(({ classes }) => classes)
+      .filter(({ probes }) => probes.some((probe) => isCovered(probe.from) && isCovered(probe.to)))
+      .some(({ result: [result] }) =>
+        expected === "unreachable"
+          ? result?.delivery === "delivered"
+          : result?.causes.some(({ verdict }) => verdict !== "unknown"),
+      );
+  const refuted = evaluateAssertions(copyState(deployment)).filter(({ assertion }) => isRefuted(assertion));
+  expect(refuted.filter(({ state }) => state !== "violated")).toEqual([]);
 }
 
 /** Checks that the prediction for a change, and the paths of both states, are the same as in the reference. */

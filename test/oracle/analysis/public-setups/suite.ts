@@ -3,7 +3,7 @@ import { beforeAll, expect, test, vi } from "vitest";
 import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { describeAssertion } from "#core/model/assertions";
 import { getSandboxConfigPath } from "#sandbox/directory";
-import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
+import { expectAssertionsOfEveryPair, expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import type { PathCountReport } from "#test/harness/analysis/unknown-paths";
 import { checkUnknownPaths } from "#test/harness/analysis/unknown-paths";
 import { checkZoneViews, listAddedAlarms } from "#test/harness/analysis/zone-view";
@@ -74,7 +74,9 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
     const name = transitLinks[0]?.switch;
     if (name === undefined) return;
     await oracle.lab.run([storeAssertionsCommand(name, assertions)]);
-    const results = evaluateAssertions(await readLabState(oracle.lab, {}));
+    const state = await readLabState(oracle.lab, {});
+    expectAssertionsOfEveryPair(state);
+    const results = evaluateAssertions(state);
     const reasons = results.flatMap(({ key, reason }) => (reason === undefined ? [] : [`${key}: ${reason}`]));
     expect
       .soft(

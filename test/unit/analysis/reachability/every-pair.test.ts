@@ -4,6 +4,7 @@ import { analyzeReachability } from "#analysis/reachability/index";
 import { buildDestinations } from "#analysis/topology/destinations";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import {
+  expectAssertionsOfEveryPair,
   expectPathsOfEveryPair,
   expectPredictionOfEveryPair,
 } from "#test/harness/analysis/every-pair";
@@ -120,5 +121,6 @@ describe.each(KINDS)("a hub with %s", (separation) => {
     expectPathsOfEveryPair(before);
     expectPathsOfEveryPair(after);
     expectPredictionOfEveryPair(before, after);
+    expectAssertionsOfEveryPair(before);
   });
 });

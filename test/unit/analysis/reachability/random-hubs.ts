@@ -1,4 +1,6 @@
 /** Generates hubs whose tenants are kept apart in different ways, with rules and faults. */
+import type { Assertion } from "#core/model/assertions";
+import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { SimulatedDeployment } from "#operations/pipeline/simulated-deployment";
 import { createRandom, pickRandom } from "#test/harness/random";
@@ -25,6 +27,15 @@ export const SEPARATIONS = {
 export type Separation = keyof typeof SEPARATIONS;
 
 const TENANTS = [1, 2, 3, 4, 5];
+
+/** Both expectations, for each tenant's traffic to itself and to the next tenant. */
+const ASSERTIONS = TENANTS.flatMap((i) =>
+  [i, (i % TENANTS.length) + 1].flatMap((k) =>
+    (["reachable", "unreachable"] as const).map(
+      (expect): Assertion => ({ from: `az1/r1-${i}`, to: `az2/r2-${k}`, expect }),
+    ),
+  ),
+);
 
 /** Tenant I has the network 10.I.N.0/24 in zone N. */
 export function createTenantRouter(separation: Separation, n: number, i: number): HubRouter {
@@ -147,7 +158,9 @@ export async function generateHubStates(
   const change = (n: 1 | 2) => generate(n).map((one, i) => (random() < 0.8 && routers[n][i]) || one);
   const hasPeer = random() < 0.2;
   const build = async (own: typeof routers) => {
-    const fixture = buildHubFixture(own);
+    const fixture = buildHubFixture(own).set("ic.nb", "Transit_Switch", "ts1", {
+      external_ids: { [`${ASSERTIONS_KEY_PREFIX}hub`]: JSON.stringify(ASSERTIONS) },
+    });
     const options = pickRandom<Row>(random, [
       ...Array.from({ length: 6 }, () => ({})),
       { "ic-route-learn": "false" },
