@@ -21,6 +21,7 @@ export const HEALTHY_PANELS = {
   Tunnels: { down: 0, unknown: 0 },
   Zones: { az1: 0, az2: 0 },
   Monitors: { current: 2 },
+  "Age of results": { age: expect.toSatisfy((value: number) => value >= 0) },
   Paths: {
     reachable: 12,
     peer: 0,
