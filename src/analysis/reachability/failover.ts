@@ -1,18 +1,20 @@
 /** Determines whether paths survive when transit ports move to their standby gateways. */
 
 import { findRedirectBinding } from "#core/model/chassis";
-import { joinKey } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { copyDatabase } from "#core/sync/simulation/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { DeploymentState, withMemoizationInSteps } from "#deployment/state/deployment-state";
+import { getDomainLayout } from "../trace/possible-dependencies.ts";
+import type { DomainState } from "./domains.ts";
 import type { Rebinding } from "./gateway-moves.ts";
 import { GatewayMove } from "./gateway-moves.ts";
 import type { PathCause } from "./paths.ts";
 import { countPaths } from "./paths.ts";
 import type { ProbedPair, ProbedPaths } from "./probed-paths.ts";
-import { comparePairWith, getProbedPairsInSteps, traceInStates } from "./probed-paths.ts";
+import { comparePairWith, getSelectedPairsInSteps, traceInStates } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { isUnknown, listNewFaults } from "./reachability.ts";
 
@@ -31,8 +33,9 @@ export interface FailoverLoss {
 }
 
 /**
- * Simulates the loss of each active gateway, which moves all of its ports at once. Only the paths that use these
- * ports are traced again, and only if the move changes one of their chassis dependencies.
+ * Simulates the loss of each active gateway, which moves all of its ports at once. A domain is evaluated only if
+ * the move can change a chassis dependency that its traces can record. The paths that use the moved ports are then
+ * traced again if the move changes a dependency that they have recorded.
  * The result omits the failovers that all paths survive.
  */
 export function findFailoverLosses(
@@ -48,13 +51,16 @@ function* simulateFailovers(
   failovers: readonly PortFailover[],
 ): Steps<Map<PortFailover, FailoverLoss>> {
   const losses = new Map<PortFailover, FailoverLoss>();
+  const getLayout = memoizeByIdentity(({ domain }: DomainState) => getDomainLayout(deployment, domain));
   const byGateway = groupByKeys(failovers, ({ port, active }) => [joinKey(port.zone?.name ?? "", active)]);
   for (const moves of byGateway.values()) {
     yield;
     const gatewayMove = new GatewayMove(deployment, listRebindings(deployment, moves));
-    const changed = (yield* getProbedPairsInSteps(deployment)).filter(
-      ({ dependencies }) => !gatewayMove.preserves(dependencies),
+    const pairs = yield* getSelectedPairsInSteps(
+      deployment,
+      (domain) => !gatewayMove.preservesDomain(getLayout(domain)),
     );
+    const changed = pairs.filter(({ dependencies }) => !gatewayMove.preserves(dependencies));
     const pathsByKey = groupByKeys(changed, ({ paths }) => [...new Set(paths.flatMap(listUsageKeys))]);
     const listPaths = ({ port: { name, zone, router } }: PortFailover) =>
       new Set(

@@ -10,6 +10,8 @@ import { listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { canCarryDatapathKey, getTunnelKeys, resolveTunnelBetween } from "#deployment/tunnels";
 import type { ChassisDependency, ChassisLocation, TunnelDependency } from "../trace/chassis-dependencies.ts";
+import type { DomainLayout } from "../trace/possible-dependencies.ts";
+import { predictChassisDependencies } from "../trace/possible-dependencies.ts";
 import { getCrossingKey } from "./crossings.ts";
 import type { DomainState } from "./domains.ts";
 import type { PathCrossing } from "./paths.ts";
@@ -45,8 +47,14 @@ export class GatewayMove {
   }
 
   /** Checks whether traces with these dependencies take the same logical path afterwards, and have the same result. */
-  preserves(dependencies: readonly ChassisDependency[]): boolean {
-    return this.#isBetweenWorkingGateways && dependencies.every((one) => this.#preservesDependency(one));
+  preserves(dependencies: Iterable<ChassisDependency>): boolean {
+    for (const one of dependencies) if (!this.#preservesDependency(one)) return false;
+    return this.#isBetweenWorkingGateways;
+  }
+
+  /** Checks whether the move preserves every dependency that a trace in a domain can record. */
+  preservesDomain(layout: DomainLayout): boolean {
+    return this.preserves(predictChassisDependencies(layout, (binding) => this.#targets.has(binding)));
   }
 
   /** Returns the result that a probe has after the move, or null if it must be traced again. */
@@ -84,9 +92,9 @@ export class GatewayMove {
     const { from, to } = dependency;
     if (!this.#targets.has(from.binding) && !this.#targets.has(to.binding)) return true;
     const [sender, receiver] = [this.#locate(from), this.#locate(to)];
-    if (from.chassis === null || to.chassis === null || sender === null || receiver === null) return false;
     if (dependency.on === "colocation")
-      return (from.chassis.name === to.chassis.name) === (sender === receiver);
+      return (from.chassis?.name === to.chassis?.name) === (sender === receiver);
+    if (from.chassis === null || to.chassis === null || sender === null || receiver === null) return false;
     const before = this.#findTransport(dependency, from.chassis.name, to.chassis.name);
     const after = this.#findTransport(dependency, sender, receiver);
     // The ACLs of the receiving zone see the ingress port only with some types of encapsulation.

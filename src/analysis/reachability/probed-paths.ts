@@ -69,7 +69,33 @@ export type PairFilter = (from: EndGroup, to: EndGroup) => boolean;
 export const getProbedPairs = (deployment: DeploymentState) => runSteps(getProbedPairsInSteps(deployment));
 
 /** Like `getProbedPairs`, with which it shares the result. */
-export const getProbedPairsInSteps = memoizeSteps((state: DeploymentState) => probePairsInSteps([state]));
+export const getProbedPairsInSteps = memoizeSteps((state: DeploymentState) =>
+  getSelectedPairsInSteps(state, () => true),
+);
+
+/** Returns the part of `getProbedPairs` for some domains. Each domain is evaluated at most once. */
+export function getSelectedPairsInSteps(
+  state: DeploymentState,
+  isSelected: DomainFilter,
+): Steps<ProbedPair[]> {
+  function* probeSelected(): Steps<ProbedPair[]> {
+    const pairs: ProbedPair[][] = [];
+    for (const group of getDomainGroups(state)) {
+      if (group.domains.some(isSelected)) pairs.push(yield* getGroupPairs(group));
+      yield;
+    }
+    return pairs.flat();
+  }
+  return withMemoizationInSteps(state, probeSelected());
+}
+
+const getDomainGroups = memoizeByIdentity((state: DeploymentState) =>
+  groupDomains([state]).map((domains) => ({ state, domains })),
+);
+
+const getGroupPairs = memoizeSteps(({ state, domains }: { state: DeploymentState; domains: DomainState[] }) =>
+  probeDomains(domains, [[0, state]], () => false),
+);
 
 /** Evaluates a pair of `getProbedPairs` in its state, and in a copy that differs only in its port bindings. */
 export function comparePairWith(
@@ -87,16 +113,12 @@ export function comparePairWith(
  * Traces the same requests in each state of a deployment.
  * @param move the only difference between the first and the second state, if it is known
  */
-export function probePairs(...args: Parameters<typeof probePairsInSteps>): ProbedPair[] {
-  return runSteps(probePairsInSteps(...args));
-}
-
-function probePairsInSteps(
+export function probePairs(
   deployments: readonly DeploymentState[],
   isSelected: (domains: readonly DomainState[]) => boolean = () => true,
   isLocalPairSelected: PairFilter = () => false,
   move?: GatewayMove,
-): Steps<ProbedPair[]> {
+): ProbedPair[] {
   const states = deployments.map(
     (deployment, i): IndexedState => [i, deployment, i === 1 ? move : undefined],
   );
@@ -106,7 +128,9 @@ function probePairsInSteps(
       if (isSelected(domains)) pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
     return pairs.flat();
   }
-  return deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll());
+  return runSteps(
+    deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll()),
+  );
 }
 
 function* probeDomains(

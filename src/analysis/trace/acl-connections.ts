@@ -185,7 +185,7 @@ function dropsInvalidPackets(view: ZoneView, ls: LogicalSwitch, port: LogicalSwi
   );
 }
 
-function hasRouterPortAcls(view: ZoneView, port: LogicalSwitchPort): boolean {
+export function hasRouterPortAcls(view: ZoneView, port: LogicalSwitchPort): boolean {
   return (
     port.type === "router" &&
     ROUTER_PORT_ACL_OPTION.get(port) &&

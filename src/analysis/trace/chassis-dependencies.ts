@@ -1,9 +1,10 @@
 /**
  * The points at which a trace depends on a chassis. After gateway ports have moved, a trace differs only in the names
  * of its chassis unless one of these has another result, so a stage that reads a chassis must record a dependency.
+ * Each kind and subject has a condition in `possible-dependencies.ts`, which must hold wherever a stage records it.
  */
 
-import { findRedirectBinding } from "#core/model/chassis";
+import { formatRedirectPortName } from "#core/model/gateway-ports";
 import type { ZoneView } from "#core/model/index";
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import type { LoadedZone, ZoneState } from "#deployment/state/deployment-state";
@@ -27,12 +28,24 @@ export interface TunnelDependency {
   readonly to: ChassisLocation;
 }
 
+/** The reason why a trace compares two locations. */
+export type ColocationSubject = "connection" | "load-balancer" | "delivery" | "remote-port";
+
+/** The reason why a trace reads the settings of a chassis. */
+export type SettingsSubject =
+  "peer" | "localnet" | "packet-mark" | "bridged-redirect" | "gateway-access" | "recirculation";
+
 export type ChassisDependency =
   | TunnelDependency
   /** Whether two locations are on one chassis. */
-  | { readonly on: "colocation"; readonly from: ChassisLocation; readonly to: ChassisLocation }
+  | {
+      readonly on: "colocation";
+      readonly subject: ColocationSubject;
+      readonly from: ChassisLocation;
+      readonly to: ChassisLocation;
+    }
   /** Any other property, such as the datapath type or the bridge mappings. Only a new trace can evaluate it. */
-  | { readonly on: "settings" };
+  | { readonly on: "settings"; readonly subject: SettingsSubject };
 
 /** Copies the location from a trace, so that a dependency does not retain the trace. */
 export function getLocation({ chassis, binding }: ChassisLocation): ChassisLocation {
@@ -41,7 +54,12 @@ export function getLocation({ chassis, binding }: ChassisLocation): ChassisLocat
 
 /** Returns the location of a distributed gateway port. */
 export function locateGatewayPort(view: ZoneView, port: string): ChassisLocation {
-  const binding = findRedirectBinding(view, port);
+  return locatePort(view, formatRedirectPortName(port));
+}
+
+/** Returns the location of the logical port with a name. */
+export function locatePort(view: ZoneView, port: string): ChassisLocation {
+  const binding = view.sbIndexes.portByName.get(port);
   return { chassis: view.sb.Chassis.follow(binding?.chassis) ?? null, binding };
 }
 
@@ -51,6 +69,8 @@ export function recordTunnel(
   receiver: ZoneState,
 ): void {
   if (trace.binding === to.binding) return;
+  // Within a zone, a trace does not check the tunnel from an unknown chassis.
+  if (trace.chassis === null && receiver.name === trace.zone.name) return;
   recordLookup(trace, {
     kind: "chassis",
     on: "tunnel",
@@ -62,14 +82,25 @@ export function recordTunnel(
 }
 
 /** Checks whether two locations are on one chassis, and records that the trace depends on the result. */
-export function isColocated(trace: LookupContext, from: ChassisLocation, to: ChassisLocation): boolean {
+export function isColocated(
+  trace: LookupContext,
+  subject: ColocationSubject,
+  from: ChassisLocation,
+  to: ChassisLocation,
+): boolean {
   if (from.binding !== to.binding)
-    recordLookup(trace, { kind: "chassis", on: "colocation", from: getLocation(from), to: getLocation(to) });
+    recordLookup(trace, {
+      kind: "chassis",
+      on: "colocation",
+      subject,
+      from: getLocation(from),
+      to: getLocation(to),
+    });
   return from.chassis?.name === to.chassis?.name;
 }
 
-export function recordChassisSettings(trace: LookupContext): void {
-  recordLookup(trace, { kind: "chassis", on: "settings" });
+export function recordChassisSettings(trace: LookupContext, subject: SettingsSubject): void {
+  recordLookup(trace, { kind: "chassis", on: "settings", subject });
 }
 
 export function listChassisDependencies(lookups: readonly Lookup[]): ChassisDependency[] {

@@ -42,7 +42,7 @@ export function findConnection(trace: TraceState, table: string): TrackedConnect
       [one.original, one.translated].some(
         (known) => isSameFlow(known, packet) || isSameFlow(reversePacket(known), packet),
       ) &&
-      isColocated(trace, one.location, trace),
+      isColocated(trace, "connection", one.location, trace),
   );
 }
 

@@ -201,7 +201,8 @@ function hostsLoadBalancers(trace: TraceState, router: LogicalRouter): boolean {
   return (
     isGatewayRouter(router) ||
     listLoadBalancerPorts(view, router).some(
-      ({ name }) => trace.chassis === null || isColocated(trace, trace, locateGatewayPort(view, name)),
+      ({ name }) =>
+        trace.chassis === null || isColocated(trace, "load-balancer", trace, locateGatewayPort(view, name)),
     )
   );
 }

@@ -221,9 +221,12 @@ function receive(
   if (ls === undefined) return [];
   const chassis = view.sbIndexes.chassisByName.get(view.icSbIndexes.portByName.get(name)?.gateway) ?? null;
   const step = { zone: peer, row: switchRef(ls), from: sender.logical_port, port: name, to: zone.name };
-  const arrived = addSteps(updateTrace(before, { zone, chassis }), { kind: "transit", ...step });
+  const arrived = addSteps(updateTrace(before, { zone, chassis, binding: undefined }), {
+    kind: "transit",
+    ...step,
+  });
   recordLookup(arrived, { kind: "crossing", port: `${step.from} ${name}`, chassis });
-  recordChassisSettings(arrived);
+  recordChassisSettings(arrived, "peer");
   const fault = listPortFaults(zone, port).at(-1) ?? listUnpublishedChanges(zone, name)[0];
   const checked = fault === undefined ? checkTunnelKeys(arrived, null, name) : addFaults(arrived, fault);
   const remote = view.nbIndexes.switchPortByName.get(step.from);

@@ -324,7 +324,7 @@ function redirectToGateway(trace: TraceState, port: LogicalRouterPort): TraceSta
 function checkBridgedRedirect(trace: TraceState, port: LogicalRouterPort, gateway: Chassis): TraceState {
   const { chassis, zone } = trace;
   if (REDIRECT_TYPE_OPTION.get(port) !== "bridged") return trace;
-  recordChassisSettings(trace);
+  recordChassisSettings(trace, "bridged-redirect");
   if (chassis?._uuid === gateway._uuid) return trace;
   const row = routerPortRef(port);
   const ls = findAttachedSwitch(zone.view, port);

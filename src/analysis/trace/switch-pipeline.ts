@@ -343,7 +343,7 @@ function checkGatewayAccess(
   const gateway = findRedirectChassis(zone.view, routerPort.name);
   if (chassis === null || gateway === undefined) return trace;
   if (findRedirectBinding(zone.view, port.name) !== undefined) return trace;
-  recordChassisSettings(trace);
+  recordChassisSettings(trace, "gateway-access");
   if (gateway._uuid === chassis._uuid) return trace;
   if (hasLocalnetPort(zone.view, ls)) return checkPhysicalCrossing(trace, ls, gateway, true);
   const text =
@@ -371,7 +371,7 @@ function checkRecirculation(trace: TraceState, ls: LogicalSwitch): TraceState {
     tracksConnections(zone.view, ls) &&
     hasBehavior(zone.view, "nat-may-exceed-recirculation-limit");
   if (!isAtRisk) return trace;
-  recordChassisSettings(trace);
+  recordChassisSettings(trace, "recirculation");
   if (steps.some(({ kind }) => kind === "tunnel")) return trace;
   const text = `NAT and connection tracking on ${ls.name} may exceed the recirculation limit of the userspace datapath on chassis ${chassis.name}`;
   return addObstacle(trace, { cause: "unsupported", text, row: switchRef(ls), certain: false });

@@ -272,7 +272,7 @@ export function moveToChassis(
   const location = { chassis, binding: selector };
   const there = updateTrace(trace, location);
   recordTunnel(trace, location, receiver);
-  if (trace.mark !== null) recordChassisSettings(trace);
+  if (trace.mark !== null) recordChassisSettings(trace, "packet-mark");
   if (from === null ? receiver.name === zone.name : from._uuid === chassis._uuid) return there;
   const row: RowRef = { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
   const keys = getTunnelKeys(zone.view, binding);

@@ -315,9 +315,9 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
       ...connections.map(({ table }) => table),
     ].join();
     const isSame = (other: TraceState) =>
-      (trace.target === null || isColocated(trace, trace, other)) &&
+      (trace.target === null || isColocated(trace, "delivery", trace, other)) &&
       connections.every(({ location }, i) =>
-        isColocated(trace, location, other.connections[i]?.location ?? location),
+        isColocated(trace, "connection", location, other.connections[i]?.location ?? location),
       );
     const similar = getOrCreate(found, key, () => []);
     if (similar.some(isSame)) return false;

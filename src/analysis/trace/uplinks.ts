@@ -31,7 +31,7 @@ export function checkBridgeMapping(
   port: LogicalSwitchPort,
   chassis = trace.chassis,
 ): TraceState {
-  recordChassisSettings(trace);
+  recordChassisSettings(trace, "localnet");
   if (chassis === null || hasBridgeMapping(chassis, port)) return trace;
   const network = NETWORK_NAME_OPTION.get(port) ?? "";
   const text = `ovn-bridge-mappings of chassis ${chassis.name} lacks network "${network}" of localnet port ${port.name}`;
@@ -61,7 +61,7 @@ export function checkPhysicalCrossing(
   if (sender === null || first === undefined) return trace;
   const isConnected = (chassis: Chassis) => ports.some((port) => hasBridgeMapping(chassis, port));
   if (!isRequired && alwaysTunnels(zone.view)) return trace;
-  recordChassisSettings(trace);
+  recordChassisSettings(trace, "localnet");
   if (sender._uuid === receiver._uuid) return trace;
   if (!isConnected(sender)) return isRequired ? checkBridgeMapping(trace, first) : trace;
   return isConnected(receiver) ? trace : checkBridgeMapping(trace, first, receiver);
@@ -74,7 +74,7 @@ export function checkPhysicalCrossing(
 export function checkTransitUplink(trace: TraceState, ls: LogicalSwitch): TraceState {
   const { chassis, zone } = trace;
   const ports = listLocalnetPorts(zone.view, ls);
-  if (ports.length > 0) recordChassisSettings(trace);
+  if (ports.length > 0) recordChassisSettings(trace, "localnet");
   const port = ports.find((one) => chassis === null || hasBridgeMapping(chassis, one));
   if (port === undefined || alwaysTunnels(zone.view)) return trace;
   const text = `transit switch ${ls.name} has localnet port ${port.name}, so a gateway with a bridge mapping for it sends packets to the physical network instead of the tunnel`;

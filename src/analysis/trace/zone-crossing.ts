@@ -128,7 +128,7 @@ export function crossTransitSwitch(
       ? checkReceiverFlows(arrived, owner, findPortSwitch(owner.view, there), chassis, switchPortRef(there))
       : addFaults(arrived, unusable);
   const home = locateGatewayPort(owner.view, findPeerRouterPort(owner.view, there)?.name ?? "");
-  const isHome = isColocated(received, { chassis: gateway ?? null, binding }, home);
+  const isHome = isColocated(received, "remote-port", { chassis: gateway ?? null, binding }, home);
   const moved = updateTrace(received, {
     zone: owner,
     chassis: chassis ?? null,

@@ -10,20 +10,24 @@ import {
   listUsageKeys,
 } from "#analysis/reachability/failover";
 import { countPaths } from "#analysis/reachability/paths";
+import { getProbedPairs, getProbedPairsInSteps } from "#analysis/reachability/probed-paths";
+import type { ChassisDependency, ChassisLocation } from "#analysis/trace/chassis-dependencies";
+import { getDomainLayout, predictChassisDependencies } from "#analysis/trace/possible-dependencies";
 import { joinKey } from "#core/model/index";
+import type { PortBinding } from "#core/schema/sb";
 import { runSteps } from "#core/util/steps";
 import { listZoneTransitPorts } from "#deployment/resolved-ports";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listRoutingDomains } from "#deployment/routing-domains";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPredictionOfEveryPair, traceEveryPair } from "#test/harness/analysis/every-pair";
 import { createRandom, pickRandom } from "#test/harness/random";
 import { addChassis, setEncapType } from "#test/unit/deployment/gateway-mutations";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import type { HubRouter } from "./hub-fixture.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";
-import { generateRouter } from "./random-hubs.ts";
+import { createTenantRouter, generateHubStates, generateRouter } from "./random-hubs.ts";
 
 const COUNT = Number(process.env.OVSDB_TEST_RULE_SETS ?? 2);
-const TENANTS = [1, 2, 3];
 const GATEWAYS = ["gw1", "gw3", "gw4"];
 
 type Picker = <T>(...values: T[]) => T;
@@ -78,6 +82,16 @@ const LAYOUTS: Record<string, Layout> = {
     rules: () => ({ policies: [{ priority: 1, match: "ip4", action: "allow", options: { pkt_mark: "1" } }] }),
     mutate: (fixture, pick) => configure(fixture, pick(...GATEWAYS), { "datapath-type": "netdev" }),
   },
+  "bridged redirection": { rules: () => ({ transitOptions: { "redirect-type": "bridged" } }) },
+  "ACLs at the router ports": {
+    rules: () => ({
+      acls: [{ direction: "from-lport", priority: 1, match: "ip4", action: "allow-related" }],
+    }),
+    mutate: (fixture) =>
+      fixture.set("az1.nb", "Logical_Switch_Port", "r1-1-s0", {
+        options: { "router-port": "r1-1-p0", enable_router_port_acl: "true" },
+      }),
+  },
   "bridge mappings": {
     rules: () => ({ hasUplink: true, static_routes: [{ ip_prefix: "10.9.0.0/16", nexthop: "192.0.2.254" }] }),
     mutate: (fixture, pick) => configure(fixture, pick(...GATEWAYS), { "ovn-bridge-mappings": "other:br0" }),
@@ -102,19 +116,24 @@ const LAYOUTS: Record<string, Layout> = {
   },
 };
 
-async function generateDeployment(random: () => number, { rules, mutate }: Layout): Promise<DeploymentState> {
+async function generateDeployment(
+  random: () => number,
+  { rules, mutate }: Layout,
+  size: number,
+): Promise<DeploymentState> {
+  const tenants = Array.from({ length: size }, (_, i) => i + 1);
   const pick: Picker = (...values) => pickRandom(random, values);
   const fixture = buildHubFixture({
-    1: TENANTS.map((i) => ({
+    1: tenants.map((i) => ({
       ...generateRouter(random, "mesh", 1, i),
       ...rules?.(i, pick),
       gateway: pick("gw1", "gw1", "gw3"),
     })),
-    2: TENANTS.map((i) => generateRouter(random, "mesh", 2, i)),
+    2: tenants.map((i) => generateRouter(random, "mesh", 2, i)),
   });
   for (const name of ["gw3", "gw4"]) addChassis(name, "registered")(fixture);
   addChassis("hv5", "hypervisor")(fixture);
-  for (const i of TENANTS)
+  for (const i of tenants)
     fixture.set("az1.sb", "Port_Binding", `r1-${i}-s0-host`, { chassis: pick(...GATEWAYS, "hv5") });
   mutate?.(fixture, pick);
   return (await convergeFixture(fixture)).getState();
@@ -136,36 +155,103 @@ function traceLosses(before: DeploymentState, after: DeploymentState, moves: rea
   });
 }
 
-describe.each(Object.entries(LAYOUTS).map(([name, layout], position) => ({ name, layout, position })))(
-  "a hub with $name",
-  ({ layout, position }) => {
-    const seeds = Array.from({ length: COUNT }, (_, i) => 100 * i + position);
+function isMovable(binding: PortBinding | undefined): boolean {
+  return binding?.type === "chassisredirect" || binding?.type === "remote";
+}
 
-    test.each(seeds)(
-      "and random rules %i has the losses of tracing every pair after a move",
-      async (seed) => {
-        const random = createRandom(seed);
-        const before = await generateDeployment(random, layout);
-        const ports = [...before.zones.values()]
-          .slice(0, 1)
-          .flatMap((zone) => listZoneTransitPorts(before, zone));
-        expect(ports).toHaveLength(TENANTS.length);
-        for (const active of GATEWAYS) {
-          const standbys = GATEWAYS.filter((name) => name !== active);
-          const moves = ports
-            .filter((port) => port.active === active)
-            .map((port) => ({ port, active, standby: pickRandom(random, standbys) }));
-          if (moves.length === 0) continue;
-          const after = bindToStandbys(before, moves);
-          const losses = runSteps(findFailoverLosses(before, moves));
-          expect(
-            moves
-              .map((move) => losses.get(move))
-              .map((loss) => loss && `${loss.pathCount} ${loss.cause.verdict}`),
-          ).toEqual(traceLosses(before, after, moves));
-          expectPredictionOfEveryPair(before, after, true);
-        }
-      },
-    );
+/** Returns no key for a dependency that no move can affect. */
+function getDependencyKeys(dependency: ChassisDependency): string[] {
+  if (dependency.on === "settings") return [dependency.subject];
+  const { from, to } = dependency;
+  if (!isMovable(from.binding) && !isMovable(to.binding)) return [];
+  const format = ({ chassis, binding }: ChassisLocation) =>
+    `${chassis?.name}/${isMovable(binding) ? binding?.logical_port : ""}`;
+  const kind =
+    dependency.on === "tunnel"
+      ? `${dependency.zone.name} to ${dependency.receiver.name}`
+      : dependency.subject;
+  return [`${kind}: ${format(from)}, ${format(to)}`];
+}
+
+function expectPredictedDependencies(deployment: DeploymentState): void {
+  const predicted = listRoutingDomains(deployment)
+    .flatMap((domain) => [...predictChassisDependencies(getDomainLayout(deployment, domain), isMovable)])
+    .flatMap(getDependencyKeys);
+  const recorded = getProbedPairs(deployment).flatMap(({ dependencies }) =>
+    dependencies.flatMap(getDependencyKeys),
+  );
+  expect([...new Set(recorded)].filter((key) => !predicted.includes(key))).toEqual([]);
+}
+
+// A single router in each zone has few possible dependencies, so that many of its moves need no trace.
+const HUBS = Object.entries(LAYOUTS).flatMap(([name, layout], position) =>
+  [1, 3].map((size) => ({ name, layout, position, size })),
+);
+
+describe.each(HUBS)("a hub of size $size with $name", ({ layout, position, size }) => {
+  const seeds = Array.from({ length: COUNT }, (_, i) => 100 * i + position);
+
+  test.each(seeds)("and random rules %i has the losses of tracing every pair after a move", async (seed) => {
+    const random = createRandom(seed);
+    const before = await generateDeployment(random, layout, size);
+    const ports = [...before.zones.values()]
+      .slice(0, 1)
+      .flatMap((zone) => listZoneTransitPorts(before, zone));
+    expect(ports).toHaveLength(size);
+    for (const active of GATEWAYS) {
+      const standbys = GATEWAYS.filter((name) => name !== active);
+      const moves = ports
+        .filter((port) => port.active === active)
+        .map((port) => ({ port, active, standby: pickRandom(random, standbys) }));
+      if (moves.length === 0) continue;
+      const after = bindToStandbys(before, moves);
+      const losses = runSteps(findFailoverLosses(before, moves));
+      expect(
+        moves
+          .map((move) => losses.get(move))
+          .map((loss) => loss && `${loss.pathCount} ${loss.cause.verdict}`),
+      ).toEqual(traceLosses(before, after, moves));
+      expectPredictionOfEveryPair(before, after, true);
+    }
+    expectPredictedDependencies(before);
+  });
+});
+
+test.each(Array.from({ length: 2 * COUNT }, (_, seed) => seed))(
+  "random hub %i records only predicted dependencies",
+  async (seed) => {
+    for (const state of await generateHubStates("mesh", seed)) expectPredictedDependencies(state);
+  },
+);
+
+test.each([
+  { rules: "stateful ACLs", host: "hv5", isTraced: false },
+  { rules: "stateful ACLs", host: "gw1", isTraced: false },
+  { rules: "NAT", host: "hv5", isTraced: false },
+  { rules: "NAT", host: "gw1", isTraced: true },
+  { rules: "load balancers", host: "hv5", isTraced: false },
+  { rules: "load balancers", host: "gw3", isTraced: true },
+])(
+  "a failover from gw1 to gw3 with $rules and a VM on $host traces paths: $isTraced",
+  async ({ rules, host, isTraced }) => {
+    const pick: Picker = (...values) => pickRandom(createRandom(0), values);
+    const fixture = buildHubFixture({
+      1: [{ ...createTenantRouter("mesh", 1, 1), ...LAYOUTS[rules]?.rules?.(1, pick) }],
+      2: [createTenantRouter("mesh", 2, 1)],
+    });
+    addChassis("gw3", "registered")(fixture);
+    addChassis("hv5", "hypervisor")(fixture);
+    fixture.set("az1.sb", "Port_Binding", "r1-1-s0-host", { chassis: host });
+    const { dumps, rows } = (await convergeFixture(fixture)).getState();
+    const state = new DeploymentState(dumps, rows);
+    const moves = [...state.zones.values()]
+      .slice(0, 1)
+      .flatMap((zone) => listZoneTransitPorts(state, zone))
+      .map((port) => ({ port, active: "gw1", standby: "gw3" }));
+    expect(moves).toHaveLength(1);
+    runSteps(findFailoverLosses(state, moves));
+    // A pair that the failover has traced takes no further step.
+    const countSteps = (one: DeploymentState) => [...getProbedPairsInSteps(one)].length;
+    expect(countSteps(state) < countSteps(new DeploymentState(dumps, rows))).toBe(isTraced);
   },
 );
