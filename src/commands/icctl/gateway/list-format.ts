@@ -126,7 +126,7 @@ function formatGateway(
     ...(liveness?.state === "not-working" ? [`ovn-controller ${liveness.text}`] : []),
     ...(drain === "unknown" ? ["drain state, IPsec and standby ports unknown"] : []),
   ];
-  const inService = liveness?.state === "unknown" ? "in service (ovn-controller not tested)" : "in service";
+  const inService = liveness?.state === "working" ? "in service" : "in service (ovn-controller not tested)";
   const field = (label: string, text: string) => formatField(label, text, palette);
   return [
     palette.heading(toPrintable(`${name} in zone ${zone}`)),

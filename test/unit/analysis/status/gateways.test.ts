@@ -282,14 +282,14 @@ Not checked: the NB and SB of peer az2; only IC-SB was used.
 gw1 in zone az1
   host     host1
   encap    geneve 10.255.0.1
-  state    in service
+  state    in service (ovn-controller not tested)
   active   lr1-ts1 on ts1: failover unknown (the controller of zone az2 was not
            checked: no probe result is available)
 
 gw3 in zone az1
   host     unknown
   encap    geneve 10.255.1.3
-  state    in service
+  state    in service (ovn-controller not tested)
   standby  lr1-ts1 on ts1 (active gateway: gw1)
 
 gw2 in zone az2
