@@ -53,14 +53,24 @@ interface ZoneExit {
   readonly home: ChassisLocation;
 }
 
-/** The rows of a routing domain that determine its chassis dependencies. */
-export interface DomainLayout {
+interface DomainZones {
   readonly domain: RoutingDomain;
   readonly zones: readonly DomainZone[];
 }
 
+/** The part of a domain in one zone, with the subjects whose conditions hold there. */
+interface ZoneLayout extends Pick<DomainZone, "zone" | "locations" | "exits"> {
+  /** The bindings that a move can change. */
+  readonly bindings: readonly (PortBinding | undefined)[];
+  readonly settings: readonly SettingsSubject[];
+  readonly colocations: readonly ColocationSubject[];
+}
+
+/** The facts about a routing domain that determine its chassis dependencies. They hold for every move. */
+export type DomainLayout = readonly ZoneLayout[];
+
 type MoveFilter = (binding: PortBinding | undefined) => boolean;
-type ZoneCondition = (zone: DomainZone, layout: DomainLayout) => boolean;
+type ZoneCondition = (zone: DomainZone, all: DomainZones) => boolean;
 
 const UNKNOWN_LOCATION: ChassisLocation = { chassis: null, binding: undefined };
 
@@ -94,27 +104,27 @@ const COLOCATION_CONDITIONS: Record<Exclude<ColocationSubject, "remote-port">, Z
 
 const PREDICTORS: {
   [K in ChassisDependency["on"]]: (
-    zone: DomainZone,
-    layout: DomainLayout,
+    zone: ZoneLayout,
     isMoved: MoveFilter,
-  ) => Iterable<Extract<ChassisDependency, { on: K }>>;
+  ) => Extract<ChassisDependency, { on: K }>[];
 } = {
-  settings: (own, layout) =>
-    listSubjects(SETTINGS_CONDITIONS, own, layout).map((subject) => ({ on: "settings", subject })),
-  *colocation(own, layout, isMoved) {
-    for (const { to, home } of own.exits)
-      yield { on: "colocation", subject: "remote-port", from: to, to: home };
-    for (const subject of listSubjects(COLOCATION_CONDITIONS, own, layout))
-      for (const [from, to] of listMovedPairs(own, isMoved)) yield { on: "colocation", subject, from, to };
-  },
-  *tunnel(own, _, isMoved) {
-    const { zone, exits } = own;
-    for (const [from, to] of listMovedPairs(own, isMoved))
-      if (from.chassis !== null && to.chassis !== null)
-        yield { on: "tunnel", zone, receiver: zone, from, to };
-    for (const { receiver, senders, to } of exits)
-      for (const from of senders) yield { on: "tunnel", zone, receiver, from, to };
-  },
+  settings: ({ settings }) => settings.map((subject) => ({ on: "settings", subject })),
+  colocation: (own, isMoved) => [
+    ...own.exits.map(
+      ({ to, home }) => ({ on: "colocation", subject: "remote-port", from: to, to: home }) as const,
+    ),
+    ...own.colocations.flatMap((subject) =>
+      listMovedPairs(own, isMoved).map(({ from, to }) => ({ on: "colocation", subject, from, to }) as const),
+    ),
+  ],
+  tunnel: ({ zone, exits, locations }, isMoved) => [
+    ...listMovedPairs({ locations }, isMoved)
+      .filter(({ from, to }) => from.chassis !== null && to.chassis !== null)
+      .map(({ from, to }) => ({ on: "tunnel", zone, receiver: zone, from, to }) as const),
+    ...exits.flatMap(({ receiver, senders, to }) =>
+      senders.map((from) => ({ on: "tunnel", zone, receiver, from, to }) as const),
+    ),
+  ],
 };
 
 /** Yields the dependencies that the traces of a domain can record. It may omit those that the move cannot affect. */
@@ -122,31 +132,27 @@ export function* predictChassisDependencies(
   layout: DomainLayout,
   isMoved: MoveFilter,
 ): Generator<ChassisDependency> {
-  const isAffected = (own: DomainZone) =>
-    own.locations.some(({ binding }) => isMoved(binding)) ||
-    own.exits.some(({ to }) => isMoved(to.binding)) ||
-    // A physical network can lead to the ports of other domains.
-    mayReachPhysicalNetwork(own);
-  if (!layout.zones.some(isAffected)) return;
-  for (const predict of Object.values(PREDICTORS))
-    for (const zone of layout.zones) yield* predict(zone, layout, isMoved);
+  // A physical network can lead to the ports of other domains.
+  const isAffected = ({ bindings, settings }: ZoneLayout) =>
+    bindings.some(isMoved) || settings.includes("localnet");
+  if (!layout.some(isAffected)) return;
+  for (const predict of Object.values(PREDICTORS)) for (const zone of layout) yield* predict(zone, isMoved);
 }
 
 function listSubjects<S extends string>(
   conditions: Record<S, ZoneCondition>,
   zone: DomainZone,
-  layout: DomainLayout,
+  all: DomainZones,
 ): S[] {
-  return (Object.keys(conditions) as S[]).filter((subject) => conditions[subject](zone, layout));
+  return (Object.keys(conditions) as S[]).filter((subject) => conditions[subject](zone, all));
 }
 
-function* listMovedPairs(
-  { locations }: DomainZone,
-  isMoved: MoveFilter,
-): Generator<[ChassisLocation, ChassisLocation]> {
+function listMovedPairs({ locations }: Pick<DomainZone, "locations">, isMoved: MoveFilter) {
   const moved = locations.filter(({ binding }) => isMoved(binding));
-  for (const from of locations)
-    for (const to of isMoved(from.binding) ? locations : moved) if (from !== to) yield [from, to];
+  const pairs: Record<"from" | "to", ChassisLocation>[] = [];
+  for (const from of moved.length === 0 ? [] : locations)
+    for (const to of isMoved(from.binding) ? locations : moved) if (from !== to) pairs.push({ from, to });
+  return pairs;
 }
 
 /** A switch behind a port of type `switch` belongs to no domain if it has a localnet port. */
@@ -186,7 +192,17 @@ export function getDomainLayout(deployment: DeploymentState, domain: RoutingDoma
         chassis: other.zone.view.sbIndexes.chassisByName.get(to.chassis.name) ?? null,
       });
     }
-  return { domain, zones };
+  return zones.map((own) => ({
+    zone: own.zone,
+    locations: own.locations,
+    exits: own.exits,
+    bindings: [
+      ...own.gatewayPorts.map(({ name }) => locateGatewayPort(own.zone.view, name).binding),
+      ...own.exits.map(({ to }) => to.binding),
+    ],
+    settings: listSubjects(SETTINGS_CONDITIONS, own, { domain, zones }),
+    colocations: listSubjects(COLOCATION_CONDITIONS, own, { domain, zones }),
+  }));
 }
 
 function collectZone(deployment: DeploymentState, domain: RoutingDomain, zone: LoadedZone): DomainZone {
@@ -207,9 +223,19 @@ function collectZone(deployment: DeploymentState, domain: RoutingDomain, zone: L
     UNKNOWN_LOCATION,
     ...gatewayPorts.map((port) => locateGatewayPort(view, port.name)),
     ...routers.filter(isGatewayRouter).map((router) => locateRouter(zone, router)),
-    ...switchPorts.filter(({ type }) => type === "").map((port) => locatePort(view, port.name)),
+    ...switches.flatMap((ls) => locateVms(zone, ls)),
   ];
   return { zone, routers, routerPorts, switches, switchPorts, gatewayPorts, locations, exits: [] };
+}
+
+/** Returns one location for each chassis, because the VMs of a switch also share its tunnel key. */
+function locateVms({ view }: LoadedZone, ls: LogicalSwitch): ChassisLocation[] {
+  const byChassis = new Map<ChassisLocation["chassis"], ChassisLocation>();
+  for (const { type, name } of listSwitchPorts(view, ls)) {
+    const location = type === "" ? locatePort(view, name) : UNKNOWN_LOCATION;
+    if (location.chassis !== null) byChassis.set(location.chassis, location);
+  }
+  return [...byChassis.values()];
 }
 
 /** Yields the ports that can belong to another zone, each with the places from which packets are sent to it. */

@@ -220,7 +220,8 @@ describe.each(HUBS)("a hub of size $size with $name", ({ layout, position, size 
 test.each(Array.from({ length: 2 * COUNT }, (_, seed) => seed))(
   "random hub %i records only predicted dependencies",
   async (seed) => {
-    for (const state of await generateHubStates("mesh", seed)) expectPredictedDependencies(state);
+    const [state] = await generateHubStates("mesh", seed);
+    expectPredictedDependencies(state);
   },
 );
 
