@@ -9,7 +9,7 @@ import { getOrCreate } from "#core/util/maps";
 import { listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { canCarryDatapathKey, getTunnelKeys, resolveTunnelBetween } from "#deployment/tunnels";
-import type { ChassisDependency, ChassisLocation, TunnelDependency } from "../trace/chassis-dependencies.ts";
+import type { ChassisDependency, ChassisLocation, TunnelDependency } from "../trace/dependency-kinds.ts";
 import type { DomainLayout } from "../trace/possible-dependencies.ts";
 import { predictChassisDependencies } from "../trace/possible-dependencies.ts";
 import { getCrossingKey } from "./crossings.ts";

@@ -9,8 +9,8 @@ import { memoizeSteps, runSteps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer, listUnavailableDatabases, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import { listNearestTransits, listTransits, preferPrivate } from "#deployment/tenant-transits";
-import type { ChassisDependency } from "../trace/chassis-dependencies.ts";
 import { listChassisDependencies } from "../trace/chassis-dependencies.ts";
+import type { ChassisDependency } from "../trace/dependency-kinds.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import type { DomainState } from "./domains.ts";
 import { groupDomains } from "./domains.ts";
@@ -24,35 +24,14 @@ import { isSource } from "./networks.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
 import { NO_PACKETS } from "./packets/packet-space.ts";
 import { SetTree } from "./packets/set-tree.ts";
-import type { PathGroup, PathNetwork } from "./paths.ts";
+import type { ProbedPair, ProbedPaths, StateResults } from "./pair-results.ts";
+import type { PathNetwork } from "./paths.ts";
 import { compareNetworks } from "./paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { createFailure, getResultKey, runProbe } from "./probes.ts";
 import { StoppedPairs } from "./stopped-pairs.ts";
 import type { Probe, TracedRequest, TrafficClass } from "./traffic-classes.ts";
 import { TrafficClassifier } from "./traffic-classes.ts";
-
-/** A set of paths. Each state has a result for each class of their traffic, or null if it lacks the paths. */
-export interface ProbedPaths extends Pick<PathGroup, "sources" | "destinations" | "transits"> {
-  readonly results: readonly (readonly ProbeResult[] | null)[];
-}
-
-/** The paths between two groups of ends. */
-export interface ProbedPair {
-  readonly transits: readonly string[];
-  readonly from: EndGroup;
-  readonly to: EndGroup;
-  /** Further groups for which the results of `to` hold. Their networks are among the destinations of `paths`. */
-  readonly otherDestinations?: readonly EndGroup[];
-  readonly paths: readonly ProbedPaths[];
-  /** The requests that were traced, with their result in each state. */
-  readonly classes: readonly Omit<TrafficClass<StateResults>, "packets">[];
-  /** The chassis dependencies of these requests. Empty if the pair was evaluated in several states. */
-  readonly dependencies: readonly ChassisDependency[];
-}
-
-/** The result of a request in each state; null if the state lacks its path. */
-export type StateResults = readonly (ProbeResult | null)[];
 
 /** A state to evaluate, with the position of its ends in `PathEnd.states`, and any move that turns the first state into it. */
 type IndexedState = readonly [index: number, deployment: DeploymentState, move?: GatewayMove | undefined];

@@ -8,6 +8,7 @@ import { restrictBackendLosses } from "./backends.ts";
 import type { DomainState } from "./domains.ts";
 import { findGatewayMove } from "./gateway-moves.ts";
 import { selectChangedLocalPairs } from "./local-pairs.ts";
+import type { ProbedPair, ProbedPaths } from "./pair-results.ts";
 import type {
   PathCause,
   PathCrossing,
@@ -18,7 +19,7 @@ import type {
   ReachabilityEffect,
 } from "./paths.ts";
 import { getCauseKey, PATH_VERDICTS } from "./paths.ts";
-import type { DomainFilter, ProbedPair, ProbedPaths } from "./probed-paths.ts";
+import type { DomainFilter } from "./probed-paths.ts";
 import { getProbedPairs, probePairs } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { getResultKey } from "./probes.ts";

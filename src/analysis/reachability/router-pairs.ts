@@ -9,8 +9,8 @@ import { findRouteFilter, hasRouteFault } from "./causes.ts";
 import type { EndGroup, PathRouter } from "./end-groups.ts";
 import { findTenantRow, isRouteToNetwork } from "./filtered-paths.ts";
 import type { LocatedNetwork } from "./networks.ts";
+import type { ProbedPair } from "./pair-results.ts";
 import type { PathNetwork } from "./paths.ts";
-import type { ProbedPair } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import type { Probe } from "./traffic-classes.ts";
 

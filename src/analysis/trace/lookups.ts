@@ -11,7 +11,7 @@ import { evaluateMatchRules } from "../routing/match-rules.ts";
 import type { LogicalPorts, TracePacket } from "../routing/packet.ts";
 import { buildMatchContext } from "../routing/packet.ts";
 import { requireValidMatches } from "../routing/uninstalled-rules.ts";
-import type { ChassisDependency } from "./chassis-dependencies.ts";
+import type { ChassisDependency } from "./dependency-kinds.ts";
 import type { TraceObstacle } from "./steps.ts";
 
 export type LookupTable =

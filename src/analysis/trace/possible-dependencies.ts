@@ -19,13 +19,13 @@ import { isLoaded } from "#deployment/state/deployment-state";
 import { setsPacketMark } from "../routing/router-decision.ts";
 import { hasRouterPortAcls } from "./acl-connections.ts";
 import { tracksConnections } from "./acls.ts";
+import { locateGatewayPort, locatePort } from "./chassis-dependencies.ts";
 import type {
   ChassisDependency,
   ChassisLocation,
   ColocationSubject,
   SettingsSubject,
-} from "./chassis-dependencies.ts";
-import { locateGatewayPort, locatePort } from "./chassis-dependencies.ts";
+} from "./dependency-kinds.ts";
 import { usesUserspaceDatapath } from "./trace-state.ts";
 
 /** The rows of a domain in one zone. */

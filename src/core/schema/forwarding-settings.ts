@@ -4,8 +4,6 @@
  * setting needs a value in `test/oracle/analysis/settings/samples.ts`, and evidence if it changes a logical flow.
  */
 
-import { getOrCreate } from "../util/maps.ts";
-
 /** Each value is a whitespace-separated list of names. A trailing `*` matches any suffix. */
 export interface SettingClasses {
   /** The simulation takes these settings into account, directly or through the rows derived from them. */
@@ -242,5 +240,8 @@ const namesByText = new Map<string, readonly string[]>();
 
 /** Splits a value of `SettingClasses` into names. */
 export function splitNames(names: string | undefined): readonly string[] {
-  return names === undefined ? [] : getOrCreate(namesByText, names, () => names.split(/\s+/));
+  if (names === undefined) return [];
+  const split = namesByText.get(names) ?? names.split(/\s+/);
+  namesByText.set(names, split);
+  return split;
 }

@@ -6,13 +6,13 @@ import { SCHEMAS } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";
 import type { AnyRowSource } from "../state/deployment-state.ts";
 import { getTable } from "../state/deployment-state.ts";
-import type { MonitoredDatabase } from "./deployment-replicas.ts";
+import type { MonitoredDatabase, ReplicaReader } from "./deployment-replicas.ts";
 
 /**
  * The copies share the rows with the replicas. Unlike snapshots, they keep their indexes, so the cost of an update
  * depends only on the number of changes.
  */
-export class BufferedRows {
+export class BufferedRows implements ReplicaReader {
   readonly #copies = new Map<MonitoredDatabase, MemoryDatabase>();
   #queue: (readonly [MonitoredDatabase, Change])[] = [];
 

@@ -28,7 +28,6 @@ import { createEmptyRowSource, DeploymentState } from "../state/deployment-state
 import type { DatabaseLookups, DeploymentLookups } from "../state/row-lookups.ts";
 import { toMonitorCondition } from "../state/row-lookups.ts";
 import type { DatabaseSelection, TableSelection } from "../state/table-selection.ts";
-import type { BufferedRows } from "./buffered-rows.ts";
 import { catchUp } from "./catch-up.ts";
 import { BINDING_REQUESTS, followTransitBindings, waitForConditions } from "./transit-bindings.ts";
 import { getUnavailableReason } from "./unavailable-reason.ts";
@@ -53,6 +52,11 @@ export interface DeploymentReplicasListener {
   loaded(database: MonitoredDatabase): void;
   /** Called when a database disconnects or reconnects. */
   stateChanged(database: MonitoredDatabase): void;
+}
+
+/** Provides the rows of a replica, for example from a copy that does not change. */
+export interface ReplicaReader {
+  read<D extends DatabaseName>(monitored: MonitoredDatabase): RowSource<Schemas[D]>;
 }
 
 export class DeploymentReplicas {
@@ -115,7 +119,7 @@ export class DeploymentReplicas {
    *
    * @param buffered provides the rows; default: the replicas
    */
-  currentDeployment(buffered?: BufferedRows): DeploymentState {
+  currentDeployment(buffered?: ReplicaReader): DeploymentState {
     const describe = ({ database, dumpResult, unavailableReason }: MonitoredDatabase): DumpResult => {
       const { remote, probe } = dumpResult;
       const split =

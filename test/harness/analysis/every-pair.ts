@@ -6,9 +6,10 @@ import { areTenantsLinked, listEndGroups } from "#analysis/reachability/end-grou
 import { selectChangedLocalPairs } from "#analysis/reachability/local-pairs";
 import type { PathEnd } from "#analysis/reachability/networks";
 import { getOfferTest, isSource } from "#analysis/reachability/networks";
+import type { ProbedPair } from "#analysis/reachability/pair-results";
 import type { PathCause, PathCrossing, PathGroup, PathSet } from "#analysis/reachability/paths";
 import { getCauseKey } from "#analysis/reachability/paths";
-import type { PairFilter, ProbedPair } from "#analysis/reachability/probed-paths";
+import type { PairFilter } from "#analysis/reachability/probed-paths";
 import { findPathEnds, listPathTransits, probePair } from "#analysis/reachability/probed-paths";
 import type { PathPrediction } from "#analysis/reachability/reachability";
 import {

@@ -11,7 +11,7 @@ import {
 } from "#analysis/reachability/failover";
 import { countPaths } from "#analysis/reachability/paths";
 import { getProbedPairs, getProbedPairsInSteps } from "#analysis/reachability/probed-paths";
-import type { ChassisDependency, ChassisLocation } from "#analysis/trace/chassis-dependencies";
+import type { ChassisDependency, ChassisLocation } from "#analysis/trace/dependency-kinds";
 import { getDomainLayout, predictChassisDependencies } from "#analysis/trace/possible-dependencies";
 import { joinKey } from "#core/model/index";
 import type { PortBinding } from "#core/schema/sb";

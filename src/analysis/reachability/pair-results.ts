@@ -1,0 +1,29 @@
+/** The results of the traffic between two groups of ends, in each state of a deployment. */
+
+import type { ChassisDependency } from "../trace/dependency-kinds.ts";
+import type { EndGroup } from "./end-groups.ts";
+import type { PathGroup } from "./paths.ts";
+import type { ProbeResult } from "./probes.ts";
+import type { TrafficClass } from "./traffic-classes.ts";
+
+/** A set of paths. Each state has a result for each class of their traffic, or null if it lacks the paths. */
+export interface ProbedPaths extends Pick<PathGroup, "sources" | "destinations" | "transits"> {
+  readonly results: readonly (readonly ProbeResult[] | null)[];
+}
+
+/** The paths between two groups of ends. */
+export interface ProbedPair {
+  readonly transits: readonly string[];
+  readonly from: EndGroup;
+  readonly to: EndGroup;
+  /** Further groups for which the results of `to` hold. Their networks are among the destinations of `paths`. */
+  readonly otherDestinations?: readonly EndGroup[];
+  readonly paths: readonly ProbedPaths[];
+  /** The requests that were traced, with their result in each state. */
+  readonly classes: readonly Omit<TrafficClass<StateResults>, "packets">[];
+  /** The chassis dependencies of these requests. Empty if the pair was evaluated in several states. */
+  readonly dependencies: readonly ChassisDependency[];
+}
+
+/** The result of a request in each state; null if the state lacks its path. */
+export type StateResults = readonly (ProbeResult | null)[];
