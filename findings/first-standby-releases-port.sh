@@ -7,16 +7,7 @@
 source "$(dirname "$0")/packages.bash"
 fetch "openvswitch-common=$OVS" "openvswitch-switch=$OVS" "ovn-common=$OVN" "ovn-central=$OVN" "ovn-host=$OVN"
 start_zone
-
-# This chassis sends no packets, so it needs no privileges, and its BFD sessions stay down.
-serve db "$work/root/usr/share/openvswitch/vswitch.ovsschema"
-ovs-vsctl --no-wait init -- set Open_vSwitch . external_ids:system-id=gw1 "external_ids:ovn-remote=$OVN_SB_DB" \
-  external_ids:ovn-encap-type=geneve external_ids:ovn-encap-ip=192.0.2.1
-"$work/root/usr/lib/openvswitch-switch/ovs-vswitchd" --enable-dummy=override --disable-system-route -vconsole:off >/dev/null 2>&1 &
-pids+=($!)
-ovs-vsctl add-br br-int -- set Bridge br-int fail_mode=secure
-ovn-controller --pidfile -vconsole:off >/dev/null 2>&1 &
-pids+=($!)
+start_chassis gw1
 
 ovn-sbctl chassis-add gw2 geneve 192.0.2.2
 ovn-nbctl lr-add lr1 -- lrp-add lr1 lr1-ts1 aa:aa:aa:aa:aa:01 169.254.100.1/24 -- ls-add ts1 \

@@ -7,16 +7,7 @@
 source "$(dirname "$0")/packages.bash"
 fetch "openvswitch-common=$OVS" "openvswitch-switch=$OVS" "ovn-common=$OVN" "ovn-central=$OVN" "ovn-host=$OVN"
 start_zone
-
-serve db "$work/root/usr/share/openvswitch/vswitch.ovsschema"
-ovs-vsctl --no-wait init -- set Open_vSwitch . external_ids:system-id=gw1 "external_ids:ovn-remote=$OVN_SB_DB" \
-  external_ids:ovn-encap-type=geneve external_ids:ovn-encap-ip=192.0.2.1
-"$work/root/usr/lib/openvswitch-switch/ovs-vswitchd" --pidfile --enable-dummy=override --disable-system-route \
-  -vconsole:off >/dev/null 2>&1 &
-pids+=($!)
-ovs-vsctl add-br br-int -- set Bridge br-int fail_mode=secure
-ovn-controller --pidfile -vconsole:off >/dev/null 2>&1 &
-pids+=($!)
+start_chassis gw1
 
 # connect ROUTER SWITCH MAC NETWORK
 connect() {

@@ -4,6 +4,7 @@
 #   fetch NAME...   unpacks packages `NAME=VERSION`, and what their programs need; sets PATH and LD_LIBRARY_PATH
 #   serve DB SCHEMA starts an ovsdb-server on DB.sock; stopped when the script ends
 #   start_zone      starts NB, SB and ovn-northd; sets OVN_NB_DB and OVN_SB_DB
+#   start_chassis NAME  starts Open vSwitch with dummy devices, and an ovn-controller in that zone
 #   expect TEXT     fails unless standard input is TEXT
 set -euo pipefail
 
@@ -55,6 +56,19 @@ start_zone() {
   serve sb "$work/root/usr/share/ovn/ovn-sb.ovsschema"
   export OVN_NB_DB=unix:$work/nb.sock OVN_SB_DB=unix:$work/sb.sock
   ovn-northd --ovnnb-db="$OVN_NB_DB" --ovnsb-db="$OVN_SB_DB" --log-file="$work/northd.log" -vconsole:off >/dev/null 2>&1 &
+  pids+=($!)
+}
+
+# The chassis sends no packets, so it needs no privileges, and its BFD sessions stay down.
+start_chassis() {
+  serve db "$work/root/usr/share/openvswitch/vswitch.ovsschema"
+  ovs-vsctl --no-wait init -- set Open_vSwitch . "external_ids:system-id=$1" "external_ids:ovn-remote=$OVN_SB_DB" \
+    external_ids:ovn-encap-type=geneve external_ids:ovn-encap-ip=192.0.2.1
+  "$work/root/usr/lib/openvswitch-switch/ovs-vswitchd" --pidfile --enable-dummy=override --disable-system-route \
+    -vconsole:off >/dev/null 2>&1 &
+  pids+=($!)
+  ovs-vsctl add-br br-int -- set Bridge br-int fail_mode=secure
+  ovn-controller --pidfile -vconsole:off >/dev/null 2>&1 &
   pids+=($!)
 }
 
