@@ -70,9 +70,12 @@ const listLostProofs = memoizeByIdentity(({ baseline, after }: SimulatedChange):
   const unproved = evaluateAssertions(after).filter(
     ({ assertion, state }) => assertion.expect === "unreachable" && ["unknown", "undecided"].includes(state),
   );
-  return unproved.filter(({ key }) =>
-    evaluateAssertions(baseline).some((old) => old.key === key && old.state === "satisfied"),
+  // Most changes leave no claim unproved, and then the baseline needs no evaluation.
+  if (unproved.length === 0) return [];
+  const proved = new Set(
+    evaluateAssertions(baseline).flatMap(({ key, state }) => (state === "satisfied" ? key : [])),
   );
+  return unproved.filter(({ key }) => proved.has(key));
 });
 
 /** Refuses a change for each proof of isolation that it invalidates. */
