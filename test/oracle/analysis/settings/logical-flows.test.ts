@@ -62,13 +62,18 @@ function listDocumentedOptions(root: string): { table: string; key: string }[] {
   });
 }
 
+/** ovn-northd numbers the members of an ECMP group in the order of a hash table, which a recomputation can change. */
+function omitMemberNumber(flow: string): string {
+  return flow.includes("_ecmp") ? flow.replace(/(reg8\[16\.\.31\] ==) [1-9]\d*/, "$1 MEMBER") : flow;
+}
+
 /** Returns each logical flow with the name of its datapath, and the multicast groups, which ARP requests use. */
 async function readFlows(lab: Lab): Promise<Set<string>> {
   await lab.waitForNorthd();
   const sections = (await lab.query("az1.sb lflow-list")).split(/^Datapath: /m);
   const flows = sections.flatMap((section) => {
     const [header = "", ...lines] = section.trim().split("\n");
-    return lines.map((line) => `${header.split(" ")[0]} ${line.trim()}`);
+    return lines.map((line) => `${header.split(" ")[0]} ${omitMemberNumber(line.trim())}`);
   });
   const listRows = async (table: string, columns: string) =>
     (await lab.query(`az1.sb --format=csv --data=bare --no-headings --columns=${columns} list ${table}`))
