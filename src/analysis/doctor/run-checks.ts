@@ -27,8 +27,7 @@ import { gateFixes } from "../fixes/fix-gate.ts";
 import { describeCause } from "../reachability/descriptions.ts";
 import type { PathGroup, PathNetwork, PathSet } from "../reachability/paths.ts";
 import { splitByRouter } from "../reachability/paths.ts";
-import { getProbedPairsInSteps } from "../reachability/probed-paths.ts";
-import { analyzeReachability } from "../reachability/reachability.ts";
+import { analyzeReachability, analyzeReachabilityInSteps } from "../reachability/reachability.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import { countByVerdict } from "../reachability/summary.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
@@ -223,7 +222,7 @@ export function* inspectInSteps(
   const hasPaths = !withoutPaths && findUnreachableIcDatabase(deployment, IC_DATABASES) === undefined;
   function* inspect(): Steps<Inspection> {
     // A check that needs the paths would otherwise trace all of them in one step.
-    if (hasPaths) yield* getProbedPairsInSteps(deployment);
+    if (hasPaths) yield* analyzeReachabilityInSteps(deployment);
     for (const check of hasPaths ? DOCTOR_CHECKS : checks) yield* runCheck(check);
     const sorted = [...found.values()].sort((a, b) => compareProblems(a.problem, b.problem));
     const { detections, groups, pathsByProblem } = hasPaths

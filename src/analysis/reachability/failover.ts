@@ -14,7 +14,7 @@ import { GatewayMove } from "./gateway-moves.ts";
 import type { ProbedPair, ProbedPaths } from "./pair-results.ts";
 import type { PathCause } from "./paths.ts";
 import { countPaths } from "./paths.ts";
-import { comparePairWith, getSelectedPairsInSteps, traceInStates } from "./probed-paths.ts";
+import { comparePairWith, getProbedPairs, traceInStates } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { isUnknown, listNewFaults } from "./reachability.ts";
 
@@ -56,7 +56,7 @@ function* simulateFailovers(
   for (const moves of byGateway.values()) {
     yield;
     const gatewayMove = new GatewayMove(deployment, listRebindings(deployment, moves));
-    const pairs = yield* getSelectedPairsInSteps(
+    const pairs = yield* getProbedPairs(
       deployment,
       (domain) => !gatewayMove.preservesDomain(getLayout(domain)),
     );

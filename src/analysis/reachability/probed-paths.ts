@@ -45,18 +45,10 @@ export type DomainFilter = (domain: DomainState) => boolean;
 /** Selects the pairs within one zone to evaluate. */
 export type PairFilter = (from: EndGroup, to: EndGroup) => boolean;
 
-/** Evaluates one state. The verdicts and the simulation of failovers share the result. */
-export const getProbedPairs = (deployment: DeploymentState) => runSteps(getProbedPairsInSteps(deployment));
-
-/** Like `getProbedPairs`, with which it shares the result. */
-export const getProbedPairsInSteps = memoizeSteps((state: DeploymentState) =>
-  getSelectedPairsInSteps(state, () => true),
-);
-
-/** Returns the part of `getProbedPairs` for some domains. Each domain is evaluated at most once. */
-export function getSelectedPairsInSteps(
+/** Evaluates one state. Each domain is evaluated at most once, so the verdicts and the failovers share the result. */
+export function getProbedPairs(
   state: DeploymentState,
-  isSelected: DomainFilter,
+  isSelected: DomainFilter = () => true,
 ): Steps<ProbedPair[]> {
   function* probeSelected(): Steps<ProbedPair[]> {
     const pairs: ProbedPair[][] = [];

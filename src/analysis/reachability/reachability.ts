@@ -1,6 +1,7 @@
 /** Computes which networks can reach each other across zones, and how two states differ. */
 
-import { getOrCreate } from "#core/util/maps";
+import type { Steps } from "#core/util/steps";
+import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones } from "#deployment/state/deployment-state";
@@ -34,10 +35,17 @@ import { listRoutedPairs } from "./router-pairs.ts";
  * const broken = analyzeReachability(deployment).groups.filter(({ verdict }) => verdict === "broken");
  */
 export function analyzeReachability(deployment: DeploymentState): Reachability {
-  return getOrCreate(analyses, deployment, () => {
-    const state = deployment.withOptionalIc();
-    return buildReachability(state, getProbedPairs(state), 0);
-  });
+  return runSteps(analyzeReachabilityInSteps(deployment));
+}
+
+/** Like `analyzeReachability`, with which it shares the result. It yields between the pairs of routers. */
+export function* analyzeReachabilityInSteps(deployment: DeploymentState): Steps<Reachability> {
+  const known = analyses.get(deployment);
+  if (known !== undefined) return known;
+  const state = deployment.withOptionalIc();
+  const reachability = buildReachability(state, yield* getProbedPairs(state), 0);
+  analyses.set(deployment, reachability);
+  return reachability;
 }
 
 /** The checks, the topology and the plan of one state share the result. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, inspectDeployment, inspectInSteps } from "#analysis/doctor/run-checks";
-import { getProbedPairsInSteps } from "#analysis/reachability/probed-paths";
+import { getProbedPairs } from "#analysis/reachability/probed-paths";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { buildTenantFixture, releasePort } from "../doctor/tenant-fixture.ts";
@@ -14,7 +14,7 @@ function buildDeployment(): DeploymentState {
 }
 
 test("the tracing of paths can be suspended after each source router", () => {
-  expect([...getProbedPairsInSteps(buildDeployment())].length).toBeGreaterThanOrEqual(2 * TENANTS);
+  expect([...getProbedPairs(buildDeployment())].length).toBeGreaterThanOrEqual(2 * TENANTS);
 });
 
 test("an inspection that is suspended while another state is inspected gives the same report", () => {

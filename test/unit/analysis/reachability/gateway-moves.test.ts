@@ -10,7 +10,7 @@ import {
   listUsageKeys,
 } from "#analysis/reachability/failover";
 import { countPaths } from "#analysis/reachability/paths";
-import { getProbedPairs, getProbedPairsInSteps } from "#analysis/reachability/probed-paths";
+import { getProbedPairs } from "#analysis/reachability/probed-paths";
 import type { ChassisDependency, ChassisLocation } from "#analysis/trace/dependency-kinds";
 import { getDomainLayout, predictChassisDependencies } from "#analysis/trace/possible-dependencies";
 import { joinKey } from "#core/model/index";
@@ -177,7 +177,7 @@ function expectPredictedDependencies(deployment: DeploymentState): void {
   const predicted = listRoutingDomains(deployment)
     .flatMap((domain) => [...predictChassisDependencies(getDomainLayout(deployment, domain), isMovable)])
     .flatMap(getDependencyKeys);
-  const recorded = getProbedPairs(deployment).flatMap(({ dependencies }) =>
+  const recorded = runSteps(getProbedPairs(deployment)).flatMap(({ dependencies }) =>
     dependencies.flatMap(getDependencyKeys),
   );
   expect([...new Set(recorded)].filter((key) => !predicted.includes(key))).toEqual([]);
@@ -252,7 +252,7 @@ test.each([
     expect(moves).toHaveLength(1);
     runSteps(findFailoverLosses(state, moves));
     // A pair that the failover has traced takes no further step.
-    const countSteps = (one: DeploymentState) => [...getProbedPairsInSteps(one)].length;
+    const countSteps = (one: DeploymentState) => [...getProbedPairs(one)].length;
     expect(countSteps(state) < countSteps(new DeploymentState(dumps, rows))).toBe(isTraced);
   },
 );

@@ -5,6 +5,7 @@ import type { PathEnd } from "#analysis/reachability/networks";
 import { decodeAddress } from "#analysis/reachability/packets/encoding";
 import { getProbedPairs, traceInStates } from "#analysis/reachability/probed-paths";
 import type { ProbeResult } from "#analysis/reachability/probes";
+import { runSteps } from "#core/util/steps";
 import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
 import { createRandom, pickRandom } from "#test/harness/random";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
@@ -149,7 +150,7 @@ test.each(range(Number(process.env.OVSDB_TEST_RULE_SETS ?? 1)))(
       );
     };
     expect.hasAssertions();
-    for (const { from, to, paths } of getProbedPairs(deployment))
+    for (const { from, to, paths } of runSteps(getProbedPairs(deployment)))
       for (const source of from.ends)
         for (const destination of to.ends) {
           const own = paths.filter(
@@ -164,7 +165,9 @@ test.each(range(Number(process.env.OVSDB_TEST_RULE_SETS ?? 1)))(
 );
 
 function countTraces(deployment: DeploymentState): number {
-  return getProbedPairs(deployment).flatMap(({ classes }) => classes.flatMap(({ probes }) => probes)).length;
+  return runSteps(getProbedPairs(deployment)).flatMap(({ classes }) =>
+    classes.flatMap(({ probes }) => probes),
+  ).length;
 }
 
 test("50 source policies behind an allow policy need one trace in each direction", () => {

@@ -1,8 +1,9 @@
 /** Tests the paths that a plan breaks. ovn-trace judges the plans in test/oracle/operations/change. */
 
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { selectChangedDomains } from "#analysis/reachability/changed-domains";
 import { analyzeReachability, predictReachability } from "#analysis/reachability/index";
+import { TrafficClassifier } from "#analysis/reachability/traffic-classes";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { setGatewayDrained } from "#operations/gateway/gateway-drain";
@@ -143,6 +144,16 @@ test.each<[string, DatabaseEdit<"nb">, Mutation[], string[]]>([
 ])("lists the effect of %s on the paths", async (_, edit, mutations, effects) => {
   const { paths } = await planChange(buildDeployment(...mutations), { edits: [edit] });
   expect(paths.map(({ effect }) => effect)).toEqual(effects);
+});
+
+test.each<[string, DatabaseEdit<"nb">, Mutation[]]>([
+  ["the drain of a gateway", DRAIN_GATEWAY, []],
+  ["an attachment", ATTACH, [detach]],
+])("the plan for %s evaluates each pair of routers once", async (_, edit, mutations) => {
+  const classify = vi.spyOn(TrafficClassifier.prototype, "classify");
+  onTestFinished(() => classify.mockRestore());
+  await planChange(buildDeployment(...mutations), { edits: [edit] });
+  expect(classify).toHaveBeenCalledTimes(2);
 });
 
 test("a simulated attachment has the bindings and tunnel keys that make its paths reachable", async () => {
