@@ -17,12 +17,12 @@ import { walkConnection } from "../trace/trace.ts";
 import type { NextStage, TraceState } from "../trace/trace-state.ts";
 import { updateTrace } from "../trace/trace-state.ts";
 import type { walkPaths } from "../trace/walk.ts";
-import { MAX_PATHS, startWalk } from "../trace/walk.ts";
+import { listSenderChassis, MAX_PATHS, startWalk } from "../trace/walk.ts";
 import type { KeyedCrossing } from "./crossings.ts";
 import { listCrossings } from "./crossings.ts";
 import type { DomainState } from "./domains.ts";
 import type { Leg, LegExit } from "./legs.ts";
-import { forwardsUnchanged, getLegKey, repeatLookup, walkLeg } from "./legs.ts";
+import { forwardsUnchanged, getLegKey, isOnlyRouted, repeatLookup, walkLeg } from "./legs.ts";
 import type { PathCrossing } from "./paths.ts";
 
 /** A leg, and the legs of the packets that have the same start and other results in its lookups. */
@@ -42,8 +42,24 @@ interface Arrival extends Pick<TraceState, "zone" | "chassis" | "binding" | "con
 /** A crossing is null if it is not usable, and `filtered` if ACLs or connection tracking apply to it. */
 type CachedCrossing = Arrival | "filtered" | null;
 
+/** The legs that start at one switch or router port. */
+interface LegsOfOrigin {
+  readonly nodes: Map<string, LegNode>;
+  /** Set once a request has shown that the replies need legs of their own. */
+  hasRules: boolean;
+}
+
+/** The place at which a leg starts. */
+interface LegStart {
+  /** The UUID of a switch, a router or a router port. */
+  readonly origin: string;
+  /** Distinguishes the stages that `getStages` returns for one origin. */
+  readonly key: string;
+  readonly getStages: (trace: TraceState) => NextStage[];
+}
+
 interface CachedLegs {
-  readonly legs: Map<string, LegNode>;
+  readonly legs: Map<string, LegsOfOrigin>;
   readonly crossings: Map<LogicalSwitchPort, Map<string, CachedCrossing>>;
 }
 
@@ -79,11 +95,23 @@ export class LegCache {
     const composition: Composition = { legs, crossings, deployment, domain, used: new Map() };
     const count = lookups.length;
     let works = true;
+    let hasOneSender = false;
     const walk: typeof walkPaths = (_, trace, origin) => {
       if (!works || "ports" in origin) return [];
-      const start = `${origin.uuid} ${trace.requestPort?._uuid} ${formatAddress(trace.packet.source)}`;
+      const start: LegStart = {
+        origin: origin.uuid,
+        key: `${trace.requestPort?.name} ${formatAddress(trace.packet.source)}`,
+        getStages: (own) => startWalk(deployment, own, origin),
+      };
+      // A reply starts on one chassis, so it can share the leg of a request only if each chassis has its own.
+      const senders = listSenderChassis(trace, origin.uuid);
+      if (!trace.packet.isReply) hasOneSender = senders.length === 1;
+      // Likewise, a reply that can arrive on only one chassis needs no leg for that specific chassis.
+      const target = trace.packet.isReply && hasOneSender ? client : trace.target;
       const ended: TraceState[] = [];
-      works = followLeg(composition, trace, start, (own) => startWalk(deployment, own, origin), ended);
+      works = senders.every((chassis) =>
+        followLeg(composition, updateTrace(trace, { chassis, target }), start, ended),
+      );
       return works ? ended : [];
     };
     if (walkConnection(deployment, from, to, packet, lookups, walk).walkReplies().length > 0 && works)
@@ -96,21 +124,19 @@ export class LegCache {
 /**
  * Follows a trace through a leg and all later ones. Returns false if any of them is not usable.
  * @param trace has only its first step, and the UUIDs of its routers in `visited`
- * @param start identifies the stages that `getStages` returns
  * @param ended receives the final state of each branch
  */
 function followLeg(
   composition: Composition,
   trace: TraceState,
-  start: string,
-  getStages: (trace: TraceState) => NextStage[],
+  start: LegStart,
   ended: TraceState[],
 ): boolean {
   const { packet, visited } = trace;
-  const { branches, lookups } = findLeg(composition, trace, start, getStages);
-  if (branches === null) return false;
-  for (const lookup of lookups) trace.lookups.push(repeatLookup(lookup, packet));
-  return branches.every(
+  const leg = selectLeg(composition, trace, start);
+  if (leg.branches === null) return false;
+  for (const lookup of leg.lookups) trace.lookups.push(repeatLookup(leg, lookup, packet));
+  return leg.branches.every(
     ({ chassis, binding, connections, deliveredTo, requestPort, steps, routers, exit }) => {
       const mayLoop = routers.some((uuid) => visited.includes(uuid));
       if (mayLoop || visited.length + routers.length > MAX_ROUTER_HOPS || ended.length === MAX_PATHS)
@@ -132,27 +158,45 @@ function followLeg(
   );
 }
 
+/** Returns the leg of a packet. A reply without connection state takes the leg of a request if only routes decide it. */
+function selectLeg(composition: Composition, trace: TraceState, start: LegStart): Leg {
+  const legs = getOrCreate(composition.legs, start.origin, () => ({ nodes: new Map(), hasRules: false }));
+  if (trace.packet.isReply && !legs.hasRules && listZoneConnections(trace).length === 0) {
+    const leg = findLeg(composition, legs, toRequest(trace), start);
+    if (isOnlyRouted(leg)) return leg;
+    legs.hasRules = true;
+  }
+  return findLeg(composition, legs, trace, start);
+}
+
+/** Returns the state of a new connection's request that has the same addresses and location as a packet. */
+function toRequest(trace: TraceState): TraceState {
+  const { source, destination, service } = trace.packet;
+  const packet = { source, destination, service, isReply: false };
+  return updateTrace(trace, { packet, connections: [], canCreateConnection: true });
+}
+
 function findLeg(
-  { legs, deployment, domain }: Composition,
+  { deployment, domain }: Composition,
+  legs: LegsOfOrigin,
   trace: TraceState,
-  start: string,
-  getStages: (trace: TraceState) => NextStage[],
+  start: LegStart,
 ): Leg {
   const { source, service, isReply } = trace.packet;
   // Connection state never leaves a zone.
   const connections = listZoneConnections(trace);
-  let key = `${trace.zone.name} ${start} ${getLocationKey(trace)} ${isReply} ${trace.canCreateConnection}`;
+  let key = `${trace.zone.name} ${start.key} ${getLocationKey(trace)} ${isReply} ${trace.canCreateConnection}`;
   key += ` ${source.family} ${service?.protocol} ${service?.port}`;
   for (const { table, location, original } of connections)
     key += ` ${table} ${getLocationKey(location)} ${original.isReply}`;
-  let nodes = legs;
+  let { nodes } = legs;
   for (let node = nodes.get(key); node !== undefined; node = nodes.get(key)) {
     key = getLegKey(node.leg, trace, domain);
     if (key === node.key) return node.leg;
     nodes = node.alternatives;
   }
   const own = updateTrace(trace, { steps: [], visited: [], lookups: [], connections });
-  const leg = walkLeg(deployment, own, getStages(own));
+  const leg = walkLeg(deployment, own, start.getStages(own));
   nodes.set(key, { leg, key: getLegKey(leg, trace, domain), alternatives: new Map() });
   return leg;
 }
@@ -178,7 +222,12 @@ function followCrossing(
   if (crossing !== undefined) composition.used.set(...crossing);
   const connections = trace.connections.concat(arrival.connections);
   const arrived = updateTrace(trace, { zone, chassis, binding, connections });
-  return followLeg(composition, arrived, port._uuid, (own) => [{ to: "router", trace: own, port }], ended);
+  const start: LegStart = {
+    origin: port._uuid,
+    key: "",
+    getStages: (own) => [{ to: "router", trace: own, port }],
+  };
+  return followLeg(composition, arrived, start, ended);
 }
 
 /** If a request crosses a switch without any lookup of its fields, all requests and replies cross it alike. */
@@ -192,10 +241,7 @@ function findCrossing(
   const key = `${formatAddress(nexthop)} ${getLocationKey(trace)}`;
   let cached = known.get(key);
   if (cached === undefined) {
-    const { source, destination, service } = trace.packet;
-    const packet = { source, destination, service, isReply: false };
-    const request = updateTrace(trace, { packet, connections: [], canCreateConnection: true });
-    const { arrival, lookups } = walkCrossing(deployment, request, exit, nexthop);
+    const { arrival, lookups } = walkCrossing(deployment, toRequest(trace), exit, nexthop);
     cached = lookups.every(isPacketIndependent) ? arrival : "filtered";
     known.set(key, cached);
   }

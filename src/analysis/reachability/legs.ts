@@ -6,7 +6,7 @@
  * - A crossing leads from a transit port to the router that has a next hop.
  *
  * The stages of the pipeline do all forwarding. A leg is usable only if all its branches are certain to forward the
- * packet unchanged, so it needs no steps or obstacles.
+ * packet unchanged, so it needs no steps or obstacles. If a request passes it without any rule, so does a reply.
  */
 
 import type { ZoneView } from "#core/model/index";
@@ -62,6 +62,8 @@ export interface Leg {
   /** null if the leg is not usable. */
   readonly branches: readonly LegBranch[] | null;
   readonly lookups: readonly Lookup[];
+  /** Whether the leg was walked with a reply. */
+  readonly isReply: boolean;
   /** The next hops that policies have selected. */
   readonly reroutes: readonly string[];
 }
@@ -78,7 +80,17 @@ export function walkLeg(deployment: DeploymentState, start: TraceState, first: r
   const reroutes = last.flatMap(({ trace }) =>
     trace.steps.flatMap((step) => (step.kind === "router" && step.route === null ? step.nexthop : [])),
   );
-  return { branches: isUsable ? branches : null, lookups: start.lookups, reroutes };
+  return {
+    branches: isUsable ? branches : null,
+    lookups: start.lookups,
+    isReply: start.packet.isReply,
+    reroutes,
+  };
+}
+
+/** Checks whether only routes decide a leg. Only ACLs, policies, NAT and load balancers can distinguish a reply. */
+export function isOnlyRouted({ branches, lookups }: Leg): boolean {
+  return branches !== null && lookups.every((one) => one.table.kind === "routes" || isPacketIndependent(one));
 }
 
 function isExit(stage: NextStage): stage is SwitchStage {
@@ -142,11 +154,11 @@ function toExit({ trace, ls, port, nexthop }: SwitchStage, router: LogicalRouter
 }
 
 /** Returns a lookup of a leg as it would be recorded for another packet. */
-export function repeatLookup(lookup: Lookup, packet: TracePacket): Lookup {
+export function repeatLookup(leg: Leg, lookup: Lookup, packet: TracePacket): Lookup {
   const { table, zone, packet: recorded } = lookup;
   // No rule can test the addresses of an ARP packet.
   if (recorded.isArp === true) return lookup;
-  return { table, zone, packet: recorded.isReply === packet.isReply ? packet : reversePacket(packet) };
+  return { table, zone, packet: recorded.isReply === leg.isReply ? packet : reversePacket(packet) };
 }
 
 /** Returns a key that is equal for two traces with the same start if a leg holds for both or for neither. */
@@ -160,7 +172,7 @@ export function getLegKey(leg: Leg, { packet, target }: TraceState, domain: Doma
   if (leg.reroutes.length > 0) key += leg.reroutes.includes(formatAddress(packet.destination));
   for (const lookup of leg.lookups)
     if (lookup.packet.isArp !== true && !isPacketIndependent(lookup))
-      key += getLookupKey(repeatLookup(lookup, packet), domain, delivers);
+      key += getLookupKey(repeatLookup(leg, lookup, packet), domain, delivers);
   return key;
 }
 

@@ -9,6 +9,7 @@ import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model
 import type { Address } from "#core/net/prefix";
 import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Chassis } from "#core/schema/sb";
 import { resolveNeighbor } from "#deployment/neighbors";
 import { findIncompleteLinkFault } from "#deployment/port-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -109,30 +110,37 @@ export function startWalk(
   );
 }
 
+/** Lists the chassis on which a packet can start. They differ only if `origin` is the UUID of a switch. */
+export function listSenderChassis(
+  { zone: { view }, chassis }: TraceState,
+  origin: string,
+): readonly (Chassis | null)[] {
+  const ls = chassis === null ? view.nb.Logical_Switch.get(origin) : undefined;
+  return ls === undefined ? [chassis] : listHostChassis(view, ls);
+}
+
 /** Sends the packet from a host on a switch to its router, once from each class of chassis. */
 function startFromNetwork(trace: TraceState, ls: LogicalSwitch, gateway: LogicalRouterPort): NextStage[] {
-  const { view, name: zone } = trace.zone;
+  const zone = trace.zone.name;
   const [first] = gateway.networks.flatMap((text) => parseNexthop(text) ?? []);
   const nexthop = findPortAddressFor(gateway, trace.packet.source) ?? first;
-  return (trace.chassis === null ? listHostChassis(view, ls) : [trace.chassis]).flatMap(
-    (chassis): NextStage[] => {
-      const step = {
-        kind: "port",
-        zone,
-        row: switchRef(ls),
-        switch: ls.name,
-        chassis: chassis?.name ?? null,
-      } as const;
-      const begun = checkArp(addSteps(updateTrace(trace, { chassis }), step), ls, ANY_HOST_PORT);
-      if (nexthop === undefined) return [{ to: "router", trace: begun, port: gateway }];
-      const senders = selectHostPorts(
-        begun,
-        { kind: "hosts", ls, gateway, side: "source" },
-        trace.packet.source,
-      );
-      return senders.map((sender) => ({ to: "switch", ...sender, ls, nexthop }));
-    },
-  );
+  return listSenderChassis(trace, ls._uuid).flatMap((chassis): NextStage[] => {
+    const step = {
+      kind: "port",
+      zone,
+      row: switchRef(ls),
+      switch: ls.name,
+      chassis: chassis?.name ?? null,
+    } as const;
+    const begun = checkArp(addSteps(updateTrace(trace, { chassis }), step), ls, ANY_HOST_PORT);
+    if (nexthop === undefined) return [{ to: "router", trace: begun, port: gateway }];
+    const senders = selectHostPorts(
+      begun,
+      { kind: "hosts", ls, gateway, side: "source" },
+      trace.packet.source,
+    );
+    return senders.map((sender) => ({ to: "switch", ...sender, ls, nexthop }));
+  });
 }
 
 function startFromVm(deployment: DeploymentState, trace: TraceState, port: LogicalSwitchPort): NextStage[] {

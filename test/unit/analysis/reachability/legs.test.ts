@@ -136,6 +136,14 @@ test.for<[string, Mesh]>([
   ["a stateful ACL", { "r2-2": { acls: [acl("to-lport", "ip", "allow-related")] } }],
   ["a policy that allows one network", { "r1-1": policy("ip4.dst == 10.2.2.0/24", "allow") }],
   ["VMs on two chassis", { change: addHypervisor }],
+  [
+    "VMs on two chassis and a stateful ACL",
+    { "r2-2": { acls: [acl("from-lport", "ip", "allow-related")] }, change: addHypervisor },
+  ],
+  [
+    "a host that is a backend",
+    { "r1-1": { load_balancer: [{ name: "lb", vips: { "192.0.2.1:80": "10.1.1.254:80" } }] } },
+  ],
   ["a gateway router", { "r1-1": { options: { chassis: "gw1" } } }],
   [
     "ECMP over a second router",
@@ -209,6 +217,19 @@ test.for<[string, Mesh]>([
   ],
   ["a policy that drops one source", { "r2-1": policy("ip4.src == 10.2.1.0/25", "drop") }],
   ["a policy that drops one port", { "r1-1": policy("tcp.dst == 81", "drop") }],
+  ["a policy that drops only replies", { "r1-1": policy("icmp4.type == 0", "drop") }],
+  ["an ACL that drops only replies", { "r2-1": { acls: [acl("from-lport", "tcp.src == 81")] } }],
+  [
+    "a stateless ACL for only the requests",
+    {
+      "r2-1": {
+        acls: [
+          acl("to-lport", "tcp.dst == 81", "allow-stateless"),
+          acl("from-lport", "udp", "allow-related"),
+        ],
+      },
+    },
+  ],
   [
     "a policy that reroutes one network",
     { "r1-1": policy("ip4.dst == 10.1.2.0/24", "reroute", { nexthops: ["169.254.2.2"] }) },
