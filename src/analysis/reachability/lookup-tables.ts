@@ -59,7 +59,7 @@ export function listPartitions(
   switch (table.kind) {
     case "routes": {
       const { router, routeTable } = table;
-      const byDestination: FieldPartition = [destination, getRouteClasses(view, router)(family)];
+      const byDestination: FieldPartition = [destination, getRouteClasses(view, router, family)];
       if (listSourceRoutes(view, router).length === 0) return [byDestination];
       const minLength = getMinSourceLength(view, router, packet.destination, routeTable);
       return [byDestination, [source, getSourceRouteClasses(view, router, String(minLength))(family)]];
@@ -95,7 +95,8 @@ export function listPartitions(
   }
 }
 
-const getRouteClasses = memoizePerPass((view: ZoneView, router: LogicalRouter) => {
+/** Keeps only the partition, because the descriptions of a mesh's routes take more memory than the routes. */
+const getRouteClasses = memoizePerPass((view: ZoneView, router: LogicalRouter, family: 4 | 6) => {
   const rules = [
     ...listStaticRoutes(view, router)
       .filter(({ policy }) => policy !== "src-ip")
@@ -108,7 +109,7 @@ const getRouteClasses = memoizePerPass((view: ZoneView, router: LogicalRouter) =
     ),
   ];
   // The length of a route decides whether a src-ip route takes precedence.
-  return buildAddressTable(listSourceRoutes(view, router).length > 0 ? rules.map(addLength) : rules);
+  return buildAddressTable(listSourceRoutes(view, router).length > 0 ? rules.map(addLength) : rules)(family);
 });
 
 const listSourceRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>

@@ -1,15 +1,14 @@
 /** Finds the router ports whose networks `trace` treats alike, so that one of them can stand for the others. */
 
 import type { ZoneView } from "#core/model/index";
-import { memoizePerPass } from "#core/model/index";
+import { listRouterPorts, memoizePerPass } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/next-hops";
 import { listSwitchPorts, receivesRouterMac } from "#core/model/switch-ports";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
 import { listPolicies } from "../routing/router-decision.ts";
 import { listSwitchAcls, tracksConnections } from "../trace/acls.ts";
-import { getChassisClass, listHostChassis } from "../trace/network-endpoints.ts";
+import { getChassisClass, isOnTransitSwitchCached, listHostChassis } from "../trace/network-endpoints.ts";
 import { hasStrandedHosts } from "./stranded-hosts.ts";
 
 /** An ACL for specific ports does not apply to the host that a path uses. */
@@ -18,10 +17,17 @@ const PORT_COMPARISON = /\b(?:in|out)port\s*==\s*@/;
 const ADDRESS_ASSIGNMENT_KEYS = new Set(["subnet", "ipv6_prefix", "exclude_ips", "gateway"]);
 
 /** Returns a text that is equal for such ports of one router. */
-export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterPort): string =>
-  isOnTransitSwitch(view, port)
-    ? port._uuid
-    : JSON.stringify(listPortTraits(view, port), (_, value) => (value instanceof Map ? [...value] : value)),
+export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterPort): string => {
+  const router = view.nbIndexes.routerByPort.get(port._uuid);
+  if (router === undefined || isOnTransitSwitchCached(view, port) || countLocalPorts(view, router) === 1)
+    return port._uuid;
+  const traits = listPortTraits(view, router, port);
+  return JSON.stringify(traits, (_, value) => (value instanceof Map ? [...value] : value));
+});
+
+const countLocalPorts = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter) =>
+    listRouterPorts(view, router).filter((port) => !isOnTransitSwitchCached(view, port)).length,
 );
 
 /** Lists the quoted strings in the matches of a router's policies and NAT rules. */
@@ -46,12 +52,11 @@ function describeAcl(row: ACL): object {
   return { ...row, _uuid: null, _version: null, name: null, external_ids: null };
 }
 
-function listPortTraits(view: ZoneView, port: LogicalRouterPort): unknown {
+function listPortTraits(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): unknown {
   const ls = findAttachedSwitch(view, port);
   const links = ls === undefined ? [] : listSwitchPorts(view, ls).filter(({ type }) => type !== "");
-  const router = view.nbIndexes.routerByPort.get(port._uuid);
   const isNamed =
-    (router !== undefined && listNamedPorts(view, router).has(JSON.stringify(port.name))) ||
+    listNamedPorts(view, router).has(JSON.stringify(port.name)) ||
     (ls !== undefined &&
       links.some(({ name }) =>
         listSwitchAcls(view, ls).some(({ match }) => match.includes(JSON.stringify(name))),

@@ -138,15 +138,19 @@ function* probeDomains(
 export function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
   const state = from.states.findLast((one) => one !== undefined)?.domain;
   if (state === undefined) return [];
+  const all = getDomainTransits(state);
+  if (all.length === 1 && to.states[state.index]?.domain === state) return all;
   const listOwn = ({ router, states }: EndGroup) => {
     const ofHost = TRANSIT_SWITCH_KEY.get(states[state.index]?.host?.ls);
     if (ofHost !== undefined) return [ofHost];
-    return router === null ? listTransits(state.domain) : getNearestTransits(state.deployment)(router);
+    return router === null ? all : getNearestTransits(state.deployment)(router);
   };
   const [near, far] = [listOwn(from), listOwn(to)];
   const common = near.filter((name) => far.includes(name));
   return common.length > 0 ? preferPrivate(state.deployment, common) : [...near, ...far];
 }
+
+const getDomainTransits = memoizeByIdentity(({ domain }: DomainState) => listTransits(domain));
 
 /** Cached, because a router of a mesh is an end of many pairs. */
 const getNearestTransits = memoizeByIdentity((deployment: DeploymentState) =>
