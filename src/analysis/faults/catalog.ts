@@ -1,8 +1,11 @@
 /** The meaning, the `doctor` code and the fix of each kind of fault. */
 
-import type { Fault, FaultKind } from "#core/model/faults";
+import type { Fault, FaultId, FaultKind } from "#core/model/faults";
+import { getFaultId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -344,10 +347,14 @@ export function getFaultCode(kind: FaultKind): string | null {
 }
 
 /** Returns the commands that fix a fault, or else the next step. The list is empty only if the kind breaks no path. */
-export function suggestFaultFixes(
-  { zones }: DeploymentState,
-  { cause, zone: name, row }: Fault,
-): readonly Fix[] {
+export function suggestFaultFixes(deployment: DeploymentState, fault: Fault): readonly Fix[] {
+  return getOrCreate(getFixCache(deployment), getFaultId(fault), () => buildFaultFixes(deployment, fault));
+}
+
+/** One fault can break all paths of a mesh. */
+const getFixCache = memoizeByIdentity((_: DeploymentState) => new Map<FaultId, readonly Fix[]>());
+
+function buildFaultFixes({ zones }: DeploymentState, { cause, zone: name, row }: Fault): readonly Fix[] {
   const entry = FAULT_CATALOG[cause];
   if (entry.verdict !== "broken") return [];
   const zone = zones.get(name);
