@@ -95,7 +95,6 @@ export class LegCache {
     const composition: Composition = { legs, crossings, deployment, domain, used: new Map() };
     const count = lookups.length;
     let works = true;
-    let hasOneSender = false;
     const walk: typeof walkPaths = (_, trace, origin) => {
       if (!works || "ports" in origin) return [];
       const start: LegStart = {
@@ -103,14 +102,10 @@ export class LegCache {
         key: `${trace.requestPort?.name} ${formatAddress(trace.packet.source)}`,
         getStages: (own) => startWalk(deployment, own, origin),
       };
-      // A reply starts on one chassis, so it can share the leg of a request only if each chassis has its own.
-      const senders = listSenderChassis(trace, origin.uuid);
-      if (!trace.packet.isReply) hasOneSender = senders.length === 1;
-      // Likewise, a reply that can arrive on only one chassis needs no leg for that specific chassis.
-      const target = trace.packet.isReply && hasOneSender ? client : trace.target;
       const ended: TraceState[] = [];
-      works = senders.every((chassis) =>
-        followLeg(composition, updateTrace(trace, { chassis, target }), start, ended),
+      // A reply starts on one chassis, so it can share the leg of a request only if each chassis has its own.
+      works = listSenderChassis(trace, origin.uuid).every((chassis) =>
+        followLeg(composition, updateTrace(trace, { chassis }), start, ended),
       );
       return works ? ended : [];
     };

@@ -166,7 +166,7 @@ export function getLegKey(leg: Leg, { packet, target }: TraceState, domain: Doma
   const delivers = leg.branches?.[0]?.exit === null;
   let key = "";
   if (delivers) {
-    const chassis = target?.chassis === undefined ? "any" : target.chassis?._uuid;
+    const chassis = target?.hostChassis?.map((one) => one?._uuid).join() ?? "any";
     key += `${target?.zone} ${target?.router._uuid} ${formatAddress(packet.destination)} ${chassis}`;
   }
   if (leg.reroutes.length > 0) key += leg.reroutes.includes(formatAddress(packet.destination));

@@ -224,9 +224,9 @@ function deliverToNetwork(
     { kind: "hosts", ls, gateway, side: "destination" },
     nexthop,
   ).map((one) => applyPortFilters(one.trace, ls, "to-lport", one.port, from));
-  const known =
-    (host && findBoundChassis(view, host.name)) ?? (target?.zone === zone ? target.chassis : undefined);
-  return (known === undefined ? listHostChassis(view, ls) : [known]).flatMap((chassis) =>
+  const bound = host && findBoundChassis(view, host.name);
+  const senders = target?.zone === zone ? target.hostChassis : undefined;
+  return (bound === undefined ? (senders ?? listHostChassis(view, ls)) : [bound]).flatMap((chassis) =>
     filtered.flatMap((left) => {
       const moved =
         chassis === null

@@ -52,8 +52,8 @@ export interface NetworkTarget {
   readonly router: LogicalRouter;
   /** null if the address is on no edge network of the router. */
   readonly network: EdgeNetwork | null;
-  /** The chassis of the host, if it is known from the request. */
-  readonly chassis?: Chassis | null;
+  /** For a reply, the chassis that can have sent its request. Absent if these are all chassis of the network. */
+  readonly hostChassis?: readonly (Chassis | null)[];
 }
 
 /** A policy that sets `pkt.mark`, and its relation to the traced packet. */

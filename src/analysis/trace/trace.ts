@@ -4,6 +4,7 @@ import type { DatabaseName, RowRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isSameAddress } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { DeploymentState, UnavailableDatabase } from "#deployment/state/deployment-state";
@@ -146,7 +147,8 @@ export function walkConnection(
   walk = walkPaths,
 ): ConnectionWalk {
   const requests = traceRequest(deployment, from, to, packet, lookups, walk);
-  const deliveries = listDistinctDeliveries(requests);
+  const bySameReply = groupDeliveries(requests);
+  const deliveries = [...bySameReply.keys()];
   const reply = reversePacket(packet);
   const walkReplies = () =>
     deliveries.length === 0
@@ -159,8 +161,8 @@ export function walkConnection(
           target: from.target ?? null,
           addressee: getAddressee(from),
         })
-      : deliveries.flatMap((request) =>
-          traceReplies(deployment, request, reply, locateClient(deployment, from, request), walk),
+      : [...bySameReply].flatMap(([request, group]) =>
+          traceReplies(deployment, request, reply, locateClient(deployment, from, group, requests), walk),
         );
   return { requests, deliveries, walkReplies };
 }
@@ -259,17 +261,27 @@ function traceReplies(
   return isDataWorse ? data : first;
 }
 
-/** Returns the network to which a reply must return, with the chassis that sent the request. */
+/**
+ * Returns the network to which a reply must return, with each chassis that has sent a request with this reply.
+ * @param answered the branches among `requests` that have the reply
+ */
 function locateClient(
   { loadedZones }: DeploymentState,
   { target }: TraceEndpoint,
-  { steps }: TraceState,
+  answered: readonly TraceState[],
+  requests: readonly TraceState[],
 ): NetworkTarget | null {
-  const [first] = steps;
-  if (target === undefined || first?.kind !== "port") return target ?? null;
-  const { zone, address, router, network } = target;
-  const chassis = loadedZones.get(zone)?.view.sbIndexes.chassisByName.get(first.chassis) ?? null;
-  return { zone, address, router, network, chassis };
+  const senders = listSenders(answered);
+  if (target === undefined || senders.length === listSenders(requests).length) return target ?? null;
+  const byName = loadedZones.get(target.zone)?.view.sbIndexes.chassisByName;
+  return { ...target, hostChassis: senders.map((name) => byName?.get(name) ?? null) };
+}
+
+/** Lists the names of the chassis on which some branches start. */
+function listSenders(branches: readonly TraceState[]): (string | null)[] {
+  return [
+    ...new Set(branches.flatMap(({ steps: [first] }) => (first?.kind === "port" ? first.chassis : []))),
+  ];
 }
 
 function traceFrom(
@@ -307,15 +319,12 @@ function traceFrom(
   return walk(deployment, updateTrace(trace, start), from.row);
 }
 
-/**
- * Lists the paths on which the request was delivered. If several paths would produce the same reply, only the
- * first is kept.
- */
-function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
+/** Groups the delivered branches of a request that produce the same reply. The key is the first branch of a group. */
+function groupDeliveries(trails: readonly TraceState[]): Map<TraceState, TraceState[]> {
   const found = new Map<string, TraceState[]>();
-  return trails.filter((trace) => {
+  return groupByKeys(trails, (trace) => {
     const { deliveredTo, packet, connections, isGuess } = trace;
-    if (deliveredTo === null) return false;
+    if (deliveredTo === null) return [];
     const key = [
       deliveredTo.uuid,
       trace.requestPort?.name,
@@ -331,9 +340,9 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
         isColocated(trace, "connection", location, other.connections[i]?.location ?? location),
       );
     const similar = getOrCreate(found, key, () => []);
-    if (similar.some(isSame)) return false;
-    similar.push(trace);
-    return true;
+    const first = similar.find(isSame);
+    if (first === undefined) similar.push(trace);
+    return [first ?? trace];
   });
 }
 
