@@ -3,10 +3,12 @@
 import { describeCronJob } from "#core/model/cron-job";
 import { findRoutersByStaticRoute, isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/next-hops";
+import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { findView, isLoaded, isPeer, listPeerZones } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer, listPeerZones } from "#deployment/state/deployment-state";
 import { usesIpsec } from "#deployment/tunnels";
 import type { StatusStage } from "../doctor/index.ts";
 
@@ -29,6 +31,7 @@ export function getZoneMode(deployment: DeploymentState, zone: ZoneState): ZoneM
 export function describeStage(deployment: DeploymentState, zone: ZoneState, stage: StatusStage): string {
   const { gatewayByZone, portByZone, routeByZone } = deployment.ic.icSbIndexes;
   const uuid = zone.row?._uuid ?? "";
+  const selection = getTenantSelection(deployment);
   switch (stage) {
     case "databases":
       return isPeer(zone) ? "NB and SB not configured" : "NB and SB reachable";
@@ -39,15 +42,18 @@ export function describeStage(deployment: DeploymentState, zone: ZoneState, stag
         formatCountedNoun(gatewayByZone.count(uuid), "gateway") +
         (isLoaded(zone) && usesIpsec(zone.view) ? " with IPsec" : "")
       );
-    case "ports":
-      return formatCountedNoun(portByZone.count(uuid), "port");
+    case "ports": {
+      const ports = portByZone
+        .find(uuid)
+        .filter((port) => !selection?.excludesPort(zone.name, port.logical_port));
+      return formatCountedNoun(ports.length, "port");
+    }
     case "routes": {
-      const learned = [...(findView(zone)?.nb.Logical_Router_Static_Route ?? [])].filter(
-        isLearnedRoute,
-      ).length;
-      const [advertised, manual] = [routeByZone.count(uuid), countStaticTransitRoutes(zone)];
+      const learned = listSelectedStaticRoutes(deployment, zone).filter(isLearnedRoute).length;
+      const routes = routeByZone.find(uuid).filter((route) => !selection?.excludesRoute(route));
+      const [advertised, manual] = [routes.length, countStaticTransitRoutes(deployment, zone)];
       if (manual > 0 && advertised + learned === 0) return formatCountedNoun(manual, "static route");
-      const aggregates = routeByZone.find(uuid).filter(isAggregateRoute).length;
+      const aggregates = routes.filter(isAggregateRoute).length;
       const including = aggregates === 0 ? "" : ` (${formatCountedNoun(aggregates, "aggregate")})`;
       const exchanged = `${formatCountedNoun(advertised, "route")} advertised${including}${isPeer(zone) ? "" : `, ${learned} learned`}`;
       return manual === 0 ? exchanged : `${exchanged}, ${manual} static`;
@@ -55,11 +61,22 @@ export function describeStage(deployment: DeploymentState, zone: ZoneState, stag
   }
 }
 
+/** Lists the learned and manual routes of a zone, except those of the tenants by tag that the scope excludes. */
+function listSelectedStaticRoutes(deployment: DeploymentState, zone: ZoneState): LogicalRouterStaticRoute[] {
+  if (!isLoaded(zone)) return [];
+  const routes = [...zone.view.nb.Logical_Router_Static_Route];
+  const selection = getTenantSelection(deployment);
+  if (selection === null) return routes;
+  return routes.filter((route) =>
+    findRoutersByStaticRoute(zone.view, route).some(({ name }) => !selection.excludesRouter(zone.name, name)),
+  );
+}
+
 /** @internal Counts a zone's manually configured routes that use another zone's transit port as the next hop. */
-export function countStaticTransitRoutes(zone: ZoneState): number {
+export function countStaticTransitRoutes(deployment: DeploymentState, zone: ZoneState): number {
   if (!isLoaded(zone)) return 0;
   const { view } = zone;
-  const routes = [...view.nb.Logical_Router_Static_Route].filter((route) => !isLearnedRoute(route));
+  const routes = listSelectedStaticRoutes(deployment, zone).filter((route) => !isLearnedRoute(route));
   return routes.filter((route) =>
     findRoutersByStaticRoute(view, route).some((router) => {
       const hop = resolveRouteNexthop(view, router, route);

@@ -17,6 +17,7 @@ import { listGatewayDrains } from "#deployment/gateway-drains";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { RoutingDomain } from "#deployment/routing-domains";
 import { listRoutingDomains } from "#deployment/routing-domains";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
@@ -180,10 +181,16 @@ export function deriveStatus(
   const unreachable = [deployment.dumps.icNb, deployment.dumps.icSb].flatMap((dump) =>
     isDatabaseDump(dump) ? [] : [{ database: dump.database, remote: dump.remote, reason: dump.reason }],
   );
+  const selection = getTenantSelection(deployment);
+  const counts = {
+    transitSwitches: [...icNb.Transit_Switch].filter(({ name }) => !selection?.excludesTransit(name)).length,
+    transitRouters: [...icNb.Transit_Router].filter(({ name }) => !selection?.excludesTransit(name)).length,
+    routes: [...icSb.Route].filter((route) => !selection?.excludesRoute(route)).length,
+  };
   const transits = [
-    formatCountedNoun(icNb.Transit_Switch.size, "transit switch", "transit switches"),
-    formatCountedNoun(icNb.Transit_Router.size, "transit router"),
-    formatCountedNoun(icSb.Route.size, "route"),
+    formatCountedNoun(counts.transitSwitches, "transit switch", "transit switches"),
+    formatCountedNoun(counts.transitRouters, "transit router"),
+    formatCountedNoun(counts.routes, "route"),
   ];
   const icResults = [
     ...assessCauses(deployment, getFindings(null)),
@@ -235,9 +242,7 @@ export function deriveStatus(
     ic: {
       ...icHealth,
       ...(impact && { impact }),
-      transitSwitches: icNb.Transit_Switch.size,
-      transitRouters: icNb.Transit_Router.size,
-      routes: icSb.Route.size,
+      ...counts,
       nbIcCfg: deployment.ic.supports(SEQUENCE_NUMBERS_FEATURE)
         ? Number(icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0)
         : null,

@@ -49,7 +49,9 @@ export function buildTransits(deployment: DeploymentState, problemIndex: Problem
     ...[...icNb.Transit_Router].map(({ name }) => transitKey("router", name)),
     ...ports.keys(),
   ]);
-  return [...keys].map((key) => make(key.startsWith("s") ? "switch" : "router", key.slice(1)));
+  return [...keys]
+    .map((key) => make(key.startsWith("s") ? "switch" : "router", key.slice(1)))
+    .filter(({ name }) => !getTenantSelection(deployment)?.excludesTransit(name));
 }
 
 /**

@@ -3,13 +3,15 @@
  * share the switch's addresses and keys, so the results are filtered instead of the rows.
  */
 import { joinKey } from "#core/model/index";
+import type { Route } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
+import { resolveRegisteredPort } from "../resolved-ports.ts";
 import type { DomainDatapath, RoutingDomain } from "../routing-domains.ts";
 import { findRoutingDomain } from "../routing-domains.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import type { TagTenant } from "../tag-tenants.ts";
-import { findTagTenants } from "../tag-tenants.ts";
+import { findRouteTenant, findTagTenants } from "../tag-tenants.ts";
 import { findTenantDomain, includesTenant } from "../tenant-domains.ts";
 import { listSelectedMembers } from "./select-domains.ts";
 
@@ -17,6 +19,9 @@ import { listSelectedMembers } from "./select-domains.ts";
 export interface TenantSelection {
   readonly domains: readonly RoutingDomain[];
   excludesTenant(tenant: TagTenant): boolean;
+  /** Checks whether only other tenants use a transit switch or transit router. */
+  excludesTransit(name: string): boolean;
+  excludesRoute(route: Route): boolean;
   /** @param name the name of a logical router; null if it is unknown */
   excludesRouter(zone: string | null, name: string | null | undefined): boolean;
   /** @param name the name of a port on a transit switch, or of its router port */
@@ -38,6 +43,8 @@ export function getTenantSelection(deployment: DeploymentState): TenantSelection
 
 const selections = new WeakMap<DeploymentState, TenantSelection | null>();
 
+const listTransits = (domain: RoutingDomain) => [...domain.transitSwitches, ...domain.transitRouters];
+
 function selectTenants(deployment: DeploymentState, selector: DomainSelector): TenantSelection | null {
   const members = listSelectedMembers(deployment, selector);
   const domains = [...new Set(members.flatMap((member) => findTenantDomain(deployment, member) ?? []))];
@@ -48,21 +55,32 @@ function selectTenants(deployment: DeploymentState, selector: DomainSelector): T
   const getKey = ({ zone, name, uuid }: DomainDatapath) => joinKey(zone, name ?? uuid);
   const routers = new Set(whole.flatMap((domain) => domain.routers.map(getKey)));
   for (const router of domains.flatMap((domain) => domain.routers)) routers.delete(getKey(router));
+  const transits = new Set(whole.flatMap(listTransits));
+  for (const name of domains.flatMap(listTransits)) transits.delete(name);
+  const sharedPorts = whole
+    .flatMap(({ transitSwitches }) => transitSwitches)
+    .flatMap((name) => [...(findTagTenants(deployment, name)?.ports.values() ?? [])])
+    .filter(excludesTenant);
+  const privatePorts = [...deployment.ic.icSb.Port_Binding]
+    .map((binding) => resolveRegisteredPort(deployment, binding))
+    .filter(({ transit }) => transits.has(transit))
+    .map((port) => ({ ...port, zone: port.zone?.name ?? "" }));
   const ports = new Set(
-    whole
-      .flatMap(({ transitSwitches }) => transitSwitches)
-      .flatMap((name) => [...(findTagTenants(deployment, name)?.ports.values() ?? [])])
-      .filter(excludesTenant)
-      .flatMap(({ zone, name, routerPort }) => [
-        joinKey(zone, name),
-        joinKey(zone, routerPort?.name ?? name),
-      ]),
+    [...sharedPorts, ...privatePorts].flatMap(({ zone, name, routerPort }) => [
+      joinKey(zone, name),
+      joinKey(zone, routerPort?.name ?? name),
+    ]),
   );
   const excludesRouter: TenantSelection["excludesRouter"] = (zone, name) =>
     routers.has(joinKey(zone ?? "", name ?? ""));
   return {
     domains,
     excludesTenant,
+    excludesTransit: (name) => transits.has(name),
+    excludesRoute: (route) => {
+      const tenant = findRouteTenant(deployment, route);
+      return tenant === null ? transits.has(route.transit_switch) : excludesTenant(tenant);
+    },
     excludesRouter,
     excludesPaths: ({ sources, destinations }) =>
       [sources[0], destinations[0]].some((end) => end !== undefined && excludesRouter(end.zone, end.router)),

@@ -187,6 +187,21 @@ test("a port that allows a second tag brings both tenants into the scope of --ro
   });
 });
 
+test("status --router counts only the ports and routes of the router's tenant", async () => {
+  const summarize = (ports: string, routes: string, learned: number) => ({
+    text: expect.stringContaining(`${ports}, ${routes} advertised, ${learned} learned`),
+  });
+  const [own, all] = [summarize("1 port", "1 route", 1), summarize("3 ports", "3 routes", 3)];
+  expect(await readJson("status", "--router=az1/vpc-t1")).toMatchObject({
+    zones: [own, own],
+    ic: { routes: 2 },
+  });
+  expect(await readJson("status", "--switch=shared")).toMatchObject({ zones: [all, all], ic: { routes: 6 } });
+  expect(await readJson("status", "--router=az1/vpc-t1", selectOnlyAz1())).toMatchObject({
+    zones: [own, { text: expect.stringContaining("1 port, 1 route advertised") }],
+  });
+});
+
 test("a disabled port fails only its own tenant, and does not block another tenant's change", async () => {
   await disableTenant2("az1");
   const transits = expectStates("healthy", "healthy", "failed", "healthy");
@@ -277,6 +292,29 @@ test("export writes the learned tags, and apply and attach plan to change them",
   expect(await icctl("attach", "az1/vpc-t3", "shared", "--learn-tags=allow:t3")).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("comma-separated tags"),
+  });
+});
+
+test("--router omits a transit switch that only another tenant uses", async () => {
+  await sandbox.run("ovn-ic-nbctl", [
+    "create",
+    "Transit_Switch",
+    "name=private",
+    "other_config:subnet=169.254.201.0/24",
+  ]);
+  onTestFinished(async () => {
+    expect(await icctl("detach", "az1/vpc-t3", "private", "--yes")).toMatchObject({ status: 0 });
+    await sandbox.run("ovn-ic-nbctl", ["ts-del", "private"]);
+  });
+  await nbctl("az1", "wait-until Logical_Switch private");
+  expect(await icctl("attach", "az1/vpc-t3", "private", "--yes")).toMatchObject({ status: 0 });
+  for (const command of [["topology"], ["gateway", "list", "-v"]]) {
+    expect((await icctl(...command, "--router=az1/vpc-t1")).stdout).not.toContain("private");
+    expect((await icctl(...command, "--router=az1/vpc-t3")).stdout).toContain("private");
+  }
+  expect(await readJson("status", "--router=az1/vpc-t1")).toMatchObject({
+    zones: [{ text: expect.stringContaining("1 port, 1 route advertised") }, {}],
+    ic: { transitSwitches: 1, routes: 2 },
   });
 });
 

@@ -149,7 +149,8 @@ test("a local static route does not count as a transit route if another tenant's
       nexthop: "10.0.1.9",
     })
     .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["local"] });
-  const counts = [...new DeploymentState(fixture.dumps).zones.values()].map(countStaticTransitRoutes);
+  const deployment = new DeploymentState(fixture.dumps);
+  const counts = [...deployment.zones.values()].map((zone) => countStaticTransitRoutes(deployment, zone));
   expect(counts).toEqual([0, 0]);
 });
 
