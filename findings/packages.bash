@@ -1,7 +1,8 @@
-# Sourced by the findings. Unpacks pinned Debian 12 packages into a temporary directory that is removed on exit. Nothing is installed.
+# Sourced by the findings. Unpacks pinned Debian packages into a temporary directory that is removed on exit. Nothing is installed.
 #
-#   OVS, OVN        the versions
+#   OVS, OVN        the versions in Debian 12
 #   fetch NAME...   unpacks packages `NAME=VERSION`, and what their programs need; sets PATH and LD_LIBRARY_PATH
+#   fetch_trixie    unpacks OVN and Open vSwitch of Debian 13 instead, with their libraries; sets PATH
 #   serve DB SCHEMA starts an ovsdb-server on DB.sock; stopped when the script ends
 #   start_zone      starts NB, SB and ovn-northd; sets OVN_NB_DB and OVN_SB_DB
 #   start_chassis NAME  starts Open vSwitch with dummy devices, and an ovn-controller in that zone
@@ -10,8 +11,11 @@ set -euo pipefail
 
 OVS=3.1.0-2+deb12u1
 OVN=23.03.1-1~deb12u2
+TRIXIE_OVS=3.5.0-1+b1
+TRIXIE_OVN=25.03.0-1
 work=$(mktemp -d)
 pids=()
+export OVS_RUNDIR=$work OVN_RUNDIR=$work OVS_LOGDIR=$work OVN_LOGDIR=$work
 
 cleanup() {
   ((${#pids[@]} == 0)) || kill "${pids[@]}" 2>/dev/null || true
@@ -27,9 +31,28 @@ fetch() {
   for library in libunbound8 libxdp1 libbpf1 libnuma1; do set -- "$@" "$library"; done
   (cd "$work/deb" && apt-get -o APT::Sandbox::User=root download "$@" >/dev/null)
   for package in "$work"/deb/*.deb; do dpkg -x "$package" "$work/root"; done
-  export PATH="$work/root/usr/bin:$work/root/usr/sbin:$PATH"
+  export PATH="$work/root/usr/bin:$work/root/usr/sbin:$work/root/usr/lib/openvswitch-switch:$PATH"
   export LD_LIBRARY_PATH=$work/root/usr/lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH 2>/dev/null || echo x86_64-linux-gnu)
-  export OVS_RUNDIR=$work OVN_RUNDIR=$work OVS_LOGDIR=$work OVN_LOGDIR=$work
+}
+
+fetch_trixie() {
+  local apt=$work/apt package loader program
+  local options=(-qq -o "Dir::Etc::SourceList=$apt/sources.list" -o Dir::Etc::SourceParts=/dev/null -o "Dir::State=$apt"
+    -o Dir::State::Status=/dev/null -o "Dir::Cache=$apt" -o APT::Sandbox::User=root -o Acquire::Languages=none)
+  mkdir -p "$apt"/{lists,archives}/partial "$work/root" "$work/bin"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${DEBIAN_MIRROR:-http://deb.debian.org/debian} trixie main" \
+    >"$apt/sources.list"
+  apt-get "${options[@]}" update
+  apt-get "${options[@]}" install --download-only --no-install-recommends \
+    openvswitch-{common,switch}="$TRIXIE_OVS" ovn-{common,central,host}="$TRIXIE_OVN" >/dev/null
+  for package in "$apt"/archives/*.deb; do dpkg -x "$package" "$work/root"; done
+  # The programs need the C library of Debian 13, so each runs through that library's loader.
+  loader=$(echo "$work"/root/usr/lib/*-linux-gnu*/ld-linux*.so.*)
+  for program in "$work"/root/usr/{bin,sbin,lib/openvswitch-switch}/ov[ns]*; do
+    printf '#!/usr/bin/env bash\nexec %q --library-path %q %q "$@"\n' "$loader" "${loader%/*}" "$program" >"$work/bin/${program##*/}"
+  done
+  chmod +x "$work"/bin/*
+  export PATH="$work/bin:$PATH"
 }
 
 # Waits up to a minute for a command to succeed.
@@ -64,8 +87,7 @@ start_chassis() {
   serve db "$work/root/usr/share/openvswitch/vswitch.ovsschema"
   ovs-vsctl --no-wait init -- set Open_vSwitch . "external_ids:system-id=$1" "external_ids:ovn-remote=$OVN_SB_DB" \
     external_ids:ovn-encap-type=geneve external_ids:ovn-encap-ip=192.0.2.1
-  "$work/root/usr/lib/openvswitch-switch/ovs-vswitchd" --pidfile --enable-dummy=override --disable-system-route \
-    -vconsole:off >/dev/null 2>&1 &
+  ovs-vswitchd --pidfile --enable-dummy=override --disable-system-route -vconsole:off >/dev/null 2>&1 &
   pids+=($!)
   ovs-vsctl add-br br-int -- set Bridge br-int fail_mode=secure
   ovn-controller --pidfile -vconsole:off >/dev/null 2>&1 &
