@@ -62,28 +62,40 @@ function listDocumentedOptions(root: string): { table: string; key: string }[] {
   });
 }
 
-/** ovn-northd numbers the members of an ECMP group in the order of a hash table, which a recomputation can change. */
-function omitMemberNumber(flow: string): string {
-  return flow.includes("_ecmp") ? flow.replace(/(reg8\[16\.\.31\] ==) [1-9]\d*/, "$1 MEMBER") : flow;
+/**
+ * Lists the number and the action of an ECMP member separately, because ovn-northd can swap the numbers in an unchanged
+ * group (findings/ecmp-members-renumbered.sh). A lost number and a changed next hop remain differences.
+ */
+function splitEcmpMember(flow: string): string[] {
+  const unnumbered = flow.replace(/(lr_in_ip_routing_ecmp.*reg8\[16\.\.31\] ==) \d+/, "$1 MEMBER");
+  return unnumbered === flow ? [flow] : [unnumbered, flow.replace(/action=.*/, "action=MEMBER")];
+}
+
+/** Replaces the tunnel key of a flow's own output port, which ovn-northd allocates for each new binding. */
+function replaceOutportKey(flow: string, tunnelKeys: ReadonlyMap<string, string>): string {
+  const key = tunnelKeys.get(/outport == "(.*?)"/.exec(flow)?.[1] ?? "");
+  return key === undefined ? flow : flow.replace(`ecmp_reply_port = ${key};`, "ecmp_reply_port = OUTPORT;");
 }
 
 /** Returns each logical flow with the name of its datapath, and the multicast groups, which ARP requests use. */
 async function readFlows(lab: Lab): Promise<Set<string>> {
   await lab.waitForNorthd();
-  const sections = (await lab.query("az1.sb lflow-list")).split(/^Datapath: /m);
-  const flows = sections.flatMap((section) => {
-    const [header = "", ...lines] = section.trim().split("\n");
-    return lines.map((line) => `${header.split(" ")[0]} ${omitMemberNumber(line.trim())}`);
-  });
   const listRows = async (table: string, columns: string) =>
     (await lab.query(`az1.sb --format=csv --data=bare --no-headings --columns=${columns} list ${table}`))
       .trim()
       .split("\n")
       .map((line) => line.split(","));
-  // A binding can be recreated with another UUID.
-  const names = new Map(
-    (await listRows("Port_Binding", "_uuid,logical_port")).map(([id, name]) => [id, name]),
-  );
+  // A binding can be recreated with another UUID and tunnel key.
+  const bindings = await listRows("Port_Binding", "_uuid,logical_port,tunnel_key");
+  const names = new Map(bindings.map(([id, name]) => [id, name]));
+  const tunnelKeys = new Map(bindings.map(([, name = "", key = ""]) => [name, key]));
+  const sections = (await lab.query("az1.sb lflow-list")).split(/^Datapath: /m);
+  const flows = sections.flatMap((section) => {
+    const [header = "", ...lines] = section.trim().split("\n");
+    return lines
+      .map((line) => `${header.split(" ")[0]} ${replaceOutportKey(line.trim(), tunnelKeys)}`)
+      .flatMap(splitEcmpMember);
+  });
   const members = (await listRows("Multicast_Group", "name,ports")).flatMap(([group, ports = ""]) =>
     (ports.match(/\S+/g) ?? []).map((id) => `${group} contains ${names.get(id)}`),
   );
@@ -158,6 +170,12 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
 
   test("the layout has flows for NAT and for a load balancer", () => {
     expect([...original].join("\n")).toMatch(/ct_lb_mark\(backends=.*ct_snat/s);
+  });
+
+  test("the original flows have two unnumbered ECMP members and no tunnel key", () => {
+    const flows = [...original];
+    expect(flows.filter((flow) => flow.includes("== MEMBER"))).toHaveLength(2);
+    expect(flows.filter((flow) => /ecmp_reply_port = \d/.test(flow))).toEqual([]);
   });
 
   test.each(Object.entries(SAMPLES))("%s changes no flow without evidence", async (name, { evidence }) => {
