@@ -13,6 +13,7 @@ import type { DeploymentState } from "../state/deployment-state.ts";
 import type { TagTenant } from "../tag-tenants.ts";
 import { findRouteTenant, findTagTenants } from "../tag-tenants.ts";
 import { findTenantDomain, includesTenant } from "../tenant-domains.ts";
+import { listTransits } from "../tenant-transits.ts";
 import { listSelectedMembers } from "./select-domains.ts";
 
 /** The tenants of the selected routers, and the tenants with which these routers exchange routes. */
@@ -42,8 +43,6 @@ export function getTenantSelection(deployment: DeploymentState): TenantSelection
 }
 
 const selections = new WeakMap<DeploymentState, TenantSelection | null>();
-
-const listTransits = (domain: RoutingDomain) => [...domain.transitSwitches, ...domain.transitRouters];
 
 function selectTenants(deployment: DeploymentState, selector: DomainSelector): TenantSelection | null {
   const members = listSelectedMembers(deployment, selector);
