@@ -10,23 +10,20 @@ export interface SelectionOptions extends ScopeOptions {
   readonly from?: readonly string[] | undefined;
 }
 
-const listSelectedNames = (options: SelectionOptions) => [
-  ...(options.switch ?? []),
-  ...(options.router ?? []),
-];
-
 /** Checks whether the options select routing domains. */
 export function hasSelection(options: SelectionOptions): boolean {
-  return listSelectedNames(options).length > 0;
+  return [...(options.switch ?? []), ...(options.router ?? [])].length > 0;
 }
 
 /** Returns the sentence that follows a verdict about selected routing domains, or no sentence for a whole deployment. */
 export function describeSelection(options: SelectionOptions): string[] {
-  const names = listSelectedNames(options);
-  if (names.length === 0) return [];
-  return [
-    `Checked only the routing ${names.length === 1 ? "domain" : "domains"} of ${toPrintable(formatNameList(names))}.`,
-  ];
+  const describe = (noun: string, names: readonly string[] = []) =>
+    names.length === 0
+      ? []
+      : `the ${noun}${names.length === 1 ? "" : "s"} of ${toPrintable(formatNameList(names))}`;
+  // A router can select less than its routing domain, which it may share with other tenants.
+  const parts = [describe("routing domain", options.switch), describe("tenant", options.router)].flat();
+  return parts.length === 0 ? [] : [`Checked only ${parts.join(" and ")}.`];
 }
 
 /**
