@@ -111,10 +111,9 @@ export function startWalk(
 }
 
 /** Lists the chassis on which a packet can start. They differ only if `origin` is the UUID of a switch. */
-export function listSenderChassis(
-  { zone: { view }, chassis }: TraceState,
-  origin: string,
-): readonly (Chassis | null)[] {
+export function listSenderChassis(trace: TraceState, origin: string): readonly (Chassis | null)[] {
+  const { chassis } = trace;
+  const { view } = trace.zone;
   const ls = chassis === null ? view.nb.Logical_Switch.get(origin) : undefined;
   return ls === undefined ? [chassis] : listHostChassis(view, ls);
 }
