@@ -36,12 +36,14 @@ fetch() {
 }
 
 fetch_trixie() {
-  local apt=$work/apt package loader program
+  local apt=$work/apt mirror package loader program
   local options=(-qq -o "Dir::Etc::SourceList=$apt/sources.list" -o Dir::Etc::SourceParts=/dev/null -o "Dir::State=$apt"
     -o Dir::State::Status=/dev/null -o "Dir::Cache=$apt" -o APT::Sandbox::User=root -o Acquire::Languages=none)
   mkdir -p "$apt"/{lists,archives}/partial "$work/root" "$work/bin"
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${DEBIAN_MIRROR:-http://deb.debian.org/debian} trixie main" \
-    >"$apt/sources.list"
+  # Like `fetch`, this uses the mirror for which apt has package lists.
+  mirror=${DEBIAN_MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)}
+  : "${mirror:?apt has no package lists from a Debian mirror; run apt-get update, or set DEBIAN_MIRROR}"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >"$apt/sources.list"
   apt-get "${options[@]}" update
   apt-get "${options[@]}" install --download-only --no-install-recommends \
     openvswitch-{common,switch}="$TRIXIE_OVS" ovn-{common,central,host}="$TRIXIE_OVN" >/dev/null
