@@ -44,7 +44,7 @@ const TOO_SLOW = [
   "test/unit/analysis/monitoring/incremental-health.test.ts",
   "test/unit/analysis/reachability/every-pair.test.ts",
   "test/unit/analysis/reachability/gateway-moves.test.ts",
-  "test/unit/analysis/reachability/legs.test.ts",
+  "test/unit/analysis/reachability/meshes.test.ts",
   "test/unit/analysis/reachability/traffic-classes.test.ts",
   "test/unit/deployment/scope/select-domains.test.ts",
 ];

@@ -76,7 +76,7 @@ export function traceRequiredTraffic(
         direction === "request"
           ? findOtherRouter(path, destination, serverRouters)
           : findOtherRouter(path, source, clientRouters);
-      const result = runProbe(from.domain.deployment, source, destination, probe, lookups, { checkEnd });
+      const result = runProbe(from.domain.deployment, source, destination, probe, lookups, checkEnd);
       return judgeRequiredRequest(result);
     },
   );

@@ -5,7 +5,7 @@ import type { TraceStep } from "../trace/index.ts";
 import type { PathCrossing } from "./paths.ts";
 
 /** A crossing with a key that identifies it. */
-export type KeyedCrossing = readonly [key: string, crossing: PathCrossing];
+type KeyedCrossing = readonly [key: string, crossing: PathCrossing];
 
 export function listCrossings(steps: readonly TraceStep[]): KeyedCrossing[] {
   return steps.flatMap((step, i): KeyedCrossing[] => {

@@ -18,7 +18,6 @@ import type { EndGroup, PathRouter } from "./end-groups.ts";
 import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
 import type { GatewayMove } from "./gateway-moves.ts";
 import { isBehindGateway } from "./hosts.ts";
-import { LegCache } from "./leg-cache.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isSource } from "./networks.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
@@ -113,11 +112,10 @@ function* probeDomains(
   const pairs: ProbedPair[] = [];
   for (const [family, groups] of groupByKeys(listEndGroups(domains), ({ family }) => [family])) {
     let classifier = new TrafficClassifier(family);
-    const legs = new LegCache();
     // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
     const sorted = groups.toSorted((a, b) => compareNetworks(a.networks[0], b.networks[0]));
     for (const from of groups.filter((from) => from.states.some((state) => state && isSource(state)))) {
-      const stopped = new StoppedPairs((probe) => traceInStates(probe, states, legs));
+      const stopped = new StoppedPairs((probe) => traceInStates(probe, states));
       const destinations = sorted
         .filter((to) => areTenantsLinked(from, to))
         .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
@@ -125,7 +123,7 @@ function* probeDomains(
       for (const to of destinations) {
         if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
         if (stopped.addDestination(classifier, to)) continue;
-        const pair = probePair(classifier, { transits: listPathTransits(from, to), from, to }, states, legs);
+        const pair = probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
         pairs.push(stopped.addPair(pair));
         yield;
       }
@@ -162,11 +160,10 @@ export function probePair(
   classifier: TrafficClassifier,
   { transits, from, to }: Pick<ProbedPair, "transits" | "from" | "to">,
   states: readonly IndexedState[],
-  legs?: LegCache,
 ): ProbedPair {
   const dependencies: ChassisDependency[][] = [];
   const classes = classifier.classify(from, to, (probe) => {
-    const traced = traceInStates(probe, states, legs);
+    const traced = traceInStates(probe, states);
     if (states.length === 1) dependencies.push(listChassisDependencies(traced.lookups[0]?.lookups ?? []));
     return traced;
   });
@@ -187,11 +184,7 @@ export function probePair(
 }
 
 /** Traces a request in each state. The result is null in a state that lacks its path. */
-export function traceInStates(
-  probe: Probe,
-  states: readonly IndexedState[],
-  legs?: LegCache,
-): TracedRequest<StateResults> {
+export function traceInStates(probe: Probe, states: readonly IndexedState[]): TracedRequest<StateResults> {
   const lookups: { domain: DomainState; lookups: Lookup[] }[] = [];
   const isChange = states.some(([i]) => i > 0);
   const result: (ProbeResult | null)[] = [];
@@ -204,7 +197,7 @@ export function traceInStates(
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
     const [source, destination] = ends;
-    const probed = runProbe(deployment, source, destination, probe, own.lookups, { legs });
+    const probed = runProbe(deployment, source, destination, probe, own.lookups);
     // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
     if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
     const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);

@@ -16,7 +16,6 @@ import { listCrossings } from "./crossings.ts";
 import type { Delivery } from "./deliveries.ts";
 import { DELIVERIES, findDelivery } from "./deliveries.ts";
 import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
-import type { LegCache } from "./leg-cache.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import { isConnected } from "./networks.ts";
 import type { PathCause, PathCrossing } from "./paths.ts";
@@ -75,15 +74,11 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
   return { verdict: "not-connected", cause: "shared-network", zone: null, text, trace: null };
 }
 
-interface ProbeOptions {
-  /** The legs that other probes have walked. Without them, the request and its replies are traced in full. */
-  readonly legs?: LegCache | undefined;
-  /**
-   * Returns a further cause that stops a branch. It is set for the traffic of an assertion, which must also pass the
-   * ACLs of each host.
-   */
-  readonly checkEnd?: (path: PacketPath, direction: "request" | "reply") => Omit<PathCause, "trace"> | null;
-}
+/**
+ * Returns a further cause that stops a branch. It is set for the traffic of an assertion, which must also pass the ACLs
+ * of each host.
+ */
+type EndCheck = (path: PacketPath, direction: "request" | "reply") => Omit<PathCause, "trace"> | null;
 
 /** @param lookups receives the lookups on which the result depends */
 export function runProbe(
@@ -92,23 +87,12 @@ export function runProbe(
   destination: LocatedNetwork,
   probe: Probe,
   lookups: Lookup[] = [],
-  { legs, checkEnd }: ProbeOptions = {},
+  checkEnd?: EndCheck,
 ): ProbeResult {
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return { ...createFailure(skipped), isStoppedAtSource: true };
   const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
-  if (legs !== undefined && checkEnd === undefined && destination.kind !== "service") {
-    const packet = {
-      source: probe.source,
-      destination: probe.destination,
-      service: probe.service,
-      isReply: false,
-    };
-    const crossings = legs.composeConnection(deployment, source.domain, from, to, packet, lookups);
-    if (crossings !== null)
-      return { works: true, delivery: "delivered", usesPeer: false, causes: [], crossings };
-  }
   const getArguments = () => formatTraceArguments(source, destination, probe);
   const assessRequest = memoizeByIdentity((path: PacketPath) => {
     const isTranslated = path.steps.some(isDestinationTranslation);
@@ -132,7 +116,7 @@ export function runProbe(
     to,
     probe.service,
     lookups,
-    (paths) => legs === undefined || !isStoppedEarly(paths),
+    (paths) => !isStoppedEarly(paths),
   );
   if (traced === null) return createFailure();
   // The route that a peer takes is inferred from the routers of the destination's zone.

@@ -141,7 +141,7 @@ export function findMarkingPolicy(
 }
 
 /** Lists the policies of a router that set `pkt.mark`. */
-export const listMarkingPolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+const listMarkingPolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   listPolicies(view, router).filter(setsPacketMark),
 );
 

@@ -28,11 +28,6 @@ export function getConnectionTable({ zone }: TraceState, owner: string, kind: "s
   return `${zone.name} ${owner} ${kind}`;
 }
 
-/** Lists the connections whose tables are in the current zone. */
-export function listZoneConnections({ connections, zone }: TraceState): TrackedConnection[] {
-  return connections.filter(({ table }) => table.startsWith(`${zone.name} `));
-}
-
 /** Finds the packet's connection on its current chassis, whether or not the packet is already translated. */
 export function findConnection(trace: TraceState, table: string): TrackedConnection | undefined {
   const { connections, packet } = trace;

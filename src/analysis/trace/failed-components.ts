@@ -51,13 +51,6 @@ export function listComponentObstacles(
   });
 }
 
-/** Checks whether `listComponentObstacles` can report a path that contains some steps. */
-export function usesFailedComponent(deployment: DeploymentState, steps: readonly TraceStep[]): boolean {
-  return getFailedComponents(deployment).some(
-    (one) => one.kind !== "controller" && findDependentStep(steps, one) >= 0,
-  );
-}
-
 /** Returns an obstacle if ovn-northd has failed in the zone where a path ends, so that a drop in NB may not be installed. */
 export function findOutdatedFlows(
   deployment: DeploymentState,

@@ -99,7 +99,7 @@ export const isOnTransitSwitchCached = memoizePerPass((view: ZoneView, port: Log
 );
 
 /** Checks whether a packet that a router sends through a port reaches neither another zone nor another router. */
-export function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null): boolean {
+function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null): boolean {
   // A route to a peer that does not exist can still be advertised, so its network remains the end of paths.
   if (port.peer !== null)
     return nexthop !== null && view.nbIndexes.routerPortByName.get(port.peer) === undefined;

@@ -46,7 +46,7 @@ import { checkSettings, reportUnsupported } from "./unsupported-settings.ts";
 import { crossTransitRouter } from "./zone-crossing.ts";
 
 /** The number of routers that a packet can traverse with the usual TTL of 64. */
-export const MAX_ROUTER_HOPS = 63;
+const MAX_ROUTER_HOPS = 63;
 
 export function traverseRouter(
   deployment: DeploymentState,
@@ -347,7 +347,7 @@ function checkBridgedRedirect(trace: TraceState, port: LogicalRouterPort, gatewa
   });
 }
 
-export function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {
+function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {
   return getRouterAddresses(view, router).has(formatAddress(address));
 }
 

@@ -100,9 +100,19 @@ export function tracePacket(
   if (pair === null) return null;
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
-  const { requests, deliveries, walkReplies } = walkConnection(deployment, from, to, packet, lookups);
+  const requests = traceRequest(deployment, from, to, packet, lookups);
+  const bySameReply = groupDeliveries(requests);
+  const deliveries = [...bySameReply.keys()];
   const forward = summarizeDirection(packet, buildPacketPaths(deployment, requests, from, to));
-  const back = needsReply(forward.paths) ? walkReplies() : [];
+  const reply = reversePacket(packet);
+  const isGuess = requests.some((request) => request.isGuess);
+  const traceBack = () =>
+    deliveries.length === 0
+      ? traceHypotheticalReply(deployment, from, to, { packet: reply, lookups, isGuess })
+      : [...bySameReply].flatMap(([request, group]) =>
+          traceReplies(deployment, request, reply, locateClient(deployment, from, group, requests)),
+        );
+  const back = needsReply(forward.paths) ? traceBack() : [];
   const backward = summarizeDirection(
     reversePacket(deliveries[0]?.packet ?? packet),
     buildPacketPaths(deployment, back, deliveries.length > 0 ? null : to, from),
@@ -126,45 +136,23 @@ export function tracePacket(
   };
 }
 
-/** The final states of the branches of a connection. */
-interface ConnectionWalk {
-  readonly requests: readonly TraceState[];
-  /** The requests that are delivered and need separate replies. */
-  readonly deliveries: readonly TraceState[];
-  readonly walkReplies: () => TraceState[];
-}
-
 /**
- * Follows a request, and its replies on demand.
- * @param walk follows one packet; `LegCache` substitutes cached legs
+ * Traces the reply that a request would get if it were delivered, so that the result also shows the faults on the
+ * return path.
  */
-export function walkConnection(
+function traceHypotheticalReply(
   deployment: DeploymentState,
   from: TraceEndpoint,
   to: TraceEndpoint,
-  packet: TracePacket,
-  lookups: Lookup[],
-  walk = walkPaths,
-): ConnectionWalk {
-  const requests = traceRequest(deployment, from, to, packet, lookups, walk);
-  const bySameReply = groupDeliveries(requests);
-  const deliveries = [...bySameReply.keys()];
-  const reply = reversePacket(packet);
-  const walkReplies = () =>
-    deliveries.length === 0
-      ? traceFrom(deployment, findOrigin(to, from), walk, {
-          packet: reply,
-          lookups,
-          isAnyHost: from.isAnyHost === true || to.isAnyHost === true,
-          isHypothetical: true,
-          isGuess: requests.some(({ isGuess }) => isGuess),
-          target: from.target ?? null,
-          addressee: getAddressee(from),
-        })
-      : [...bySameReply].flatMap(([request, group]) =>
-          traceReplies(deployment, request, reply, locateClient(deployment, from, group, requests), walk),
-        );
-  return { requests, deliveries, walkReplies };
+  start: Pick<TraceState, "packet" | "lookups" | "isGuess">,
+): TraceState[] {
+  return traceFrom(deployment, findOrigin(to, from), {
+    ...start,
+    isAnyHost: from.isAnyHost === true || to.isAnyHost === true,
+    isHypothetical: true,
+    target: from.target ?? null,
+    addressee: getAddressee(from),
+  });
 }
 
 /** Traces only a request, and returns the final state of each branch. The list is empty if the source has no location. */
@@ -174,9 +162,8 @@ export function traceRequest(
   to: TraceEndpoint,
   packet: TracePacket,
   lookups: Lookup[],
-  walk = walkPaths,
 ): TraceState[] {
-  return traceFrom(deployment, findOrigin(from, to), walk, {
+  return traceFrom(deployment, findOrigin(from, to), {
     packet,
     lookups,
     isAnyHost: from.isAnyHost === true || to.isAnyHost === true,
@@ -230,12 +217,11 @@ function traceReplies(
   request: TraceState,
   expected: TracePacket,
   target: NetworkTarget | null,
-  walk: typeof walkPaths,
 ): TraceState[] {
   const { zone, deliveredTo: row, chassis, connections, isGuess, isAnyHost, requestPort } = request;
   const packet = reversePacket(request.packet);
   const send = (canCreateConnection: boolean) =>
-    traceFrom(deployment, row && { zone: zone.name, row: findReceivingPeer(request) ?? row }, walk, {
+    traceFrom(deployment, row && { zone: zone.name, row: findReceivingPeer(request) ?? row }, {
       packet,
       lookups: request.lookups,
       requestSteps: request.steps,
@@ -287,7 +273,6 @@ function listSenders(branches: readonly TraceState[]): (string | null)[] {
 function traceFrom(
   deployment: DeploymentState,
   from: TraceOrigin | null,
-  walk: typeof walkPaths,
   start: Pick<TraceState, "packet" | "lookups"> & Partial<TraceState>,
 ): TraceState[] {
   const zone = deployment.zones.get(from?.zone);
@@ -316,7 +301,7 @@ function traceFrom(
     packet: start.packet,
     lookups: start.lookups,
   };
-  return walk(deployment, updateTrace(trace, start), from.row);
+  return walkPaths(deployment, updateTrace(trace, start), from.row);
 }
 
 /** Groups the delivered branches of a request that produce the same reply. The key is the first branch of a group. */

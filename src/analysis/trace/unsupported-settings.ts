@@ -61,11 +61,6 @@ const listSettings = memoizePerPass((view: ZoneView, table: string, contents: ob
   listUnsupportedSettings(table, contents).filter(({ isKnown }) => isKnown || isNewerThanTable(view)),
 );
 
-/** Checks whether `checkSettings` can report a row. */
-export function hasUnsupportedSettings(view: ZoneView, table: string, contents: object | undefined): boolean {
-  return contents !== undefined && listSettings(view, table, contents).length > 0;
-}
-
 /**
  * Checks the columns and options of an NB row on the packet's path.
  * @param contents the row that `row` refers to

@@ -9,7 +9,6 @@ import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model
 import type { Address } from "#core/net/prefix";
 import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import type { Chassis } from "#core/schema/sb";
 import { resolveNeighbor } from "#deployment/neighbors";
 import { findIncompleteLinkFault } from "#deployment/port-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -39,7 +38,7 @@ import { getPortMac } from "./zone-segments.ts";
  * The maximum number of paths to trace. A limit is needed because each router with ECMP routes multiplies the
  * number of paths.
  */
-export const MAX_PATHS = 500;
+const MAX_PATHS = 500;
 
 /**
  * Follows a packet along every possible path, and returns the final state of each path.
@@ -52,21 +51,15 @@ export function walkPaths(
 ): TraceState[] {
   const stages =
     "ports" in origin ? startFromPeer(deployment, trace, origin) : startWalk(deployment, trace, origin);
-  return followStages(deployment, stages, (stage) => isIsolated(stage.trace)).map((last) =>
-    leaveZone(last.trace, getDeliveryPort(last.trace)),
-  );
+  return followStages(deployment, stages).map((last) => leaveZone(last.trace, getDeliveryPort(last.trace)));
 }
 
-/** Runs the pipeline until each branch ends or reaches a stage that `isLast` selects, and returns these stages. */
-export function followStages(
-  deployment: DeploymentState,
-  first: readonly NextStage[],
-  isLast: (stage: NextStage) => boolean,
-): NextStage[] {
+/** Runs the pipeline until each branch ends, and returns the last stages. */
+function followStages(deployment: DeploymentState, first: readonly NextStage[]): NextStage[] {
   const ended: NextStage[] = [];
   const open = first.toReversed();
   for (let one = open.pop(); one !== undefined; one = open.pop()) {
-    if (one.to === "end" || isLast(one)) ended.push(one);
+    if (one.to === "end" || isIsolated(one.trace)) ended.push(one);
     else if (ended.length === MAX_PATHS) {
       const text = `more than ${MAX_PATHS} paths: the rest were not traced`;
       const cut = updateTrace(one.trace, { openSegment: null });
@@ -89,11 +82,7 @@ function getDeliveryPort({ deliveredTo }: TraceState): string | null {
 }
 
 /** Returns the first stages of a packet that a port, a switch or a router sends. */
-export function startWalk(
-  deployment: DeploymentState,
-  trace: TraceState,
-  { table, uuid }: RowRef,
-): NextStage[] {
+function startWalk(deployment: DeploymentState, trace: TraceState, { table, uuid }: RowRef): NextStage[] {
   const { nb, nbIndexes, sbIndexes } = trace.zone.view;
   const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
   if (port !== undefined) return startFromVm(deployment, trace, port);
@@ -110,20 +99,13 @@ export function startWalk(
   );
 }
 
-/** Lists the chassis on which a packet can start. They differ only if `origin` is the UUID of a switch. */
-export function listSenderChassis(trace: TraceState, origin: string): readonly (Chassis | null)[] {
-  const { chassis } = trace;
-  const { view } = trace.zone;
-  const ls = chassis === null ? view.nb.Logical_Switch.get(origin) : undefined;
-  return ls === undefined ? [chassis] : listHostChassis(view, ls);
-}
-
 /** Sends the packet from a host on a switch to its router, once from each class of chassis. */
 function startFromNetwork(trace: TraceState, ls: LogicalSwitch, gateway: LogicalRouterPort): NextStage[] {
-  const zone = trace.zone.name;
+  const { view, name: zone } = trace.zone;
   const [first] = gateway.networks.flatMap((text) => parseNexthop(text) ?? []);
   const nexthop = findPortAddressFor(gateway, trace.packet.source) ?? first;
-  return listSenderChassis(trace, ls._uuid).flatMap((chassis): NextStage[] => {
+  const hosts = trace.chassis === null ? listHostChassis(view, ls) : [trace.chassis];
+  return hosts.flatMap((chassis): NextStage[] => {
     const step = {
       kind: "port",
       zone,

@@ -1,14 +1,6 @@
-// Compares the probes that share their legs with full traces, in meshes in which single routers differ.
-import { expect, test, vi } from "vitest";
-import { groupDomains } from "#analysis/reachability/domains";
-import { listEndGroups } from "#analysis/reachability/end-groups";
-import { LegCache } from "#analysis/reachability/leg-cache";
-import { decodeAddress } from "#analysis/reachability/packets/encoding";
-import { traceInStates } from "#analysis/reachability/probed-paths";
-import type { Probe } from "#analysis/reachability/traffic-classes";
-import type { TraceService } from "#analysis/trace/index";
-import { formatAddress } from "#core/net/prefix";
-import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
+// Compares the analysis with a full trace of every pair, in meshes in which single routers differ.
+import { test } from "vitest";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { STOPPED } from "../doctor/deployment-fixture.ts";
@@ -24,11 +16,6 @@ interface Mesh {
 }
 
 const ROUTERS = [1, 2];
-const SERVICES: readonly (TraceService | null)[] = [
-  null,
-  { protocol: "tcp", port: 80 },
-  { protocol: "tcp", port: 81 },
-];
 
 /** Router I of zone N has the network 10.I.N.0/24. A route in `mesh` replaces the usual route to its prefix. */
 function buildMesh(mesh: Mesh): DeploymentState {
@@ -75,62 +62,6 @@ function addHypervisor(fixture: DeploymentFixture): DeploymentFixture {
     .set("az2.nb", "Logical_Switch", "r2-2-s0", { ports: ["r2-2-s0", "r2-2-s0-host", "vm"] });
 }
 
-/** Lists requests between two addresses of each network and all networks of the other zone. */
-function listProbes(deployment: DeploymentState): Probe[] {
-  const hosts = groupDomains([deployment])
-    .flatMap(listEndGroups)
-    .flatMap(({ ends }) => ends)
-    .flatMap((end) => {
-      const first = end.addresses[0]?.first ?? 0n;
-      return [first, (first | 255n) - 1n].map((value) => ({ end, address: decodeAddress(4, value) }));
-    });
-  return hosts.flatMap(({ end: from, address: source }) =>
-    hosts
-      .filter(({ end }) => end.network.zone !== from.network.zone)
-      .flatMap(({ end: to, address: destination }) =>
-        SERVICES.map((service) => ({ from, to, source, destination, service })),
-      ),
-  );
-}
-
-function describeProbe(deployment: DeploymentState, probe: Probe, legs?: LegCache): string {
-  const { result, lookups } = traceInStates(probe, [[0, deployment]], legs);
-  const recorded = lookups
-    .flatMap((state) => state.lookups)
-    .filter(({ packet }) => packet.isArp !== true)
-    .map(({ table, zone, packet }) => {
-      const ends = "from" in table ? [table.from, table.to] : [];
-      const subject =
-        "router" in table
-          ? table.router.name
-          : ends.map((end) => [end.chassis?.name, end.binding?.logical_port]);
-      return `${zone.name} ${table.kind} ${subject} ${formatAddress(packet.destination)} ${packet.isReply}`;
-    });
-  return JSON.stringify([
-    [probe.source, probe.destination].map(formatAddress),
-    probe.service,
-    result.map((one) => one && [one.works, one.delivery, one.usesPeer, one.causes, [...one.crossings]]),
-    [...new Set(recorded)].sort(),
-  ]);
-}
-
-/** Checks all probes against full traces, and returns the share of them that were composed from legs. */
-function compareProbes(deployment: DeploymentState): number {
-  const compose = vi.spyOn(LegCache.prototype, "composeConnection");
-  return withMemoization(deployment, () => {
-    const probes = listProbes(deployment);
-    const expected = probes.map((probe) => describeProbe(deployment, probe));
-    // The first packet of a class decides what is cached.
-    const [forward, backward] = [new LegCache(), new LegCache()];
-    expect(probes.map((probe) => describeProbe(deployment, probe, forward))).toEqual(expected);
-    const reversed = probes.toReversed().map((probe) => describeProbe(deployment, probe, backward));
-    expect(reversed.reverse()).toEqual(expected);
-    const composed = compose.mock.results.filter(({ value }) => value !== null).length;
-    compose.mockRestore();
-    return composed / (2 * probes.length);
-  });
-}
-
 test.for<[string, Mesh]>([
   ["no rules", {}],
   ["a stateful ACL", { "r2-2": { acls: [acl("to-lport", "ip", "allow-related")] } }],
@@ -161,13 +92,6 @@ test.for<[string, Mesh]>([
       "r2-1": { static_routes: [route("10.2.2.0/24", "169.254.2.2")] },
     },
   ],
-])("composes all paths of a mesh with %s", ([, mesh]) => {
-  const deployment = buildMesh(mesh);
-  expect(compareProbes(deployment)).toBe(1);
-  expectPathsOfEveryPair(deployment);
-});
-
-test.for<[string, Mesh]>([
   ["a route to a missing next hop", { "r1-1": { static_routes: [route("10.2.2.0/24", "169.254.2.9")] } }],
   ["a route to a VM", { "r1-1": { static_routes: [route("10.2.2.0/24", "10.1.1.10")] } }],
   [
@@ -313,7 +237,5 @@ test.for<[string, Mesh]>([
     },
   ],
 ])("a mesh with %s has the results of full traces", ([, mesh]) => {
-  const deployment = buildMesh(mesh);
-  expect(compareProbes(deployment)).toBeLessThan(1);
-  expectPathsOfEveryPair(deployment);
+  expectPathsOfEveryPair(buildMesh(mesh));
 });
