@@ -41,7 +41,7 @@ export interface ForbiddenTarget {
 /** The faults that can send a packet to another port than the trace assumes, and so past a later drop. */
 const MISDIRECTIONS: readonly FaultKind[] = ["wrong-mac-binding", "tunnel-key-mismatch", "duplicate-mac"];
 /** The obstacles with which a packet passes from OVN to a next hop. */
-const EXITS: readonly FaultKind[] = ["leaves-ovn", "neighbour-unknown"];
+const EXITS: readonly FaultKind[] = ["leaves-ovn", "neighbor-unknown"];
 
 /** @param branch the final state of the branch */
 export function judgeArrival(
@@ -86,7 +86,7 @@ export function recordAddressLookups(branch: TraceState, isAlias: boolean): void
   const isForOneHost =
     hop?.isOnLink === true &&
     (isAlias || isExternalPort(zone.view, hop.port)) &&
-    (deliveredTo?.table === "Logical_Switch_Port" || hasObstacle("no-neighbour"));
+    (deliveredTo?.table === "Logical_Switch_Port" || hasObstacle("no-neighbor"));
   if (isForRouter || isForOneHost) lookups.push({ table: { kind: "nexthop" }, zone, packet });
   if (hasObstacle("duplicate-address"))
     lookups.push({ table: { kind: "nexthop" }, zone, packet: reversePacket(packet) });

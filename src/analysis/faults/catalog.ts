@@ -247,7 +247,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     text: "The router has no route to the destination, or only a less specific route that leads elsewhere.",
     fix: null,
   },
-  "no-neighbour": {
+  "no-neighbor": {
     verdict: "broken",
     subject: "by-row",
     code: "IC0650",
@@ -327,7 +327,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
   "discard-route": { verdict: "blocked", text: "A route or an aggregate discards the packet." },
 
   // Limits of the analysis
-  "neighbour-unknown": { verdict: "unknown", text: "The databases do not show which port has the next hop." },
+  "neighbor-unknown": { verdict: "unknown", text: "The databases do not show which port has the next hop." },
   unsupported: {
     verdict: "unknown",
     text: "A setting is not simulated, so later obstacles are not certain.",

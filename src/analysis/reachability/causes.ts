@@ -169,7 +169,7 @@ function classifyObstacle(
         return classifyMissingRoute(obstacle.zone, row?.uuid, explanation, target);
       // The row is the router only if it has the route in another table than the one that the port uses.
       return row?.table === "Logical_Router" ? "not-connected" : "broken";
-    case "no-neighbour":
+    case "no-neighbor":
       return !isTranslated && obstacle.zone === target.zone && isOnlyAdvertised(target)
         ? "not-connected"
         : "broken";

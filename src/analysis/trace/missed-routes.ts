@@ -24,7 +24,7 @@ import type { TraceState } from "./trace-state.ts";
 export type RouterStep = Extract<TraceStep, { kind: "router" }>;
 
 /** The causes that leave open where a route was meant to lead. */
-const DEAD_END_CAUSES: readonly FaultKind[] = ["no-switch-port", "no-router", "no-neighbour"];
+const DEAD_END_CAUSES: readonly FaultKind[] = ["no-switch-port", "no-router", "no-neighbor"];
 
 /**
  * Returns the problems found on a completed path. If a less specific route or a policy diverted a packet that

@@ -470,7 +470,7 @@ function reportUnknownNeighbor(
     if (hidden !== undefined) {
       const text = `port ${hidden.port.name} of zone ${hidden.zone} is a VM port on transit switch ${hidden.transit}, and such ports are not copied to other zones`;
       return addObstacle(trace, {
-        cause: "no-neighbour",
+        cause: "no-neighbor",
         zone: hidden.zone,
         text,
         row: switchPortRef(hidden.port),
@@ -487,7 +487,7 @@ function reportUnknownNeighbor(
         findPortByAddress(deployment, TRANSIT_SWITCH_KEY.get(ls) ?? "", formatAddress(nexthop), undefined) !==
           undefined);
     return addObstacle(trace, {
-      cause: "no-neighbour",
+      cause: "no-neighbor",
       certain: !isPending,
       text: fact,
       ...subject,
@@ -495,7 +495,7 @@ function reportUnknownNeighbor(
     });
   }
   const text = `${fact}, but it may be reachable through port ${neighbor.via.name}`;
-  return addObstacle(trace, { cause: "neighbour-unknown", text, row, certain: false });
+  return addObstacle(trace, { cause: "neighbor-unknown", text, row, certain: false });
 }
 
 /**
@@ -504,7 +504,7 @@ function reportUnknownNeighbor(
  */
 function reportOwnNexthop(trace: TraceState, ls: LogicalSwitch, nexthop: Address): TraceState {
   const text = `next hop ${formatAddress(nexthop)} on switch ${ls.name} is an address of the sending router`;
-  return addObstacle(trace, { cause: "no-neighbour", text, ...findNexthopSubject(trace, ls, nexthop) });
+  return addObstacle(trace, { cause: "no-neighbor", text, ...findNexthopSubject(trace, ls, nexthop) });
 }
 
 /** Returns the rule that has chosen a next hop, with its fix, or else the switch that lacks the next hop. */

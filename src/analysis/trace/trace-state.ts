@@ -184,7 +184,7 @@ const ISOLATING_CAUSES: readonly FaultKind[] = [
   "port-security",
   "discard-route",
   "no-route",
-  "no-neighbour",
+  "no-neighbor",
   "no-router",
   "no-switch-port",
   "no-service",

@@ -58,7 +58,7 @@ export function meetsFailThreshold(severity: Severity, failOn: FailOnSeverity): 
 }
 
 /**
- * Writes to standard output without escaping, so that colours work. The caller must pass text from a database
+ * Writes to standard output without escaping, so that colors work. The caller must pass text from a database
  * through `toPrintable`.
  */
 export function print(text: string): boolean {

@@ -7,7 +7,7 @@ import { UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/index";
 import { groupByKeys } from "#core/util/group-by";
 import { ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
-import { selectPalette } from "../shared/colours.ts";
+import { selectPalette } from "../shared/colors.ts";
 import { formatHintLines } from "../shared/hints.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, print } from "../shared/output.ts";

@@ -8,7 +8,7 @@ import type { RowCounts, RowDescription } from "#core/sync/plan/index";
 import { countRows } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
-import type { TerminalPalette } from "../shared/colours.ts";
+import type { TerminalPalette } from "../shared/colors.ts";
 import { formatDatabaseDiffs, formatImpact, formatPlanSummary } from "../shared/format/plan.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { printError } from "../shared/output.ts";

@@ -151,10 +151,10 @@ function renderLegend({ lines, omitted }: Scene): HTMLElement {
   const items = Object.entries(LEGEND_LABELS).flatMap(([state, words]) => {
     const line = lines.find((one) => one.state === state);
     if (line === undefined) return [];
-    const { colour, width, dashes } = getLineStyle(line.state, palette);
+    const { color, width, dashes } = getLineStyle(line.state, palette);
     const path = s("path", {
       d: "M1 5H29",
-      stroke: colour,
+      stroke: color,
       "stroke-width": width,
       "stroke-dasharray": dashes.join(" "),
     });

@@ -108,12 +108,12 @@ function buildStylesheet(palette: Palette): StylesheetJson {
       },
     },
     ...LINK_STATES.map((state) => {
-      const { colour, width, dashes } = getLineStyle(state, palette);
+      const { color, width, dashes } = getLineStyle(state, palette);
       const style = {
         width,
-        "line-color": colour,
-        "source-arrow-color": colour,
-        "target-arrow-color": colour,
+        "line-color": color,
+        "source-arrow-color": color,
+        "target-arrow-color": color,
         ...(dashes.length === 0 ? {} : { "line-style": "dashed" as const, "line-dash-pattern": [...dashes] }),
       };
       return { selector: `.${state}`, style };

@@ -58,7 +58,7 @@ export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
 }
 
 export interface LineStyle {
-  readonly colour: string;
+  readonly color: string;
   readonly width: number;
   readonly dashes: readonly number[];
 }
@@ -72,14 +72,14 @@ export function getLineStyle(
   { faint, muted, accent, danger }: Palette,
 ): LineStyle {
   const styles: Readonly<Record<SceneEdge["state"], LineStyle>> = {
-    default: { colour: faint, width: 1.5, dashes: [] },
-    unbound: { colour: danger, width: 1.5, dashes: [2, 4] },
-    reachable: { colour: accent, width: 2.2, dashes: [] },
-    broken: { colour: danger, width: 1.8, dashes: [7, 5] },
-    blocked: { colour: muted, width: 1.8, dashes: [7, 5] },
-    unknown: { colour: muted, width: 1.5, dashes: [1, 5] },
-    added: { colour: accent, width: 2.5, dashes: [] },
-    removed: { colour: muted, width: 1.5, dashes: [7, 5] },
+    default: { color: faint, width: 1.5, dashes: [] },
+    unbound: { color: danger, width: 1.5, dashes: [2, 4] },
+    reachable: { color: accent, width: 2.2, dashes: [] },
+    broken: { color: danger, width: 1.8, dashes: [7, 5] },
+    blocked: { color: muted, width: 1.8, dashes: [7, 5] },
+    unknown: { color: muted, width: 1.5, dashes: [1, 5] },
+    added: { color: accent, width: 2.5, dashes: [] },
+    removed: { color: muted, width: 1.5, dashes: [7, 5] },
   };
   return styles[state];
 }

@@ -53,7 +53,7 @@ function renderBox(box: SceneBox, palette: Palette): SVGElement {
 
 function renderLine(line: SceneEdge, palette: Palette): SVGElement {
   const { start, end, controls } = computeCurve(line);
-  const { colour, width, dashes } = getLineStyle(line.state, palette);
+  const { color, width, dashes } = getLineStyle(line.state, palette);
   const [first, second] = controls;
   const middle = { x: (first.x + second.x) / 2, y: (first.y + second.y) / 2 };
   const d = `M${start.x} ${start.y}Q${first.x} ${first.y} ${middle.x} ${middle.y}Q${second.x} ${second.y} ${end.x} ${end.y}`;
@@ -62,9 +62,9 @@ function renderLine(line: SceneEdge, palette: Palette): SVGElement {
   return s(
     "g",
     {},
-    s("path", { d, fill: "none", stroke: colour, "stroke-width": width, "stroke-dasharray": dash }),
-    line.toRouter ? renderArrowhead(start.x, start.y, -side, colour) : null,
-    line.toTransit ? renderArrowhead(end.x, end.y, side, colour) : null,
+    s("path", { d, fill: "none", stroke: color, "stroke-width": width, "stroke-dasharray": dash }),
+    line.toRouter ? renderArrowhead(start.x, start.y, -side, color) : null,
+    line.toTransit ? renderArrowhead(end.x, end.y, side, color) : null,
   );
 }
 

@@ -2,7 +2,7 @@
  * The page's colors and font. They are needed for canvas and SVG output, where the page's CSS has no effect.
  */
 
-const COLOURS = [
+const COLORS = [
   "foreground",
   "muted",
   "faint",
@@ -15,9 +15,9 @@ const COLOURS = [
   "tint",
   "danger",
 ] as const;
-type Colour = (typeof COLOURS)[number];
+type Color = (typeof COLORS)[number];
 
-export interface Palette extends Readonly<Record<Colour, string>> {
+export interface Palette extends Readonly<Record<Color, string>> {
   readonly font: string;
 }
 
@@ -25,14 +25,14 @@ export interface Palette extends Readonly<Record<Colour, string>> {
 export function readPalette(): Palette {
   const probe = document.createElement("i");
   document.body.append(probe);
-  const resolveColour = (name: Colour) => {
+  const resolveColor = (name: Color) => {
     probe.style.color = `var(--${name})`;
     return getComputedStyle(probe).color;
   };
-  const colours = Object.fromEntries(COLOURS.map((name) => [name, resolveColour(name)]));
+  const colors = Object.fromEntries(COLORS.map((name) => [name, resolveColor(name)]));
   const font = getComputedStyle(probe).fontFamily;
   probe.remove();
-  return { ...(colours as Record<Colour, string>), font };
+  return { ...(colors as Record<Color, string>), font };
 }
 
 const context = document.createElement("canvas").getContext("2d");

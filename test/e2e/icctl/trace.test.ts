@@ -185,7 +185,7 @@ const TRACE_CASES: Readonly<Record<string, TraceCase>> = {
   "a next hop is outside the router's networks": {
     breakCommands: [["az1", "lr-route-add lr1 10.0.2.10/32 169.254.200.2 lr1-ts1"]],
     fixCommands: [["az1", "lr-route-del lr1 10.0.2.10/32"]],
-    causes: ["no-neighbour", undefined],
+    causes: ["no-neighbor", undefined],
   },
   "the remote zone has a stale MAC address for a router port": {
     asleep: "az1",

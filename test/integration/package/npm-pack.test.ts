@@ -195,7 +195,7 @@ describe("ovn-ic-tools", () => {
         "ovn-icctl monitor --help",
         "ovn-icctl status --help",
       ];
-      // Colours and wrapping need a terminal.
+      // Colors and wrapping need a terminal.
       const line = commands.map((command) => `node_modules/.bin/${command}`).join(" && ");
       await run("script", ["-qec", line, "/dev/null"], options);
 

@@ -222,17 +222,17 @@ test.each(["", "#/switch/backbone", "#/route/10.6.16.0%2F24"])(
 );
 
 test("follows the system color scheme until the user toggles it", async () => {
-  const colours = (page: Page) => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+  const colors = (page: Page) => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   const [light, dark] = [
     await openView("", { colorScheme: "light" }),
     await openView("", { colorScheme: "dark" }),
   ];
-  const [bright, dim] = [await colours(light), await colours(dark)];
+  const [bright, dim] = [await colors(light), await colors(dark)];
   expect(bright).not.toBe(dim);
   await light.getByRole("button", { name: "Toggle dark mode" }).click();
-  expect(await colours(light)).toBe(dim);
+  expect(await colors(light)).toBe(dim);
   await light.reload();
-  expect(await colours(light)).toBe(dim);
+  expect(await colors(light)).toBe(dim);
 });
 
 describe.each([360, 1280, 3840])("%i pixels wide", (width) => {

@@ -51,7 +51,7 @@ test("generates comments from the first paragraph of a description, or the first
     <table name="Cage" title="Cages">
       <p>Where animals &lt;live&gt;, fed by a <ref table="Keeper"/>.</p><p>More.</p>
       <group title="Options"><column name="options"><p>What else.</p></column>
-        <column name="options" key="colour" type='{"type": "string"}'>Its colour. Red, mostly.</column>
+        <column name="options" key="color" type='{"type": "string"}'>Its color. Red, mostly.</column>
       </group><column name="label"/>
     </table><table name="Animal"><group title="Names">Who they are.<column name="name">Its name.</column>
     </group></table></database>`,
@@ -64,7 +64,7 @@ test("generates comments from the first paragraph of a description, or the first
   ]);
   expect(stdout).toContain("    /** Where animals <live>, fed by a `Keeper`. */\n    Cage: {");
   expect(stdout).toContain(
-    "         * What else.\n         * - `colour`: Its colour.\n         */\n        options: {",
+    "         * What else.\n         * - `color`: Its color.\n         */\n        options: {",
   );
   expect(stdout).toContain("/** Where animals <live>, fed by a `Keeper`. */\nexport type Cage = ");
   expect(stdout).toContain("        /** Its name. */\n        name: ");

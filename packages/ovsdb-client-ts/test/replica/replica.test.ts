@@ -224,13 +224,13 @@ describe("indexes", () => {
     const table = replica.table("Cage");
     const byBoth = table.index(["label", "open"]);
     const byString = table.index(["strings"]);
-    const byColour = table.indexBy("colour", (cage) => cage.options.get("colour"));
+    const byColor = table.indexBy("color", (cage) => cage.options.get("color"));
     await transactExternally(
       insertCage({
         label: "x",
         open: true,
         strings: ["set", ["a", "b"]],
-        options: ["map", [["colour", "red"]]],
+        options: ["map", [["color", "red"]]],
       }),
       insertCage({ label: "x", open: true, strings: ["set", ["b", "c"]] }),
       insertCage({ label: "x", open: false }),
@@ -239,7 +239,7 @@ describe("indexes", () => {
     expect(byBoth.find("x", true)).toHaveLength(2);
     expect(byBoth.get("x", false)?.open).toBe(false);
     expect(byString.find("b")).toHaveLength(2);
-    expect(byColour.get("red")?.strings).toEqual(["a", "b"]);
+    expect(byColor.get("red")?.strings).toEqual(["a", "b"]);
     expect(table.index(["strings"])).toBe(byString);
     await transactExternally(
       {
@@ -254,7 +254,7 @@ describe("indexes", () => {
     expect([...byBoth.find("x", true)].map((cage) => cage.strings)).toEqual([["b", "c"]]);
     expect(byBoth.get("x", false)).toBeUndefined();
     expect(["a", "b", "c"].map((key) => byString.find(key).length)).toEqual([0, 1, 2]);
-    expect(byColour.get("red")).toBeUndefined();
+    expect(byColor.get("red")).toBeUndefined();
     expect(() => table.index(["label", "strings"])).toThrow(/set column strings can only be indexed alone/);
   });
 });

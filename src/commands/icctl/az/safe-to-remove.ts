@@ -1,4 +1,4 @@
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { shortenLines } from "#commands/shared/format/shorten";
 import { CommandError } from "#commands/shared/index";
 import { EXIT_STATUS, print, printJson } from "#commands/shared/output";

@@ -4,7 +4,7 @@ import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
 import type { DoctorCheck, DoctorReport } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, groupByCause } from "#analysis/doctor/index";
 import { deriveStatus } from "#analysis/status/status";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { CommandError } from "#commands/shared/index";
 import type { FailOnSeverity } from "#commands/shared/output";
 import {

@@ -10,7 +10,7 @@ import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { isShortCommand, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps";
 import type { DeploymentStatus } from "#analysis/status/status";
 import { summarizeFaults } from "#analysis/status/verdict";
-import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
+import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import {
   formatFitting,

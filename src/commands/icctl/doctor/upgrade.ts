@@ -2,7 +2,7 @@
 
 import { InvalidArgumentError } from "commander";
 import type { UpgradePlan, UpgradeStep } from "#analysis/compatibility/upgrade-plan";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { formatHintLines } from "#commands/shared/hints";
 import { toPrintable } from "#core/util/printable";
 import { formatFixLines } from "../shared/format/shell-command.ts";

@@ -1,5 +1,5 @@
 import type { GatewayList, ListedGateway, ListedTransitPort } from "#analysis/status/gateways";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { shortenList } from "#commands/shared/format/shorten";
 import { wrapText } from "#commands/shared/format/wrap";
 import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";

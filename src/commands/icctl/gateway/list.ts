@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { GatewayList } from "#analysis/status/gateways";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
 import { TRACE_TABLES } from "#analysis/trace/index";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { zoneOption } from "#commands/shared/names";
 import type { FailOnSeverity } from "#commands/shared/output";
 import { decideExitStatus, failOnOption, print, printJson, runSubcommand } from "#commands/shared/output";

@@ -1,4 +1,4 @@
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";
 import { formatHintLines } from "#commands/shared/hints";
 import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";

@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { extractTlsOptions } from "#commands/shared/connection-options";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError, writeEscaped } from "#commands/shared/index";

@@ -1,6 +1,6 @@
 // The output of `rbac enable` and `rbac disable`, whose plans consist of described steps instead of rows.
 
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { toProblemJson } from "#commands/shared/hints";
 import { CommandError } from "#commands/shared/index";
 import { EXIT_STATUS, print, printError, printJson } from "#commands/shared/output";

@@ -3,7 +3,7 @@ import { analyzeReachability, summarizeReachability } from "#analysis/reachabili
 import type { PathGroup } from "#analysis/reachability/paths";
 import { sortPathSets } from "#analysis/reachability/summary";
 import { listSelectedPaths } from "#analysis/status/attribution";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";

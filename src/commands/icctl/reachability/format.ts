@@ -10,7 +10,7 @@ import { describeCause, PATH_VERDICTS } from "#analysis/reachability/index";
 import type { PathGroup } from "#analysis/reachability/paths";
 import { countAllPaths } from "#analysis/reachability/summary";
 import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";
 import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { RouteExplanation, RouterSelector } from "#analysis/explain/index";
 import { explainRoute, requireRouterSelector } from "#analysis/explain/index";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { CommandError } from "#commands/shared/index";
 import type { FailOnSeverity } from "#commands/shared/output";
 import {

@@ -7,7 +7,7 @@ import type {
   RuleResult,
 } from "#analysis/explain/index";
 import { findNextFailedRule, listFailedRules } from "#analysis/explain/index";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { takeFitting } from "#commands/shared/format/shorten";
 import { formatShortTable, formatTextTable } from "#commands/shared/format/table";
 import { networkKey, normalizeRouteName } from "#core/model/index";

@@ -1,6 +1,6 @@
 import type { ListedRoute } from "#analysis/explain/index";
 import { ROUTE_STATES } from "#analysis/explain/index";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { formatShortTable } from "#commands/shared/format/table";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, compareAddresses, formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { RouteState } from "#analysis/explain/index";
 import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#analysis/explain/index";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { writeEscaped } from "#commands/shared/index";
 import { collectNames, zoneOption } from "#commands/shared/names";
 import type { FailOnSeverity } from "#commands/shared/output";

@@ -5,7 +5,7 @@ import { DOCTOR_CHECKS, getProblemState, groupByCause } from "#analysis/doctor/i
 import type { DeploymentStatus } from "#analysis/status/status";
 import { deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import type { FailOnSeverity } from "#commands/shared/output";
 import { decideExitStatus } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";

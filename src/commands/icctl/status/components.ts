@@ -1,7 +1,7 @@
 // The output of `status` about the liveness of each zone's processes.
 
 import type { ZoneStatus } from "#analysis/status/status";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import { formatTextTable } from "#commands/shared/format/table";
 import type { ComponentLiveness } from "#core/connection/component-liveness";

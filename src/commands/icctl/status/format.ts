@@ -8,7 +8,7 @@ import type {
 } from "#analysis/status/status";
 import { HEALTH_STATES } from "#analysis/status/status";
 import { listTenantFaults, summarizeFaults, summarizeStatus } from "#analysis/status/verdict";
-import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
+import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import type { LineLimit } from "#commands/shared/format/shorten";
 import {

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import { compareDeployments } from "#analysis/events/index";
 import type { Topology } from "#analysis/topology/index";
 import { buildTopology, filterTopology, overlayTopologies } from "#analysis/topology/index";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { CommandError } from "#commands/shared/index";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";

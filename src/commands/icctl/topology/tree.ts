@@ -1,6 +1,6 @@
 import type { Topology, TopologyPort, TransitDatapath } from "#analysis/topology/index";
 import { describeActiveGateway, describeStandbyGateways, NO_ACTIVE_GATEWAY } from "#analysis/topology/index";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { takeFitting } from "#commands/shared/format/shorten";
 import { measureColumns } from "#commands/shared/format/table";
 import { formatCountedNoun } from "#core/util/counted-noun";

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { TraceResult, TraceService } from "#analysis/trace/index";
 import { findTraceEndpoints, TRACE_TABLES, traceTraffic } from "#analysis/trace/index";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
 import type { FailOnSeverity } from "#commands/shared/output";

@@ -5,7 +5,7 @@ import type {
   TraceResult,
   TraceStep,
 } from "#analysis/trace/index";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import type { ChangeEvent } from "#analysis/events/index";
 import { buildChangeEvents, CHANGE_TABLES, ChangeTracker, compareDeployments } from "#analysis/events/index";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { getConnections } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";

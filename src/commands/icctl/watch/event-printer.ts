@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import type { ChangeEvent, ExplainedChange } from "#analysis/events/index";
 import { FlapDampener } from "#analysis/events/index";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { print } from "#commands/shared/output";
 import { parseSeconds } from "#commands/shared/seconds";

@@ -6,7 +6,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import { formatNameList } from "#core/util/summarize-names";
-import type { TerminalPalette } from "../colours.ts";
+import type { TerminalPalette } from "../colors.ts";
 import { shortenList } from "./shorten.ts";
 
 /** The changed rows of one database. */

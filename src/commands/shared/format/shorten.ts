@@ -1,6 +1,6 @@
 // Shortens the lists that grow with the number of tenants, so that the default output fits on a screen.
 
-import type { TerminalPalette } from "../colours.ts";
+import type { TerminalPalette } from "../colors.ts";
 
 /** The limits and the format of a list. */
 interface ShortListSpec<T> {

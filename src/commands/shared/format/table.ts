@@ -1,7 +1,7 @@
 import Table from "cli-table3";
 import { toPrintable } from "#core/util/printable";
-import type { TerminalPalette, TextStyle } from "../colours.ts";
-import { isPrintableAscii, PLAIN_PALETTE } from "../colours.ts";
+import type { TerminalPalette, TextStyle } from "../colors.ts";
+import { isPrintableAscii, PLAIN_PALETTE } from "../colors.ts";
 import type { LineLimit } from "./shorten.ts";
 import { splitAtLimit } from "./shorten.ts";
 
@@ -27,7 +27,7 @@ const CONTINUATION_INDENT = 4;
 /**
  * Formats a borderless table. Cells are escaped, and the last column wraps at the terminal width.
  *
- * @param styles the colour of each state label. Colours are not applied in the first and last columns.
+ * @param styles the color of each state label. Colors are not applied in the first and last columns.
  */
 export function formatTextTable(
   head: readonly string[],

@@ -9,7 +9,7 @@ import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
 
 /**
- * A colour sequence, a C1 control that clears the screen, bidirectional controls, a tab and non-Latin text.
+ * A color sequence, a C1 control that clears the screen, bidirectional controls, a tab and non-Latin text.
  */
 const NAME = "ts\u001b[31m\u009b2J\u200e\u200f\u061c\u202e\u2067\r\tä\u05d0\u{1f600}";
 const ESCAPED_NAME = "ts\\x1b[31m\\x9b2J\\u200e\\u200f\\u061c\\u202e\\u2067\\x0d\tä\u05d0\u{1f600}";

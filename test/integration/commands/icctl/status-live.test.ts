@@ -68,7 +68,7 @@ test("a terminal shows the progress of a read while a server hangs", async () =>
   expect(output).toContain(" s)\r\u001b[Kversion: 1");
 }, 30_000);
 
-test("terminal output is coloured, and control characters in names are escaped", async () => {
+test("terminal output is colored, and control characters in names are escaped", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"] });
   await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", 'name="a\\u001b[2Jz"']);
   const { stdout } = await runProgram(

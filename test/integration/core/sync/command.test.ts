@@ -159,7 +159,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     });
   });
 
-  it("uses colour on a terminal unless disabled", async () => {
+  it("uses color on a terminal unless disabled", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const onTerminal = async (env: NodeJS.ProcessEnv) => {
       const zone = sandbox.azs.get("az1");

@@ -5,7 +5,7 @@ import { explainRoute } from "#analysis/explain/index";
 import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#analysis/trace/index";
 import { formatRouteExplanation } from "#commands/icctl/route/format";
 import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanation";
-import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { readLabState } from "#test/harness/deployment/lab-state";
 import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
@@ -115,5 +115,5 @@ test("trace and doctor report the loss if a BGP route is also learned at the tra
   ];
   expect(
     trace?.forward.paths.flatMap(({ obstacles }) => obstacles.filter(({ certain }) => certain)),
-  ).toMatchObject([{ cause: "no-neighbour", fix: { argv } }]);
+  ).toMatchObject([{ cause: "no-neighbor", fix: { argv } }]);
 });

@@ -146,8 +146,8 @@ it("crosses a spine switch only from an interconnection gateway to a registered 
   });
   await expectFlow("vm1-2", "10.1.1.22");
   await expectFlow("vm2-1", "10.1.1.23");
-  await expectFlow("vm1-2", "10.1.1.23", ["request", "no-neighbour"]);
-  await expectFlow("direct", "10.1.1.12", ["reply", "no-neighbour"]);
+  await expectFlow("vm1-2", "10.1.1.23", ["request", "no-neighbor"]);
+  await expectFlow("direct", "10.1.1.12", ["reply", "no-neighbor"]);
   await withoutInterconnection("az1-gw2", async () => {
     await expectFlow("vm1-2", "10.1.1.22", ["request", "no-tunnel"]);
     await expectFlow("vm2-2", "10.1.1.12", ["reply", "no-tunnel"]);

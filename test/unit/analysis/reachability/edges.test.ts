@@ -27,10 +27,10 @@ const setPort =
 
 test.each<[string, string, Change]>([
   ["works", "reachable", (fixture) => fixture],
-  ["lists another address", "unknown neighbour-unknown", setPort("vm2", { addresses: [OTHER_ADDRESS] })],
+  ["lists another address", "unknown neighbor-unknown", setPort("vm2", { addresses: [OTHER_ADDRESS] })],
   [
     "may use only another address",
-    "broken no-neighbour",
+    "broken no-neighbor",
     setPort("vm2", { addresses: [OTHER_ADDRESS], port_security: [OTHER_ADDRESS] }),
   ],
   ["is disabled", "broken port-disabled", setPort("vm2", { enabled: false })],
@@ -63,12 +63,12 @@ test.each([
   ["a summary of its networks", "10.0.2.0/23", "not-connected"],
   ["one address", "172.16.0.9/32", "not-connected"],
 ])("a router's route via its own address for %s, %s, is %s", (_, prefix, expected) => {
-  expect(summarize(addOwnRoute(prefix), prefix)).toBe(`${expected} no-neighbour`);
+  expect(summarize(addOwnRoute(prefix), prefix)).toBe(`${expected} no-neighbor`);
 });
 
 test.each([
   ["10.0.2.10", "reachable"],
-  ["10.0.2.77", "broken no-neighbour"],
+  ["10.0.2.77", "broken no-neighbor"],
 ])("a VIP on an uplink with a host route and backend %s is %s", (backend, expected) => {
   const fixture = addOwnRoute("203.0.113.9/32")
     .add("az2.nb", "Load_Balancer", { name: "lb", vips: { "203.0.113.9:80": `${backend}:80` } })
@@ -93,7 +93,7 @@ test.each<[string, string, Record<string, unknown>]>([
 
 test.each([
   ["10.0.2.10", "reachable"],
-  ["10.0.2.77", "broken no-neighbour"],
+  ["10.0.2.77", "broken no-neighbor"],
   ["192.0.2.1", "broken no-route"],
 ])("a DNAT address for %s is %s", (address, expected) => {
   const fixture = createDeploymentWithVms()
@@ -131,7 +131,7 @@ test.each([
   "a VIP of %s %s that sends a remote host's traffic to a missing backend breaks the path",
   (table, owner, vips) => {
     const fixture = addLoadBalancer(createDeploymentWithVms(), table, owner, { vips });
-    expect(summarize(secureVmPorts(fixture), "10.0.2.0/24")).toBe("partly-broken no-neighbour");
+    expect(summarize(secureVmPorts(fixture), "10.0.2.0/24")).toBe("partly-broken no-neighbor");
   },
 );
 
@@ -354,7 +354,7 @@ test("a disabled port does not hide a wrong route behind it", () => {
     .set("az2.nb", "Logical_Switch_Port", "ts1-az2", { enabled: false });
   expect(summarize(secureVmPorts(fixture), ROUTED).split(" ").sort()).toEqual([
     "broken",
-    "no-neighbour",
+    "no-neighbor",
     "port-disabled",
   ]);
 });
@@ -406,8 +406,8 @@ test.each(["172.15.0.9/32", "172.17.0.9/32"])(
     const fixture = addRoutedNetworks(createDeploymentWithVms(), [host, ROUTED]);
     for (const prefix of [host, ROUTED])
       fixture.set("az2.nb", "Logical_Router_Static_Route", prefix, { nexthop: "10.0.2.1" });
-    expect(summarize(fixture, host)).toBe("not-connected no-neighbour");
-    expect(summarize(fixture, ROUTED)).toBe("broken no-neighbour");
+    expect(summarize(fixture, host)).toBe("not-connected no-neighbor");
+    expect(summarize(fixture, ROUTED)).toBe("broken no-neighbor");
   },
 );
 
@@ -417,7 +417,7 @@ test.each(["10.0.1.2", "10.0.1.77"])(
     const policy = { match: "ip4.dst == 10.0.1.0/24", action: "reroute", nexthops: [host] };
     const fixture = addPolicy(secureVmPorts(createDeploymentWithVms()), policy);
     for (const network of ["10.0.1.0/24", "10.0.2.0/24"])
-      expect(summarize(fixture, network)).toMatch(/broken no-neighbour$/);
+      expect(summarize(fixture, network)).toMatch(/broken no-neighbor$/);
   },
 );
 
@@ -426,13 +426,13 @@ test("overlapping policies with one priority and one missing next hop are each a
   const fixture = addPolicy(createDeploymentWithVms(), { ...policy, match: "ip4.dst == 10.0.2.0/24" })
     .add("az1.nb", "Logical_Router_Policy", { ...policy, _uuid: "narrow", match: "ip4.dst == 10.0.2.0/28" })
     .set("az1.nb", "Logical_Router", "lr1", { policies: ["policy", "narrow"] });
-  expect(summarize(fixture, "10.0.2.0/24")).toBe("broken no-neighbour no-neighbour");
+  expect(summarize(fixture, "10.0.2.0/24")).toBe("broken no-neighbor no-neighbor");
 });
 
 test.each([
   ["0", "reachable"],
   ["65535", "reachable"],
-  ["99999", "not-connected no-neighbour"],
+  ["99999", "not-connected no-neighbor"],
 ])("a UDP VIP with port %s is %s", (port, expected) => {
   const vips = { [`203.0.113.9:${port}`]: `10.0.2.10:${port}` };
   const fixture = addOwnRoute("203.0.113.9/32")
@@ -446,7 +446,7 @@ test("a network that is not advertised is broken if the static route to it has t
   const fixture = setRoutes(createDeploymentWithVms(), "keep", route)
     .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "own", ip_prefix: ROUTED, nexthop: "10.0.2.10" })
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "own"] });
-  expect(summarize(fixture, ROUTED)).toBe("broken no-neighbour");
+  expect(summarize(fixture, ROUTED)).toBe("broken no-neighbor");
 });
 
 test.each<[string, string, Record<string, unknown>[]]>([

@@ -111,10 +111,10 @@ describe.each(FILTERS)("%s rejects the route", (_, filter) => {
     ["a static route", "reachable", route(NETWORK, "169.254.100.2")],
     [
       "a local route to a next hop that a VM may have",
-      "unknown neighbour-unknown",
+      "unknown neighbor-unknown",
       route(NETWORK, "10.0.1.77"),
     ],
-    ["a static route to a missing next hop", "broken no-neighbour", route(NETWORK, "169.254.100.77")],
+    ["a static route to a missing next hop", "broken no-neighbor", route(NETWORK, "169.254.100.77")],
     [
       "a static route to a disabled network",
       "broken port-disabled",

@@ -86,7 +86,7 @@ const CASES: readonly [string, (fixture: DeploymentFixture) => DeploymentFixture
   [
     "a wrong route to a quarter of the network",
     (f) => setRoutes(f, "keep", { ip_prefix: "10.0.2.192/26", nexthop: "169.254.100.9" }),
-    "partly-broken no-neighbour",
+    "partly-broken no-neighbor",
   ],
   [
     "a discard route",
@@ -113,12 +113,12 @@ const CASES: readonly [string, (fixture: DeploymentFixture) => DeploymentFixture
     "blocked no-route",
   ],
   ["a policy that jumps to a chain", (f) => addPolicy(f, { match: "ip4", action: "jump" }), "unknown policy"],
-  ["a src-ip route and a shorter route", addSourceRoute("other", "10.0.0.0/16"), "broken no-neighbour"],
+  ["a src-ip route and a shorter route", addSourceRoute("other", "10.0.0.0/16"), "broken no-neighbor"],
   ["a src-ip route and a shorter route in kube-ovn", addSourceRoute("kube-ovn", "10.0.0.0/16"), "reachable"],
   [
     "a src-ip route and a default route in kube-ovn",
     addSourceRoute("kube-ovn", "0.0.0.0/0"),
-    "broken no-neighbour",
+    "broken no-neighbor",
   ],
   ["an option that OVN ignores", (f) => addUnlistedOption(f, "26.03.1"), "reachable"],
   ["an option that a newer OVN may read", addUnlistedOption, "unknown unsupported"],
@@ -134,7 +134,7 @@ const CASES: readonly [string, (fixture: DeploymentFixture) => DeploymentFixture
         match: "icmp4",
         action: "drop",
       }),
-    "broken no-neighbour policy",
+    "broken no-neighbor policy",
   ],
 ];
 
@@ -367,7 +367,7 @@ test.each([
 
 test("a setting that affects only replies does not hide the loss of the request", () => {
   const fixture = addWrongRoute(createDeploymentWithVms(), { ecmp_symmetric_reply: "true" });
-  expect(summarize(fixture)[FORWARD]).toBe("broken no-neighbour");
+  expect(summarize(fixture)[FORWARD]).toBe("broken no-neighbor");
 });
 
 test.each([

@@ -3,7 +3,7 @@ import { GatewayMove } from "#analysis/reachability/gateway-moves";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
 import { TRACE_TABLES } from "#analysis/trace/index";
 import { formatGatewayList } from "#commands/icctl/gateway/list-format";
-import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { PLAIN_PALETTE } from "#commands/shared/colors";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import {
   DeploymentState,

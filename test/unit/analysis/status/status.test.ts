@@ -8,7 +8,7 @@ import { countStaticTransitRoutes } from "#analysis/status/stages";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
 import { formatStatus } from "#commands/icctl/status/format";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { runSteps } from "#core/util/steps";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";

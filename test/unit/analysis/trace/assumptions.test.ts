@@ -71,8 +71,8 @@ test("a binding has no effect on an address that a remote port lists", () => {
 });
 
 test.each([
-  ["MAC_Binding", "unreachable no-neighbour"],
-  ["Static_MAC_Binding", "unknown neighbour-unknown?"],
+  ["MAC_Binding", "unreachable no-neighbor"],
+  ["Static_MAC_Binding", "unknown neighbor-unknown?"],
 ])("a next hop that only a %s has is %s", (table, verdict) => {
   const fixture = createDeploymentWithVms()
     .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { nexthop: "169.254.100.77" })
@@ -100,11 +100,11 @@ test.each([
 const VM_MAC = "aa:aa:aa:aa:02:10";
 
 test.each([
-  ["lists only a MAC", { addresses: [VM_MAC] }, "unknown neighbour-unknown?"],
-  ["has no port security", {}, "unknown neighbour-unknown?"],
-  ["may use its subnet", { port_security: [`${VM_MAC} 10.0.2.0/24`] }, "unknown neighbour-unknown?"],
-  ["may use only its own address", { port_security: [`${VM_MAC} 10.0.2.10`] }, "unreachable no-neighbour"],
-  ["is disabled", { enabled: false }, "unreachable no-neighbour"],
+  ["lists only a MAC", { addresses: [VM_MAC] }, "unknown neighbor-unknown?"],
+  ["has no port security", {}, "unknown neighbor-unknown?"],
+  ["may use its subnet", { port_security: [`${VM_MAC} 10.0.2.0/24`] }, "unknown neighbor-unknown?"],
+  ["may use only its own address", { port_security: [`${VM_MAC} 10.0.2.10`] }, "unreachable no-neighbor"],
+  ["is disabled", { enabled: false }, "unreachable no-neighbor"],
 ])("an unlisted address next to a VM that %s", (_, columns, verdict) => {
   const fixture = createDeploymentWithVms().set("az2.nb", "Logical_Switch_Port", "vm2", columns);
   expect(summarize(fixture, "10.0.2.77")[0]).toBe(verdict);

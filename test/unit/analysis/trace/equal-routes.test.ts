@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { explainRoute } from "#analysis/explain/index";
 import { formatRouteExplanation } from "#commands/icctl/route/format";
 import { formatTrace } from "#commands/icctl/trace/format";
-import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { createDeploymentWithVms, runTrace } from "./fixtures.ts";
 

@@ -1,7 +1,7 @@
 /** Trace verdicts for a two-zone fixture. test/e2e/icctl/trace.test.ts checks verdicts against real packets. */
 import { expect, test } from "vitest";
 import { formatTrace } from "#commands/icctl/trace/format";
-import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms, runTrace, secureVmPorts, summarizeVerdict } from "./fixtures.ts";
@@ -71,14 +71,14 @@ const CASES: readonly Case[] = [
   [
     "an unused next hop blocks the request",
     (fixture) => addRoutes(fixture, route("10.0.2.0/24", UNUSED_NEXTHOP)),
-    "unreachable no-neighbour",
+    "unreachable no-neighbor",
     REACHABLE,
   ],
   [
     "ECMP with one unused next hop is ambiguous",
     (fixture) =>
       addRoutes(fixture, route("10.0.2.0/24", VALID_NEXTHOP), route("10.0.2.0/24", UNUSED_NEXTHOP)),
-    "ambiguous - no-neighbour",
+    "ambiguous - no-neighbor",
     REACHABLE,
   ],
   [
@@ -287,7 +287,7 @@ const CASES: readonly Case[] = [
     "a reroute policy with an unused next hop blocks the request",
     (fixture) =>
       addPolicy(fixture, { match: "ip4.dst == 10.0.2.0/24", action: "reroute", nexthops: [UNUSED_NEXTHOP] }),
-    "unreachable no-neighbour",
+    "unreachable no-neighbor",
     REACHABLE,
   ],
   [
@@ -311,7 +311,7 @@ const CASES: readonly Case[] = [
   [
     "an unused destination address is unreachable",
     secureVmPorts,
-    "unreachable no-neighbour",
+    "unreachable no-neighbor",
     "unknown address-unknown?",
     "10.0.2.99",
   ],
@@ -347,7 +347,7 @@ test("suggests a new next hop for a static route with an unused one", () => {
     placeholders: ["ADDRESS"],
   });
   const [other] = runTrace(secureVmPorts(createDeploymentWithVms()).dumps, "vm1", "10.0.2.99").forward.paths;
-  expect(other?.obstacles[0]).toMatchObject({ cause: "no-neighbour" });
+  expect(other?.obstacles[0]).toMatchObject({ cause: "no-neighbor" });
   expect(other?.obstacles[0]?.fix?.argv).toEqual(["ovn-nbctl", "show", expect.any(String)]);
 });
 
@@ -452,7 +452,7 @@ test("traces one path per backend, only for the VIP's protocol and port", () => 
     })
     .set("az1.nb", "Logical_Switch", "ls1", { load_balancer: ["lb"] });
   const web = runTrace(fixture.dumps, "vm1", "192.0.2.1", { protocol: "tcp", port: 80 });
-  expect(summarizeVerdict(web.forward)).toBe("ambiguous - no-neighbour");
+  expect(summarizeVerdict(web.forward)).toBe("ambiguous - no-neighbor");
   expect(summarizeVerdict(runTrace(fixture.dumps, "vm1", "192.0.2.1").forward)).toBe("unreachable no-route");
 });
 

@@ -5,7 +5,7 @@ import type { DeploymentStatus, Health, TenantStatus, ZoneStatus } from "#analys
 import { computeStatus } from "#analysis/status/status";
 import { formatDiagnosis } from "#commands/icctl/doctor/format";
 import { formatStatus } from "#commands/icctl/status/format";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 

@@ -35,7 +35,7 @@ export const dynamicRouteOnTransitPort = defineCheck({
             `router ${router.name} has learned ${summarizeNames("route", prefixes)} from a routing protocol ` +
             `at transit port ${port.name}, which does not lead to next hop ${first.nexthop}`,
           rows: [routerPortRef(port)],
-          faults: [createFaultId("no-neighbour", name, port._uuid)],
+          faults: [createFaultId("no-neighbor", name, port._uuid)],
           fix: [disableDynamicLearningFix(zone, port)],
         };
       }

@@ -66,7 +66,7 @@ export const nexthopUnreachable = defineCheck({
           text: `router ${router.name} routes ${traffic}${more} via ${where}, but no port on the switch has that address`,
           rows,
           key: [rows, `via=${first.nexthop}`],
-          faults: rows.map(({ uuid }) => createFaultId("no-neighbour", zone, uuid)),
+          faults: rows.map(({ uuid }) => createFaultId("no-neighbor", zone, uuid)),
           fix: rows.map((row) =>
             row.table === "Logical_Router_Policy" ? showRowFix(zone, row) : changeNexthopFix(zone, row.uuid),
           ),

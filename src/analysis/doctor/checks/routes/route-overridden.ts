@@ -72,7 +72,7 @@ function describeSimilar(
     isShared: true,
     faults: [first, ...others].flatMap(({ row }) => [
       createFaultId("policy-diverts", zone.name, row.uuid),
-      createFaultId("no-neighbour", zone.name, row.uuid),
+      createFaultId("no-neighbor", zone.name, row.uuid),
     ]),
     fix: isLost ? suggestExemptions(zone, router, first, routes) : [],
   };

@@ -1,7 +1,7 @@
 // Text and JSON output for commands that modify databases.
 
 import { findIdentityCode } from "#analysis/doctor/index";
-import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
+import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import type { DatabaseDiff } from "#commands/shared/format/plan";
 import {
   formatDatabaseDiffs,

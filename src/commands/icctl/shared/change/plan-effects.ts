@@ -1,7 +1,7 @@
 // The effects of a plan on routing domains and paths.
 
 import { countAllPaths } from "#analysis/reachability/index";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { formatImpact, MAX_IMPACT_ITEMS } from "#commands/shared/format/plan";
 import { shortenLines, shortenList } from "#commands/shared/format/shorten";
 import { formatCountedNoun } from "#core/util/counted-noun";

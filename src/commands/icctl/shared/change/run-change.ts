@@ -1,6 +1,6 @@
 // Connects an operation of the core to the terminal: options, saved plans, output and exit status.
 
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { EXIT_STATUS, print, printError, printJson } from "#commands/shared/output";

@@ -1,6 +1,6 @@
 // Shows the progress of a change on the terminal, and asks for confirmation.
 
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 import { writeEscaped } from "#commands/shared/index";
 import { print, printError } from "#commands/shared/output";
 import { hideProgress, showProgress } from "#commands/shared/progress";

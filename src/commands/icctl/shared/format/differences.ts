@@ -1,5 +1,5 @@
 import type { ResourceDiff, ResourceKindName } from "#analysis/events/index";
-import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
+import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 
@@ -42,7 +42,7 @@ export function formatDifference({ kind, zone, change, resources }: ResourceDiff
   return `${zonePrefix}${many} ${change === "changed" ? "changed" : words[change]}`;
 }
 
-/** Returns the colour of added, changed or removed resources. */
+/** Returns the color of added, changed or removed resources. */
 export function getChangeStyle(
   { change }: Pick<ResourceDiff, "change">,
   palette: TerminalPalette,

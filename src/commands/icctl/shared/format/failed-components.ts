@@ -1,4 +1,4 @@
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";

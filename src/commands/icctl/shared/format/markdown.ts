@@ -1,6 +1,6 @@
 import type { MarkedToken, Token } from "marked";
 import { lexer } from "marked";
-import type { TerminalPalette } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { wrapText } from "#commands/shared/format/wrap";
 
 /**

@@ -1,6 +1,6 @@
 import type { PeerContact } from "#analysis/doctor/index";
-import type { TerminalPalette } from "#commands/shared/colours";
-import { PLAIN_PALETTE } from "#commands/shared/colours";
+import type { TerminalPalette } from "#commands/shared/colors";
+import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { nameZone } from "#deployment/state/deployment-state";

@@ -3,7 +3,7 @@ import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import type { DoctorProblem } from "#analysis/doctor/index";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { formatDiagnosis } from "#commands/icctl/doctor/format";
-import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colours";
+import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";

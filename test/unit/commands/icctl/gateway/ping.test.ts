@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatPingReport } from "#commands/icctl/gateway/ping-format";
-import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { PLAIN_PALETTE } from "#commands/shared/colors";
 import type { TunnelHostState } from "#ping/host-state";
 import type { TunnelPort } from "#ping/local-gateway";
 import type { PingMeasurement } from "#ping/measure";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { PathGroup } from "#analysis/reachability/index";
 import { summarizeReachability } from "#analysis/reachability/index";
 import { formatReachability } from "#commands/icctl/reachability/format";
-import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { PLAIN_PALETTE } from "#commands/shared/colors";
 
 const ZONES = Array.from({ length: 50 }, (_, i) => `az${i + 1}`);
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ListedRoute } from "#analysis/explain/index";
 import { formatRouteList, sortRoutes } from "#commands/icctl/route/list-format";
-import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { parsePrefixList } from "#core/net/prefix-list";
 
 const advertised = (prefix: string): ListedRoute => ({

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { renderMarkdown } from "#commands/icctl/shared/format/markdown";
-import { selectPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colors";
 
 const terminal = (columns: number) => selectPalette({ isTTY: true, columns }, { NO_COLOR: "1" });
 

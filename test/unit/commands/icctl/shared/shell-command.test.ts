@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { formatFixLines, formatTransaction } from "#commands/icctl/shared/format/shell-command";
-import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { PRINT_WORDS, readPrintedWords, SHELLS } from "#test/harness/programs/shell-words";
 
 describe.each(SHELLS)("%s", (shell) => {

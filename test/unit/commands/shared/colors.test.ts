@@ -1,25 +1,25 @@
 import { describe, expect, it } from "vitest";
-import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colours";
+import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";
 
 const terminal = (columns: number, env: NodeJS.ProcessEnv = { NO_COLOR: "1" }) =>
   selectPalette({ isTTY: true, columns }, env);
 
 describe("selectPalette", () => {
-  it("neither colours nor wraps a pipe", async () => {
+  it("neither colors nor wraps a pipe", async () => {
     expect(await selectPalette({ isTTY: false, columns: 5 }, {})).toBe(PLAIN_PALETTE);
   });
 
-  it.each([{ NO_COLOR: "1" }, { TERM: "dumb" }])("wraps without colours for %j", async (env) => {
+  it.each([{ NO_COLOR: "1" }, { TERM: "dumb" }])("wraps without colors for %j", async (env) => {
     const { heading, failed, wrap } = await terminal(8, env);
     expect(wrap(heading(failed("one two three")))).toBe("one two\nthree");
   });
 
-  it("colours states and changes on a terminal", async () => {
+  it("colors states and changes on a terminal", async () => {
     const palette = await terminal(80, { TERM: "xterm", NO_COLOR: "" });
-    const colours = ["\u001b[32mx\u001b[39m", "\u001b[33mx\u001b[39m", "\u001b[31mx\u001b[39m"];
-    expect([palette.healthy, palette.warning, palette.failed].map((style) => style("x"))).toEqual(colours);
-    expect([palette.insert, palette.update, palette.delete].map((style) => style("x"))).toEqual(colours);
+    const colors = ["\u001b[32mx\u001b[39m", "\u001b[33mx\u001b[39m", "\u001b[31mx\u001b[39m"];
+    expect([palette.healthy, palette.warning, palette.failed].map((style) => style("x"))).toEqual(colors);
+    expect([palette.insert, palette.update, palette.delete].map((style) => style("x"))).toEqual(colors);
   });
 
   it("assumes 80 columns if the terminal reports 0", async () => {
@@ -67,7 +67,7 @@ describe("formatTextTable", () => {
     );
   });
 
-  it("colours state labels without shifting columns", async () => {
+  it("colors state labels without shifting columns", async () => {
     const palette = await terminal(80, {});
     expect(formatTextTable(head, [["ok", "ok", "x"]], palette, new Map([["ok", palette.healthy]]))).toContain(
       "\nok    \u001b[32mok\u001b[39m     x\n",

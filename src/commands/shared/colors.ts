@@ -1,9 +1,9 @@
 import type { WriteStream } from "node:tty";
 
-/** A function that applies a colour to a string. */
+/** A function that applies a color to a string. */
 export type TextStyle = (text: string) => string;
 
-/** The colours and the layout of an output stream. */
+/** The colors and the layout of an output stream. */
 export interface TerminalPalette {
   readonly heading: TextStyle;
   readonly healthy: TextStyle;
@@ -23,7 +23,7 @@ export interface TerminalPalette {
 
 const plain = (text: string) => text;
 
-/** The palette for files and pipes: no colours and no wrapping. */
+/** The palette for files and pipes: no colors and no wrapping. */
 export const PLAIN_PALETTE: TerminalPalette = {
   heading: plain,
   healthy: plain,
@@ -47,8 +47,8 @@ export function isPrintableAscii(text: string): boolean {
 const DEFAULT_COLUMNS = 80;
 
 /**
- * Returns the palette for an output stream. Wrapping and colours are enabled only for terminals. `NO_COLOR`
- * (no-color.org) and `TERM=dumb` disable the colours.
+ * Returns the palette for an output stream. Wrapping and colors are enabled only for terminals. `NO_COLOR`
+ * (no-color.org) and `TERM=dumb` disable the colors.
  */
 export async function selectPalette(
   output: Partial<Pick<WriteStream, "isTTY" | "columns">>,
