@@ -20,7 +20,8 @@ import {
   findUpstreamProgram,
 } from "./ctl/scenarios.ts";
 import type { MetricRow } from "./sync/report.ts";
-import { formatTable, NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./sync/report.ts";
+import { formatTable } from "./sync/report.ts";
+import { NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./sync/variant-names.ts";
 
 const { words, schemas } = findUpstreamProgram("ovn-ic-nbctl");
 

@@ -8,9 +8,9 @@ import { programAt } from "../upstream.ts";
 import { readCpuTimeMs } from "./cpu.ts";
 import type { Servers } from "./databases.ts";
 import type { Dataset } from "./dataset.ts";
-import { NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./report.ts";
 import { StepTimeoutError } from "./row-counter.ts";
 import { RuntimeProbe } from "./runtime-probe.ts";
+import { NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./variant-names.ts";
 
 // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");

@@ -11,7 +11,7 @@ import type { ControllerVariant } from "./controller-process.ts";
 import type { Servers } from "./databases.ts";
 import type { Dataset } from "./dataset.ts";
 import { LOCAL_ZONE_NAME, makeUuid, remoteZoneName } from "./dataset.ts";
-import { RBAC_VARIANT_NAME } from "./report.ts";
+import { RBAC_VARIANT_NAME } from "./variant-names.ts";
 
 /** Returns two copies of a variant that use TLS for the IC databases. Only the first is restricted by RBAC. */
 export async function createRbacVariants(base: ControllerVariant): Promise<ControllerVariant[]> {

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { cpus, release } from "node:os";
 import type { Sample, SessionResult } from "./session.ts";
+import { isOwnVariant } from "./variant-names.ts";
 
 export interface MetricRow {
   readonly metric: string;
@@ -51,15 +52,6 @@ export function summarizeValues(values: readonly number[]): MetricSummary | null
 function ratio({ cells }: MetricRow, one: number, other: number): number | null {
   const [mine, theirs] = [cells[one], cells[other]];
   return mine == null || theirs == null ? null : mine.median / theirs.median;
-}
-
-/** The table headings for the two builds of this checkout. */
-export const [NODE_VARIANT_NAME, NATIVE_VARIANT_NAME] = ["Node.js", "executable"];
-/** The table heading for this checkout on a restricted listener. */
-export const RBAC_VARIANT_NAME = "RBAC";
-
-function isOwnVariant(name: string): boolean {
-  return name === NODE_VARIANT_NAME || name === NATIVE_VARIANT_NAME || name === RBAC_VARIANT_NAME;
 }
 
 /**
