@@ -60,6 +60,11 @@ export function assessCronJob(global: GlobalIds, now: number): CronJob | null {
   return { state: age > limit ? "overdue" : "on-time", ...record, ageSeconds };
 }
 
+/** Returns the seconds between two runs of a zone's cron job, or null if it has not stated a valid interval. */
+export function getCronIntervalSeconds(global: GlobalIds): number | null {
+  return parseSeconds(CRON_INTERVAL_KEY.get(global)) || null;
+}
+
 /**
  * Returns the values that record a successful run, or null if the existing record still covers it. A null
  * resolution removes the key.

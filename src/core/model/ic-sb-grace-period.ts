@@ -7,6 +7,7 @@
  * therefore prolong the period, but cannot shorten it.
  */
 import {
+  CONTROLLER_MODE_KEY,
   IC_SB_GRACE_PERIOD_KEY,
   IC_SB_INSTANCE_KEY,
   IC_SB_UUID_KEY,
@@ -15,8 +16,7 @@ import {
 } from "../schema/keys/index.ts";
 import { formatCountedNoun } from "../util/counted-noun.ts";
 import { formatNameList } from "../util/summarize-names.ts";
-import type { CronJob } from "./cron-job.ts";
-import { assessCronJob } from "./cron-job.ts";
+import { assessCronJob, getCronIntervalSeconds } from "./cron-job.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import { getIcDatabaseIdentity, isIcDatabaseReplaced } from "./ic-database-reset.ts";
 import { nbGlobalRef } from "./zone-options.ts";
@@ -70,7 +70,8 @@ export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: numb
   const uuids = [getIcDatabaseIdentity(view, "icNb").current, getIcDatabaseIdentity(view, "icSb").current];
   const databases = [...uuids, instance].map((uuid) => uuid ?? NO_UUID).join(" ");
   const job = assessCronJob(global, now);
-  const ownSeconds = isDaemon && job === null ? MIN_PERIOD_SECONDS : getJobPeriodSeconds(job, cause);
+  const interval = job?.intervalSeconds ?? null;
+  const ownSeconds = isDaemon && job === null ? MIN_PERIOD_SECONDS : getJobPeriodSeconds(interval, cause);
   const peerSeconds = isRecreated ? (PEER_GRACE_KEY.get(global) ?? 0) : 0;
   const seconds = Math.min(Math.max(ownSeconds, peerSeconds), MAX_PERIOD_SECONDS);
   // A start in the future means that the clock was set back.
@@ -98,8 +99,9 @@ export function findRunningGracePeriod(view: ZoneView, isDaemon = true): IcSbGra
 
 /** Returns the seconds for which other zones should keep this zone's rows, or null if the zone has no cron job. */
 export function getRequestedGraceSeconds(view: ZoneView): number | null {
-  const job = assessCronJob(view.nb.NB_Global.first(), Date.now());
-  return job === null ? null : getJobPeriodSeconds(job, "recreated");
+  const global = view.nb.NB_Global.first();
+  if (CONTROLLER_MODE_KEY.get(global) !== "cron") return null;
+  return getJobPeriodSeconds(getCronIntervalSeconds(global), "recreated");
 }
 
 /** Returns the longest period that another zone requests in IC-SB, in seconds, or null if there is no request. */
@@ -149,9 +151,8 @@ export function describeHeldRows(
   };
 }
 
-/** @param job null for a single run in a zone that has recorded no job */
-function getJobPeriodSeconds(job: CronJob | null, cause: IcSbGracePeriod["cause"]): number {
-  const interval = job?.intervalSeconds ?? null;
+/** @param interval the seconds between two runs; null if the zone has recorded no job or no valid interval */
+function getJobPeriodSeconds(interval: number | null, cause: IcSbGracePeriod["cause"]): number {
   const twoIntervals = interval === null ? DEFAULT_JOB_PERIOD_SECONDS : Math.ceil(2 * interval);
   // The other zones may run less often than this one. A restart gets no such allowance: it rarely loses rows, and
   // the period also delays real withdrawals.

@@ -107,6 +107,7 @@ export class Controller {
     this.scheduler = new Scheduler({
       ...options,
       sources: this.sources,
+      getWallTime: () => Date.now(),
       reconcilers: options.rules.reconcilers,
     });
     this.view = this.scheduler.view;

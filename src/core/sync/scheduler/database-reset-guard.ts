@@ -31,8 +31,9 @@ export class DatabaseResetGuard {
    * Checks whether an IC database has been reset. Returns true if writes are allowed.
    *
    * @param now monotonic time in milliseconds
+   * @param wallTime the same instant in milliseconds since the epoch, for the record of the period in NB
    */
-  mayWrite(now: number): boolean {
+  mayWrite(now: number, wallTime: number): boolean {
     const blocker = describeOrphans(this.#view);
     this.#isBlocked = blocker !== null;
     if (blocker !== null) {
@@ -41,7 +42,7 @@ export class DatabaseResetGuard {
       this.forgetPeriod();
       return false;
     }
-    this.#updatePeriod(now);
+    this.#updatePeriod(now, wallTime);
     this.#isHolding = now < (this.#end ?? now);
     return true;
   }
@@ -115,14 +116,13 @@ export class DatabaseResetGuard {
     this.#warn(describeHeldRows(this.#view, this.#period, rows));
   }
 
-  #updatePeriod(now: number): void {
-    const time = Date.now();
-    const found = findIcSbGracePeriod(this.#view, this.#view.mode === "daemon", time);
+  #updatePeriod(now: number, wallTime: number): void {
+    const found = findIcSbGracePeriod(this.#view, this.#view.mode === "daemon", wallTime);
     const known = this.#period;
     if (found === null) this.#period = null;
     else if (found.databases === known?.databases)
       this.#period = { ...known, seconds: Math.max(known.seconds, found.seconds) };
-    else this.#period = { ...found, hasStarted: true, monotonicStart: now - (time - found.start) };
+    else this.#period = { ...found, hasStarted: true, monotonicStart: now - (wallTime - found.start) };
   }
 
   /** The end of the grace period in monotonic time. */

@@ -63,6 +63,8 @@ export interface SchedulerOptions {
   readonly sources: ZoneSources;
   /** The reconcilers, in the order in which they are planned. */
   readonly reconcilers: readonly Reconciler[];
+  /** Returns milliseconds since the epoch, for times that are stored. All other times are monotonic. */
+  readonly getWallTime: () => number;
   readonly mode?: ReconcileContext["mode"];
   readonly warn?: (diagnostic: Diagnostic) => void;
   readonly explain?: (diagnostic: Diagnostic) => void;
@@ -273,7 +275,7 @@ export class Scheduler {
     return this.#view.passCache.run(() => {
       const expired = advanceGraceTimers(this.#view, this.#options.reconcilers, now);
       if (expired.length > 0) this.#enumerator.add(expired, MAX_ITEMS_PER_TICK);
-      if (!this.#resetGuard.mayWrite(now)) return [];
+      if (!this.#resetGuard.mayWrite(now, this.#options.getWallTime())) return [];
       const released = this.#resetGuard.release();
       if (released.length > 0) this.#enumerator.add(released, MAX_ITEMS_PER_TICK);
       this.#publishResetState();

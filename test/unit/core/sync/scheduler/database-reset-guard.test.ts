@@ -36,7 +36,12 @@ function setUp(more: FixtureRows["nb"] = {}, recordedUuids: object = {}) {
   const memoryZone = createZone(more, recordedUuids);
   const messages: string[] = [];
   const warn = ({ reason }: { reason: string }) => messages.push(reason);
-  const scheduler = new Scheduler({ sources: memoryZone.databases, reconcilers: RECONCILERS, warn });
+  const scheduler = new Scheduler({
+    sources: memoryZone.databases,
+    reconcilers: RECONCILERS,
+    warn,
+    getWallTime: () => Date.now(),
+  });
   scheduler.enqueueAll();
   scheduler.setEnabled(true);
   const deleted = (now: number) =>
@@ -128,6 +133,7 @@ class RestartedZone {
     setClock(seconds);
     const scheduler = new Scheduler({
       sources: this.#zone.databases,
+      getWallTime: () => Date.now(),
       reconcilers: CONTROLLER_RULES.reconcilers,
       mode,
       warn: ({ text }) => this.warnings.push(text),

@@ -28,7 +28,11 @@ class LearningZone {
   constructor(given: FixtureRows, reconciler: Reconciler) {
     this.memory = new MemoryZone(given);
     this.#converter = new OperationConverter(this.memory.databases);
-    this.scheduler = new Scheduler({ sources: this.memory.databases, reconcilers: [reconciler] });
+    this.scheduler = new Scheduler({
+      sources: this.memory.databases,
+      reconcilers: [reconciler],
+      getWallTime: () => 0,
+    });
     this.scheduler.enqueueAll();
     this.scheduler.setEnabled(true);
   }

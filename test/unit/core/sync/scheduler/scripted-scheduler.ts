@@ -53,6 +53,7 @@ export function useScheduler(
   sent = [];
   scheduler = new Scheduler({
     sources,
+    getWallTime: () => 0,
     reconcilers,
     onProblem: ({ item, text }) => reported.push(`${item.key}: ${text}`),
   });

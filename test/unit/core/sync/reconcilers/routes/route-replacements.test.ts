@@ -337,7 +337,11 @@ describe("a withdrawn route whose replacement is rejected", () => {
   /** Rejects every insertion, and returns the number of committed deletions before and after a change. */
   function countCommittedDeletions(reconciler: Reconciler, fixture: RouterFixture, change: Change): number[] {
     const zone = createZone(fixture);
-    const scheduler = new Scheduler({ sources: zone.databases, reconcilers: [reconciler] });
+    const scheduler = new Scheduler({
+      sources: zone.databases,
+      reconcilers: [reconciler],
+      getWallTime: () => 0,
+    });
     const run = (): number => {
       for (;;) {
         const [transaction] = scheduler.planNext(0);

@@ -80,7 +80,11 @@ class ScheduledZone extends MemoryZone {
 
   /** Replaces the scheduler, as a restart or a standby takeover does. */
   restart(): this {
-    this.scheduler = new Scheduler({ sources: this.databases, reconcilers: RECONCILERS });
+    this.scheduler = new Scheduler({
+      sources: this.databases,
+      reconcilers: RECONCILERS,
+      getWallTime: () => 0,
+    });
     this.scheduler.enqueueAll();
     this.scheduler.setEnabled(true);
     return this.advance(0);
