@@ -126,10 +126,10 @@ export class SandboxProcess {
   }
 
   async #waitUntilListening(path: string): Promise<void> {
-    const deadline = Date.now() + LISTEN_TIMEOUT_MS;
+    const deadline = performance.now() + LISTEN_TIMEOUT_MS;
     for (let pause = 2; !(await canConnect(path)); pause = Math.min(pause * 2, 20)) {
       if (!this.#up) throw this.errorWithLog("exited");
-      if (Date.now() > deadline) throw this.errorWithLog(`is not listening on ${path}`);
+      if (performance.now() > deadline) throw this.errorWithLog(`is not listening on ${path}`);
       await delay(pause);
     }
   }

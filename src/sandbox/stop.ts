@@ -37,8 +37,8 @@ async function terminateProcess(target: RecordedProcess): Promise<void> {
     if (!isProcessAlive(target)) return;
     sendSignal(target, signal);
     if (signal === "SIGTERM") sendSignal(target, "SIGCONT");
-    const deadline = Date.now() + timeoutMs;
-    while (isProcessAlive(target) && Date.now() < deadline) await delay(5);
+    const deadline = performance.now() + timeoutMs;
+    while (isProcessAlive(target) && performance.now() < deadline) await delay(5);
   }
   if (isProcessAlive(target))
     throw new SandboxError(`${target.name} (process ${target.pid}) is still running after SIGKILL`);

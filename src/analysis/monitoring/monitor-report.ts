@@ -8,7 +8,7 @@ export interface MonitorReport {
   readonly health: HealthSummary;
   /** False at the start, and after a database was lost or has returned, until all domains are evaluated. */
   readonly isComplete: boolean;
-  /** The results include all changes up to this time, in milliseconds since the epoch; 0 before the first analysis. */
-  readonly analyzedAt: number;
+  /** The results include all changes up to this time, in milliseconds on each clock; 0 before the first analysis. */
+  readonly analyzedAt: { readonly monotonic: number; readonly epoch: number };
   readonly evaluations: number;
 }

@@ -20,8 +20,8 @@ export async function catchUp(
   servers: DatabaseServers,
   timeout: number,
 ): Promise<void> {
-  const deadline = Date.now() + timeout;
-  const remaining = () => ({ timeout: Math.max(1, deadline - Date.now()) });
+  const deadline = performance.now() + timeout;
+  const remaining = () => ({ timeout: Math.max(1, deadline - performance.now()) });
   let leaderIndex: Promise<number> | undefined;
   for (;;) {
     try {
@@ -35,9 +35,9 @@ export async function catchUp(
     } catch (error) {
       // The client reconnects after a leader change or a restart of the server.
       const isFinal = error instanceof TimeoutError || client.session.state === "closed";
-      if (!(error instanceof OvsdbError) || isFinal || Date.now() >= deadline) throw error;
+      if (!(error instanceof OvsdbError) || isFinal || performance.now() >= deadline) throw error;
     }
-    if (Date.now() >= deadline) throw new TimeoutError("the server lags behind the cluster's leader");
+    if (performance.now() >= deadline) throw new TimeoutError("the server lags behind the cluster's leader");
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
 }

@@ -60,20 +60,19 @@ export class DeploymentWatcher {
 
   /** Resolves when all configured databases are loaded, or after the timeout. */
   async ready(signal: AbortSignal): Promise<void> {
-    const start = Date.now();
+    const start = performance.now();
     const isAwaited = ({ isConfigured, unavailableReason, connectionError }: MonitoredDatabase) =>
       isConfigured &&
       unavailableReason !== null &&
-      Date.now() < start + INITIAL_LOAD_TIMEOUT_MS[connectionError === null ? "pending" : "failed"];
+      performance.now() < start + INITIAL_LOAD_TIMEOUT_MS[connectionError === null ? "pending" : "failed"];
     while (!signal.aborted && this.replicas.databases.some(isAwaited))
-      await this.next(Date.now() + BATCH_WINDOW_MS, signal);
+      await this.next(performance.now() + BATCH_WINDOW_MS, signal);
   }
 
   /**
    * Waits for a change, and returns the batch that contains it.
    *
-   * @param deadline the time at which to stop waiting and return an empty batch, in milliseconds since the
-   * epoch
+   * @param deadline when to stop waiting and return an empty batch, on the clock of `performance.now`
    * @param windowMs how long to collect follow-up changes after the first one
    */
   async next(
@@ -81,7 +80,7 @@ export class DeploymentWatcher {
     signal: AbortSignal,
     windowMs = BATCH_WINDOW_MS,
   ): Promise<DeploymentChangeBatch> {
-    if (!this.#hasChanges) await this.#sleep(deadline - Date.now(), signal);
+    if (!this.#hasChanges) await this.#sleep(deadline - performance.now(), signal);
     if (this.#hasChanges) await interruptibleSleep(windowMs, signal);
     const batch = { at: new Date().toISOString(), touched: this.#touched, loaded: this.#loaded };
     this.#touched = new Map();

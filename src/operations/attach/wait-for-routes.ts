@@ -35,7 +35,7 @@ export async function waitForRoutes(
   transitSwitch: string,
   { maxExplanations, signal, onPending }: RouteWaitOptions,
 ): Promise<RouteWaitResult> {
-  const deadline = Date.now() + session.timeout;
+  const deadline = performance.now() + session.timeout;
   while (!signal.aborted) {
     const deployment = session.deployment();
     const routes = summarizeRoutes(deployment, from, transitSwitch);
@@ -52,7 +52,7 @@ export async function waitForRoutes(
         explanations: reported.slice(0, maxExplanations).map(explain),
       };
     }
-    if (Date.now() >= deadline) return { state: "timeout", pending: explain(pending) };
+    if (performance.now() >= deadline) return { state: "timeout", pending: explain(pending) };
     onPending(explain(pending));
     await session.watcher.next(deadline, signal);
   }

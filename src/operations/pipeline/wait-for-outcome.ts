@@ -112,7 +112,7 @@ async function omitRecoveredControllers(
   const deadline = Date.now() + session.pool.allowForDistance(CONTROLLER_START_WAIT_MS);
   let impaired = faults.filter(isImpaired);
   while (impaired.length > 0 && Date.now() < deadline && !signal.aborted) {
-    await session.watcher.next(Date.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
+    await session.watcher.next(performance.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
     const probed = await probeComponents(session, impaired, {
       timeout: session.pool.allowForDistance(STALL_PROBE_TIMEOUT_MS),
       signal,
@@ -214,7 +214,7 @@ async function waitForRows(
     } else if (isOver || !isWritten || !(mayBeReverted || mayBeClaimed)) {
       return finish(unclaimed.length > 0 ? "unverified" : "verified", unclaimed);
     }
-    await session.watcher.next(Date.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
+    await session.watcher.next(performance.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
   }
 }
 

@@ -77,8 +77,8 @@ const MAX_IMMEDIATE_RECONNECTS = 3;
  * The state machine that controls how a session reconnects.
  * @example
  *   const reconnect = new Reconnect({ queue });
- *   reconnect.enable(Date.now());
- *   if (reconnect.run(Date.now()) === "connect") reconnect.connecting(Date.now());
+ *   reconnect.enable(performance.now());
+ *   if (reconnect.run(performance.now()) === "connect") reconnect.connecting(performance.now());
  */
 export class Reconnect {
   readonly #minBackoffMs: number;

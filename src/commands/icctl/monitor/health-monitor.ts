@@ -127,7 +127,7 @@ export class HealthMonitor {
 
   #buildReport(deployment: DeploymentState): MonitorReport {
     const { health, isComplete, evaluations } = this.#incremental;
-    return { deployment, health, isComplete, analyzedAt: this.#analyzedAt.epoch, evaluations };
+    return { deployment, health, isComplete, analyzedAt: this.#analyzedAt, evaluations };
   }
 
   /** Avoids evaluating all domains again for each database that arrives. */

@@ -67,15 +67,15 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
       registerInfrastructureMetrics(series, read);
       registerTenantMetrics(series, read);
       series.gauge("ovn_ic_analysis_timestamp_seconds", [], () => [
-        [{}, Math.round(read().analyzedAt) / 1000],
+        [{}, Math.round(read().analyzedAt.epoch) / 1000],
       ]);
       series.gauge("ovn_ic_analysis_age_seconds", [], () => {
-        const { analyzedAt } = read();
-        return analyzedAt === 0 ? [] : [[{}, Math.max(0, Math.round(Date.now() - analyzedAt)) / 1000]];
+        const { monotonic } = read().analyzedAt;
+        return monotonic === 0 ? [] : [[{}, Math.round(performance.now() - monotonic) / 1000]];
       });
       series.counter("ovn_ic_analysis_evaluations_total", [], () => [[{}, read().evaluations]]);
     },
-    checkReadiness: () => (read().analyzedAt === 0 ? "the first analysis is not complete" : null),
+    checkReadiness: () => (read().analyzedAt.epoch === 0 ? "the first analysis is not complete" : null),
   };
 }
 
@@ -130,7 +130,7 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
   const ifEvaluated = <T>(samples: T[]) => {
     const { deployment, health, analyzedAt } = read();
     const hasIc = deployment.isAvailable("icNb") && deployment.isAvailable("icSb");
-    return analyzedAt > 0 && (hasIc || health.paths.length > 0) ? samples : [];
+    return analyzedAt.epoch > 0 && (hasIc || health.paths.length > 0) ? samples : [];
   };
   const listZones = () => [...read().deployment.zones.keys()];
   const canCountPaths = ({ deployment, health }: MonitorReport) =>

@@ -61,7 +61,7 @@ async function runWatch(options: WatchOptions): Promise<number> {
       if (!printer.printEvents(outages.poll(at, replicas.deployment())) || !printer.printStabilized(at))
         return EXIT_STATUS.ok;
       const deadline = Math.min(
-        Date.now() + IDLE_INTERVAL_MS,
+        performance.now() + IDLE_INTERVAL_MS,
         outages.nextDeadline,
         printer.nextStableAt ?? Number.POSITIVE_INFINITY,
       );

@@ -45,13 +45,14 @@ export class EventPrinter {
 
   /** Prints the events that match the filters. Returns false if stdout is closed. */
   printEvents(events: readonly ChangeEvent[]): boolean {
+    const now = performance.now();
     return events
       .flatMap((event) => this.filter.apply(event) ?? [])
-      .every((event) => (this.#options.json === true ? this.#printJson(event) : this.#printText(event)));
+      .every((event) => (this.#options.json === true ? this.#printJson(event) : this.#printText(event, now)));
   }
 
   /**
-   * The next time at which a flapping resource will be considered stable, in milliseconds since the epoch.
+   * The next time at which a flapping resource will be considered stable, on the clock of `performance.now`.
    * The value is null if no resource is flapping.
    */
   get nextStableAt(): number | null {
@@ -60,7 +61,7 @@ export class EventPrinter {
 
   /** Prints the current state of the resources that have stopped flapping. */
   printStabilized(at: string): boolean {
-    const stabilized = this.#flapDamper.takeStabilized(Date.parse(at));
+    const stabilized = this.#flapDamper.takeStabilized(performance.now());
     return stabilized.every((event) => this.#printLine(at, formatDifference(event), "stopped flapping"));
   }
 
@@ -70,12 +71,12 @@ export class EventPrinter {
     );
   }
 
-  #printText(event: ChangeEvent): boolean {
+  #printText(event: ChangeEvent, now: number): boolean {
     const stable: ExplainedChange[] = [];
     for (const resource of event.resources) {
       const singleEvent = { ...event, resources: [resource] };
       const key = [event.kind, event.zone, resource.name].join("\0");
-      const state = this.#flapDamper.recordChange(key, singleEvent, Date.parse(event.at));
+      const state = this.#flapDamper.recordChange(key, singleEvent, now);
       if (state === "steady") stable.push(resource);
       const note = "flapping, further changes are suppressed";
       if (state === "started-flapping" && !this.#printLine(event.at, formatDifference(singleEvent), note))

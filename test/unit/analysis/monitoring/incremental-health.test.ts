@@ -80,7 +80,8 @@ class Follower {
 
   get report(): MonitorReport {
     const { health, isComplete, evaluations } = this.incremental;
-    return { deployment: this.#deployment, health, isComplete, evaluations, analyzedAt: 1 };
+    const analyzedAt = { monotonic: 1, epoch: 1 };
+    return { deployment: this.#deployment, health, isComplete, evaluations, analyzedAt };
   }
 
   get codes(): string[] {

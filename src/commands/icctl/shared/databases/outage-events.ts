@@ -13,7 +13,7 @@ const OUTAGE_GRACE_MS = 3000;
 /** Generates events when a database has been unreachable for a while, and when it recovers. */
 export class OutageEventSource {
   readonly #databases: readonly MonitoredDatabase[];
-  /** Current outages. `since` is in milliseconds since the epoch. */
+  /** Current outages. `since` is on the clock of `performance.now`. */
   readonly #outages = new Map<MonitoredDatabase, { readonly since: number; reported: boolean }>();
 
   /**
@@ -24,8 +24,9 @@ export class OutageEventSource {
     this.#databases = databases.filter(({ isConfigured }) => isConfigured);
   }
 
-  /** Returns the outage and recovery events that should be reported now. */
+  /** Returns the outage and recovery events that should be reported now, with the timestamp `at`. */
   poll(at: string, deployment: DeploymentState): ChangeEvent[] {
+    const now = performance.now();
     return this.#databases.flatMap((database): ChangeEvent[] => {
       const { unavailableReason, zone, database: name } = database;
       const outage = this.#outages.get(database);
@@ -40,8 +41,8 @@ export class OutageEventSource {
           ? [{ ...event, change: "added", resources: [{ name: SCHEMAS[name].name }] }]
           : [];
       }
-      const since = outage?.since ?? Date.parse(at);
-      const isLong = Date.parse(at) - since >= OUTAGE_GRACE_MS;
+      const since = outage?.since ?? now;
+      const isLong = now - since >= OUTAGE_GRACE_MS;
       this.#outages.set(database, { since, reported: isLong });
       if (!isLong || outage?.reported === true) return [];
       return [
@@ -54,7 +55,7 @@ export class OutageEventSource {
     });
   }
 
-  /** The time at which the next outage should be reported, in milliseconds since the epoch. */
+  /** The time at which the next outage should be reported, on the clock of `performance.now`. */
   get nextDeadline(): number {
     const waiting = [...this.#outages.values()].filter(({ reported }) => !reported);
     return waiting.reduce(
