@@ -68,6 +68,8 @@ export function listPartitions(
       return [[destination, getAdvertisementClasses(domain)(family)]];
     case "nexthop":
       return [[destination, buildAddressTable([[formatAddress(packet.destination), "next hop"]])(family)]];
+    case "network":
+      return [[table.field, buildAddressTable([[table.prefix, "network"]])(family)]];
     case "nat": {
       const classes = getNatClasses(listNatRules(view, table.router, table.port))(family);
       return [

@@ -1,29 +1,58 @@
-/** Finds the router ports whose networks `trace` treats alike, so that one of them can stand for the others. */
+/**
+ * Finds the router ports whose networks `trace` treats alike, so that one of them can stand for the others.
+ *
+ * The traits of a port are all columns and options of the port, its switch and their link, except for those that
+ * `forwarding-settings.ts` classifies as irrelevant. A new setting therefore separates two networks by default.
+ */
 
+import { findRedirectBinding } from "#core/model/chassis";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizePerPass } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/next-hops";
-import { listSwitchPorts, receivesRouterMac } from "#core/model/switch-ports";
+import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
+import { hostKeys } from "#core/net/port-addresses";
+import { omitIrrelevantSettings } from "#core/schema/forwarding-settings";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
+import { evaluateNode } from "../routing/match-expression.ts";
+import { listTerms } from "../routing/match-parser.ts";
+import { buildPortContext } from "../routing/packet.ts";
 import { listPolicies } from "../routing/router-decision.ts";
-import { listSwitchAcls, tracksConnections } from "../trace/acls.ts";
-import { getChassisClass, isOnTransitSwitchCached, listHostChassis } from "../trace/network-endpoints.ts";
+import { markUninstalled } from "../routing/uninstalled-rules.ts";
+import { listSwitchAcls, toAclRule } from "../trace/acls.ts";
+import {
+  ANY_HOST_PORT,
+  getChassisClass,
+  isOnTransitSwitchCached,
+  listHostChassis,
+} from "../trace/network-endpoints.ts";
 import { hasStrandedHosts } from "./stranded-hosts.ts";
-
-/** An ACL for specific ports does not apply to the host that a path uses. */
-const PORT_COMPARISON = /\b(?:in|out)port\s*==\s*@/;
-/** The keys of `Logical_Switch.other_config` that only control address assignment. */
-const ADDRESS_ASSIGNMENT_KEYS = new Set(["subnet", "ipv6_prefix", "exclude_ips", "gateway"]);
 
 /** Returns a text that is equal for such ports of one router. */
 export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterPort): string => {
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   if (router === undefined || isOnTransitSwitchCached(view, port) || countLocalPorts(view, router) === 1)
     return port._uuid;
-  const traits = listPortTraits(view, router, port);
-  return JSON.stringify(traits, (_, value) => (value instanceof Map ? [...value] : value));
+  const ls = findAttachedSwitch(view, port);
+  return JSON.stringify([
+    {
+      ...omitIrrelevantSettings("Logical_Router_Port", port),
+      name: listNamedPorts(view, router).has(JSON.stringify(port.name)) ? port.name : null,
+      mac: null,
+      networks: port.networks.map((network) => (network.includes(":") ? 6 : 4)),
+    },
+    findRedirectBinding(view, port.name)?._uuid,
+    ls === undefined ? hasStrandedHosts(view, port) : describeSwitch(view, ls, port),
+  ]);
 });
+
+/** Checks whether a row is among those that `describePort` describes without their names. */
+export function isRowOfPort(view: ZoneView, port: LogicalRouterPort, uuid: string): boolean {
+  const ls = findAttachedSwitch(view, port);
+  if (ls === undefined) return uuid === port._uuid;
+  const own = [port, ls, ...listSwitchPorts(view, ls), ...listSwitchAcls(view, ls)];
+  return own.some((row) => row._uuid === uuid);
+}
 
 const countLocalPorts = memoizePerPass(
   (view: ZoneView, router: LogicalRouter) =>
@@ -36,50 +65,46 @@ const listNamedPorts = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   return new Set(rules.flatMap(({ match }) => match.match(/"(?:[^"\\]|\\.)*"/g) ?? []));
 });
 
-function listGeneralAcls(view: ZoneView, ls: LogicalSwitch): readonly ACL[] {
-  const hasRouterPort = (name: string) =>
-    view.nbIndexes.portGroupByName
-      .get(name)
-      ?.ports.some((uuid) => view.nb.Logical_Switch_Port.get(uuid)?.type === "router") === true;
-  return listSwitchAcls(view, ls).filter(
-    ({ match }) =>
-      !PORT_COMPARISON.test(match) ||
-      [...match.matchAll(/@([\w.]+)/g)].some(([, name = ""]) => hasRouterPort(name)),
+function describeSwitch(view: ZoneView, ls: LogicalSwitch, port: LogicalRouterPort): unknown {
+  const own = hostKeys([port.mac, ...port.networks]);
+  const ports = listSwitchPorts(view, ls);
+  const link = ports.find((one) => findPeerRouterPort(view, one) === port);
+  // A path ends at the switch, so a VM matters only if it takes the packets for the router.
+  const others = ports.filter(
+    (one) => one !== link && (one.type !== "" || listPortAddresses(one).some((key) => own.includes(key))),
   );
-}
-
-function describeAcl(row: ACL): object {
-  return { ...row, _uuid: null, _version: null, name: null, external_ids: null };
-}
-
-function listPortTraits(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): unknown {
-  const ls = findAttachedSwitch(view, port);
-  const links = ls === undefined ? [] : listSwitchPorts(view, ls).filter(({ type }) => type !== "");
-  const isNamed =
-    listNamedPorts(view, router).has(JSON.stringify(port.name)) ||
-    (ls !== undefined &&
-      links.some(({ name }) =>
-        listSwitchAcls(view, ls).some(({ match }) => match.includes(JSON.stringify(name))),
-      ));
-  const hasGateway = port.gateway_chassis.length > 0 || port.ha_chassis_group !== null;
-  if (isNamed || hasGateway || port.peer !== null || links.length > 1) return port._uuid;
-  // Each faulty port must be traced, because it is the subject of its own fault.
-  const isFaulty =
-    ls === undefined
-      ? hasStrandedHosts(view, port)
-      : links.some((link) => link.enabled === false || !receivesRouterMac(link, port));
-  if (isFaulty || port.enabled === false) return port._uuid;
-  const own = [port.options, port.networks.length];
-  if (ls === undefined) return own;
+  const acls = listSwitchAcls(view, ls).map((acl) => JSON.stringify(describeAcl(view, ls, acl, link?.name)));
   return [
-    own,
-    links.map((link) => [...link.options].filter(([key]) => key !== ROUTER_PORT_OPTION.name)),
-    [...ls.other_config].filter(([key]) => !ADDRESS_ASSIGNMENT_KEYS.has(key)),
-    listGeneralAcls(view, ls).map(describeAcl),
-    listSwitchAcls(view, ls).length > 0,
-    tracksConnections(view, ls),
-    ls.load_balancer,
-    ls.load_balancer_group,
+    {
+      ...omitIrrelevantSettings("Logical_Switch", ls),
+      name: null,
+      ports: others.map(({ name }) => name),
+      acls: [...new Set(acls)].sort(),
+    },
+    link && {
+      ...omitIrrelevantSettings("Logical_Switch_Port", link, [ROUTER_PORT_OPTION.name]),
+      name: null,
+      addresses: link.addresses
+        .flatMap((entry) => entry.split(/\s+/))
+        .map((word) => own.indexOf(hostKeys([word])[0] ?? "") + 1 || word),
+    },
     listHostChassis(view, ls).map((chassis) => chassis && getChassisClass(view, chassis)),
+  ];
+}
+
+/** @param link the name of the switch port that leads to the router */
+function describeAcl(view: ZoneView, ls: LogicalSwitch, acl: ACL, link = ""): unknown {
+  const { root, error } = markUninstalled(view, toAclRule(acl), ls).parsed;
+  const field = acl.direction === "to-lport" ? "outport" : "inport";
+  const canMatch = [ANY_HOST_PORT.name, link].some(
+    (name) => evaluateNode(root, buildPortContext(view, { [field]: name })) !== false,
+  );
+  // An ACL for specific VMs still enables connection tracking and the default drop for the whole switch.
+  if (!canMatch) return acl.action;
+  const atLink = buildPortContext(view, { inport: link, outport: link });
+  return [
+    { ...omitIrrelevantSettings("ACL", acl), name: null },
+    error === null,
+    listTerms(root).map((term) => evaluateNode(term, atLink)),
   ];
 }

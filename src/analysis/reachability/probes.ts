@@ -9,7 +9,7 @@ import type { MatchRule } from "../routing/match-rules.ts";
 import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
-import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
+import { createNetworkEndpoint, getEdgeNetworks } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
 import { listCrossings } from "./crossings.ts";
@@ -20,6 +20,7 @@ import type { LocatedNetwork } from "./networks.ts";
 import { isConnected } from "./networks.ts";
 import type { PathCause, PathCrossing } from "./paths.ts";
 import { getCauseKey } from "./paths.ts";
+import { isRowOfPort } from "./port-traits.ts";
 import type { Probe } from "./traffic-classes.ts";
 
 /** The result of one request and its replies. */
@@ -140,6 +141,8 @@ export function runProbe(
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
   if (shared !== null) return { ...createFailure(shared), delivery, isStoppedAtSource };
   for (const lookup of listFaultyPolicyLookups(causes, lookups)) lookups.push(lookup);
+  recordNamedNetwork(lookups, causes, source, "client");
+  recordNamedNetwork(lookups, causes, destination, "server");
   const paths = [...traced.forward.paths, ...traced.return.paths];
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
   return {
@@ -189,6 +192,23 @@ function listFaultyPolicyLookups(causes: readonly PathCause[], lookups: readonly
       ? { ...lookup, table: { ...table, rules: separateRules(table.rules) } }
       : [],
   );
+}
+
+/**
+ * Restricts a result to a network if a cause names one of its rows. Networks with equal traits otherwise share one
+ * trace, which would name the rows of the first network for all of them.
+ */
+function recordNamedNetwork(
+  lookups: Lookup[],
+  causes: readonly PathCause[],
+  { zone, owner, key }: LocatedNetwork,
+  field: "client" | "server",
+): void {
+  if (causes.length === 0 || owner === null) return;
+  const port = getEdgeNetworks(owner.view, owner.router).get(key)?.port;
+  const isNamed = causes.some(({ row }) => port && row && isRowOfPort(owner.view, port, row.uuid));
+  const lookup = isNamed && lookups.find((one) => one.zone.name === zone && one.packet.isArp !== true);
+  if (lookup) lookups.push({ ...lookup, table: { kind: "network", field, prefix: key } });
 }
 
 /** Gives each rule an effect of its own. */

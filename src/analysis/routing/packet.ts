@@ -75,6 +75,12 @@ export function buildMatchContext(view: ZoneView, packet: TracePacket, ports: Lo
   return { fields: { get }, resolveSet: (name) => resolveNamedSet(view, name) };
 }
 
+/** Returns a context in which only the ports are known. */
+export function buildPortContext(view: ZoneView, ports: LogicalPorts): MatchContext {
+  const get = (name: string) => (name === "inport" || name === "outport" ? ports[name] : undefined);
+  return { fields: { get }, resolveSet: (name) => resolveNamedSet(view, name) };
+}
+
 const getPacketFields = memoizeByIdentity(
   (packet: TracePacket) =>
     new Map<string, FieldValue | undefined>(packet.isArp === true ? ARP_FIELDS : buildIpFields(packet)),

@@ -10,7 +10,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { isAllowedByPortSecurity } from "#deployment/port-security";
 import { evaluateNode } from "../routing/match-expression.ts";
 import { listTerms } from "../routing/match-parser.ts";
-import { resolveNamedSet, reversePacket } from "../routing/packet.ts";
+import { buildPortContext, reversePacket } from "../routing/packet.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
 import { listSwitchAcls, toAclRule } from "./acls.ts";
 import type { LookupTable } from "./lookups.ts";
@@ -31,10 +31,7 @@ export const classifyHostPorts = memoizePerPass((view: ZoneView, ls: LogicalSwit
   const hosts = listSwitchPorts(view, ls)
     .filter(({ type }) => type !== "router")
     .map((port) => {
-      const context = {
-        fields: { get: () => port.name },
-        resolveSet: (name: string) => resolveNamedSet(view, name),
-      };
+      const context = buildPortContext(view, { inport: port.name, outport: port.name });
       return { port, key: distinct.flatMap(([, term], i) => (evaluateNode(term, context) ? i : [])).join() };
     });
   return hosts.some(({ key }) => key !== "") ? hosts : [];

@@ -20,6 +20,8 @@ export type LookupTable =
   | { readonly kind: "advertisements" }
   /** A route or policy names the destination as its next hop, which must forward the packets for any other address. */
   | { readonly kind: "nexthop" }
+  /** The result names a row of the network that has the client or the server, so it holds only for that network. */
+  | { readonly kind: "network"; readonly field: "client" | "server"; readonly prefix: string }
   | { readonly kind: "nat"; readonly router: LogicalRouter; readonly port: LogicalRouterPort }
   | { readonly kind: "load-balancers"; readonly owner: LogicalRouter | LogicalSwitch }
   /** The ports of a switch that can send or receive the packet. */

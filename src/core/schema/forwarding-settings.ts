@@ -112,8 +112,8 @@ export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
   },
   Logical_Switch: {
     modelled: "interconn-ts requested-tnl-key",
-    irrelevant: `subnet exclude_ips ipv6_prefix dhcp_relay_port mac_only fdb_age_threshold ct-zone-limit mcast_*
-      ic-* vlan-passthru dynamic-routing-*`,
+    irrelevant: `subnet gateway exclude_ips ipv6_prefix dhcp_relay_port mac_only fdb_age_threshold ct-zone-limit
+      mcast_* ic-* vlan-passthru dynamic-routing-*`,
     unsupported: "enable-stateless-acl-with-lb dynamic-routing-vni broadcast-arps-to-all-routers",
   },
   Logical_Switch_Port: {
@@ -234,6 +234,26 @@ export function listUnsupportedSettings(table: string, row: object): Unsupported
     scope: Object.entries(SETTING_SCOPES).find(([, names]) => splitNames(names).includes(name))?.[0] ?? "row",
     preservesRequest: splitNames(REQUEST_PRESERVING_SETTINGS).includes(name),
   }));
+}
+
+/**
+ * Returns the columns and options of an NB row that can affect a packet, as plain data. Settings without a class are kept.
+ * @param omittedKeys further options to omit
+ */
+export function omitIrrelevantSettings(
+  table: string,
+  row: object,
+  omittedKeys: readonly string[] = [],
+): object {
+  const isRelevant = (classes: SettingClasses | undefined, name: string) =>
+    classifySetting(classes, name) !== "irrelevant";
+  const selectKeys = (options: ReadonlyMap<string, unknown>) =>
+    [...options].filter(([key]) => isRelevant(OPTION_CLASSES[table], key) && !omittedKeys.includes(key));
+  return Object.fromEntries(
+    Object.entries(row)
+      .filter(([name]) => !name.startsWith("_") && isRelevant(COLUMN_CLASSES[`nb.${table}`], name))
+      .map(([name, value]) => [name, value instanceof Map ? selectKeys(value) : value]),
+  );
 }
 
 const namesByText = new Map<string, readonly string[]>();

@@ -1,8 +1,8 @@
-/** The reference for the reachability analysis: every pair of groups is traced in full, and the pairs share nothing. */
+/** The reference for the reachability analysis: every pair of networks is traced in full, and the pairs share nothing. */
 import { expect } from "vitest";
 import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { groupDomains } from "#analysis/reachability/domains";
-import { areTenantsLinked, listEndGroups } from "#analysis/reachability/end-groups";
+import { areTenantsLinked, EndGroup, listEndGroups } from "#analysis/reachability/end-groups";
 import { selectChangedLocalPairs } from "#analysis/reachability/local-pairs";
 import type { PathEnd } from "#analysis/reachability/networks";
 import { getOfferTest, isSource } from "#analysis/reachability/networks";
@@ -28,6 +28,9 @@ export function traceEveryPair(
   isLocalPairSelected: PairFilter = () => false,
 ): ProbedPair[] {
   const states = [...deployments.entries()];
+  const splitGroup = ({ ends }: EndGroup) => ends.map((end) => new EndGroup(end, [end]));
+  const tracePair = (from: EndGroup, to: EndGroup) =>
+    probePair(new TrafficClassifier(from.family), { transits: listPathTransits(from, to), from, to }, states);
   const traceAll = () =>
     groupDomains(deployments).flatMap((domains) => {
       const groups = listEndGroups(domains);
@@ -38,10 +41,9 @@ export function traceEveryPair(
             .filter((to) => to.family === from.family && areTenantsLinked(from, to))
             .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
             .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
-            .map((to) => {
-              const pair = { transits: listPathTransits(from, to), from, to };
-              return probePair(new TrafficClassifier(from.family), pair, states);
-            }),
+            .flatMap((to) =>
+              splitGroup(from).flatMap((one) => splitGroup(to).map((other) => tracePair(one, other))),
+            ),
         );
     });
   return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), traceAll)();

@@ -123,6 +123,7 @@ const SWITCH_SAMPLES: Samples = {
   copp: createCopp("switch"),
   ...withPrefix("other_config:", {
     subnet: { value: "192.0.2.0/24" },
+    gateway: { value: "192.0.2.1" },
     exclude_ips: { value: "192.0.2.7", needs: ["nb.Logical_Switch.other_config:subnet"] },
     ipv6_prefix: { value: "2001:db8::" },
     dhcp_relay_port: {
