@@ -153,6 +153,7 @@ export default {
       ["attach", "snapshot"],
       ["manifest"],
     ]),
+    ...ordered("src/operations/pipeline", [["session", "simulate"], ["plan"], ["commit"], ["verify"]]),
     {
       name: "no-schema-in-commands",
       comment:

@@ -144,10 +144,8 @@ export type {
   TransitSwitchManifest,
   ZoneManifest,
 } from "./manifest/manifest.ts";
-export type { DomainJoin, JoinedDomain } from "./pipeline/domain-joins.ts";
-export type { SessionOptions } from "./pipeline/open-session.ts";
-export { openSession } from "./pipeline/open-session.ts";
-export type { PathImpact, RouterConnection } from "./pipeline/path-effects.ts";
+export type { DomainJoin, JoinedDomain } from "./pipeline/plan/domain-joins.ts";
+export type { PathImpact, RouterConnection } from "./pipeline/plan/path-effects.ts";
 export type {
   ChangeOptions,
   ChangeReporter,
@@ -157,9 +155,11 @@ export type {
   LockEvent,
   PreparedPlan,
   Verification,
-} from "./pipeline/run-types.ts";
-export { ChangeError } from "./pipeline/run-types.ts";
-export type { ChangeSession } from "./pipeline/session.ts";
+} from "./pipeline/plan/run-types.ts";
+export { ChangeError } from "./pipeline/plan/run-types.ts";
+export type { SessionOptions } from "./pipeline/session/open-session.ts";
+export { openSession } from "./pipeline/session/open-session.ts";
+export type { ChangeSession } from "./pipeline/session/session.ts";
 export type { RbacPlan, RbacStep } from "./rbac/change.ts";
 export { disableRbac } from "./rbac/disable.ts";
 export type { RbacVerdict } from "./rbac/drift.ts";

@@ -9,12 +9,12 @@ import { ConflictError } from "#core/model/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
-import { describeJoin } from "./domain-joins.ts";
-import type { ChangeOptions, ChangeResult, LockEvent, PreparedPlan, Verification } from "./run-types.ts";
-import { ChangeError } from "./run-types.ts";
-import { isWaived, selectOverride } from "./waivers.ts";
-import type { WriterLock, WriterLockOptions } from "./writer-lock.ts";
-import { LockLostError, LockUnavailableError } from "./writer-lock.ts";
+import type { WriterLock, WriterLockOptions } from "./commit/writer-lock.ts";
+import { LockLostError, LockUnavailableError } from "./commit/writer-lock.ts";
+import { describeJoin } from "./plan/domain-joins.ts";
+import type { ChangeOptions, ChangeResult, LockEvent, PreparedPlan, Verification } from "./plan/run-types.ts";
+import { ChangeError } from "./plan/run-types.ts";
+import { isWaived, selectOverride } from "./plan/waivers.ts";
 
 /**
  * The maximum number of planning attempts. Planning is repeated if the writer lock is lost, or after a conflict with

@@ -1,15 +1,13 @@
 /** Plans, validates, commits and verifies the changes of all operations. */
 
 export { applyChange, applyUndo } from "./apply-change.ts";
-export type { ChangeRequest, ChangeScope, Detachment } from "./change.ts";
-export { summarizeForwarding } from "./deployment-forwarding.ts";
-export { isDefaultValue } from "./describe-edit.ts";
+export { acquireWriterLock } from "./commit/writer-lock.ts";
 export type { ChangeDriver } from "./execute-change.ts";
 export { executeChange } from "./execute-change.ts";
-export type { PathImpact } from "./path-effects.ts";
-export { planChange } from "./plan-change.ts";
-export { listPortBindings } from "./port-moves.ts";
-export { listTransitScopes, listZoneScopes } from "./remaining-work.ts";
+export type { ChangeRequest, ChangeScope, Detachment } from "./plan/change.ts";
+export type { PathImpact } from "./plan/path-effects.ts";
+export { planChange } from "./plan/plan-change.ts";
+export { listPortBindings } from "./plan/port-moves.ts";
 export type {
   ChangeOptions,
   ChangeReporter,
@@ -19,10 +17,12 @@ export type {
   LockEvent,
   PreparedPlan,
   Verification,
-} from "./run-types.ts";
-export { ChangeError } from "./run-types.ts";
-export type { IcTableSelection, OpenDatabase } from "./session.ts";
-export { ChangeSession } from "./session.ts";
-export { SimulatedDeployment } from "./simulated-deployment.ts";
-export { getZoneWaiver, isWaived, listWaivedZones } from "./waivers.ts";
-export { acquireWriterLock } from "./writer-lock.ts";
+} from "./plan/run-types.ts";
+export { ChangeError } from "./plan/run-types.ts";
+export { getZoneWaiver, isWaived, listWaivedZones } from "./plan/waivers.ts";
+export type { IcTableSelection, OpenDatabase } from "./session/session.ts";
+export { ChangeSession } from "./session/session.ts";
+export { summarizeForwarding } from "./simulate/deployment-forwarding.ts";
+export { isDefaultValue } from "./simulate/describe-edit.ts";
+export { SimulatedDeployment } from "./simulate/simulated-deployment.ts";
+export { listTransitScopes, listZoneScopes } from "./verify/remaining-work.ts";

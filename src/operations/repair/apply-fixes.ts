@@ -9,9 +9,9 @@ import type { Hint, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { selectDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
-import { describeJoin } from "../pipeline/domain-joins.ts";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import { applyChange, isWaived, planChange } from "../pipeline/index.ts";
+import { describeJoin } from "../pipeline/plan/domain-joins.ts";
 
 /** Selects the findings to fix. */
 export interface RepairSpec {

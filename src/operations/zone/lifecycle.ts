@@ -17,7 +17,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import { applyChange, getZoneWaiver, listTransitScopes, listZoneScopes } from "../pipeline/index.ts";
-import { setZoneDrained } from "../pipeline/zone-drain.ts";
+import { setZoneDrained } from "../pipeline/simulate/zone-drain.ts";
 import { createControllerCheck, isZoneDown } from "./controller-check.ts";
 import {
   describeDependents,

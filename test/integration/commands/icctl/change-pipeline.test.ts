@@ -394,5 +394,5 @@ test("only the pipeline commits an edit", () => {
     cwd: ROOT,
     encoding: "utf8",
   });
-  expect(files).toBe("src/operations/pipeline/commit-steps.ts\n");
+  expect(files).toBe("src/operations/pipeline/commit/commit-steps.ts\n");
 });

@@ -5,7 +5,7 @@ import { Session } from "ovsdb-client-ts/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import * as library from "#operations/index";
-import { WRITER_LOCK } from "#operations/pipeline/writer-lock";
+import { WRITER_LOCK } from "#operations/pipeline/commit/writer-lock";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { OVN_ICCTL_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";

@@ -12,8 +12,8 @@ import { icSb } from "#core/schema/ic-sb";
 import { yieldToIo } from "#core/util/event-loop";
 import { catchUp } from "#deployment/databases/catch-up";
 import * as library from "#operations/index";
-import { planChange } from "#operations/pipeline/plan-change";
-import { acquireWriterLock, WRITER_LOCK } from "#operations/pipeline/writer-lock";
+import { acquireWriterLock, WRITER_LOCK } from "#operations/pipeline/commit/writer-lock";
+import { planChange } from "#operations/pipeline/plan/plan-change";
 import { OVN_ICCTL_COMMAND } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 

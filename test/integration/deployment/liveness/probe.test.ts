@@ -13,7 +13,7 @@ import { getIcSbChallengeLocks, SB_CHALLENGE_LOCKS } from "#core/model/liveness-
 import { ChallengeResponder } from "#core/sync/controller/challenge-responder";
 import type { LivenessOptions } from "#deployment/probes/probe-liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
-import { openSession } from "#operations/pipeline/open-session";
+import { openSession } from "#operations/pipeline/session/open-session";
 import { isControllerResponding } from "#operations/zone/lost-zone";
 import type { Sandbox } from "#sandbox/index";
 import { switchToBackupMode } from "#test/harness/databases/backup-mode";

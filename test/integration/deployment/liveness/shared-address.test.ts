@@ -3,7 +3,7 @@ import { startCluster } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import { icNb } from "#core/schema/ic-nb";
-import { acquireWriterLock } from "#operations/pipeline/writer-lock";
+import { acquireWriterLock } from "#operations/pipeline/commit/writer-lock";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { WideAreaNetwork } from "#test/harness/wan/wide-area-network";
 

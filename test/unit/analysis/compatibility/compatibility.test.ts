@@ -7,7 +7,7 @@ import { datapathKeysLimited, releaseIncompatible } from "#analysis/doctor/regis
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { planChange } from "#operations/pipeline/plan-change";
+import { planChange } from "#operations/pipeline/plan/plan-change";
 import { limitKeysAfterUpgrade, loseLearnedRoutes } from "../doctor/cases/releases.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 

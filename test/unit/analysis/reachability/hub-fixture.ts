@@ -1,6 +1,6 @@
 /** Builds deployments in which many routers share one transit switch. */
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { SimulatedDeployment } from "#operations/pipeline/simulated-deployment";
+import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 

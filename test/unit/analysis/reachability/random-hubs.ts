@@ -2,7 +2,7 @@
 import type { Assertion } from "#core/model/assertions";
 import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { SimulatedDeployment } from "#operations/pipeline/simulated-deployment";
+import type { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { createRandom, pickRandom } from "#test/harness/random";
 import type { HubRouter } from "./hub-fixture.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";

@@ -4,7 +4,7 @@ import { analyzeReachability, compareReachability } from "#analysis/reachability
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "#operations/pipeline/index";
-import { setZoneDrained } from "#operations/pipeline/zone-drain";
+import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { copyDatabase } from "#core/sync/simulation/index";
 import { ensureAttachment } from "#operations/attach/attach";
-import { applyEdit } from "#operations/pipeline/simulate-edit";
+import { applyEdit } from "#operations/pipeline/simulate/simulate-edit";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
 const OPTION = "dynamic-routing-no-learning";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
 import { copyDatabase } from "#core/sync/simulation/index";
 import { ensureAttachment } from "#operations/attach/attach";
-import { applyEdit } from "#operations/pipeline/simulate-edit";
+import { applyEdit } from "#operations/pipeline/simulate/simulate-edit";
 import { FixtureDatabase } from "#test/harness/memory/fixture-database";
 
 /** Attaches a router that has one SNAT rule, and returns the name of the rule's `gateway_port`. */

@@ -15,7 +15,7 @@ import {
   planIcApply,
   planZoneApply,
 } from "#operations/manifest/index";
-import { simulateEdit } from "#operations/pipeline/simulate-edit";
+import { simulateEdit } from "#operations/pipeline/simulate/simulate-edit";
 import { toDeploymentState } from "#test/harness/deployment/dumps";
 import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { MemoryZone } from "#test/harness/memory/memory-zone";

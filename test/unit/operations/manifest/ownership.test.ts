@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { copyDatabase } from "#core/sync/simulation/index";
 import type { KeyValues, Manifest, ZoneManifest } from "#operations/manifest/index";
 import { listDesiredAttachments, planIcApply, planIcPrune, planZoneApply } from "#operations/manifest/index";
-import { applyEdit } from "#operations/pipeline/simulate-edit";
-import { setZoneDrained } from "#operations/pipeline/zone-drain";
+import { applyEdit } from "#operations/pipeline/simulate/simulate-edit";
+import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
 const ALL_ZONES = { zones: [], isCentral: true, includesAny: () => true };

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import type { ErrorCode } from "#core/util/error-code";
 import { ProblemError } from "#core/util/problem";
+import { LockLostError, LockUnavailableError } from "#operations/pipeline/commit/writer-lock";
 import type { ChangeDriver, ChangeOptions, ChangeResult, PreparedPlan } from "#operations/pipeline/index";
 import { ChangeError, executeChange } from "#operations/pipeline/index";
-import { LockLostError, LockUnavailableError } from "#operations/pipeline/writer-lock";
 
 type Plan = PreparedPlan<string>;
 

@@ -16,7 +16,7 @@ import { SCHEMAS } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { isDefaultValue } from "#operations/pipeline/index";
-import type { SimulatedEdit } from "#operations/pipeline/simulate-edit";
+import type { SimulatedEdit } from "#operations/pipeline/simulate/simulate-edit";
 
 const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nbctl",

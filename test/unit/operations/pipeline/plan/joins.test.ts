@@ -5,9 +5,9 @@ import { predictReachability } from "#analysis/reachability/index";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
-import { SimulatedDeployment } from "#operations/pipeline/simulated-deployment";
-import { isWaived, selectOverride } from "#operations/pipeline/waivers";
-import { setZoneDrained } from "#operations/pipeline/zone-drain";
+import { isWaived, selectOverride } from "#operations/pipeline/plan/waivers";
+import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
+import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 
 type Options = Readonly<Record<string, string>>;

@@ -4,11 +4,11 @@ import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import { getCheck } from "#analysis/doctor/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
-import { SimulatedDeployment } from "#operations/pipeline/simulated-deployment";
+import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
 import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
-import { listEditsBetween } from "./state-edits.ts";
+import { listEditsBetween } from "../state-edits.ts";
 
 function buildState(mutate?: FixtureMutation): DeploymentState {
   const fixture = new DeploymentFixture();

@@ -8,13 +8,13 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { setGatewayDrained } from "#operations/gateway/gateway-drain";
 import { planChange } from "#operations/pipeline/index";
-import { SimulatedDeployment } from "#operations/pipeline/simulated-deployment";
-import { setZoneDrained } from "#operations/pipeline/zone-drain";
+import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
+import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
 import { addPolicy } from "#test/unit/analysis/reachability/fixtures";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { addChassis, assign, setEncapType } from "#test/unit/deployment/gateway-mutations";
-import { listEditsBetween } from "./state-edits.ts";
+import { listEditsBetween } from "../state-edits.ts";
 
 const editAz1 = (fill: DatabaseEdit<"nb">["fill"]): DatabaseEdit<"nb"> => ({
   database: "nb",

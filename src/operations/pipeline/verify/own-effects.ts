@@ -5,26 +5,16 @@
 
 import type { DoctorProblem } from "#analysis/doctor/index";
 import { findInconsistentZones } from "#analysis/doctor/index";
-import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import { joinKey } from "#core/model/index";
-import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "#core/sync/impact/forwarding-state";
+import type { ForwardingEntry } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
 import { listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { summarizeForwarding } from "./deployment-forwarding.ts";
-import { describeEdit } from "./describe-edit.ts";
-import { SimulatedDeployment } from "./simulated-deployment.ts";
-
-/** The parts of a prediction that identify the effects of a change. */
-export interface PredictedEffects {
-  /** The transactions of the change, with the rows that they write. */
-  readonly steps: readonly { readonly edit: DatabaseEdit; readonly rows: readonly RowDescription[] }[];
-  /** The state when the controllers have propagated the change. */
-  readonly after: ForwardingState;
-  readonly diff: ForwardingDiff;
-  readonly retiredZones: readonly string[];
-}
+import type { PredictedOutcome } from "../plan/change.ts";
+import { summarizeForwarding } from "../simulate/deployment-forwarding.ts";
+import { describeEdit } from "../simulate/describe-edit.ts";
+import { SimulatedDeployment } from "../simulate/simulated-deployment.ts";
 
 /** Every attachment updates these rows, so a problem that names them can belong to any tenant. */
 const SHARED_TABLES = new Set(["Transit_Switch", "Logical_Switch"]);
@@ -35,7 +25,7 @@ export class ChangeFootprint {
   readonly #ports = new Set<string>();
   readonly #transits = new Set<string>();
 
-  constructor(deployment: DeploymentState, { steps, diff }: PredictedEffects) {
+  constructor(deployment: DeploymentState, { steps, diff }: PredictedOutcome) {
     for (const { edit, rows } of steps)
       for (const { table, name, action } of rows)
         if (action !== "update" || !SHARED_TABLES.has(table))
@@ -95,10 +85,10 @@ function listConfiguredTransits(
  * @returns `overwritten` if the change's own rows have been changed again. If the live state cannot be simulated,
  * the prediction is returned unchanged.
  */
-export async function revisePrediction<P extends PredictedEffects>(
+export async function revisePrediction(
   live: DeploymentState,
-  prediction: P,
-): Promise<P | "overwritten"> {
+  prediction: PredictedOutcome,
+): Promise<PredictedOutcome | "overwritten"> {
   const { steps, after, diff, retiredZones } = prediction;
   const simulation = new SimulatedDeployment(live, retiredZones);
   // The controller of an inconsistent zone is not simulated, so its pending work would appear to be obsolete.
@@ -134,7 +124,7 @@ export async function revisePrediction<P extends PredictedEffects>(
 /** Checks whether a committed step would change rows again. Returns null if a step can no longer be applied. */
 async function findOverwrite(
   simulation: SimulatedDeployment,
-  steps: PredictedEffects["steps"],
+  steps: PredictedOutcome["steps"],
 ): Promise<boolean | null> {
   for (const { edit } of steps) {
     try {

@@ -12,12 +12,12 @@ import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { listAttachedZones, listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
-import type { ChangePlan, ChangeRequest, ChangeScope, Component } from "./change.ts";
-import { classifyComponents } from "./components.ts";
-import type { ControllerWork, ControllerWrite } from "./controller-writes.ts";
-import { omitUnusedCopies, subtractWrites } from "./controller-writes.ts";
-import { summarizeForwarding } from "./deployment-forwarding.ts";
-import { SimulatedDeployment } from "./simulated-deployment.ts";
+import type { ChangePlan, ChangeRequest, ChangeScope, Component } from "../plan/change.ts";
+import { classifyComponents } from "../plan/components.ts";
+import type { ControllerWork, ControllerWrite } from "../simulate/controller-writes.ts";
+import { omitUnusedCopies, subtractWrites } from "../simulate/controller-writes.ts";
+import { summarizeForwarding } from "../simulate/deployment-forwarding.ts";
+import { SimulatedDeployment } from "../simulate/simulated-deployment.ts";
 
 /** Returns the work within the request's scopes that the controllers and gateways have not done yet. */
 export async function predictRemainingWork(

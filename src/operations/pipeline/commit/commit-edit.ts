@@ -3,7 +3,7 @@ import { TimeoutError } from "ovsdb-client-ts";
 import { PreconditionError } from "#core/model/database-edit";
 import { PERMISSION_ERROR } from "#core/model/rbac/index";
 import { suggestCommand } from "#core/util/suggested-commands";
-import type { EditWrites } from "./simulate-edit.ts";
+import type { EditWrites } from "../simulate/simulate-edit.ts";
 
 /** The maximum number of attempts to commit an edit that keeps conflicting with concurrent writes. */
 const MAX_ATTEMPTS = 100;

@@ -6,9 +6,9 @@ import type { Impact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
+import type { SimulatedEdit } from "../simulate/simulate-edit.ts";
 import type { DomainJoin } from "./domain-joins.ts";
 import type { PathImpact, RouterConnection } from "./path-effects.ts";
-import type { SimulatedEdit } from "./simulate-edit.ts";
 
 /** A validated list of steps. Steps that have already been applied are omitted. */
 export interface PreparedPlan<Step = unknown> {

@@ -7,9 +7,9 @@ import {
   listUnusedWaivers,
   requireKnownWaivers,
   selectOverride,
-} from "#operations/pipeline/waivers";
+} from "#operations/pipeline/plan/waivers";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
-import { listEditsBetween } from "./state-edits.ts";
+import { listEditsBetween } from "../state-edits.ts";
 
 /** The rows and options that a fault adds to az1/lr1. */
 interface Fault {

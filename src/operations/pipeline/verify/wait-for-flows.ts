@@ -2,10 +2,10 @@
 
 import type { Problem } from "#core/util/problem";
 import { waitForLogicalFlows } from "#deployment/probes/sequence-numbers";
-import type { InvolvedComponent } from "./change.ts";
-import type { Probed } from "./probe-components.ts";
-import { describeComponent } from "./probe-components.ts";
-import type { ChangeSession } from "./session.ts";
+import type { InvolvedComponent } from "../plan/change.ts";
+import type { Probed } from "../plan/probe-components.ts";
+import { describeComponent } from "../plan/probe-components.ts";
+import type { ChangeSession } from "../session/session.ts";
 
 /** The wait for an ovn-northd that has already failed its probe, and the shortest wait for any other. */
 const MIN_FLOW_WAIT_MS = 2000;

@@ -3,9 +3,9 @@
 import type { ForwardingDiff } from "#core/sync/impact/forwarding-state";
 import { affectsTraffic } from "#core/sync/impact/impact";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { ControllerWork } from "../simulate/controller-writes.ts";
+import { isZoneRow } from "../simulate/controller-writes.ts";
 import type { ChangeRequest, Component, InvolvedComponent, PlanStep } from "./change.ts";
-import type { ControllerWork } from "./controller-writes.ts";
-import { isZoneRow } from "./controller-writes.ts";
 
 /**
  * Lists each controller that has additional work because of a change, the ovn-northd of each zone whose

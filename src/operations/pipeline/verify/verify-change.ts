@@ -2,15 +2,15 @@
 
 import type { Problem } from "#core/util/problem";
 import { isPeer } from "#deployment/state/deployment-state";
-import type { ChangePlan, ChangeRequest, LocatedComponent } from "./change.ts";
-import { removeLeftoverRoutes } from "./commit-steps.ts";
+import { removeLeftoverRoutes } from "../commit/commit-steps.ts";
+import type { ChangePlan, ChangeRequest, LocatedComponent } from "../plan/change.ts";
+import type { Probed } from "../plan/probe-components.ts";
+import { describeComponent, probeComponents } from "../plan/probe-components.ts";
+import type { ChangeOptions, Verification } from "../plan/run-types.ts";
+import type { ChangeSession } from "../session/session.ts";
+import type { Observation } from "./observe-outcome.ts";
+import { observeOutcome } from "./observe-outcome.ts";
 import { revisePrediction } from "./own-effects.ts";
-import type { Probed } from "./probe-components.ts";
-import { describeComponent, probeComponents } from "./probe-components.ts";
-import type { ChangeOptions, Verification } from "./run-types.ts";
-import type { ChangeSession } from "./session.ts";
-import type { Observation } from "./verify.ts";
-import { observeOutcome } from "./verify.ts";
 import { waitForFlows } from "./wait-for-flows.ts";
 
 /** How long to wait for a gateway to claim a port. A running ovn-controller needs less than a second. */

@@ -13,31 +13,10 @@ import { affectsTraffic, summarizeImpact } from "#core/sync/impact/impact";
 import type { Problem } from "#core/util/problem";
 import { findConnectedRouterPort, isUnusedTransitSwitch } from "#deployment/resolved-ports";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { ControllerWrite } from "./controller-writes.ts";
-import { findPendingWrites } from "./controller-writes.ts";
-import { summarizeForwarding } from "./deployment-forwarding.ts";
-import type { PredictedEffects } from "./own-effects.ts";
+import type { PredictedOutcome } from "../plan/change.ts";
+import { findPendingWrites } from "../simulate/controller-writes.ts";
+import { summarizeForwarding } from "../simulate/deployment-forwarding.ts";
 import { ChangeFootprint } from "./own-effects.ts";
-
-/** The predicted result of a plan. */
-export interface PredictedOutcome extends PredictedEffects {
-  /** The state before the change. */
-  readonly before: ForwardingState;
-  /** The rows that the controllers must write. */
-  readonly writes: readonly ControllerWrite[];
-  /** The transit ports whose current gateway must be visible in every zone. */
-  readonly gatewayPorts: readonly string[];
-  /**
-   * Returns the problems that existed before the change or that the plan reported. Null if nothing is written, so that
-   * no problem can result from the change.
-   */
-  readonly listKnownProblems: (() => readonly DoctorProblem[]) | null;
-  /**
-   * The UUIDs of the ports that an empty plan configures. An earlier run may have caused their errors, so each of
-   * them is reported.
-   */
-  readonly configuredRows: ReadonlySet<string>;
-}
 
 /** The state of the live databases, relative to a predicted outcome. */
 export interface Observation {

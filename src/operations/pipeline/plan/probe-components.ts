@@ -8,8 +8,8 @@ import { suggestArgv } from "#core/util/suggested-commands";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { LivenessOptions } from "#deployment/probes/probe-liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
+import type { ChangeSession } from "../session/session.ts";
 import type { Component, InvolvedComponent, LocatedComponent } from "./change.ts";
-import type { ChangeSession } from "./session.ts";
 
 /** How long the result of a probe is used before it is checked again, such as after a prompt. */
 const MAX_PROBE_AGE_MS = 5000;

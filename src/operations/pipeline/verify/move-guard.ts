@@ -11,16 +11,16 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { ChangePlan, ChangeRequest, PlanStep, PortMove } from "./change.ts";
-import { commitReversal } from "./commit-steps.ts";
-import { buildReturnEdits, listPeers, listPortBindings, listPortMoves } from "./port-moves.ts";
-import type { Probed } from "./probe-components.ts";
-import { isBlockingFault, probeComponents } from "./probe-components.ts";
-import type { ChangeOptions, Verification } from "./run-types.ts";
-import type { ChangeSession } from "./session.ts";
-import type { ExpectedChange } from "./wait-for-outcome.ts";
-import { waitForOutcome } from "./wait-for-outcome.ts";
-import { getCronWaiver, getZoneWaiver, listWaivedZones } from "./waivers.ts";
+import { commitReversal } from "../commit/commit-steps.ts";
+import type { ChangePlan, ChangeRequest, PlanStep, PortMove } from "../plan/change.ts";
+import { buildReturnEdits, listPeers, listPortBindings, listPortMoves } from "../plan/port-moves.ts";
+import type { Probed } from "../plan/probe-components.ts";
+import { isBlockingFault, probeComponents } from "../plan/probe-components.ts";
+import type { ChangeOptions, Verification } from "../plan/run-types.ts";
+import { getCronWaiver, getZoneWaiver, listWaivedZones } from "../plan/waivers.ts";
+import type { ChangeSession } from "../session/session.ts";
+import type { ExpectedChange } from "./verify-change.ts";
+import { waitForOutcome } from "./verify-change.ts";
 
 const DRY_RUN_HINT: Hint = {
   parts: ["without ", { option: "dryRun" }, ", the move is refused unless the peer acknowledges nb_ic_cfg"],

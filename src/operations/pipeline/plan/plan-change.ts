@@ -11,16 +11,17 @@ import { yieldToIo } from "#core/util/event-loop";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { DeploymentState, isLoaded, isPeer } from "#deployment/state/deployment-state";
+import { omitUnusedCopies, subtractWrites } from "../simulate/controller-writes.ts";
+import { summarizeForwarding } from "../simulate/deployment-forwarding.ts";
+import { describeEdit } from "../simulate/describe-edit.ts";
+import { SimulatedDeployment } from "../simulate/simulated-deployment.ts";
+import { listDrainedZones, simulateUndrain } from "../simulate/zone-drain.ts";
 import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
-import { omitUnusedCopies, subtractWrites } from "./controller-writes.ts";
-import { summarizeForwarding } from "./deployment-forwarding.ts";
-import { describeEdit } from "./describe-edit.ts";
 import type { DomainJoin } from "./domain-joins.ts";
 import { findDomainJoins } from "./domain-joins.ts";
 import { listConnections, summarizePathEffects } from "./path-effects.ts";
-import { SimulatedDeployment } from "./simulated-deployment.ts";
 import {
   createUnreadableZoneError,
   findDeletedInUseErrors,
@@ -28,7 +29,6 @@ import {
   findOtherIcNbErrors,
   listAffectedZones,
 } from "./validate.ts";
-import { listDrainedZones, simulateUndrain } from "./zone-drain.ts";
 
 function createNotConvergingProblem(): Problem {
   return {

@@ -1,14 +1,14 @@
 /** The input and output types of the planner. All write commands use the same planner. */
 
+import type { DoctorProblem } from "#analysis/doctor/index";
 import type { DatabaseEdit } from "#core/model/database-edit";
-import type { Impact } from "#core/sync/impact/impact";
+import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { DomainJoin } from "./domain-joins.ts";
-import type { PathImpact, RouterConnection } from "./path-effects.ts";
-import type { SimulatedEdit } from "./simulate-edit.ts";
-import type { PredictedOutcome } from "./verify.ts";
+import type { ControllerWrite } from "../simulate/controller-writes.ts";
+import type { SimulatedEdit } from "../simulate/simulate-edit.ts";
+import type { EditPlan } from "./run-types.ts";
 
 /** A process that passes on changes: a zone's controller, its ovn-northd, or ovn-controller on a gateway. */
 export interface Component {
@@ -140,26 +140,36 @@ export interface PlanStep {
 }
 
 /** A validated change and its predicted effects. */
-export interface ChangePlan {
+export interface ChangePlan extends Omit<EditPlan, "steps" | "manualSteps" | "digest"> {
   /** Edits that change nothing are omitted. */
   readonly steps: readonly PlanStep[];
-  /** The connections between tenants, each of which needs a waiver. */
-  readonly domainJoins: readonly DomainJoin[];
-  /** All newly connected routers, including those that need no waiver. */
-  readonly connections: readonly RouterConnection[];
-  /** The routes, gateways and NAT rules that change. */
-  readonly impact: readonly Impact[];
-  /** The difference in reachability, with losses first. */
-  readonly paths: readonly PathImpact[];
-  /**
-   * The zones that the change can affect but that could not be read. The impact on these zones is unknown.
-   */
-  readonly unknownZones: readonly string[];
-  /** Reasons to refuse the change unless it is forced. */
-  readonly errors: readonly Problem[];
-  readonly warnings: readonly Problem[];
   /** The processes that must pass on the change. They have not been probed. */
   readonly components: readonly InvolvedComponent[];
   /** Null if there are no steps. */
   readonly outcome: PredictedOutcome | null;
+}
+
+/** The predicted result of a plan. */
+export interface PredictedOutcome {
+  readonly steps: readonly PlanStep[];
+  /** The state before the change. */
+  readonly before: ForwardingState;
+  /** The state when the controllers have propagated the change. */
+  readonly after: ForwardingState;
+  readonly diff: ForwardingDiff;
+  readonly retiredZones: readonly string[];
+  /** The rows that the controllers must write. */
+  readonly writes: readonly ControllerWrite[];
+  /** The transit ports whose current gateway must be visible in every zone. */
+  readonly gatewayPorts: readonly string[];
+  /**
+   * Returns the problems that existed before the change or that the plan reported. Null if nothing is written, so that
+   * no problem can result from the change.
+   */
+  readonly listKnownProblems: (() => readonly DoctorProblem[]) | null;
+  /**
+   * The UUIDs of the ports that an empty plan configures. An earlier run may have caused their errors, so each of
+   * them is reported.
+   */
+  readonly configuredRows: ReadonlySet<string>;
 }

@@ -8,12 +8,12 @@ import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
 import { getErrorHints, ProblemError } from "#core/util/problem";
-import type { Detachment, PlanStep } from "./change.ts";
+import type { Detachment, PlanStep } from "../plan/change.ts";
+import { planLeftoverRouteRemoval } from "../plan/leftover-routes.ts";
+import type { ChangeSession, OpenDatabase } from "../session/session.ts";
+import { describeEdit, getRowSignature } from "../simulate/describe-edit.ts";
+import { simulateEdit } from "../simulate/simulate-edit.ts";
 import { commitEdit } from "./commit-edit.ts";
-import { describeEdit, getRowSignature } from "./describe-edit.ts";
-import { planLeftoverRouteRemoval } from "./leftover-routes.ts";
-import type { ChangeSession, OpenDatabase } from "./session.ts";
-import { simulateEdit } from "./simulate-edit.ts";
 
 /**
  * How long to wait for the controller to create prerequisite rows. After this time, the step creates the
