@@ -148,7 +148,8 @@ export default {
       ["monitoring"],
     ]),
     ...ordered("src/operations", [
-      ["pipeline", "wait"],
+      ["pipeline"],
+      ["wait"],
       ["ipam", "gateway", "zone", "rbac", "repair"],
       ["attach", "snapshot"],
       ["manifest"],

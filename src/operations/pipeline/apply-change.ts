@@ -20,9 +20,9 @@ import type { ChangeSession } from "./session/session.ts";
 import { describeEdit, getRowSignature } from "./simulate/describe-edit.ts";
 import { simulateEdit } from "./simulate/simulate-edit.ts";
 import { MoveGuard } from "./verify/move-guard.ts";
+import type { ExpectedChange } from "./verify/observe-outcome.ts";
 import { predictRemainingWork } from "./verify/remaining-work.ts";
-import type { ExpectedChange } from "./verify/verify-change.ts";
-import { waitForOutcome } from "./verify/verify-change.ts";
+import { verifyChange } from "./verify/verify-change.ts";
 
 /** Builds the request from the current rows. Called again whenever the databases have changed. */
 export type BuildRequest = () => ChangeRequest | Promise<ChangeRequest>;
@@ -73,8 +73,7 @@ export async function applyChange(
         const expected = prediction.isWritten
           ? prediction
           : await prepareRecheck(session, prediction.request, { timeout, signal });
-        const verification = await waitForOutcome(session, expected, { timeout, signal, reporter });
-        return moves.confirm(expected, verification, signal);
+        return verifyChange(session, expected, { timeout, signal, reporter }, moves);
       },
     },
     options,

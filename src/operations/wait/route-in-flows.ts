@@ -1,38 +1,14 @@
 /** Extends a wait for a route in NB until ovn-northd has added the route to the logical flows. */
-import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
+import { setTimeout as delay } from "node:timers/promises";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
-import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { describeZoneComponent } from "#deployment/liveness/zone-components";
-import { waitForLogicalFlows } from "#deployment/probes/sequence-numbers";
+import type { FlowBarrier } from "../pipeline/verify/flow-barrier.ts";
 import type { WaitCondition, WaitResult } from "./wait-conditions.ts";
 
 /** How long ovn-northd may take before the wait reports it. */
 const REPORT_DELAY_MS = 5000;
 /** The pause before `nb_cfg` is incremented again after an error. */
 const RETRY_INTERVAL_MS = 2000;
-
-/** Resolves when ovn-northd has processed all changes that were committed before the call, or on an error. */
-export type FlowBarrier = () => Promise<ComponentLiveness>;
-
-/** Creates a zone's barrier. Calls that arrive while an increment is pending share the next increment. */
-export function createFlowBarrier(
-  nb: DatabaseEndpoint,
-  limits: Parameters<typeof waitForLogicalFlows>[1],
-): FlowBarrier {
-  let running: Promise<unknown> = Promise.resolve();
-  let queued: Promise<ComponentLiveness> | null = null;
-  const start = async () => {
-    await Promise.all([running, nextTurn()]);
-    queued = null;
-    const result = waitForLogicalFlows(nb, limits);
-    running = result;
-    return result;
-  };
-  return () => {
-    queued ??= start();
-    return queued;
-  };
-}
 
 /** Returns a condition that is met when `inNb` is met and the barrier has been passed since then. */
 export function requireLogicalFlows(inNb: WaitCondition, zone: string, barrier: FlowBarrier): WaitCondition {

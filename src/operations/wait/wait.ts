@@ -9,8 +9,9 @@ import { readZoneName } from "#core/connection/zone-name";
 import { requireKnownNames } from "#core/util/known-names";
 import { ProblemError } from "#core/util/problem";
 import { readRegisteredZones } from "#deployment/databases/read-names";
-import type { FlowBarrier } from "./route-in-flows.ts";
-import { createFlowBarrier, requireLogicalFlows } from "./route-in-flows.ts";
+import type { FlowBarrier } from "../pipeline/verify/flow-barrier.ts";
+import { createFlowBarrier } from "../pipeline/verify/flow-barrier.ts";
+import { requireLogicalFlows } from "./route-in-flows.ts";
 import type { WaitCondition } from "./wait-conditions.ts";
 import {
   portBoundCondition,

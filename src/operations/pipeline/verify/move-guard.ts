@@ -19,8 +19,9 @@ import { isBlockingFault, probeComponents } from "../plan/probe-components.ts";
 import type { ChangeOptions, Verification } from "../plan/run-types.ts";
 import { getCronWaiver, getZoneWaiver, listWaivedZones } from "../plan/waivers.ts";
 import type { ChangeSession } from "../session/session.ts";
-import type { ExpectedChange } from "./verify-change.ts";
-import { waitForOutcome } from "./verify-change.ts";
+import type { ExpectedChange } from "./observe-outcome.ts";
+import type { VerificationFacts } from "./results.ts";
+import { hasLaggingPeer, listProblems } from "./results.ts";
 
 const DRY_RUN_HINT: Hint = {
   parts: ["without ", { option: "dryRun" }, ", the move is refused unless the peer acknowledges nb_ic_cfg"],
@@ -101,31 +102,46 @@ export class MoveGuard {
     for (const move of this.#planned) if (!this.#moves.has(move.port)) this.#moves.set(move.port, move);
   }
 
-  /**
-   * Adds the confirmations of the peers to a verification. If a zone has not followed, the result is `pending`, or
-   * `rolled-back` if the previous gateways can carry the traffic again.
-   */
-  async confirm(
-    expected: ExpectedChange,
-    verification: Verification,
+  /** Asks the peers to confirm the moves. `result` is the result of the verification without the peers. */
+  async confirmInPeers(
+    request: ChangeRequest,
+    result: Verification["result"],
     signal: AbortSignal,
-  ): Promise<Verification> {
-    if (verification.result === "reverted") return verification;
-    const { request } = expected;
-    const moves = [...this.#moves.values()];
-    const { confirmed, lagging } = await this.#confirmInPeers(request, verification, signal);
-    if (moves.length === 0) return confirmed;
-    if (confirmed.result !== "pending" && lagging.length === 0) {
-      const gateways = request.isUndo ? [] : this.#listNewGateways(request);
-      const underlay = summarizeNames("gateway", gateways).map(
-        (names) =>
-          `Not tested: the underlay of ${names}. To test it now, run there: ${suggestCommand("gateway", "ping")}`,
-      );
-      return underlay.length === 0
-        ? confirmed
-        : { ...confirmed, notes: [...(confirmed.notes ?? []), ...underlay] };
+  ): Promise<NonNullable<VerificationFacts["move"]>> {
+    const isOwn = this.#moves.size > 0;
+    const awaited = listPeers(this.#session.deployment(), request.awaitedPorts ?? []);
+    const peers = [...new Set([...listMovePeers([...this.#moves.values()]), ...awaited])];
+    if (peers.length > 0)
+      this.#options.reporter?.onVerifying?.("the controllers of the peers have not confirmed the move");
+    // If IC-SB does not show an earlier run's move, a peer could only confirm the previous gateway.
+    const isVisible = isOwn ? this.#isPublished() : result !== "pending";
+    const failures = isVisible
+      ? await this.#probePeers(peers, signal, this.#listNewGateways(request))
+      : new Map(peers.map((zone) => [zone, "was not checked: the move is not complete"]));
+    const problems: Problem[] = [];
+    const notes: string[] = [];
+    for (const zone of peers) {
+      const failure = this.#waivedZones.includes(zone) ? "was not tested" : failures.get(zone);
+      if (failure === undefined) notes.push(`${zone}: the move was confirmed by the peer's controller.`);
+      else problems.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
     }
+    const lagging = [...failures.keys()].filter((zone) => !this.#waivedZones.includes(zone));
+    const gateways = isOwn && !request.isUndo ? this.#listNewGateways(request) : [];
+    const underlayNotes = summarizeNames("gateway", gateways).map(
+      (names) =>
+        `Not tested: the underlay of ${names}. To test it now, run there: ${suggestCommand("gateway", "ping")}`,
+    );
+    return { isOwn, lagging, problems, underlayNotes, ...(peers.length > 0 && { notes }) };
+  }
 
+  /** Finds the zones that have not followed, and tests whether the previous gateways can carry the traffic again. */
+  async assessRollback(
+    { request, faults }: ExpectedChange,
+    { move }: VerificationFacts,
+    signal: AbortSignal,
+  ): Promise<NonNullable<VerificationFacts["fallback"]>> {
+    const moves = [...this.#moves.values()];
+    const lagging = move?.lagging ?? [];
     const listUsers = () => [
       ...new Set([...listPreviousUsers(this.#session.deployment(), moves), ...lagging]),
     ];
@@ -134,14 +150,53 @@ export class MoveGuard {
     const canRollBack =
       mayRollBack &&
       listUsers().length > 0 &&
-      (await this.#selectWorkingMoves(moves, expected.faults, signal)).length === moves.length;
+      (await this.#selectWorkingMoves(moves, faults, signal)).length === moves.length;
     const users = listUsers();
-    if (users.length === 0) return confirmed;
-    const result = canRollBack
-      ? await this.#rollBack(expected, confirmed, users, lagging, signal)
-      : confirmed;
-    if (result.result === "rolled-back") return result;
-    return { ...result, problems: [...result.problems, ...this.#describeReversal(request, lagging)] };
+    if (users.length === 0) return { users, canRollBack: false, advice: [] };
+    return { users, canRollBack, advice: this.#describeReversal(request, lagging) };
+  }
+
+  /** Restores the gateway settings without the writer lock, because traffic is being lost. */
+  async rollBack(
+    { reversal }: ChangeRequest,
+    facts: VerificationFacts,
+    verifyReturn: (request: ChangeRequest) => Promise<Verification>,
+  ): Promise<NonNullable<VerificationFacts["rollback"]>> {
+    const session = this.#session;
+    const { timeout } = this.#options;
+    const moves = [...this.#moves.values()];
+    const keep = (text: string) => ({ isRestored: false, problems: [{ zone: null, text }] });
+    // The rows of a database disappear when it fails to catch up.
+    const wasPublished = this.#isPublished();
+    const outage = await session.catchUp(timeout).then(() => null, getErrorMessage);
+    if (wasPublished && !session.deployment().isAvailable("icSb"))
+      return keep(
+        "not rolled back: IC-SB became unreachable after it showed the move, so other zones may have followed",
+      );
+    const edits = reversal?.edit ? [reversal.edit] : buildReturnEdits(this.#steps, moves);
+    if (edits.length === 0)
+      return keep("not rolled back: the rows that selected the previous gateways were deleted");
+    try {
+      for (const edit of edits) await commitReversal(session, edit, timeout);
+    } catch (error) {
+      return keep(`cannot restore the previous gateways: ${getErrorMessage(error)}`);
+    }
+
+    const findPendingReason = (deployment: DeploymentState) => describePendingReturn(deployment, moves);
+    const restored = outage === null ? await verifyReturn({ edits: [], findPendingReason }) : null;
+    const problems = listProblems(facts);
+    const known = new Set(problems.map(({ text }) => text));
+    const remaining = restored?.problems ?? [{ zone: null, text: `the outcome is unverified: ${outage}` }];
+    const afterwards = remaining
+      .filter(({ text }) => restored?.result !== "unverified" && !known.has(text))
+      .map((problem) => ({ ...problem, text: `after the rollback, ${problem.text}` }));
+    const [zones] = summarizeNames("zone", facts.fallback?.users ?? []);
+    const [ports] = summarizeNames("port", [...this.#moves.keys()]);
+    const [gateways] = summarizeNames("gateway", [...new Set(moves.map(({ from }) => from))]);
+    const use = outage !== null || hasLaggingPeer(facts) ? "may still have used" : "still used";
+    const state = reversal?.state ?? "any other part of the change remains applied";
+    const text = `restored the gateway settings of ${ports}, because ${zones} ${use} ${gateways}; ${state}`;
+    return { isRestored: true, problems: [{ zone: null, text }, ...problems, ...afterwards] };
   }
 
   /** Returns the peers that are waived or do not respond. */
@@ -219,87 +274,6 @@ export class MoveGuard {
 
   #isPublished(): boolean {
     return [...this.#moves.keys()].every((port) => this.#findNewGateway(port) !== null);
-  }
-
-  /** Waived peers are not `lagging`. */
-  async #confirmInPeers(
-    request: ChangeRequest,
-    verification: Verification,
-    signal: AbortSignal,
-  ): Promise<{ confirmed: Verification; lagging: readonly string[] }> {
-    const awaited = listPeers(this.#session.deployment(), request.awaitedPorts ?? []);
-    const peers = [...new Set([...listMovePeers([...this.#moves.values()]), ...awaited])];
-    if (peers.length === 0) return { confirmed: verification, lagging: [] };
-    this.#options.reporter?.onVerifying?.("the controllers of the peers have not confirmed the move");
-    // If IC-SB does not show an earlier run's move, a peer could only confirm the previous gateway.
-    const isVisible = this.#moves.size > 0 ? this.#isPublished() : verification.result !== "pending";
-    const failures = isVisible
-      ? await this.#probePeers(peers, signal, this.#listNewGateways(request))
-      : new Map(peers.map((zone) => [zone, "was not checked: the move is not complete"]));
-    const problems = [...verification.problems];
-    const notes: string[] = [];
-    for (const zone of peers) {
-      const failure = this.#waivedZones.includes(zone) ? "was not tested" : failures.get(zone);
-      if (failure === undefined) notes.push(`${zone}: the move was confirmed by the peer's controller.`);
-      else problems.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
-    }
-    const lagging = [...failures.keys()].filter((zone) => !this.#waivedZones.includes(zone));
-    let { result } = verification;
-    if (result === "verified" && problems.length > 0) result = "unverified";
-    if ((result === "unverified" || result === "scheduled") && lagging.length > 0) result = "pending";
-    return { confirmed: { ...verification, result, problems, notes }, lagging };
-  }
-
-  /** Restores the gateway settings without the writer lock, because traffic is being lost. */
-  async #rollBack(
-    expected: ExpectedChange,
-    verification: Verification,
-    users: readonly string[],
-    lagging: readonly string[],
-    signal: AbortSignal,
-  ): Promise<Verification> {
-    const session = this.#session;
-    const { timeout, reporter } = this.#options;
-    const moves = [...this.#moves.values()];
-    const { reversal } = expected.request;
-    const keep = (text: string) => ({
-      ...verification,
-      problems: [...verification.problems, { zone: null, text }],
-    });
-    // The rows of a database disappear when it fails to catch up.
-    const wasPublished = this.#isPublished();
-    const outage = await session.catchUp(timeout).then(() => null, getErrorMessage);
-    if (wasPublished && !session.deployment().isAvailable("icSb"))
-      return keep(
-        "not rolled back: IC-SB became unreachable after it showed the move, so other zones may have followed",
-      );
-    const edits = reversal?.edit ? [reversal.edit] : buildReturnEdits(this.#steps, moves);
-    if (edits.length === 0)
-      return keep("not rolled back: the rows that selected the previous gateways were deleted");
-    try {
-      for (const edit of edits) await commitReversal(session, edit, timeout);
-    } catch (error) {
-      return keep(`cannot restore the previous gateways: ${getErrorMessage(error)}`);
-    }
-
-    const findPendingReason = (deployment: DeploymentState) => describePendingReturn(deployment, moves);
-    const request = { edits: [], findPendingReason };
-    const returning = { ...expected, outcome: null, request, isWritten: false };
-    const restored =
-      outage === null ? await waitForOutcome(session, returning, { timeout, signal, reporter }) : null;
-    const known = new Set(verification.problems.map(({ text }) => text));
-    const remaining = restored?.problems ?? [{ zone: null, text: `the outcome is unverified: ${outage}` }];
-    const afterwards = remaining
-      .filter(({ text }) => restored?.result !== "unverified" && !known.has(text))
-      .map((problem) => ({ ...problem, text: `after the rollback, ${problem.text}` }));
-    const [zones] = summarizeNames("zone", users);
-    const [ports] = summarizeNames("port", [...this.#moves.keys()]);
-    const [gateways] = summarizeNames("gateway", [...new Set(moves.map(({ from }) => from))]);
-    const use = outage !== null || lagging.length > 0 ? "may still have used" : "still used";
-    const state = reversal?.state ?? "any other part of the change remains applied";
-    const text = `restored the gateway settings of ${ports}, because ${zones} ${use} ${gateways}; ${state}`;
-    const problems = [{ zone: null, text }, ...verification.problems, ...afterwards];
-    return { result: "rolled-back", impact: [], problems };
   }
 
   /** Names the commands that move the ports back, with the waivers that they need. */

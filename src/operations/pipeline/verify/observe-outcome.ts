@@ -13,10 +13,20 @@ import { affectsTraffic, summarizeImpact } from "#core/sync/impact/impact";
 import type { Problem } from "#core/util/problem";
 import { findConnectedRouterPort, isUnusedTransitSwitch } from "#deployment/resolved-ports";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { PredictedOutcome } from "../plan/change.ts";
+import type { ChangePlan, ChangeRequest, PredictedOutcome } from "../plan/change.ts";
+import type { Probed } from "../plan/probe-components.ts";
 import { findPendingWrites } from "../simulate/controller-writes.ts";
 import { summarizeForwarding } from "../simulate/deployment-forwarding.ts";
 import { ChangeFootprint } from "./own-effects.ts";
+
+/** The prediction that a verification compares with the live databases. */
+export interface ExpectedChange extends Pick<ChangePlan, "outcome" | "unknownZones" | "components"> {
+  readonly request: ChangeRequest;
+  /** The components that were not working or unknown before the change. */
+  readonly faults: readonly Probed[];
+  /** False if the requested edits were already applied, so that no reaction to a recent write is expected. */
+  readonly isWritten: boolean;
+}
 
 /** The state of the live databases, relative to a predicted outcome. */
 export interface Observation {

@@ -1,28 +1,25 @@
-// Waits until the live databases and the logical flows show the predicted result of a change.
+// Performs the actions of a verification. `next-action.ts` selects them, and `results.ts` determines the result.
 
 import type { Problem } from "#core/util/problem";
 import { isPeer } from "#deployment/state/deployment-state";
 import { removeLeftoverRoutes } from "../commit/commit-steps.ts";
-import type { ChangePlan, ChangeRequest, LocatedComponent } from "../plan/change.ts";
+import type { ChangeRequest, LocatedComponent } from "../plan/change.ts";
 import type { Probed } from "../plan/probe-components.ts";
 import { describeComponent, probeComponents } from "../plan/probe-components.ts";
 import type { ChangeOptions, Verification } from "../plan/run-types.ts";
 import type { ChangeSession } from "../session/session.ts";
-import type { Observation } from "./observe-outcome.ts";
+import type { MoveGuard } from "./move-guard.ts";
+import type { VerificationAction } from "./next-action.ts";
+import { advanceVerification, CONTROLLER_START_WAIT_MS, startVerification } from "./next-action.ts";
+import type { ExpectedChange } from "./observe-outcome.ts";
 import { observeOutcome } from "./observe-outcome.ts";
 import { revisePrediction } from "./own-effects.ts";
+import type { Comparison, VerificationFacts } from "./results.ts";
+import { buildVerification, NOTHING_COMPARED, selectResult } from "./results.ts";
 import { waitForFlows } from "./wait-for-flows.ts";
 
-/** How long to wait for a gateway to claim a port. A running ovn-controller needs less than a second. */
-const GATEWAY_CLAIM_WAIT_MS = 2000;
-/** How long to keep waiting while a zone has no active controller, for example during a failover. */
-const CONTROLLER_START_WAIT_MS = 2000;
 /** The time limit for a probe of the controllers that have pending changes. */
 const STALL_PROBE_TIMEOUT_MS = 1000;
-/** How long to watch for a client that reverts a change. kube-ovn rewrites its options every second. */
-const REVERT_WAIT_MS = 2000;
-/** How long a prediction must be unmet without progress before it is simulated again from the live state. */
-const REVISION_DELAY_MS = 500;
 /** The interval between timeout checks while the databases are unchanged. */
 const POLL_INTERVAL_MS = 250;
 /** How long to collect database updates before the state is evaluated again. */
@@ -34,71 +31,107 @@ const OVERWRITTEN: Problem = {
   hints: [{ parts: ["repeat the change with ", { option: "dryRun" }, " to see the difference"] }],
 };
 
-const NOTHING_OBSERVED: Observation = {
-  impact: [],
-  pending: [],
-  isTrafficPending: false,
-  isPortOutdated: false,
-  errors: [],
-  unclaimed: [],
-};
-
-/** The prediction that a verification compares with the live databases. */
-export interface ExpectedChange extends Pick<ChangePlan, "outcome" | "unknownZones" | "components"> {
-  readonly request: ChangeRequest;
-  /** The components that were not working or unknown before the change. */
-  readonly faults: readonly Probed[];
-  /** False if the requested edits were already applied, so that no reaction to a recent write is expected. */
-  readonly isWritten: boolean;
-}
-
-interface WaitOptions extends Pick<ChangeOptions, "reporter"> {
-  readonly timeout: number;
-  readonly signal: AbortSignal;
-}
-
-/** Waits for the controllers, then for new errors to clear, and then for ovn-northd in each affected zone. */
-export async function waitForOutcome(
+/**
+ * Waits for the controllers, for new errors to clear, for ovn-northd in each affected zone, and for the peers.
+ *
+ * @param moves confirms or rolls back the moves of ports. Omitted when a rollback is verified.
+ */
+export async function verifyChange(
   session: ChangeSession,
   expected: ExpectedChange,
-  { timeout, signal = new AbortController().signal, reporter }: ChangeOptions & { readonly timeout: number },
+  options: Pick<ChangeOptions, "reporter"> & { readonly timeout: number; readonly signal: AbortSignal },
+  moves?: MoveGuard,
 ): Promise<Verification> {
-  const { components, unknownZones, request } = expected;
-  const { manualSteps = [] } = request;
-  const deadline = Date.now() + timeout;
-  const rows = await waitForRows(session, expected, { timeout, signal, reporter });
-  if (rows.result === "reverted") return rows;
-  const faults = await omitRecoveredControllers(session, expected.faults, signal);
-  const known = faults.map((fault) => describeComponent(fault, fault.liveness));
-  const { zones } = session.deployment();
-  const peers = request.requiresPeers ? [] : unknownZones.filter((zone) => isPeer(zones.get(zone)));
-  const finish = (result: Verification["result"], problems: readonly Problem[]) => {
-    const unique = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
-    return {
-      result,
-      impact: rows.impact,
-      problems: [...unique.values()],
-      ...(peers.length > 0 && { peers }),
-    };
+  const { signal, reporter } = options;
+  const { request, components, unknownZones, isWritten } = expected;
+  const deadline = performance.now() + options.timeout;
+  let { outcome, faults } = expected;
+  let facts: VerificationFacts = { manualSteps: request.manualSteps ?? [], rows: NOTHING_COMPARED };
+  let version = session.watcher.version;
+  /** Whether `outcome` has been compared with that version of the databases. */
+  let isCompared = false;
+  const updateRows = (changes: Partial<Comparison>) => {
+    const rows = { ...(facts.recheck ?? facts.rows), stall: undefined, ...changes };
+    return facts.flows ? { recheck: rows } : { rows };
   };
-  if (rows.result !== "verified" && rows.result !== "unverified")
-    return finish(rows.result, [...known, ...rows.problems]);
 
-  if (components.length > 0) reporter?.onVerifying?.("ovn-northd has not updated the logical flows");
-  const flows = await waitForFlows(session, components, faults, { timeout: deadline - Date.now(), signal });
-  if (expected.isWritten && flows.pending.length === 0 && hasNoPredictedEffect(expected)) {
-    // The first comparison had nothing to wait for, so it preceded the reaction of the controllers.
-    const options = { timeout: deadline - Date.now(), signal };
-    const later = await waitForRows(session, { ...expected, isWritten: false }, options);
-    if (later.result === "failed") return { ...later, problems: [...known, ...later.problems] };
+  const perform = async (
+    action: Exclude<VerificationAction, "finish">,
+  ): Promise<Partial<VerificationFacts> | undefined> => {
+    switch (action) {
+      case "wait":
+        await session.watcher.next(performance.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
+        return;
+      case "compare": {
+        if (isCompared && version === session.watcher.version) return updateRows({});
+        [version, isCompared] = [session.watcher.version, true];
+        return updateRows(
+          await compareRows(session, { ...expected, outcome }, facts.flows ? undefined : reporter),
+        );
+      }
+      case "revise": {
+        const revised = expected.outcome && (await revisePrediction(session.snapshot(), expected.outcome));
+        if (revised === "overwritten") return updateRows({ revert: OVERWRITTEN });
+        [outcome, isCompared] = [revised, false];
+        return;
+      }
+      case "probe-stall":
+        return updateRows({
+          stall: await explainStall(session, expected, (facts.recheck ?? facts.rows).pending, signal),
+        });
+      case "probe-faults": {
+        faults = await omitRecoveredControllers(session, faults, signal);
+        const { zones } = session.deployment();
+        const peers = request.requiresPeers ? [] : unknownZones.filter((zone) => isPeer(zones.get(zone)));
+        return { faults: faults.map((fault) => describeComponent(fault, fault.liveness)), peers };
+      }
+      case "wait-for-flows": {
+        if (components.length > 0) reporter?.onVerifying?.("ovn-northd has not updated the logical flows");
+        const unread = unknownZones.filter((zone) => !facts.peers?.includes(zone));
+        const timeout = Math.round(deadline - performance.now());
+        [outcome, isCompared] = [expected.outcome, false];
+        return { flows: await waitForFlows(session, components, faults, unread, { timeout, signal }) };
+      }
+      case "probe-peers":
+        return moves && { move: await moves.confirmInPeers(request, selectResult(facts), signal) };
+      case "probe-previous-gateways":
+        return moves && { fallback: await moves.assessRollback(expected, facts, signal) };
+      case "roll-back": {
+        const verifyReturn = (back: ChangeRequest) =>
+          verifyChange(session, { ...expected, outcome: null, request: back, isWritten: false }, options);
+        return moves && { rollback: await moves.rollBack(request, facts, verifyReturn) };
+      }
+    }
+  };
+
+  const effects = outcome && outcome.diff.added.size + outcome.diff.removed.size;
+  const prediction = effects === null ? "none" : effects === 0 ? "empty" : "effects";
+  const mayBeReverted = request.findRevert !== undefined;
+  let progress = startVerification({ deadline, isWritten, prediction, mayBeReverted }, performance.now());
+  while (progress.action !== "finish") {
+    facts = { ...facts, ...(await perform(progress.action)) };
+    const input = { facts, version, distanceMs: session.pool.allowForDistance(0), isAborted: signal.aborted };
+    progress = advanceVerification(progress, input, performance.now());
   }
-  const unknown = unknownZones
-    .filter((zone) => !peers.includes(zone))
-    .map((zone) => ({ zone, text: "the zone's databases were not read" }));
-  const problems = [...known, ...flows.pending, ...rows.problems, ...flows.unverified, ...unknown];
-  if (manualSteps.length > 0) return finish("incomplete", [...manualSteps, ...problems]);
-  if (flows.pending.length > 0) return finish("pending", problems);
-  return finish(problems.length > 0 ? "unverified" : "verified", problems);
+  return buildVerification(facts);
+}
+
+/** Deletes the leftover routes that have appeared so far, and compares the live rows with the expectations. */
+async function compareRows(
+  session: ChangeSession,
+  { outcome, request }: ExpectedChange,
+  reporter: ChangeOptions["reporter"],
+): Promise<Partial<Comparison>> {
+  const cleanupFailure = await removeLeftoverRoutes(session, request.detachments ?? []);
+  if (cleanupFailure !== null) return { cleanupFailure };
+  const deployment = session.deployment();
+  const observed = outcome === null ? NOTHING_COMPARED : observeOutcome(deployment, outcome);
+  const reason = request.findPendingReason?.(deployment) ?? null;
+  const revert = request.findRevert?.(deployment) ?? null;
+  const [first] = [...observed.pending, ...observed.unclaimed];
+  reporter?.onVerifying?.(reason ?? (first === undefined ? null : `${first.zone}: ${first.text}`));
+  const pending = reason === null ? observed.pending : [{ zone: null, text: reason }, ...observed.pending];
+  return { ...observed, pending, isGoalPending: reason !== null, revert };
 }
 
 /** Omits the controllers that have resumed because the change has repaired the cause, as a restore does. */
@@ -109,9 +142,9 @@ async function omitRecoveredControllers(
 ): Promise<readonly Probed[]> {
   const isImpaired = ({ kind, liveness }: Probed) =>
     kind === "controller" && liveness.state === "not-working" && liveness.cause === "impaired";
-  const deadline = Date.now() + session.pool.allowForDistance(CONTROLLER_START_WAIT_MS);
+  const deadline = performance.now() + session.pool.allowForDistance(CONTROLLER_START_WAIT_MS);
   let impaired = faults.filter(isImpaired);
-  while (impaired.length > 0 && Date.now() < deadline && !signal.aborted) {
+  while (impaired.length > 0 && performance.now() < deadline && !signal.aborted) {
     await session.watcher.next(performance.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
     const probed = await probeComponents(session, impaired, {
       timeout: session.pool.allowForDistance(STALL_PROBE_TIMEOUT_MS),
@@ -124,110 +157,13 @@ async function omitRecoveredControllers(
   return [...faults.filter((fault) => !isImpaired(fault)), ...impaired];
 }
 
-function hasNoPredictedEffect({ outcome }: ExpectedChange): boolean {
-  return outcome !== null && outcome.diff.added.size + outcome.diff.removed.size === 0;
-}
-
-/** Compares the rows with the prediction until they match, the timeout expires or waiting is pointless. */
-async function waitForRows(
-  session: ChangeSession,
-  expected: ExpectedChange,
-  { timeout, signal, reporter }: WaitOptions,
-): Promise<Verification> {
-  const { isWritten } = expected;
-  let { outcome } = expected;
-  const { findPendingReason, findRevert, manualSteps = [], detachments = [] } = expected.request;
-  const start = Date.now();
-  let lastProgress = start;
-  let lastProbe = start;
-  let lastState = "";
-  let seenVersion = -1;
-  let revisedVersion = -1;
-  let nextRevision = start;
-  let wasRevisedAtEnd = false;
-  let observed = NOTHING_OBSERVED;
-  let reason: string | null = null;
-  let revert: Problem | null = null;
-  for (;;) {
-    if (seenVersion !== session.watcher.version) {
-      seenVersion = session.watcher.version;
-      const failure = await removeLeftoverRoutes(session, detachments);
-      if (failure !== null)
-        return { result: "incomplete", impact: observed.impact, problems: [...manualSteps, failure] };
-      const deployment = session.deployment();
-      if (outcome !== null) observed = observeOutcome(deployment, outcome);
-      reason = findPendingReason?.(deployment) ?? null;
-      revert = findRevert?.(deployment) ?? null;
-      const [first] = [...observed.pending, ...observed.unclaimed];
-      reporter?.onVerifying?.(reason ?? (first === undefined ? null : `${first.zone}: ${first.text}`));
-    }
-    const { impact, errors, unclaimed } = observed;
-    const pending = reason === null ? observed.pending : [{ zone: null, text: reason }, ...observed.pending];
-    const state = JSON.stringify([pending, errors, unclaimed]);
-    if (state !== lastState) [lastState, lastProgress] = [state, Date.now()];
-    const isOver = Date.now() - start >= timeout || signal.aborted;
-    const finish = (result: Verification["result"], problems: readonly Problem[]) => ({
-      result,
-      impact,
-      problems,
-    });
-    const mayBeReverted = findRevert !== undefined && Date.now() - start < REVERT_WAIT_MS;
-    const mayBeClaimed =
-      unclaimed.length > 0 &&
-      Date.now() - lastProgress < session.pool.allowForDistance(GATEWAY_CLAIM_WAIT_MS);
-
-    if (revert !== null) return finish("reverted", [revert]);
-    // The prediction may be unmet because another change has been committed since planning.
-    const isUnmet = reason === null && pending.length + errors.length + unclaimed.length > 0;
-    const isRevisionDue = isOver
-      ? !wasRevisedAtEnd
-      : Date.now() >= Math.max(lastProgress + REVISION_DELAY_MS, nextRevision);
-    if (expected.outcome !== null && isUnmet && isRevisionDue && revisedVersion !== seenVersion) {
-      const revisionStart = Date.now();
-      const revised = await revisePrediction(session.snapshot(), expected.outcome);
-      if (revised === "overwritten") return finish("reverted", [OVERWRITTEN]);
-      wasRevisedAtEnd = isOver;
-      // In a large deployment, a simulation takes seconds.
-      nextRevision = Date.now() + Math.max(REVISION_DELAY_MS, Date.now() - revisionStart);
-      [outcome, revisedVersion, seenVersion] = [revised, seenVersion, -1];
-      continue;
-    }
-    if (pending.length > 0) {
-      const isStalled =
-        Date.now() - Math.max(lastProgress, lastProbe) >=
-        session.pool.allowForDistance(CONTROLLER_START_WAIT_MS);
-      if (isOver || isStalled) {
-        const { causes, isFinal, isScheduled } = await explainStall(session, expected, pending, signal);
-        lastProbe = Date.now();
-        const problems = [...causes, ...pending];
-        if (isFinal && manualSteps.length > 0) return finish("incomplete", [...manualSteps, ...problems]);
-        // A drain has a reason, and must not succeed before the traffic has moved.
-        if (isFinal && reason === null && isScheduled && !observed.isPortOutdated)
-          return finish("scheduled", problems);
-        if (isFinal && reason === null && !observed.isTrafficPending) return finish("unverified", problems);
-        if (isFinal || isOver) return finish("pending", problems);
-      }
-    } else if (errors.length > 0) {
-      const isSettled =
-        !isWritten && Date.now() - lastProgress >= session.pool.allowForDistance(GATEWAY_CLAIM_WAIT_MS);
-      if (isOver || isSettled) return finish("failed", errors);
-    } else if (isOver || !isWritten || !(mayBeReverted || mayBeClaimed)) {
-      return finish(unclaimed.length > 0 ? "unverified" : "verified", unclaimed);
-    }
-    await session.watcher.next(performance.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
-  }
-}
-
-/**
- * Probes the controllers of the zones that have pending changes. `isFinal` is true if one of them is not
- * expected to continue. A controller that merely responds slowly may be busy with the change.
- */
+/** Probes the controllers of the zones that have pending changes. */
 async function explainStall(
   session: ChangeSession,
   { faults, request }: ExpectedChange,
   pending: readonly Problem[],
   signal: AbortSignal,
-): Promise<{ causes: Problem[]; isFinal: boolean; isScheduled: boolean }> {
+): Promise<NonNullable<Comparison["stall"]>> {
   const deployment = session.deployment();
   const controllers = [...new Set(pending.flatMap(({ zone }) => zone ?? []))]
     .map(
