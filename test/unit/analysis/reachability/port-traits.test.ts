@@ -101,6 +101,14 @@ test.for<[string, Change]>([
   expect(countTraits(buildDeployment(change, [0, 1]))).toBe(1);
 });
 
+test("of two networks with ACLs for a port group, only the one whose ACL also drops a source is blocked", () => {
+  for (const blocked of [0, 1]) {
+    const getMatch = (k: number) => `outport == @vms${k === blocked ? " || ip4.src == 10.1.0.0/16" : ""}`;
+    const change: Change = (fixture, k) => addDrop("to-lport", getMatch(k))(fixture, k);
+    expect(listBrokenNetworks(buildDeployment(change, [0, 1]))).toEqual([`10.2.${blocked}.0/24`]);
+  }
+});
+
 test("a column or an option without a class is a trait", () => {
   const options = new Map(Object.entries({ mcast_flood: "true", future: "1" }));
   const row = { _uuid: "", external_ids: options, options, future_column: 2 };
