@@ -12,12 +12,11 @@ export type { AssertionCounts } from "#analysis/assertions/assertions";
 export { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 export type { CheckCode, CheckGroup, StatusStage } from "#analysis/doctor/framework/check";
 export type {
-  BrokenPaths,
   DoctorProblem,
   Occurrences,
   PeerContact,
 } from "#analysis/doctor/framework/problem";
-export type { DoctorReport, SkippedChecks } from "#analysis/doctor/run-checks";
+export type { BaselineOptions, DoctorReport, SkippedChecks } from "#analysis/doctor/run-checks";
 export type { AdvertiseResult } from "#analysis/explain/advertise-results";
 export type { RelatedAggregate } from "#analysis/explain/aggregates";
 export type {
@@ -37,7 +36,7 @@ export type { RouteFix } from "#analysis/explain/route-fixes";
 export type { RouteOverride } from "#analysis/explain/route-overrides";
 export type { RuleResult } from "#analysis/explain/rule-results";
 export type { StaticPath } from "#analysis/explain/static-paths";
-export type { Degradation, FindingSubject } from "#analysis/fixes/finding";
+export type { BrokenPaths, Degradation, FindingSubject } from "#analysis/fixes/finding";
 export type { ReachabilityChangeSummary } from "#analysis/reachability/descriptions";
 export { summarizeReachabilityChanges } from "#analysis/reachability/descriptions";
 export type {

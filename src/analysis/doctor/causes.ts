@@ -10,6 +10,7 @@ import { groupByKeys } from "#core/util/group-by";
 import type { PortOutage } from "#deployment/port-outages";
 import { findPortOutages } from "#deployment/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { pathLost } from "./checks/routes/path-lost.ts";
 import { mergeBrokenPaths } from "./framework/broken-paths.ts";
 import { buildPeerContact } from "./framework/peer-contact.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
@@ -119,7 +120,11 @@ function mergeProblems(members: CauseGroup, findCause: CauseFinder): DoctorProbl
   const text = isExplained || head !== root ? head.text : (outage?.text ?? head.text);
   const { degrades: _degrades, paths: _paths, ...identity } = head;
   const degrades = worst.severity === "warning" && members.find((one) => one.degrades)?.degrades;
-  const paths = mergeBrokenPaths(members.flatMap((one) => one.paths ?? []));
+  // A lost path that is broken is also among the paths of its cause.
+  const listPaths = (own: readonly DoctorProblem[]) => own.flatMap((one) => one.paths ?? []);
+  const paths =
+    mergeBrokenPaths(listPaths(members.filter(({ code }) => code !== pathLost.code))) ??
+    mergeBrokenPaths(listPaths(members));
   const rows = [head, ...members].flatMap((one) => one.rows);
   const examples = members
     .filter((one) => one.text !== text)

@@ -1,6 +1,6 @@
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { groupByCause } from "./causes.ts";
-import type { DoctorReport } from "./run-checks.ts";
+import type { BaselineOptions, DoctorReport } from "./run-checks.ts";
 import { DOCTOR_CHECKS, runChecks } from "./run-checks.ts";
 
 /**
@@ -8,7 +8,10 @@ import { DOCTOR_CHECKS, runChecks } from "./run-checks.ts";
  *
  * @example for (const { code, zone, text } of diagnoseDeployment(deployment).problems) console.log(code, zone, text);
  */
-export function diagnoseDeployment(deployment: DeploymentState): DoctorReport {
-  const report = runChecks(deployment, DOCTOR_CHECKS);
+export function diagnoseDeployment(
+  deployment: DeploymentState,
+  { baseline }: BaselineOptions = {},
+): DoctorReport {
+  const report = runChecks(deployment, DOCTOR_CHECKS, { baseline });
   return { ...report, problems: groupByCause(deployment, report.problems) };
 }

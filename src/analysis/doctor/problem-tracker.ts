@@ -32,7 +32,7 @@ interface TrackedReport {
 }
 
 /** The options of a `ProblemTracker`. */
-export interface TrackerOptions extends Pick<InspectOptions, "verbose" | "withoutPaths"> {
+export interface TrackerOptions extends Pick<InspectOptions, "verbose" | "withoutPaths" | "baseline"> {
   /** Returns the problems that the caller will show; by default all. The changes of the others are not awaited. */
   readonly selectShown?: (report: DoctorReport) => readonly DoctorProblem[];
 }

@@ -68,6 +68,7 @@ export { localRoutePreferred } from "./checks/routes/local-route-preferred.ts";
 export { natRuleIgnored } from "./checks/routes/nat-rule-ignored.ts";
 export { nexthopUnreachable } from "./checks/routes/nexthop-unreachable.ts";
 export { originUnknown } from "./checks/routes/origin-unknown.ts";
+export { pathLost } from "./checks/routes/path-lost.ts";
 export { prefixOverlaps } from "./checks/routes/prefix-overlaps.ts";
 export { requiredPathMissing } from "./checks/routes/required-path-missing.ts";
 export { routeInvalid } from "./checks/routes/route-invalid.ts";

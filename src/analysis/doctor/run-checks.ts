@@ -24,6 +24,8 @@ import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
+import type { BaselineComparison } from "../reachability/baseline.ts";
+import { compareWithBaseline } from "../reachability/baseline.ts";
 import { describeCause } from "../reachability/descriptions.ts";
 import type { PathGroup, PathNetwork, PathSet } from "../reachability/paths.ts";
 import { splitByRouter } from "../reachability/paths.ts";
@@ -125,7 +127,16 @@ interface Inspection {
   readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
 }
 
-export interface InspectOptions {
+/** The options of `diagnoseDeployment` and `computeStatus`. */
+export interface BaselineOptions {
+  /**
+   * An earlier state of the same deployment, with the same routing domains. A path that worked in it and is lost now
+   * is an error. By default, only the current state is evaluated.
+   */
+  readonly baseline?: DeploymentState | undefined;
+}
+
+export interface InspectOptions extends BaselineOptions {
   readonly verbose?: boolean;
   /** Runs only the given checks, and assigns no paths to their findings. */
   readonly withoutPaths?: boolean;
@@ -143,7 +154,7 @@ export function inspectDeployment(...args: Parameters<typeof inspectInSteps>): I
 export function* inspectInSteps(
   rawDeployment: DeploymentState,
   checks: readonly DoctorCheck[],
-  { verbose, withoutPaths, overdue, dryRuns = new ZoneDryRuns() }: InspectOptions,
+  { verbose, withoutPaths, baseline, overdue, dryRuns = new ZoneDryRuns() }: InspectOptions,
 ): Steps<Inspection> {
   const inconsistent = findInconsistentZones(rawDeployment);
   const names = new Set(inconsistent.keys());
@@ -183,7 +194,7 @@ export function* inspectInSteps(
     [...listDuplicateNamePairs(deployment)].flatMap((pair) => pair.map(({ name }) => name)),
   );
   const peers = listPeerZones(deployment);
-  function* runCheck(check: DoctorCheck): Steps<void> {
+  function* runCheck(check: DoctorCheck, comparison: BaselineComparison | undefined): Steps<void> {
     reportProgress();
     // Both IC databases are required for per-zone checks and for paths.
     const away = findUnreachableIcDatabase(
@@ -195,7 +206,7 @@ export function* inspectInSteps(
       skip(check, null, SCOPE_REASON, false);
     else if (isDeploymentCheck(check)) {
       const reason = check.skipReason?.(deployment) ?? null;
-      if (reason === null) collect(check, check.find(deployment, rawDeployment));
+      if (reason === null) collect(check, check.find(deployment, rawDeployment, comparison));
       else skip(check, null, reason, false);
     } else
       for (const zone of deployment.zones.values()) {
@@ -223,7 +234,9 @@ export function* inspectInSteps(
   function* inspect(): Steps<Inspection> {
     // A check that needs the paths would otherwise trace all of them in one step.
     if (hasPaths) yield* analyzeReachabilityInSteps(deployment);
-    for (const check of hasPaths ? DOCTOR_CHECKS : checks) yield* runCheck(check);
+    const comparison =
+      hasPaths && baseline ? compareWithBaseline(omitIgnoredOptions(baseline), deployment) : undefined;
+    for (const check of hasPaths ? DOCTOR_CHECKS : checks) yield* runCheck(check, comparison);
     const sorted = [...found.values()].sort((a, b) => compareProblems(a.problem, b.problem));
     const { detections, groups, pathsByProblem } = hasPaths
       ? assessPaths(deployment, getCheck, sorted)
@@ -247,6 +260,9 @@ export function* inspectInSteps(
         ...skipped.values(),
         ...(reportsPaths ? listUnknownDomains(deployment, groups) : []),
         ...listUnknownAssertions(deployment, assertions, selected),
+        ...(comparison && selected.has(registry.pathLost.code)
+          ? listUnknownLosses(deployment, comparison)
+          : []),
       ],
       paths: canCount ? countByVerdict(groups) : null,
       ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
@@ -328,6 +344,23 @@ function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGr
       checks,
     }));
   });
+}
+
+/** A zone or a tenant with a path that may have been lost is not known to be healthy. */
+function listUnknownLosses({ zones }: DeploymentState, { unknown }: BaselineComparison): SkippedChecks[] {
+  const gaps = unknown.flatMap(({ sources, destinations, transits, causes: [cause] }) => {
+    const ends = [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""];
+    // The checks of such a zone are already reported as skipped.
+    if (ends.some((zone) => zones.get(zone)?.kind === "unread")) return [];
+    const peer = cause?.verdict === "unknown" ? undefined : ends.find((zone) => isPeer(zones.get(zone)));
+    const why = peer === undefined ? cause && describeCause(cause) : `peer ${peer} has withdrawn a network`;
+    const reason = `paths may have been lost since the baseline: ${why ?? "their routes have changed"}`;
+    return (peer === undefined ? ends : [peer]).flatMap((zone): SkippedChecks[] => {
+      const gap = { zone, reason, failed: false, checks: [registry.pathLost.code] };
+      return transits.length === 0 ? [gap] : transits.map((transit) => ({ ...gap, transit }));
+    });
+  });
+  return [...new Map(gaps.map((gap) => [JSON.stringify([gap.zone, gap.transit]), gap])).values()];
 }
 
 /** Returns the check that reports a violation of an assertion. */

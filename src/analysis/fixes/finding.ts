@@ -19,6 +19,21 @@ export type Degradation =
   | "paths-waiting"
   | "sync-overdue";
 
+/** The paths that one problem breaks. */
+export interface BrokenPaths {
+  readonly count: number;
+  /** Whether some of the paths are between two routers that have no working path in that direction. */
+  readonly isTotalLoss: boolean;
+  /** The zones at the ends of the paths, sorted. */
+  readonly zones: readonly string[];
+  /** The transit switches and routers of the paths, sorted. See `PathGroup.transits`. */
+  readonly transits: readonly string[];
+  /** @example "az1/lr1 10.0.1.0/24 to az2/lr2 10.0.2.0/24" */
+  readonly example: string;
+  /** The arguments of the `ovn-icctl trace` command that shows the example. */
+  readonly trace: readonly string[];
+}
+
 /** A name or value, a row, or rows in any order. A row stands for its natural key. */
 export type KeyPart = string | RowRef | readonly RowRef[];
 
@@ -34,6 +49,8 @@ export interface Finding extends Omit<Problem, "code" | "hints"> {
   /** Rows involved, starting with the cause. */
   readonly rows: readonly RowRef[];
   readonly fix: readonly Fix[];
+  /** Set only by a check that finds its own paths. The other findings get theirs through `faults`. */
+  readonly paths?: BrokenPaths;
   /** A route that the finding is about. A suggested `route explain` command gets its prefix and its transit switch. */
   readonly example?: Diagnostic | undefined;
   /** The faults that the finding reports. It is listed with the paths that stop at one of them, or at its effect. */

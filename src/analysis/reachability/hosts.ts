@@ -77,7 +77,7 @@ function hasLocalCopy(view: ZoneView, { name }: LogicalSwitchPort): boolean {
 }
 
 /** Lists the addresses of the VMs that are running on a switch. */
-function listVmAddresses({ zone, view, ls }: ZoneSwitch) {
+export function listVmAddresses({ zone, view, ls }: ZoneSwitch) {
   return listSwitchPorts(view, ls).flatMap((port) => {
     const chassis = port.type === "" && port.enabled !== false && findBoundChassis(view, port.name);
     if (!chassis) return [];

@@ -297,8 +297,8 @@ export function listOwnNetworks(domain: DomainState, owner: DomainRouter): Netwo
   }));
 }
 
-export function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
-  const { zone, view, router } = owner;
+/** Groups the VIPs and the NAT rules of a router by their address, as a canonical prefix. */
+export function groupServiceAddresses({ view, router }: Pick<DomainRouter, "view" | "router">) {
   const vips = listLoadBalancers(view, router).flatMap(({ vips, protocol }) =>
     [...vips].map(([vip, backends]) => ({
       text: vip,
@@ -320,7 +320,12 @@ export function listServices(domain: DomainState, owner: DomainRouter): NetworkS
   // A router answers for its own addresses, whether or not it also translates them.
   for (const { networks } of listRouterPorts(view, router))
     for (const network of networks) byAddress.delete(networkKey(network.replace(/\/.*/, "")));
-  return [...byAddress].flatMap(([key, entries]): NetworkState[] => {
+  return byAddress;
+}
+
+export function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
+  const { zone } = owner;
+  return [...groupServiceAddresses(owner)].flatMap(([key, entries]): NetworkState[] => {
     const prefix = parseNetwork(key);
     const traceable = entries.filter(({ protocol }) => protocol === "tcp" || protocol === "udp");
     if (prefix === null || traceable.length === 0) return [];

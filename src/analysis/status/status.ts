@@ -27,6 +27,7 @@ import { formatTenant, listTagTenants, listTenantPorts } from "#deployment/tag-t
 import { hasTenants } from "#deployment/tenant-transits";
 import type { AssertionCounts } from "../assertions/assertions.ts";
 import type {
+  BaselineOptions,
   Degradation,
   DoctorProblem,
   DoctorReport,
@@ -150,8 +151,11 @@ export interface DeploymentStatus {
  * findings are muted.
  * @example for (const { zone, state } of computeStatus(deployment).zones) console.log(zone, state);
  */
-export function computeStatus(deployment: DeploymentState): DeploymentStatus {
-  return deriveStatus(deployment, runChecks(deployment, DOCTOR_CHECKS));
+export function computeStatus(
+  deployment: DeploymentState,
+  { baseline }: BaselineOptions = {},
+): DeploymentStatus {
+  return deriveStatus(deployment, runChecks(deployment, DOCTOR_CHECKS, { baseline }));
 }
 
 /**

@@ -1,19 +1,21 @@
 /** Summarizes the paths that one finding, or several findings with one cause, break. */
 
+import type { BrokenPaths } from "#analysis/fixes/finding";
 import { describePathSet } from "#analysis/reachability/descriptions";
 import type { PathGroup } from "#analysis/reachability/paths";
 import { countAllPaths } from "#analysis/reachability/summary";
-import type { BrokenPaths } from "./problem.ts";
 
 /** A symbol keeps the paths, which can be many thousands, out of JSON. */
 const GROUPS = Symbol("groups");
 
+type TransitPaths = Pick<PathGroup, "sources" | "destinations" | "transits">;
+
 interface TrackedPaths extends BrokenPaths {
-  readonly [GROUPS]?: readonly PathGroup[];
+  readonly [GROUPS]?: readonly TransitPaths[];
 }
 
 export function summarizeBrokenPaths(
-  groups: readonly PathGroup[],
+  groups: readonly TransitPaths[],
   evidence: Pick<BrokenPaths, "isTotalLoss" | "trace">,
 ): TrackedPaths {
   const ends = groups.flatMap(({ sources, destinations }) => [

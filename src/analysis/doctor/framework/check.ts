@@ -5,6 +5,7 @@ import type {
   ExcusableProblem,
   SimulatedChange,
 } from "#analysis/fixes/simulated-change";
+import type { BaselineComparison } from "#analysis/reachability/baseline";
 import type { Assertion } from "#core/model/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
@@ -124,9 +125,13 @@ export interface DeploymentCheck extends CheckMetadata {
   /**
    * Returns the check's findings. `deployment` omits the databases of inconsistent zones (see
    * `findInconsistentZones`). It also omits the options that a zone's controller ignores. `rawDeployment` includes
-   * those databases and options.
+   * those databases and options. `comparison` is set if the caller has a baseline.
    */
-  readonly find: (deployment: DeploymentState, rawDeployment: DeploymentState) => Iterable<Finding>;
+  readonly find: (
+    deployment: DeploymentState,
+    rawDeployment: DeploymentState,
+    comparison?: BaselineComparison,
+  ) => Iterable<Finding>;
 }
 
 /** A check that runs once for each loaded zone. */

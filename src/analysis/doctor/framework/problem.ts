@@ -1,4 +1,4 @@
-import type { Degradation, Finding, FindingSubject } from "#analysis/fixes/finding";
+import type { BrokenPaths, Degradation, Finding, FindingSubject } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
 import type { FaultId } from "#core/model/faults";
 import { createLagId } from "#core/model/faults";
@@ -55,21 +55,6 @@ export interface PeerContact {
   readonly zone: string;
   /** The text to send. It is not escaped. */
   readonly message: string;
-}
-
-/** The paths that one problem breaks. */
-export interface BrokenPaths {
-  readonly count: number;
-  /** Whether some of the paths are between two routers that have no working path in that direction. */
-  readonly isTotalLoss: boolean;
-  /** The zones at the ends of the paths, sorted. */
-  readonly zones: readonly string[];
-  /** The transit switches and routers of the paths, sorted. See `PathGroup.transits`. */
-  readonly transits: readonly string[];
-  /** @example "az1/lr1 10.0.1.0/24 to az2/lr2 10.0.2.0/24" */
-  readonly example: string;
-  /** The arguments of the `ovn-icctl trace` command that shows the example. */
-  readonly trace: readonly string[];
 }
 
 /** A problem, and the evidence that decides its severity and its paths. */

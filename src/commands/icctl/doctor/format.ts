@@ -1,4 +1,3 @@
-import type { BrokenPaths } from "#analysis/doctor/framework/problem";
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
 import {
   findIdentityCode,
@@ -7,6 +6,7 @@ import {
   listFixesWithTrace,
 } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
+import type { BrokenPaths } from "#analysis/fixes/finding";
 import { isShortCommand, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps";
 import type { DeploymentStatus } from "#analysis/status/status";
 import { summarizeFaults } from "#analysis/status/verdict";

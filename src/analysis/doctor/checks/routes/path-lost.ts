@@ -1,0 +1,96 @@
+import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { getRowKey } from "#analysis/doctor/framework/row-keys";
+import type { ChangedRow } from "#analysis/doctor/shared/changed-rows";
+import { listChangedRows } from "#analysis/doctor/shared/changed-rows";
+import type { Finding } from "#analysis/fixes/finding";
+import { showRowFix, traceFix } from "#analysis/fixes/fixes";
+import type { BaselineComparison, StoppedPaths } from "#analysis/reachability/baseline";
+import { describeCause } from "#analysis/reachability/descriptions";
+import { listEndRouters } from "#analysis/reachability/lost-paths";
+import type { PathCause } from "#analysis/reachability/paths";
+import { isFaultCause, splitByRouter } from "#analysis/reachability/paths";
+import { getFaultId } from "#core/model/faults";
+import type { DecidingRow, RowRef } from "#core/model/index";
+import { groupByKeys, routerRef, toRowRef } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+export const pathLost = defineCheck({
+  code: "IC0655",
+  name: "path-lost",
+  // The baseline shows the intent, so a loss is an error even if a tenant's rule causes it.
+  subject: "interconnection",
+  severity: "error",
+  title: "a path that worked in the baseline no longer delivers traffic",
+  needsPaths: true,
+  requires: ["icNb", "icSb"],
+  find: (deployment, _raw, comparison) => (comparison ? findLosses(deployment, comparison) : []),
+});
+
+/** One cause of the loss of some paths. */
+interface Loss {
+  readonly paths: StoppedPaths;
+  readonly cause: PathCause;
+  readonly changed: ChangedRow | undefined;
+  /** The natural key of the changed row, or else of the obstacle. */
+  readonly key: readonly string[];
+}
+
+function findLosses(deployment: DeploymentState, { baseline, lost }: BaselineComparison): Finding[] {
+  const losses = lost.flatMap(splitByRouter).flatMap((paths) =>
+    paths.causes
+      .filter(({ verdict }) => verdict !== "unknown")
+      .map((cause): Loss => {
+        const [changed] = listChangedRows([baseline, deployment], paths, cause);
+        const { zone, row }: { zone: string | null; row?: DecidingRow } = changed ?? cause;
+        const state = changed?.change === "removed" ? baseline : deployment;
+        const ends = [paths.sources[0], paths.destinations[0]].map((end) => end?.zone ?? "").sort();
+        const subject = row ? getRowKey(state, zone, row) : [...ends, cause.cause];
+        // A mute of one filter value must not accept the paths that another value stops.
+        const option = row?.option === undefined ? [] : [`${row.option}=${row.value ?? ""}`];
+        return { paths, cause, changed, key: [...subject, ...option] };
+      }),
+  );
+  return [...groupByKeys(losses, ({ key }) => [JSON.stringify(key)]).values()].flatMap(
+    ([first, ...others]) => (first ? toFinding(deployment, first, others) : []),
+  );
+}
+
+function toFinding(deployment: DeploymentState, first: Loss, others: readonly Loss[]): Finding {
+  const { cause, changed, key } = first;
+  const sets = [...new Set([first, ...others].map((loss) => loss.paths))];
+  const paths = summarizeBrokenPaths(sets, { isTotalLoss: false, trace: cause.trace ?? [] });
+  const zone = changed ? changed.zone : cause.zone;
+  const row = changed && changed.change !== "removed" ? changed.row : cause.row;
+  const reasons = [
+    ...(changed ? [describeChange(changed)] : []),
+    ...(changed && cause.cause === "no-path" ? [] : [describeCause(cause)]),
+  ];
+  // The routers attribute the loss to their tenants, even if the changed row no longer exists.
+  const rows = [...(row ? [toRowRef(row)] : []), ...sets.flatMap((set) => listRouters(deployment, set))];
+  return {
+    zone,
+    text: `${formatCountedNoun(paths.count, "path")} lost since the baseline: ${reasons.join("; ")}`,
+    rows: [...new Map(rows.map((one) => [one.uuid, one])).values()],
+    key,
+    isShared: true,
+    paths,
+    ...(isFaultCause(cause) && { causedBy: [getFaultId(cause), ...(cause.causedBy ?? [])] }),
+    fix: [
+      ...(cause.trace ? [traceFix(cause.trace)] : []),
+      ...(row ? [showRowFix(row === cause.row && !changed ? cause.zone : zone, row)] : []),
+    ],
+  };
+}
+
+function describeChange({ row, change }: ChangedRow): string {
+  return `${row.table} ${row.name} was ${change}`;
+}
+
+function listRouters({ loadedZones }: DeploymentState, { sources, destinations }: StoppedPaths): RowRef[] {
+  return [...sources.slice(0, 1), ...destinations.slice(0, 1)].flatMap((end) => {
+    const view = loadedZones.get(end.zone)?.view;
+    return view === undefined || end.router === null ? [] : listEndRouters(view, end).map(routerRef);
+  });
+}

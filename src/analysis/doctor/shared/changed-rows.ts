@@ -1,0 +1,126 @@
+/** Finds the rows whose change since a baseline can explain a lost path. */
+
+import { isDeepStrictEqual } from "node:util";
+import type { StoppedPaths } from "#analysis/reachability/baseline";
+import { hasPort, listEndRouters } from "#analysis/reachability/lost-paths";
+import type { PathCause } from "#analysis/reachability/paths";
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  listOwnStaticRoutes,
+  listRouterPorts,
+  routerPortRef,
+  routerRef,
+  staticRouteRef,
+  switchPortRef,
+} from "#core/model/index";
+import { parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { getTable } from "#deployment/state/deployment-state";
+
+/** A row that differs between the baseline and the current state. */
+export interface ChangedRow {
+  /** null for a row of IC-NB. */
+  readonly zone: string | null;
+  readonly row: RowRef;
+  readonly change: "added" | "removed" | "changed";
+}
+
+type States = readonly [baseline: DeploymentState, current: DeploymentState];
+
+/** The obstacles that name the place where a packet ends, although the change is often in another row. */
+const INDIRECT_CAUSES: ReadonlySet<PathCause["cause"]> = new Set([
+  "no-path",
+  "no-route",
+  "not-advertised",
+  "discard-route",
+  "shared-network",
+  "policy",
+]);
+
+/** The columns of a router that change with its other rows, which are compared separately. */
+const CHILD_COLUMNS = ["ports", "static_routes", "policies", "nat"];
+
+/** Lists the changes that can explain a cause, the most likely first. */
+export function listChangedRows(states: States, paths: StoppedPaths, cause: PathCause): ChangedRow[] {
+  const removed = listRemovedTransitRows(states, paths);
+  if (removed.length > 0) return removed;
+  const { row } = cause;
+  // The row of a filter can be in another zone than the router that lacks the route.
+  const own =
+    row?.database === "nb"
+      ? [...states[1].loadedZones.keys()].flatMap((zone) => compareRow(states, zone, row))
+      : [];
+  if (own.length > 0 || !INDIRECT_CAUSES.has(cause.cause)) return own;
+  return states
+    .flatMap((state) => listRouterRows(state, paths))
+    .flatMap(({ zone, row }) => compareRow(states, zone, row));
+}
+
+function listRemovedTransitRows(
+  [baseline, current]: States,
+  { transits, attachments }: StoppedPaths,
+): ChangedRow[] {
+  const switches = transits
+    .filter((name) => !current.ic.icNbIndexes.transitSwitchByName.has(name))
+    .flatMap((name) => baseline.ic.icNbIndexes.transitSwitchByName.get(name) ?? [])
+    .map(({ _uuid: uuid, name }): RowRef => ({ database: "icNb", table: "Transit_Switch", uuid, name }));
+  if (switches.length > 0) return switches.map((row) => ({ zone: null, row, change: "removed" }));
+  return attachments.flatMap(({ zone, ports }) => {
+    const [old, now] = [baseline, current].map(({ loadedZones }) => loadedZones.get(zone)?.view);
+    if (old === undefined || now === undefined) return [];
+    const rows = ports.filter((name) => !hasPort(now, name)).flatMap((name) => findPort(old, name) ?? []);
+    return rows.map((row): ChangedRow => ({ zone, row, change: "removed" }));
+  });
+}
+
+function findPort({ nbIndexes }: ZoneView, name: string): RowRef | undefined {
+  const [switchPort, routerPort] = [
+    nbIndexes.switchPortByName.get(name),
+    nbIndexes.routerPortByName.get(name),
+  ];
+  return switchPort ? switchPortRef(switchPort) : routerPort && routerPortRef(routerPort);
+}
+
+/** Lists the routers at both ends with their rules and ports, and their routes to the networks of the paths. */
+function listRouterRows({ loadedZones }: DeploymentState, { sources, destinations }: StoppedPaths) {
+  const networks = [...sources, ...destinations].flatMap(({ prefix }) => parsePrefix(prefix) ?? []);
+  const isRelevant = ({ ip_prefix }: { readonly ip_prefix: string }) => {
+    const prefix = parseRoutePrefix(ip_prefix);
+    return (
+      prefix !== null && networks.some((one) => prefixContains(prefix, one) || prefixContains(one, prefix))
+    );
+  };
+  return [...sources.slice(0, 1), ...destinations.slice(0, 1)].flatMap((end) => {
+    const view = loadedZones.get(end.zone)?.view;
+    if (view === undefined || end.router === null) return [];
+    const rows = listEndRouters(view, end).flatMap((router) => [
+      ...listOwnStaticRoutes(view, router).filter(isRelevant).map(staticRouteRef),
+      ...view.nb.Logical_Router_Policy.follow(router.policies).map(({ _uuid, priority, match }) =>
+        createRef("Logical_Router_Policy", _uuid, `${priority} ${match}`),
+      ),
+      ...view.nb.NAT.follow(router.nat).map(({ _uuid, external_ip }) => createRef("NAT", _uuid, external_ip)),
+      ...listRouterPorts(view, router).map(routerPortRef),
+      routerRef(router),
+    ]);
+    return rows.map((row) => ({ zone: end.zone, row }));
+  });
+}
+
+function createRef(table: string, uuid: string, name: string): RowRef {
+  return { database: "nb", table, uuid, name };
+}
+
+/** Returns an empty list if the row is the same in both states, or if the zone was read in only one of them. */
+function compareRow(states: States, zone: string, row: RowRef): ChangedRow[] {
+  const tables = states.flatMap(({ loadedZones }) => {
+    const nb = loadedZones.get(zone)?.rows.nb;
+    return nb === undefined ? [] : [getTable(nb, row.table)];
+  });
+  if (tables.length < states.length) return [];
+  const [old, now] = tables.map((table) => {
+    const found = table.get(row.uuid);
+    return found && Object.entries(found).filter(([column]) => !CHILD_COLUMNS.includes(column));
+  });
+  if (isDeepStrictEqual(old, now)) return [];
+  return [{ zone, row, change: old === undefined ? "added" : now === undefined ? "removed" : "changed" }];
+}
