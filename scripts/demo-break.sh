@@ -29,9 +29,14 @@ expect "ovn-icctl status" "$output" "az2 is degraded" "ovn-nbctl set NB_Global .
 run in_az2 ovn-nbctl set NB_Global . options:ic-route-adv=true
 settle
 
-title "Fault 2: a filter is too broad. Find where az2's route is dropped"
+title "Fault 2: a filter is too broad. Compare with an earlier snapshot, and find where az2's route is dropped"
+baseline=$(mktemp --directory --tmpdir ovn-ic-demo.XXXXXX)/yesterday.snap
+run ovn-icctl snapshot save "$baseline"
 run in_az1 ovn-nbctl set Logical_Router lr1 options:ic-route-deny-learn=10.0.0.0/8
 settle
+found ovn-icctl status --baseline "$baseline"
+rm -r "${baseline%/*}"
+expect "ovn-icctl status --baseline" "$output" "az1 has failed" "paths lost since the baseline"
 found ovn-icctl route explain 10.0.2.0/24
 expect "ovn-icctl route explain" "$output" "10.0.2.0/24 from az2/lr2 is not learned by az1/lr1" \
   "Next, in az1: ovn-nbctl remove Logical_Router lr1 options ic-route-deny-learn"

@@ -43,8 +43,20 @@ export function createCauseFinder(
       Number(a.causedBy !== undefined) - Number(b.causedBy !== undefined) || a.code.localeCompare(b.code),
   );
   const reporters = groupByKeys(ranked, ({ faults = [] }) => faults);
+  // A filter or a path that has disappeared is not a fault, so such a loss is matched with an error by its rows.
+  const errors = groupByKeys(ranked, ({ code, severity, rows }) =>
+    severity === "error" && code !== pathLost.code && getCheck(code).assertionKind === undefined
+      ? rows.slice(0, 1).map(({ uuid }) => uuid)
+      : [],
+  );
+  const listErrorsOfRows = ({ code, rows }: DoctorProblem) =>
+    rows
+      .filter(({ table }, i) => code === pathLost.code && (i === 0 || table !== "Logical_Router"))
+      .flatMap(({ uuid }) => errors.get(uuid) ?? []);
   const findRoot = (problem: DoctorProblem, visited: readonly DoctorProblem[] = []): DoctorProblem => {
-    const next = problem.causedBy?.map((id) => reporters.get(id)?.[0]).find((one) => one !== undefined);
+    const next =
+      problem.causedBy?.map((id) => reporters.get(id)?.[0]).find((one) => one !== undefined) ??
+      listErrorsOfRows(problem)[0];
     return next === undefined || visited.includes(next) ? problem : findRoot(next, [...visited, problem]);
   };
   return (problem) => {

@@ -30,7 +30,7 @@ export interface BrokenPaths {
   readonly transits: readonly string[];
   /** @example "az1/lr1 10.0.1.0/24 to az2/lr2 10.0.2.0/24" */
   readonly example: string;
-  /** The arguments of the `ovn-icctl trace` command that shows the example. */
+  /** The arguments of the `ovn-icctl trace` command that shows the example; empty if the path has disappeared. */
   readonly trace: readonly string[];
 }
 

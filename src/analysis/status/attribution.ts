@@ -126,10 +126,19 @@ function createSelectionTest(deployment: DeploymentState): (transit: string) => 
   return (transit) => selected.includes(transit);
 }
 
-/** Omits the findings of the tenants that were read only because they share a switch with the selected ones. */
-export function omitOtherTenants(deployment: DeploymentState, report: DoctorReport): DoctorReport {
+/**
+ * Omits the findings of the tenants that were read only because they share a switch with the selected ones.
+ *
+ * @param baseline an earlier state, which still has the switches that a selected router has lost
+ */
+export function omitOtherTenants(
+  deployment: DeploymentState,
+  report: DoctorReport,
+  baseline?: DeploymentState,
+): DoctorReport {
   if (deployment.scope === null) return report;
-  const isSelected = createSelectionTest(deployment);
+  const tests = [deployment, ...(baseline ? [baseline] : [])].map(createSelectionTest);
+  const isSelected = (transit: string) => tests.some((test) => test(transit));
   const selection = getTenantSelection(deployment);
   const isOfSelectedTag = (transit: string, tenants: readonly TagTenant[]) => {
     const own = tenants.filter((one) => one.transit === transit);

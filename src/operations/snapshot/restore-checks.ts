@@ -29,7 +29,7 @@ export function checkSameDeployment(snapshot: DeploymentState, live: DeploymentS
  * so in that case the zones' NB databases are used to identify the deployment. Zone names are compared only
  * as a last resort.
  */
-function describeDeploymentMismatch(snapshot: DeploymentState, live: DeploymentState): string | null {
+export function describeDeploymentMismatch(snapshot: DeploymentState, live: DeploymentState): string | null {
   const overlaps = (list: (deployment: DeploymentState) => string[]) => {
     const saved = new Set(list(snapshot));
     return list(live).some((value) => saved.has(value));

@@ -92,5 +92,5 @@ export function toProblem(
 /** Returns the fixes of a problem, after the `trace` command for one of the paths that it breaks. */
 export function listFixesWithTrace({ fix, paths }: DoctorProblem): readonly Fix[] {
   const hasTrace = fix.some(({ argv }) => argv[1] === "trace");
-  return paths === undefined || hasTrace ? fix : [traceFix(paths.trace), ...fix];
+  return paths === undefined || paths.trace.length === 0 || hasTrace ? fix : [traceFix(paths.trace), ...fix];
 }

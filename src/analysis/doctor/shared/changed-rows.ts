@@ -52,24 +52,29 @@ export function listChangedRows(states: States, paths: StoppedPaths, cause: Path
       : [];
   if (own.length > 0 || !INDIRECT_CAUSES.has(cause.cause)) return own;
   return states
-    .flatMap((state) => listRouterRows(state, paths))
+    .flatMap((state) => [...listAttachmentPorts(state, paths), ...listRouterRows(state, paths)])
     .flatMap(({ zone, row }) => compareRow(states, zone, row));
 }
 
-function listRemovedTransitRows(
-  [baseline, current]: States,
-  { transits, attachments }: StoppedPaths,
-): ChangedRow[] {
-  const switches = transits
+function listRemovedTransitRows([baseline, current]: States, paths: StoppedPaths): ChangedRow[] {
+  const switches = paths.transits
     .filter((name) => !current.ic.icNbIndexes.transitSwitchByName.has(name))
     .flatMap((name) => baseline.ic.icNbIndexes.transitSwitchByName.get(name) ?? [])
     .map(({ _uuid: uuid, name }): RowRef => ({ database: "icNb", table: "Transit_Switch", uuid, name }));
   if (switches.length > 0) return switches.map((row) => ({ zone: null, row, change: "removed" }));
+  return listAttachmentPorts(baseline, paths)
+    .filter(({ zone, row }) => {
+      const view = current.loadedZones.get(zone)?.view;
+      return view !== undefined && !hasPort(view, row.name);
+    })
+    .map((port) => ({ ...port, change: "removed" }));
+}
+
+/** Lists the ports that the paths used, and that exist in a state. */
+export function listAttachmentPorts({ loadedZones }: DeploymentState, { attachments }: StoppedPaths) {
   return attachments.flatMap(({ zone, ports }) => {
-    const [old, now] = [baseline, current].map(({ loadedZones }) => loadedZones.get(zone)?.view);
-    if (old === undefined || now === undefined) return [];
-    const rows = ports.filter((name) => !hasPort(now, name)).flatMap((name) => findPort(old, name) ?? []);
-    return rows.map((row): ChangedRow => ({ zone, row, change: "removed" }));
+    const view = loadedZones.get(zone)?.view;
+    return ports.flatMap((name) => (view && findPort(view, name)) ?? []).map((row) => ({ zone, row }));
   });
 }
 

@@ -17,7 +17,8 @@ import {
 } from "#commands/shared/output";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addDryRunOptions, addPlanOptions } from "../shared/change/options.ts";
-import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import type { ComparisonOptions } from "../shared/databases/baseline.ts";
+import { baselineOption } from "../shared/databases/baseline.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { countRemainingRows, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
@@ -29,7 +30,7 @@ import { muteCommands } from "./mute-command.ts";
 import { parseCheck, parseChecks } from "./parse-checks.ts";
 import { formatUpgradePlan, parseOvnVersion } from "./upgrade.ts";
 
-interface Options extends DeploymentOptions, WriteOptions {
+interface Options extends ComparisonOptions, WriteOptions {
   readonly check?: readonly DoctorCheck[];
   readonly skip?: readonly DoctorCheck[];
   readonly explain?: DoctorCheck;
@@ -62,6 +63,7 @@ export function doctorCommand(): Command {
         .argParser(parseOvnVersion)
         .conflicts(["explain", "fix", "switch", "router"]),
     )
+    .addOption(baselineOption())
     .option("--fix", "Ask for confirmation, then apply only the safe fixes")
     .option("-v, --verbose", "Show every finding, without truncating long lists")
     .option("--json", "Print JSON")

@@ -1,3 +1,4 @@
+import { pathLost } from "#analysis/doctor/checks/routes/path-lost";
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
 import {
   findIdentityCode,
@@ -240,7 +241,12 @@ function formatProblemText({ zone, text }: DoctorProblem): string {
 
 /** Checks whether the reason for skipped checks calls for action, and is therefore shown without `--verbose`. */
 function isGap({ failed, transit, checks }: SkippedChecks, report: DoctorReport): boolean {
-  return failed || transit !== undefined || checks.length === report.checks.length;
+  return (
+    failed ||
+    transit !== undefined ||
+    checks.includes(pathLost.code) ||
+    checks.length === report.checks.length
+  );
 }
 
 function formatCheckSummary(

@@ -6,8 +6,10 @@ import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { loadConfig } from "#core/connection/config-file";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
+import type { ComparisonOptions } from "../shared/databases/baseline.ts";
+import { baselineOption, readWithBaseline } from "../shared/databases/baseline.ts";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { getMuteFilePath, readMutes, writeMuteFile } from "../shared/mute-file.ts";
 import { parseCheck } from "./parse-checks.ts";
 
@@ -16,7 +18,7 @@ interface MuteTarget {
   readonly row: string | null;
 }
 
-interface MuteOptions extends DeploymentOptions {
+interface MuteOptions extends ComparisonOptions {
   readonly for?: number;
 }
 
@@ -28,7 +30,8 @@ export function muteCommands(): readonly Command[] {
       "Code or name of a check, or a finding's identity; ROW is a row's name or UUID",
       parseMuteTarget,
     )
-    .option("--for <DURATION>", "Expire the mute after this time, e.g. 30m, 2h or 7d", parseDurationMs);
+    .option("--for <DURATION>", "Expire the mute after this time, e.g. 30m, 2h or 7d", parseDurationMs)
+    .addOption(baselineOption());
   const unmute = new Command("unmute")
     .description("Show muted findings again")
     .argument("<CHECK[=ROW]>", "The same argument that was passed to `doctor mute`", parseMuteTarget)
@@ -48,8 +51,8 @@ export function muteCommands(): readonly Command[] {
 async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Promise<number> {
   const file = getMuteFilePath(options.config, process.env);
   const others = readMutes(file).filter((one) => one.code !== check.code || one.row !== row);
-  const deployment = await readDeployment(options, process.env);
-  const { problems } = runChecks(deployment, DOCTOR_CHECKS);
+  const { deployment, baseline } = await readWithBaseline(options);
+  const { problems } = runChecks(deployment, DOCTOR_CHECKS, { baseline });
   const isSelected = ({ id, code, rows }: DoctorProblem) =>
     code === check.code &&
     (row === null || row === id || rows.some(({ uuid, name }) => uuid === row || name === row));

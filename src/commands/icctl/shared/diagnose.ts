@@ -7,8 +7,8 @@ import type { DeploymentStatus } from "#analysis/status/status";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeploymentOptions } from "./databases/read-deployment.ts";
-import { readDeployment } from "./databases/read-deployment.ts";
+import type { ComparisonOptions } from "./databases/baseline.ts";
+import { readWithBaseline } from "./databases/baseline.ts";
 
 interface CheckSelection {
   readonly checks: readonly DoctorCheck[];
@@ -27,28 +27,29 @@ interface MutedDiagnosis {
  * Reads the databases, runs the checks and hides the muted findings. In live databases, changes that are on their
  * way are not reported.
  *
- * @throws CommandError in the same cases as `readDeployment`
+ * @throws CommandError in the same cases as `readWithBaseline`
  */
 export async function readAndDiagnose(
-  given: DeploymentOptions,
+  given: ComparisonOptions,
   { checks, mutes, verbose = false }: CheckSelection,
 ): Promise<MutedDiagnosis> {
   const options = { ...given, diagnosesSplit: true };
   const hideMuted = (report: DoctorReport) => applyMutes(report, mutes, new Date());
-  const first = await readDeployment(options, process.env);
+  const { deployment: first, baseline, readAgain } = await readWithBaseline(options);
   if (options.from !== undefined)
     return {
       deployment: first,
-      ...hideMuted(omitOtherTenants(first, runChecks(first, checks, { verbose }))),
+      ...hideMuted(omitOtherTenants(first, runChecks(first, checks, { verbose, baseline }), baseline)),
     };
   const { deployment, report } = await confirmProblems(first, {
     checks,
     verbose,
     timeout: getResponseTimeout(toTimeoutMs(options.timeout)),
-    readAgain: (before) => readDeployment(options, process.env, undefined, before),
+    baseline,
+    readAgain,
     selectShown: (one) => hideMuted(one).diagnosis.problems,
   });
-  return { deployment, ...hideMuted(omitOtherTenants(deployment, report)) };
+  return { deployment, ...hideMuted(omitOtherTenants(deployment, report, baseline)) };
 }
 
 /**

@@ -10,13 +10,13 @@ import type { FailOnSeverity } from "#commands/shared/output";
 import { decideExitStatus } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
-import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import type { ComparisonOptions } from "../shared/databases/baseline.ts";
 import { countRemainingRows } from "../shared/databases/unreadable-zones.ts";
 import { readAndDiagnose, selectShownStatus } from "../shared/diagnose.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 import { formatStatus } from "./format.ts";
 
-export interface StatusCommandOptions extends DeploymentOptions {
+export interface StatusCommandOptions extends ComparisonOptions {
   readonly zone?: readonly string[];
   readonly json?: boolean;
   readonly verbose?: boolean;

@@ -6,6 +6,7 @@ import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, failOnOption, print, printJson, runSubcommand } from "#commands/shared/output";
 import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
+import { baselineOption } from "../shared/databases/baseline.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
@@ -19,6 +20,7 @@ export function statusCommand(): Command {
       "-v, --verbose",
       "Show the stages, components and versions of every zone, and every tenant with a fault",
     )
+    .addOption(baselineOption())
     .option("--probe", "Increment the sequence numbers, to test that changes propagate")
     .option("--watch", "Refresh the output after each change, until interrupted")
     .option("--json", "Print JSON")

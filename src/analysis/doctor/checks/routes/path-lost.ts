@@ -2,7 +2,7 @@ import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getRowKey } from "#analysis/doctor/framework/row-keys";
 import type { ChangedRow } from "#analysis/doctor/shared/changed-rows";
-import { listChangedRows } from "#analysis/doctor/shared/changed-rows";
+import { listAttachmentPorts, listChangedRows } from "#analysis/doctor/shared/changed-rows";
 import type { Finding } from "#analysis/fixes/finding";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import type { BaselineComparison, StoppedPaths } from "#analysis/reachability/baseline";
@@ -48,7 +48,7 @@ function findLosses(deployment: DeploymentState, { baseline, lost }: BaselineCom
         const ends = [paths.sources[0], paths.destinations[0]].map((end) => end?.zone ?? "").sort();
         const subject = row ? getRowKey(state, zone, row) : [...ends, cause.cause];
         // A mute of one filter value must not accept the paths that another value stops.
-        const option = row?.option === undefined ? [] : [`${row.option}=${row.value ?? ""}`];
+        const option = row?.value ? [`${row.option}=${row.value}`] : [];
         return { paths, cause, changed, key: [...subject, ...option] };
       }),
   );
@@ -61,14 +61,22 @@ function toFinding(deployment: DeploymentState, first: Loss, others: readonly Lo
   const { cause, changed, key } = first;
   const sets = [...new Set([first, ...others].map((loss) => loss.paths))];
   const paths = summarizeBrokenPaths(sets, { isTotalLoss: false, trace: cause.trace ?? [] });
-  const zone = changed ? changed.zone : cause.zone;
-  const row = changed && changed.change !== "removed" ? changed.row : cause.row;
+  const zone = changed
+    ? changed.zone
+    : (cause.zone ?? paths.zones.find((one) => deployment.loadedZones.has(one)) ?? null);
+  const subject = changed && changed.change !== "removed" ? changed : cause;
   const reasons = [
     ...(changed ? [describeChange(changed)] : []),
     ...(changed && cause.cause === "no-path" ? [] : [describeCause(cause)]),
   ];
-  // The routers attribute the loss to their tenants, even if the changed row no longer exists.
-  const rows = [...(row ? [toRowRef(row)] : []), ...sets.flatMap((set) => listRouters(deployment, set))];
+  // A path that has disappeared has no obstacle. Its remaining ports link it to the findings of other checks.
+  const ports = cause.cause === "no-path" ? listAttachmentPorts(deployment, first.paths) : [];
+  const rows = [
+    ...(subject.row ? [toRowRef(subject.row)] : []),
+    ...ports.map(({ row }) => row),
+    // The routers attribute the loss to their tenants, even if the changed row no longer exists.
+    ...sets.flatMap((set) => listRouters(deployment, set)),
+  ];
   return {
     zone,
     text: `${formatCountedNoun(paths.count, "path")} lost since the baseline: ${reasons.join("; ")}`,
@@ -79,7 +87,7 @@ function toFinding(deployment: DeploymentState, first: Loss, others: readonly Lo
     ...(isFaultCause(cause) && { causedBy: [getFaultId(cause), ...(cause.causedBy ?? [])] }),
     fix: [
       ...(cause.trace ? [traceFix(cause.trace)] : []),
-      ...(row ? [showRowFix(row === cause.row && !changed ? cause.zone : zone, row)] : []),
+      ...(subject.row ? [showRowFix(subject.zone, subject.row)] : []),
     ],
   };
 }

@@ -8,6 +8,7 @@ import type { ScopeOptions } from "../databases/scope-options.ts";
 /** The options that determine which rows a command reads. */
 export interface SelectionOptions extends ScopeOptions {
   readonly from?: readonly string[] | undefined;
+  readonly baseline?: string | undefined;
 }
 
 /** Checks whether the options select routing domains. */
@@ -36,5 +37,7 @@ export function formatFollowUp(words: readonly string[], options: SelectionOptio
     value === undefined ? [] : `--${name}=${value.join(",")}`,
   );
   const sources = options.from?.map((file) => `--from=${file}`) ?? [];
-  return suggestCommand(...words, ...kept, ...sources);
+  const { baseline } = options;
+  const compared = baseline !== undefined && words[0] === "doctor" ? [`--baseline=${baseline}`] : [];
+  return suggestCommand(...words, ...kept, ...sources, ...compared);
 }

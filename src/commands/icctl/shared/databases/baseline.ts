@@ -1,0 +1,66 @@
+// The `--baseline` option of `status` and `doctor`.
+
+import { Option } from "commander";
+import { CommandError } from "#commands/shared/index";
+import { toPrintable } from "#core/util/printable";
+import { markIgnoredZones } from "#deployment/scope/ignored-zones";
+import { selectDomainsInBoth } from "#deployment/scope/select-domains";
+import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
+import { describeDeploymentMismatch } from "#operations/snapshot/restore-checks";
+import type { DeploymentOptions } from "./read-deployment.ts";
+import { readDeployment } from "./read-deployment.ts";
+import { toDomainSelector } from "./scope-options.ts";
+
+export interface ComparisonOptions extends DeploymentOptions {
+  readonly baseline?: string;
+}
+
+export function baselineOption(): Option {
+  return new Option("--baseline <FILE>", "Report the paths that worked in this snapshot and are lost");
+}
+
+/** The first state, its baseline, and a function that reads the state again. */
+interface DeploymentWithBaseline {
+  readonly deployment: DeploymentState;
+  readonly baseline?: DeploymentState;
+  readonly readAgain: (before: DeploymentDumps) => Promise<DeploymentState>;
+}
+
+/**
+ * Like `readDeployment`, but also reads the baseline. All routing domains are then read, because a fault can remove a
+ * router from the domain that `--switch` or `--router` selects.
+ *
+ * @throws CommandError if the baseline cannot be read, or is of another deployment
+ */
+export async function readWithBaseline(options: ComparisonOptions): Promise<DeploymentWithBaseline> {
+  const { baseline: file, switch: _switches, router: _routers, ...unscoped } = options;
+  const read = (before?: DeploymentDumps) =>
+    readDeployment(file === undefined ? options : unscoped, process.env, undefined, before);
+  if (file === undefined) return { deployment: await read(), readAgain: read };
+  const saved = await readDeployment({ ...unscoped, from: [file] }, process.env);
+  const first = await read();
+  const defect = describeDefect(saved, first);
+  if (defect !== null)
+    throw new CommandError(toPrintable(`cannot use ${file} as the baseline: ${defect}`), {
+      hints: ["check the file with ovn-icctl snapshot show"],
+    });
+  const select = (now: DeploymentState) =>
+    selectDomainsInBoth({ before: saved, now }, toDomainSelector(options));
+  const { before, now } = select(first);
+  return {
+    deployment: markIgnoredZones(now),
+    baseline: before,
+    readAgain: async (dumps) => markIgnoredZones(select(await read(dumps)).now),
+  };
+}
+
+/** A baseline without paths would make every comparison succeed. */
+function describeDefect(saved: DeploymentState, current: DeploymentState): string | null {
+  if (!saved.isAvailable("icNb") || !saved.isAvailable("icSb")) return "it lacks an IC database";
+  const mismatch = describeDeploymentMismatch(saved, current);
+  if (mismatch !== null) return `it appears to belong to another deployment: ${mismatch}`;
+  const zones = [...current.loadedZones.keys()];
+  return zones.length === 0 || zones.some((zone) => saved.loadedZones.has(zone))
+    ? null
+    : "it lacks the NB and SB of the configured zones";
+}

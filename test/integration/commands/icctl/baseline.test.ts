@@ -1,0 +1,90 @@
+// `status` and `doctor` with --baseline.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parseJsonOutput } from "#test/harness/json-output";
+import {
+  createTempDirectory,
+  OVN_ICCTL_COMMAND,
+  runOvnIc,
+  runProgram,
+} from "#test/harness/programs/ic-daemon";
+import { setGateway, startTwoZones } from "#test/harness/zones/zones";
+
+/** Starts two zones with lr1 on ts1, and an unused ts2, and saves them as the baseline. */
+async function startDeployment() {
+  const zones = await startTwoZones();
+  const { sandbox, settled } = zones;
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await settled();
+  const directory = createTempDirectory();
+  const baseline = join(directory, "yesterday.snap");
+  const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
+  await run(`snapshot save ${baseline}`);
+  const compare = (line: string) => run(`${line} --baseline ${baseline}`);
+  const compareInAz1 = (line: string) => {
+    const { nb, sb } = sandbox.azs.get("az1") ?? {};
+    const env = { ...process.env, ...sandbox.env, OVN_IC_CONFIG: "/dev/null", OVN_NB_DB: nb, OVN_SB_DB: sb };
+    return runProgram([...OVN_ICCTL_COMMAND, ...line.split(" "), "--baseline", baseline], env);
+  };
+  return { ...zones, directory, baseline, run, compare, compareInAz1 };
+}
+
+const LOST = { status: 2, stdout: expect.stringContaining("2 paths lost since the baseline") };
+
+test("a new filter is an error in every mode until it is muted", async () => {
+  const { nbctl, settled, directory, baseline, run, compare, compareInAz1 } = await startDeployment();
+  expect.soft(await compare("status")).toMatchObject({ status: 0 });
+  expect
+    .soft(await compareInAz1("status"))
+    .toMatchObject({ status: 0, stdout: expect.stringMatching(/^az1 is healthy/) });
+
+  await nbctl("az1", "set", "Logical_Router", "lr1", "options:ic-route-deny-learn=10.0.2.0/24");
+  await settled();
+  const today = join(directory, "today.snap");
+  await run(`snapshot save ${today}`);
+  expect.soft(await run("status")).toMatchObject({ status: 0 });
+  for (const line of ["status", "doctor --switch ts1", "status --router az2/lr1", `doctor --from ${today}`])
+    expect.soft(await compare(line), line).toMatchObject(LOST);
+  expect.soft(await compareInAz1("doctor")).toMatchObject(LOST);
+  expect.soft(await compare("status --switch ts2")).toMatchObject({ status: 0 });
+  expect.soft((await compare("status")).stdout).toContain(`ovn-icctl doctor --baseline=${baseline}`);
+
+  const id = "IC0655:az1/lr1/ic-route-deny-learn=10.0.2.0/24";
+  expect.soft(parseJsonOutput((await compare("doctor --check path-lost --json")).stdout)).toMatchObject({
+    problems: [{ id, zone: "az1", severity: "error", paths: { count: 2, transits: ["ts1"] } }],
+  });
+  expect(await compare(`doctor mute ${id}`)).toMatchObject({ status: 0 });
+  for (const line of ["status", "doctor --switch ts1"])
+    expect.soft(await compare(line), line).toMatchObject({ status: 0 });
+});
+
+test("a deleted switch port is one error for both routers, and a detached router is not a loss", async () => {
+  const { nbctl, settled, compare } = await startDeployment();
+  await nbctl("az1", "lsp-del", "ts1-az1");
+  await settled();
+  for (const selection of ["--switch ts1", "--router az1/lr1", "--router az2/lr1"])
+    expect.soft(await compare(`doctor --check path-lost ${selection}`), selection).toMatchObject(LOST);
+  expect
+    .soft((await compare("doctor")).stdout)
+    .toMatch(/\b1 error\b.*Logical_Switch_Port ts1-az1 was removed/s);
+
+  await nbctl("az1", "lrp-del", "lr1-ts1");
+  await settled();
+  expect(await compare("status")).toMatchObject({ status: 0 });
+});
+
+test("a baseline that is missing, damaged or of another deployment gives exit status 1", async () => {
+  const [{ run, directory }, other] = await Promise.all([startDeployment(), startDeployment()]);
+  const [missing, damaged] = [join(directory, "missing.snap"), join(directory, "damaged.snap")];
+  writeFileSync(damaged, "not a snapshot");
+  for (const [command, file, text] of [
+    ["status", missing, missing],
+    ["doctor", damaged, damaged],
+    ["status", other.baseline, "another deployment"],
+  ] as const)
+    expect
+      .soft(await run(`${command} --baseline ${file}`))
+      .toMatchObject({ status: 1, stdout: "", stderr: expect.stringContaining(text) });
+});
