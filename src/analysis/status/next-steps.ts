@@ -3,6 +3,7 @@
 import { putDistinctFirst } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { nameZone } from "#deployment/state/deployment-state";
 import type { PeerContact } from "../doctor/index.ts";
 import type { DeploymentStatus, Health } from "./status.ts";
@@ -28,7 +29,19 @@ export const UNREACHABLE_IC_HINT = "check that the database servers are running,
 export function listNextSteps(status: DeploymentStatus): NextStep[] {
   const hints = listIcHints(status);
   if (hints.length === 0 && status.unreachable.length > 0) hints.push(UNREACHABLE_IC_HINT);
-  return hints.length > 0 ? hints.map((text) => ({ text, fix: [] })) : listRepairSteps(status);
+  if (hints.length > 0) return hints.map((text) => ({ text, fix: [] }));
+  const steps = listRepairSteps(status);
+  if (steps.length > 0) return steps;
+  // The worst fault has no short fix. The page has room for its first commands.
+  return listFaults(status)
+    .filter(({ code }) => code !== undefined)
+    .slice(0, 1)
+    .map((fault) => {
+      const { text, fix } = toStep(fault);
+      const rest = fix.length > MAX_LISTED ? `, the first ${MAX_LISTED} of ${fix.length} commands` : "";
+      if (fix.length > 0) return { text: text + rest, fix: fix.slice(0, MAX_LISTED) };
+      return { text: `${text}, run ${suggestCommand("doctor", `--explain=${fault.code}`)}`, fix };
+    });
 }
 
 /** Returns the steps that repair the IC databases that are not working, without duplicates. */
@@ -42,22 +55,27 @@ export function listIcHints({ ic: { databases } }: DeploymentStatus): string[] {
  * @param maxSteps a limit that omits only steps for a check that already has one
  */
 export function listRepairSteps(status: DeploymentStatus, maxSteps = MAX_LISTED): NextStep[] {
-  const all: readonly (Health & { readonly zone: string })[] = [
+  const fixable = listFaults(status).filter(hasStep);
+  const limit = Math.min(MAX_LISTED, Math.max(maxSteps, new Set(fixable.map(getCheckKey)).size));
+  const kept = new Set(putDistinctFirst(fixable, getCheckKey).slice(0, limit));
+  return fixable.filter((one) => kept.has(one)).map(toStep);
+}
+
+type NamedHealth = Health & { readonly zone: string };
+
+function listFaults(status: DeploymentStatus): NamedHealth[] {
+  const all: readonly NamedHealth[] = [
     { ...status.ic, zone: "the IC databases" },
     ...status.zones,
     // All transit datapaths of a routing domain have the same findings.
     ...new Map(listTenantFaults(status).map((one) => [one.text, { ...one, zone: one.name }])).values(),
   ];
-  const fixable = HEALTH_STATES.flatMap((state) => all.filter((one) => one.state === state && hasStep(one)));
-  const limit = Math.min(MAX_LISTED, Math.max(maxSteps, new Set(fixable.map(getCheckKey)).size));
-  const kept = new Set(putDistinctFirst(fixable, getCheckKey).slice(0, limit));
-  return fixable
-    .filter((one) => kept.has(one))
-    .map(({ zone, code, fix = [], contact }) => ({
-      text: `for ${nameZone(zone)}${code === undefined ? "" : ` (${code})`}`,
-      fix,
-      ...(contact && { contact }),
-    }));
+  return HEALTH_STATES.flatMap((state) => all.filter((one) => one.state === state));
+}
+
+function toStep({ zone, code, fix = [], contact }: NamedHealth): NextStep {
+  const text = `for ${nameZone(zone)}${code === undefined ? "" : ` (${code})`}`;
+  return { text, fix, ...(contact && { contact }) };
 }
 
 /** Returns a key that is equal for the faults that one check reports with the same state. */

@@ -11,7 +11,7 @@ import { HEALTH_STATES } from "./status.ts";
 export interface DeploymentVerdict {
   /** The worst state of the zones, the tenants and the IC databases. */
   readonly state: HealthState;
-  /** @example "az2 is degraded (redundancy lost); 2 zones are healthy" */
+  /** @example "az2 has failed; 2 paths are broken" */
   readonly text: string;
 }
 
@@ -66,11 +66,15 @@ interface Clause {
   readonly text: string;
   /** Set if the first word is not a name, and is therefore in lower case after another clause. */
   readonly isCapitalized?: boolean;
+  /** The zones, tenants or IC databases whose state the clause reports. */
+  readonly subjects?: readonly Health[];
 }
 
 const FAULT_TOPICS = ["failed", "lost", "unknown", "degraded", "paths", "affected"] as const;
 /** The order of the clauses. */
 const TOPICS = [...FAULT_TOPICS, "healthy", "silent", "peer", "drained", "unattached"] as const;
+/** The tables below the verdict have the remaining states. */
+const MAX_CLAUSES_WITH_FAULT = 2;
 
 /** Lists the transit datapaths, tenants by tag and detached routers that have a fault of their own, worst first. */
 export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus): TenantStatus[] {
@@ -79,7 +83,8 @@ export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus
 }
 
 /**
- * Returns the worst state, and one clause for each state. The faults come first. The text is not escaped.
+ * Returns the worst state, and one clause for each state. With a fault, the text has only the two most severe clauses,
+ * and omits the healthy parts. The text is not escaped.
  *
  * @param isSelected whether only some routing domains were read; the text then names them even if they are healthy
  */
@@ -90,28 +95,47 @@ export function summarizeStatus(status: DeploymentStatus, isSelected = false): D
   const state = HEALTH_STATES.find((one) => states.includes(one)) ?? "unknown";
   if (unreachable.length > 0 && state !== "failed")
     return { state, text: `Status unknown: cannot read ${nameUnreachable(status)}` };
-  return { state, text: joinClauses(listClauses(status, isSelected), TOPICS) };
+  return { state, text: joinClauses(selectClauses(status, isSelected)) };
 }
 
 /** Returns the clauses of `summarizeStatus` about faults. The text is empty without a fault. */
 export function summarizeFaults(status: DeploymentStatus, isSelected = false): string {
   return status.unreachable.length > 0
     ? summarizeStatus(status, isSelected).text
-    : joinClauses(listClauses(status, isSelected), FAULT_TOPICS);
+    : joinClauses(selectClauses(status, isSelected).filter(isFault));
+}
+
+/** Lists the zones, tenants and IC databases whose faults `summarizeStatus` reports, up to the limit of its names. */
+export function listVerdictSubjects(status: DeploymentStatus): Health[] {
+  return selectClauses(status, false)
+    .filter(isFault)
+    .flatMap(({ subjects = [] }) => subjects.slice(0, MAX_LISTED_NAMES));
+}
+
+function isFault({ topic }: Clause): boolean {
+  return FAULT_TOPICS.some((fault) => fault === topic);
+}
+
+function selectClauses(status: DeploymentStatus, isSelected: boolean): Clause[] {
+  const all = listClauses(status, isSelected).sort((a, b) => TOPICS.indexOf(a.topic) - TOPICS.indexOf(b.topic));
+  if (!all.some(isFault)) return all;
+  return all.filter(({ topic }) => topic !== "healthy").slice(0, MAX_CLAUSES_WITH_FAULT);
 }
 
 function listClauses(status: DeploymentStatus, isSelected: boolean): Clause[] {
-  const ic = describeIcDatabases(status);
-  const zones = describeZones(status, isSelected);
+  const ic = describeIcDatabases(status).map((clause) => ({ ...clause, subjects: [status.ic] }));
+  const zones = describeZones(status, isSelected).map((clause) => ({
+    ...clause,
+    subjects: status.zones.filter((zone) => getZoneGroup(zone) === clause.topic),
+  }));
   const paths = describePaths(status);
   return isSelected
     ? [...ic, ...describeSelectedTenants(status), ...zones, ...paths]
     : [...ic, ...zones, ...describeTenantFaults(status), ...paths];
 }
 
-function joinClauses(clauses: readonly Clause[], topics: readonly Clause["topic"][]): string {
-  return topics
-    .flatMap((wanted) => clauses.filter(({ topic }) => topic === wanted))
+function joinClauses(clauses: readonly Clause[]): string {
+  return clauses
     .map(({ text, isCapitalized }, i) => (i > 0 && isCapitalized ? lowerFirst(text) : text))
     .join("; ");
 }
@@ -189,7 +213,7 @@ function describeTenantFaults(status: DeploymentStatus): Clause[] {
       const subject =
         total > 1 ? `${own.length} of ${total} ${nouns}` : formatCountedNoun(own.length, noun, nouns);
       const names = formatNameList(own.map(({ name }) => name));
-      return { topic: state, text: `${subject} ${selectPhrase(PHRASES[state], own)}: ${names}` };
+      return { topic: state, text: `${subject} ${selectPhrase(PHRASES[state], own)}: ${names}`, subjects: own };
     }),
   );
 }

@@ -61,7 +61,7 @@ export function assembleTopology(
   });
   const isIgnored = ({ zone }: ZoneStatus) => deployment.zones.get(zone)?.kind === "ignored";
   const judged = { ...status, zones: status.zones.filter((zone) => !isIgnored(zone)) };
-  const causes = listCauses(judged, problems);
+  const causes = listCauses(judged, problems, paths);
   const zones = status.zones.map((zone) => ({
     ...buildZone(deployment, zone, problemIndex),
     ...summarizeZone(status, zone, transits, causes),

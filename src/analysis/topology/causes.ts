@@ -2,9 +2,12 @@ import { groupByKeys } from "#core/util/group-by";
 import { describeUnreachable } from "#deployment/state/database-dump";
 import type { DoctorProblem } from "../doctor/index.ts";
 import { getCheck, getProblemState } from "../doctor/index.ts";
-import type { DeploymentStatus } from "../status/status.ts";
+import { describeCause } from "../reachability/descriptions.ts";
+import type { PathGroup } from "../reachability/paths.ts";
+import { isBroken } from "../reachability/paths.ts";
+import type { DeploymentStatus, Health } from "../status/status.ts";
 import { HEALTH_STATES } from "../status/status.ts";
-import { listTenantFaults } from "../status/verdict.ts";
+import { listTenantFaults, listVerdictSubjects } from "../status/verdict.ts";
 import type { TopologyCause, ViolatedAssertion } from "./model.ts";
 
 const isViolation = ({ code }: DoctorProblem) => getCheck(code).assertionKind !== undefined;
@@ -14,7 +17,7 @@ const isViolation = ({ code }: DoctorProblem) => getCheck(code).assertionKind !=
  *
  * @param problems the findings from which `status` was derived, after `groupByCause`
  */
-export function listCauses(status: DeploymentStatus, problems: readonly DoctorProblem[]): TopologyCause[] {
+export function listCauses(status: DeploymentStatus, problems: readonly DoctorProblem[], paths: readonly PathGroup[]): TopologyCause[] {
   const faults = problems.flatMap((problem, index): TopologyCause[] => {
     const { zone, text, paths } = problem;
     const state = getProblemState(problem);
@@ -32,7 +35,32 @@ export function listCauses(status: DeploymentStatus, problems: readonly DoctorPr
       zones: subjects.flatMap((subject) => ("zone" in subject ? subject.zone : [])),
     })),
   ].map((gap): TopologyCause => ({ state: "unknown", ...gap, affectedZones: [] }));
-  return HEALTH_STATES.flatMap((state) => [...faults, ...gaps].filter((cause) => cause.state === state));
+  const all = [...faults, ...gaps, ...listPathCauses([...faults, ...gaps], paths)];
+  const sorted = HEALTH_STATES.flatMap((state) => all.filter((cause) => cause.state === state));
+  // The text of a tenant is that of a single finding, which `groupByCause` may have combined with others.
+  const findCause = ({ text, code }: Health) =>
+    sorted.find((cause) => text.startsWith(cause.text)) ??
+    sorted.find(({ problem }) => problem !== undefined && problems[problem]?.code === code);
+  const named = new Set([
+    ...listVerdictSubjects(status).map(findCause),
+    sorted.find(breaksPaths),
+    ...all.slice(faults.length + gaps.length),
+  ]);
+  return sorted.map((cause) => (named.has(cause) ? { ...cause, isMain: true } : cause));
+}
+
+const breaksPaths = ({ affectedZones }: TopologyCause) => affectedZones.length > 0;
+
+/** Explains the broken and unknown paths if none of `causes` does. The verdict counts them although they change no state. */
+function listPathCauses(causes: readonly TopologyCause[], paths: readonly PathGroup[]): TopologyCause[] {
+  const explain = (state: Health["state"], isCounted: (group: PathGroup) => boolean) =>
+    (paths.find((group) => isCounted(group) && group.causes.length > 0)?.causes ?? [])
+      .slice(0, 1)
+      .map((cause) => ({ state, text: describeCause(cause), zones: [], affectedZones: [] }));
+  return [
+    ...(causes.some(breaksPaths) ? [] : explain("degraded", ({ verdict }) => isBroken(verdict))),
+    ...(causes.some(({ state }) => state === "unknown") ? [] : explain("unknown", ({ verdict }) => verdict === "unknown")),
+  ];
 }
 
 /** @param findings the findings before `groupByCause`, which combines the violations that have one cause */

@@ -156,8 +156,10 @@ export interface TopologyCause {
   readonly zones: readonly string[];
   /** The zones at the ends of the paths that the cause breaks. */
   readonly affectedZones: readonly string[];
-  /** Index into `Topology.problems`. Absent if the cause is that something could not be checked. */
+  /** Index into `Topology.problems`. Absent if no finding reports the cause. */
   readonly problem?: number;
+  /** Set for the first cause of each fault that the verdict names. */
+  readonly isMain?: true;
 }
 
 /** An assertion that the configuration violates. */

@@ -8,7 +8,7 @@ import { renderOccurrences } from "./findings.ts";
 import { renderLink } from "./link.ts";
 import { HEALTH_ICONS } from "./zone-checks.ts";
 
-/** Further items of a list are collapsed, so that the lists below it stay on the first screen. */
+/** Further items of a list are collapsed, so that the lists below it stay on the first screen. Main causes never are. */
 const MAX_VISIBLE_ITEMS = { causes: 3, steps: 2, assertions: 3 };
 
 /** Renders the next steps after the first list of causes. Returns null if there is no cause and no next step. */
@@ -21,11 +21,12 @@ export function renderSummary(
     impact,
   }: Pick<Topology, "impact" | "causes" | "violatedAssertions" | "nextSteps">,
 ): HTMLElement | null {
+  const main = causes.filter(({ isMain }) => isMain);
   const [first = null, ...others] = [
     renderList(
       "Cause",
-      causes.map((cause) => renderCause(index, cause)),
-      MAX_VISIBLE_ITEMS.causes,
+      [...main, ...causes.filter(({ isMain }) => !isMain)].map((cause) => renderCause(index, cause)),
+      Math.max(main.length, MAX_VISIBLE_ITEMS.causes),
     ),
     renderList("Violated assertion", violatedAssertions.map(renderViolation), MAX_VISIBLE_ITEMS.assertions),
   ].filter((list) => list !== null);

@@ -14,7 +14,7 @@ const TENANTS = 30;
 const LAPTOP = { width: 1280, height: 720 };
 const SCREENS = [{ width: 1440, height: 900 }, LAPTOP];
 
-const ZONE_OUTAGE = /^az1 has failed; 60 paths are broken; az2 is affected\.\n/;
+const ZONE_OUTAGE = /^az1 has failed; 60 paths are broken\.\n/;
 const TENANT_FAULTS = /^2 of 30 transit switches have failed: ts-t27, ts-t29; 2 paths are broken/;
 
 const getTenants = shareTenants({ tenants: TENANTS });

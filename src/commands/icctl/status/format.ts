@@ -100,6 +100,8 @@ function formatWithLimit(
   const probed = unreachable.length === 0 ? zones : [];
   const atFault = toPrintable(formatNameList(otherZonesAtFault.toSorted(compareNatural)));
   const icText = toPrintable(Number.isFinite(maxItems) ? shortenText(ic.text) : ic.text);
+  // The databases do not show a broken tunnel, which would contradict only this verdict.
+  const withTunnels = summarizeStatus(status, isSelected).state === "healthy";
   const notes = [
     ...(ic.impact === undefined ? [] : [ic.impact]),
     ...describeCronJobsAndDrains(zones, maxItems),
@@ -109,8 +111,8 @@ function formatWithLimit(
     ...(atFault === "" ? [] : [`Paths are broken by a problem in ${atFault}; see ${doctor}.`]),
     ...describeAssertionCounts(status.assertions),
     ...(verbose
-      ? [...describePeers(peers), describeUntested(probed) ?? []].flat()
-      : summarizeUntested({ peers, zones: probed })),
+      ? [...describePeers(peers), describeUntested(probed) ?? [], summarizeUntested({ peers: [], zones: [], withTunnels })].flat()
+      : summarizeUntested({ peers, zones: probed, withTunnels })),
     ...(advice === 0 ? [] : [`Advice: ${formatCountedNoun(advice, "warning")}; see ${doctor}.`]),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ${doctor}.`]),
   ];

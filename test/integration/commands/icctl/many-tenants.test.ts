@@ -69,7 +69,7 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
     await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-enabled", inAz2(42).routerPort, "disabled"], "az2");
     const { text, status } = await runShort("status");
     expect(text).toMatch(
-      /^1 of 44 transit switches has failed: ts-t42; 2 paths are broken; both zones are healthy\.\n/,
+      /^1 of 44 transit switches has failed: ts-t42; 2 paths are broken\.\n/,
     );
     expect(text).toMatch(/^ts-t42 +FAILED /m);
     expect(status).toBe(2);
@@ -97,7 +97,7 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
       text: expect.stringMatching(/^ts-t1 is healthy; both zones are healthy\.\n/),
     });
     const { text, status } = await run("status --switch=ts-t42");
-    expect(text).toMatch(/^ts-t42 has failed; 2 paths are broken; both zones are healthy\.\n/);
+    expect(text).toMatch(/^ts-t42 has failed; 2 paths are broken\.\n/);
     expect(text).toContain("; see ovn-icctl reachability --switch=ts-t42.\n");
     expect(text).toContain("run: ovn-icctl doctor --switch=ts-t42\n");
     expect(status).toBe(2);
@@ -110,7 +110,7 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
     const sandbox = await getSandbox();
     await sandbox.run("ovn-nbctl", ["--wait=sb", "lsp-del", inAz2(7).switchPort], "az2");
     expect((await runShort("status")).text).toMatch(
-      /^1 of 44 transit switches has failed: ts-t42; 1 detached router has failed: az2\/vpc-t7; \d+ paths are broken; both zones are healthy\.\n/,
+      /^1 of 44 transit switches has failed: ts-t42; 1 detached router has failed: az2\/vpc-t7\.\n/,
     );
   });
 
@@ -124,7 +124,7 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
     await waitUntil(() => isWithdrawn("az1-gw1"), "az2 has removed the gateway");
     const { text, status } = await runShort("status");
     expect(text).toMatch(
-      /^az1 has failed; 1 of 44 transit switches has failed: ts-t42; .* paths are broken; az2 is affected\.\n/,
+      /^az1 has failed; 1 of 44 transit switches has failed: ts-t42\.\n/,
     );
     expect(status).toBe(2);
     expect((await runShort("gateway list")).text).toMatch(/^Ports with a problem\n.*: DOWN/m);

@@ -313,7 +313,7 @@ test("a peer's port without a gateway is reported as the peer's fault", () => {
     .set("ic.sb", "Port_Binding", "ts1-az2", { gateway: "" })
     .set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null });
   const status = computeStatus(new DeploymentState(viewFrom("az1", fixture).dumps));
-  expect(summarizeStatus(status).text).toBe("az2 (peer) has failed; 2 paths are broken; az1 is affected");
+  expect(summarizeStatus(status).text).toBe("az2 (peer) has failed; 2 paths are broken");
 });
 
 test("the cause of a path that a filter blocks names the filter", () => {

@@ -66,7 +66,7 @@ test("a stale learned route counts against the zone, whose controller has not re
 test("a disabled port remains the tenant's fault while a controller is stopped", () => {
   const { status } = getStatus(disablePort(buildTenants()).stopController("az2"));
   expect(summarizeStatus(status).text).toBe(
-    "az2 has failed; 1 of 2 transit switches has failed: ts1; 2 paths are broken; 1 zone is healthy",
+    "az2 has failed; 1 of 2 transit switches has failed: ts1",
   );
 });
 
@@ -80,7 +80,7 @@ test("the topology starts with the failed transit switch", () => {
   expect(getStatus(disablePort(buildTenants())).topology).toMatchObject({
     verdict: {
       state: "failed",
-      text: "1 of 2 transit switches has failed: ts1; 2 paths are broken; both zones are healthy",
+      text: "1 of 2 transit switches has failed: ts1; 2 paths are broken",
     },
     transits: [{ name: "ts1", fault: { state: "failed" } }, { name: "ts2" }],
   });

@@ -52,6 +52,7 @@ test("two connected zones are healthy", async () => {
       "",
       "IC databases: 1 transit switch, 0 transit routers, 2 routes.",
       "Paths between zones: 2 not connected.",
+      "Not tested: tunnels (run ovn-icctl gateway ping).",
       "",
     ].join("\n"),
   );
@@ -229,7 +230,7 @@ test("a fault fails the zone that can repair it, and the other zone is affected"
   const fixture = createDeploymentWithVms().set("az1.nb", "Logical_Router_Port", "lr1-ts1", {
     enabled: false,
   });
-  expect(await format(fixture)).toMatch(/^az1 has failed; 2 paths are broken; az2 is affected\.\n/);
+  expect(await format(fixture)).toMatch(/^az1 has failed; 2 paths are broken\.\n/);
 });
 
 test.each([
@@ -301,7 +302,7 @@ test("broken paths open the first line even if their finding is muted", () => {
   });
   const deployment = new DeploymentState(dumps);
   const status = deriveStatus(deployment, { ...runChecks(deployment, DOCTOR_CHECKS), problems: [] });
-  expect(summarizeStatus(status).text).toBe("2 paths are broken; both zones are healthy");
+  expect(summarizeStatus(status).text).toBe("2 paths are broken");
 });
 
 test("a zone without a name is called the local zone", async () => {

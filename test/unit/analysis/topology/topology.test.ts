@@ -14,6 +14,7 @@ import {
 import { orderMatrix } from "#analysis/topology/matrix-order";
 import { formatGatewayDrainOption } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { CASES } from "../doctor/cases/all.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 const buildDeploymentTopology = (deployment: DeploymentState) =>
@@ -109,7 +110,7 @@ test("lists unavailable databases and omits the results that depend on them", ()
   expect(transits[0]?.ports[1]).toMatchObject({ active: { name: "gw2", drained: null }, standby: null });
   expect(verdict).toEqual({
     state: "unknown",
-    text: "az2 could not be fully checked; 1 path is unknown; 1 zone is healthy",
+    text: "az2 could not be fully checked; 1 path is unknown",
   });
   expect(unavailable).toEqual([{ zone: "az2", reason: expect.stringContaining("no server") }]);
   expect(routes.map(({ ruleChain, outcomes }) => [ruleChain === null, outcomes.length])).toEqual([
@@ -174,12 +175,31 @@ describe("the gateways of a port", () => {
 
 test.each([
   [[], "healthy", "Both zones are healthy"],
-  [["az1"], "failed", "az1 has failed; 1 zone is healthy"],
+  [["az1"], "failed", "az1 has failed"],
   [["az1", "az2"], "failed", "Both zones have failed"],
 ])("with the controllers of %j stopped, the verdict is %s: %s", (stopped, state, text) => {
   const fixture = new DeploymentFixture();
   for (const zone of stopped) fixture.stopController(zone);
   expect(buildFixtureTopology(fixture).verdict).toEqual({ state, text });
+});
+
+test("with two failed zones, the first cause of each is a main cause", () => {
+  const fixture = new DeploymentFixture().set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false });
+  for (const zone of ["az1", "az2"]) fixture.stopController(zone);
+  const { causes, nextSteps } = buildFixtureTopology(fixture);
+  expect(causes.filter(({ isMain }) => isMain).flatMap(({ zones }) => zones)).toEqual(["az1", "az2"]);
+  expect(causes.length).toBeGreaterThan(2);
+  expect(nextSteps).not.toEqual([]);
+});
+
+test.each(CASES.filter(({ code }) => code >= "IC04"))("the fault of $code has a main cause and a next step (case %$)", ({ mutate }) => {
+  const fixture = new DeploymentFixture();
+  mutate(fixture);
+  const { verdict, causes, violatedAssertions, nextSteps } = buildFixtureTopology(fixture);
+  if (verdict.state !== "failed" && verdict.state !== "degraded") return;
+  expect(verdict.text).not.toMatch(/;.*;|healthy/);
+  expect([...causes.filter(({ isMain }) => isMain), ...violatedAssertions]).not.toEqual([]);
+  expect(nextSteps).not.toEqual([]);
 });
 
 describe("overlayTopologies", () => {

@@ -99,7 +99,7 @@ const OUTAGES: Readonly<Record<string, Outage>> = {
   "one finding that names each tenant, in the last zone": {
     status: { zones: createZones((n) => (n === ZONES ? toFailure(LONG_PROBLEM) : { isAffected: true })) },
     report: { problems: [LONG_PROBLEM] },
-    firstWords: "az50 has failed; 2000 paths are broken; 49 zones are affected",
+    firstWords: "az50 has failed; 2000 paths are broken",
   },
   "a failure next to drained gateways and advice": {
     status: {

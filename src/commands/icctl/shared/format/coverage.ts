@@ -54,6 +54,8 @@ interface UntestedParts {
   readonly zones: readonly Pick<ZoneStatus, "liveness">[];
   /** Further phrases, such as "the underlay". */
   readonly others?: readonly string[];
+  /** Whether to name the tunnels, and the command that tests them. Default: false. */
+  readonly withTunnels?: boolean;
 }
 
 /**
@@ -61,7 +63,7 @@ interface UntestedParts {
  *
  * @example summarizeUntested({ peers: ["az3"], zones }); // ["Not tested: peer az3, 5 components (use -v)."]
  */
-export function summarizeUntested({ peers, zones, others = [] }: UntestedParts): string[] {
+export function summarizeUntested({ peers, zones, others = [], withTunnels }: UntestedParts): string[] {
   const components = zones.flatMap(({ liveness }) => [
     ...[liveness.controller, liveness.northd].filter(isPassive),
     ...liveness.gateways.filter((gateway) => isUntestedGateway(gateway.liveness)),
@@ -72,7 +74,11 @@ export function summarizeUntested({ peers, zones, others = [] }: UntestedParts):
     ...(components.length > 0 ? [formatCountedNoun(components.length, "component")] : []),
     ...others,
   ];
-  return parts.length === 0 ? [] : [toPrintable(`Not tested: ${parts.join(", ")} (use -v).`)];
+  const clauses = [
+    ...(parts.length > 0 ? [`${parts.join(", ")} (use -v)`] : []),
+    ...(withTunnels === true ? [`tunnels (run ${suggestCommand("gateway", "ping")})`] : []),
+  ];
+  return clauses.length === 0 ? [] : [toPrintable(`Not tested: ${clauses.join(", ")}.`)];
 }
 
 function isUntestedGateway(gateway: ComponentLiveness): boolean {

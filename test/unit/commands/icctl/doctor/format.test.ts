@@ -72,7 +72,7 @@ test("-v names the components that the short line counts", () => {
 
 test("a failed zone opens the first line, before the number of findings", () => {
   const fixture = createDeploymentWithVms().set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null });
-  expect(diagnose(fixture)).toMatch(/^az2 has failed; 2 paths are broken; az1 is affected\. 1 error\b/);
+  expect(diagnose(fixture)).toMatch(/^az2 has failed; 2 paths are broken\. 1 error\b/);
 });
 
 test("only -v shows the identity of a finding", () => {
