@@ -25,6 +25,9 @@ groups:
       - record: transit_switch:ovn_ic_degraded_paths:max
         expr: max by (transit_switch) (ovn_ic_transit_broken_paths{severity="warning"})
 
+      - record: transit_switch:ovn_ic_lost_paths:max
+        expr: max by (transit_switch) (ovn_ic_transit_lost_paths)
+
       - record: name:ovn_ic_tenant_disconnected:group
         expr: group by (name) (ovn_ic_tenant_fault{state="failed", check=~"zone-without-port|port-without-router"})
 
@@ -59,6 +62,25 @@ groups:
         annotations:
           summary: "{{ with $labels.name }}a transit port of {{ . }} is{{ else }}{{ $value }} transit {{ if eq $value 1.0 }}port is{{ else }}ports are{{ end }}{{ end }} disconnected"
           runbook_url: docs/runbook.md#ovnictenantdisconnected
+
+      # With two zones, both lose all paths, so all zones share one alert. A deleted port pages as OvnIcTenantDisconnected.
+      - alert: OvnIcZoneCutOff
+        expr: >-
+          count(group by (az) (ovn_ic_zone_cut_off))
+          unless on () (
+            ovn_ic_zone_cut_off
+            and on (az) ovn_ic_doctor_findings{severity="error", check=~"zone-without-port|port-without-router"}
+          )
+        for: 10s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} {{ if eq $value 1.0 }}zone has{{ else }}zones have{{ end }} lost all paths to other zones"
+          runbook_url: docs/runbook.md#ovniczonecutoff
+          description: >-
+            {{ range $i, $z := query "topk(10, group by (az) (ovn_ic_zone_cut_off))" | sortByLabel "az" }}
+            {{- if $i }}, {{ end }}{{ $z.Labels.az }}{{ end }}
 
       # The alerts are combined as in OvnIcPathsBroken, but for each kind, so that an outage does not hide a leak.
       - alert: OvnIcAssertionViolated
@@ -173,6 +195,19 @@ groups:
         annotations:
           summary: "a tenant's configuration breaks {{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
           runbook_url: docs/runbook.md#ovnicpathsdegraded
+
+      # The alerts are combined as in OvnIcPathsBroken.
+      - alert: OvnIcPathsLost
+        expr: >-
+          (transit_switch:ovn_ic_lost_paths:max and on () count(transit_switch:ovn_ic_lost_paths:max) <= 5)
+          or on () sum(transit_switch:ovn_ic_lost_paths:max)
+        for: 30s
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones stopped working{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
+          runbook_url: docs/runbook.md#ovnicpathslost
 
       - alert: OvnIcDatabaseMemberLost
         expr: >-

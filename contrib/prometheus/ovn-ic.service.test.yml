@@ -73,6 +73,43 @@ tests:
             exp_annotations:
               summary: "a tenant's configuration breaks 2 paths between zones on ts1"
               runbook_url: docs/runbook.md#ovnicpathsdegraded
+  - name: lost paths raise a warning, and two zones that lose all paths page once
+    interval: 10s
+    input_series:
+      - *m1
+      - *m2
+      - *ping
+      - { series: 'ovn_ic_transit_lost_paths{transit_switch="ts1", instance="m1"}', values: "2x60" }
+      - { series: 'ovn_ic_zone_cut_off{az="az1", instance="m1"}', values: "_x18 1x42" }
+      - { series: 'ovn_ic_zone_cut_off{az="az2", instance="m1"}', values: "_x18 1x42" }
+      - { series: 'ovn_ic_zone_cut_off{az="az2", instance="m2"}', values: "_x18 1x42" }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="OvnIcPathsLost", severity="warning", transit_switch="ts1"}', value: 1 }
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: OvnIcZoneCutOff
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: "2 zones have lost all paths to other zones"
+              description: az1, az2
+              runbook_url: docs/runbook.md#ovniczonecutoff
+  - name: a deleted port that cuts off two zones pages only as a disconnected tenant
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_zone_cut_off{az="az1", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_zone_cut_off{az="az2", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_doctor_findings{az="az2", check="port-without-router", severity="error", instance="m1"}', values: "1x60" }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="OvnIcTenantDisconnected", severity="critical"}', value: 1 }
   - name: six blocked tenants share one alert, and a leak beside them has its own
     interval: 10s
     input_series:

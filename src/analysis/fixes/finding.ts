@@ -16,6 +16,7 @@ export type Degradation =
   | "no-routes"
   | "backends-unreachable"
   | "paths-broken"
+  | "paths-lost"
   | "paths-waiting"
   | "sync-overdue";
 

@@ -16,6 +16,7 @@ import type { ListedTransitPort } from "../status/gateways.ts";
 import { listGatewaysInSteps } from "../status/gateways.ts";
 import type { TenantStatus, ZoneStatus } from "../status/status.ts";
 import { deriveStatus, HEALTH_STATES, isDoubtful, listTagZones, listUsedZones } from "../status/status.ts";
+import type { LostPaths } from "./path-memory.ts";
 
 interface TenantSummary extends TenantStatus {
   /** The zones on which the state depends. */
@@ -44,7 +45,14 @@ export interface HealthSummary {
   readonly skipped: DoctorReport["skipped"];
   /** The changes that a controller or ovn-northd has not applied in time, although it appears to work. */
   readonly overdueChanges: readonly { readonly zone: string | null; readonly key: string }[];
+  /** Includes the paths whose findings are muted. */
+  readonly lostPaths: readonly LostPaths[];
 }
+
+type Observation = Pick<
+  ReturnType<ProblemTracker["observe"]>,
+  "report" | "reportsPaths" | "groups" | "pathsByProblem" | "overdue"
+>;
 
 /**
  * Summarizes an observation of `deployment`. If the paths were not evaluated, the result has only the findings and the
@@ -55,7 +63,7 @@ export interface HealthSummary {
 export function* summarizeHealth(
   deployment: DeploymentState,
   unscoped: DeploymentState,
-  { report, reportsPaths, groups, pathsByProblem, overdue }: ReturnType<ProblemTracker["observe"]>,
+  { report, reportsPaths, groups, pathsByProblem, overdue }: Observation,
   mutes: readonly Mute[],
 ): Steps<HealthSummary> {
   const ports = reportsPaths ? (yield* listGatewaysInSteps(deployment)).ports : [];
@@ -95,6 +103,7 @@ export function* summarizeHealth(
     problems,
     skipped: report.skipped,
     overdueChanges: problems.flatMap(({ id, zone }) => overdue.get(id)?.map((key) => ({ zone, key })) ?? []),
+    lostPaths: [],
   };
 }
 
@@ -183,5 +192,6 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
       ({ overdueChanges }) => overdueChanges,
       ({ key }) => key,
     ),
+    lostPaths: parts.flatMap(({ lostPaths }) => lostPaths),
   };
 }

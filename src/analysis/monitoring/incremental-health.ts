@@ -10,6 +10,8 @@ import type { Mute } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";
 import type { HealthSummary } from "./health-summary.ts";
 import { mergeHealth, toUnknownHealth } from "./health-summary.ts";
+import { LossHealth } from "./loss-health.ts";
+import { PathMemory } from "./path-memory.ts";
 import type { DomainSeeds } from "./shard.ts";
 import { listSeeds, Shard } from "./shard.ts";
 import type { SharedInputs } from "./shared-inputs.ts";
@@ -55,15 +57,24 @@ export class IncrementalHealth {
    */
   #representative: Shard | null = null;
   #merged: HealthSummary | null = null;
+  readonly #memory: PathMemory;
+  readonly #losses = new LossHealth();
+  /** The merged results with the lost paths; null while no path is lost. */
+  #withLosses: HealthSummary | null = null;
 
   /** @param timeout how long a change may be pending */
   constructor(timeout: number, minSeedsToShard = MIN_SEEDS_TO_SHARD) {
     this.#timeout = timeout;
+    this.#memory = new PathMemory(timeout);
     this.#minSeedsToShard = minSeedsToShard;
   }
 
   /** The latest results. Those that were computed while other databases could be read are `unknown`. */
   get health(): HealthSummary {
+    return this.#withLosses ?? this.#mergeShards();
+  }
+
+  #mergeShards(): HealthSummary {
     this.#merged ??= mergeHealth(
       [...this.#shards, this.#remainder].flatMap((shard) => {
         if (shard?.result == null) return [];
@@ -90,7 +101,7 @@ export class IncrementalHealth {
   get dueAt(): number {
     return this.#needsAssignment
       ? 0
-      : findEarliest(this.#listActive().map((shard) => this.#getDueTime(shard)));
+      : findEarliest([this.#memory.dueAt, ...this.#listActive().map((shard) => this.#getDueTime(shard))]);
   }
 
   /** Invalidates the results that a change can affect. */
@@ -140,6 +151,10 @@ export class IncrementalHealth {
     this.#needsAssignment ||= !wasComplete && this.isComplete;
     if (this.#needsAssignment) this.#assign(deployment);
     for (const shard of this.#listActive()) if (!this.#isOutdated(shard)) shard.currentAt = now;
+    const merged = this.#mergeShards();
+    yield* this.#memory.update(deployment, merged, now, this.currentAt);
+    const losses = yield* this.#losses.summarize(deployment, this.#memory.lost, inputs);
+    this.#withLosses = losses && mergeHealth([merged, losses]);
   }
 
   *#evaluateShard(shard: Shard, deployment: DeploymentState, inputs: SharedInputs, now: number): Steps<void> {

@@ -1,4 +1,5 @@
 /** Presents the results of a `HealthMonitor` as a topology, without running a check or tracing a path. */
+import { listSummarizedPaths } from "../doctor/framework/broken-paths.ts";
 import { DOCTOR_CHECKS } from "../doctor/index.ts";
 import { compareProblems } from "../doctor/run-checks.ts";
 import { countByVerdict } from "../reachability/summary.ts";
@@ -7,6 +8,7 @@ import type { Topology } from "../topology/index.ts";
 import { assembleTopology } from "../topology/index.ts";
 import { listComponentStates, listZoneStates } from "./infrastructure.ts";
 import type { MonitorReport } from "./monitor-report.ts";
+import { createPathDivider } from "./path-divider.ts";
 
 const INCOMPLETE_ANALYSIS = {
   zone: null,
@@ -32,8 +34,15 @@ export function buildMonitorTopology(report: MonitorReport): Topology {
   };
   const topology = assembleTopology(deployment, status, problems, groups);
   const components = listComponentStates(deployment);
+  const divide = createPathDivider(health.lostPaths);
   return {
     ...topology,
+    causes: topology.causes.map((cause) => {
+      const paths = cause.problem === undefined ? undefined : topology.problems[cause.problem]?.paths;
+      const parts = listSummarizedPaths(paths).flatMap((set) => divide(set));
+      const [since] = parts.flatMap(({ match }) => match?.since ?? []).sort();
+      return since === undefined ? cause : { ...cause, since };
+    }),
     zones: topology.zones.map((one) => ({
       ...one,
       components: components.filter(({ zone }) => zone === one.name),

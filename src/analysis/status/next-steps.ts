@@ -32,7 +32,7 @@ export function listNextSteps(status: DeploymentStatus): NextStep[] {
   if (hints.length > 0) return hints.map((text) => ({ text, fix: [] }));
   const steps = listRepairSteps(status);
   if (steps.length > 0) return steps;
-  // The worst fault has no short fix. The page has room for its first commands.
+  // No fault has a short fix, so the web UI shows the start of the fix for the worst fault.
   return listFaults(status)
     .filter(({ code }) => code !== undefined)
     .slice(0, 1)

@@ -48,6 +48,7 @@ const REASONS: Readonly<Record<Degradation, string | null>> = {
   "backends-unreachable": "load balancer backends unreachable",
   // Another clause counts the broken paths.
   "paths-broken": null,
+  "paths-lost": "paths lost",
   "paths-waiting": "paths wait for a change",
   "sync-overdue": "sync from cron overdue",
 };
@@ -117,7 +118,9 @@ function isFault({ topic }: Clause): boolean {
 }
 
 function selectClauses(status: DeploymentStatus, isSelected: boolean): Clause[] {
-  const all = listClauses(status, isSelected).sort((a, b) => TOPICS.indexOf(a.topic) - TOPICS.indexOf(b.topic));
+  const all = listClauses(status, isSelected).sort(
+    (a, b) => TOPICS.indexOf(a.topic) - TOPICS.indexOf(b.topic),
+  );
   if (!all.some(isFault)) return all;
   return all.filter(({ topic }) => topic !== "healthy").slice(0, MAX_CLAUSES_WITH_FAULT);
 }
@@ -213,7 +216,11 @@ function describeTenantFaults(status: DeploymentStatus): Clause[] {
       const subject =
         total > 1 ? `${own.length} of ${total} ${nouns}` : formatCountedNoun(own.length, noun, nouns);
       const names = formatNameList(own.map(({ name }) => name));
-      return { topic: state, text: `${subject} ${selectPhrase(PHRASES[state], own)}: ${names}`, subjects: own };
+      return {
+        topic: state,
+        text: `${subject} ${selectPhrase(PHRASES[state], own)}: ${names}`,
+        subjects: own,
+      };
     }),
   );
 }

@@ -17,7 +17,11 @@ const isViolation = ({ code }: DoctorProblem) => getCheck(code).assertionKind !=
  *
  * @param problems the findings from which `status` was derived, after `groupByCause`
  */
-export function listCauses(status: DeploymentStatus, problems: readonly DoctorProblem[], paths: readonly PathGroup[]): TopologyCause[] {
+export function listCauses(
+  status: DeploymentStatus,
+  problems: readonly DoctorProblem[],
+  paths: readonly PathGroup[],
+): TopologyCause[] {
   const faults = problems.flatMap((problem, index): TopologyCause[] => {
     const { zone, text, paths } = problem;
     const state = getProblemState(problem);
@@ -38,9 +42,10 @@ export function listCauses(status: DeploymentStatus, problems: readonly DoctorPr
   const all = [...faults, ...gaps, ...listPathCauses([...faults, ...gaps], paths)];
   const sorted = HEALTH_STATES.flatMap((state) => all.filter((cause) => cause.state === state));
   // The text of a tenant is that of a single finding, which `groupByCause` may have combined with others.
-  const findCause = ({ text, code }: Health) =>
+  const findCause = ({ state, text, code }: Health) =>
     sorted.find((cause) => text.startsWith(cause.text)) ??
-    sorted.find(({ problem }) => problem !== undefined && problems[problem]?.code === code);
+    sorted.find(({ problem }) => problem !== undefined && problems[problem]?.code === code) ??
+    sorted.find((cause) => cause.state === state);
   const named = new Set([
     ...listVerdictSubjects(status).map(findCause),
     sorted.find(breaksPaths),
@@ -59,7 +64,9 @@ function listPathCauses(causes: readonly TopologyCause[], paths: readonly PathGr
       .map((cause) => ({ state, text: describeCause(cause), zones: [], affectedZones: [] }));
   return [
     ...(causes.some(breaksPaths) ? [] : explain("degraded", ({ verdict }) => isBroken(verdict))),
-    ...(causes.some(({ state }) => state === "unknown") ? [] : explain("unknown", ({ verdict }) => verdict === "unknown")),
+    ...(causes.some(({ state }) => state === "unknown")
+      ? []
+      : explain("unknown", ({ verdict }) => verdict === "unknown")),
   ];
 }
 

@@ -160,6 +160,8 @@ export interface TopologyCause {
   readonly problem?: number;
   /** Set for the first cause of each fault that the verdict names. */
   readonly isMain?: true;
+  /** When `monitor` first saw the loss of the paths, in ISO 8601 format. Absent unless it has seen them working. */
+  readonly since?: string;
 }
 
 /** An assertion that the configuration violates. */

@@ -2,7 +2,7 @@
 import type { NextStep, Topology, TopologyCause, ViolatedAssertion } from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";
-import { formatQuantity } from "../util/format.ts";
+import { formatQuantity, formatUtcDate } from "../util/format.ts";
 import { renderCommand, renderContact } from "./command.ts";
 import { renderOccurrences } from "./findings.ts";
 import { renderLink } from "./link.ts";
@@ -57,11 +57,12 @@ function renderList(noun: string, items: readonly HTMLElement[], limit: number):
 }
 
 function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLElement {
-  const { state, text, zones } = cause;
+  const { state, text, zones, since } = cause;
   const problem = cause.problem === undefined ? undefined : topology.problems[cause.problem];
   const details = [
     ...zones.map((zone) => renderLink({ view: "zone", zone }, zone)),
     problem?.paths && formatQuantity(problem.paths.count, "broken path"),
+    since && h("time", { datetime: since }, `since ${formatUtcDate(since)}`),
     problem && renderLink({ view: "findings", code: problem.code }, problem.code),
   ];
   return h(

@@ -33,10 +33,15 @@ export function summarizeBrokenPaths(
   };
 }
 
+/** Lists the paths that a summary counts. */
+export function listSummarizedPaths(paths: TrackedPaths | undefined): readonly TransitPaths[] {
+  return paths?.[GROUPS] ?? [];
+}
+
 /** Combines the paths of several findings. A path counts once, even if each of its ECMP branches has a finding. */
 export function mergeBrokenPaths(all: readonly TrackedPaths[]): BrokenPaths | undefined {
   const [first] = all;
-  const groups = [...new Set(all.flatMap((one) => one[GROUPS] ?? []))];
+  const groups = [...new Set(all.flatMap(listSummarizedPaths))];
   return (
     first &&
     summarizeBrokenPaths(groups, { trace: first.trace, isTotalLoss: all.some((one) => one.isTotalLoss) })

@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError } from "commander";
+import { pathLost } from "#analysis/doctor/checks/routes/path-lost";
 import type { DoctorCheck, DoctorProblem, Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, findIdentityCode, runChecks, selectWithEffects } from "#analysis/doctor/index";
 import { CommandError, writeEscaped } from "#commands/shared/index";
@@ -57,6 +58,8 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
     code === check.code &&
     (row === null || row === id || rows.some(({ uuid, name }) => uuid === row || name === row));
   const ids = selectWithEffects(deployment, problems, isSelected).map(({ id }) => id);
+  // Only a running monitor has the findings about the paths that it has seen working.
+  if (ids.length === 0 && row !== null && findIdentityCode(row) === pathLost.code) ids.push(row);
   if (ids.length === 0)
     throw new CommandError(`nothing to mute: no current finding matches ${formatMuteTarget({ check, row })}`);
   const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();

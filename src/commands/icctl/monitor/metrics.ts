@@ -1,9 +1,12 @@
 /** Converts the results of a `HealthMonitor` to Prometheus metrics. */
+import { listSummarizedPaths } from "#analysis/doctor/framework/broken-paths";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { listCertificates } from "#analysis/doctor/shared/certificates";
 import { listComponentStates, listDatabaseStates, listZoneStates } from "#analysis/monitoring/infrastructure";
+import { listCutOffZones } from "#analysis/monitoring/loss-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { PATH_VERDICTS } from "#analysis/reachability/index";
+import { countAllPaths } from "#analysis/reachability/summary";
 import { HEALTH_STATES } from "#analysis/status/status";
 import type { BoundedMetrics } from "#commands/shared/metrics/bounded-metrics";
 import { countByState } from "#commands/shared/metrics/bounded-metrics";
@@ -32,6 +35,10 @@ export const MONITOR_METRICS = {
   ovn_ic_broken_paths:
     "Number of broken and partly-broken paths, by the severity of their cause: error or warning.",
   ovn_ic_transit_broken_paths: "The same number, by transit_switch and severity. Absent while zero.",
+  ovn_ic_transit_lost_paths:
+    "Number of paths that have worked, and are now blocked, not connected or gone, by transit_switch. Absent while zero.",
+  ovn_ic_zone_cut_off:
+    "1 for each zone (az) that has lost all of its paths, unless an error reports them as broken.",
   ovn_ic_violated_assertions:
     "Number of violated assertions, by transit_switch and expect: reachable or unreachable. Absent while zero.",
   ovn_ic_transits: "Number of transit switches and transit routers, by state.",
@@ -164,6 +171,16 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
         .health.paths.filter(({ broken }) => broken[severity] > 0)
         .map(({ transit, broken }) => [{ transit_switch: transit, severity }, broken[severity]] as const),
     ),
+  );
+  series.gauge("ovn_ic_transit_lost_paths", ["transit_switch"], () => {
+    const losses = read().health.problems.filter(({ degrades }) => degrades === "paths-lost");
+    const sets = losses.flatMap(({ paths }) => listSummarizedPaths(paths));
+    return [...groupByKeys(new Set(sets), ({ transits }) => transits.slice(0, 1))].map(
+      ([transit, own]) => [{ transit_switch: transit }, countAllPaths(own)] as const,
+    );
+  });
+  series.gauge("ovn_ic_zone_cut_off", ["az"], () =>
+    listCutOffZones(read().health).map((az) => [{ az }, 1] as const),
   );
   series.gauge("ovn_ic_violated_assertions", ["transit_switch", "expect"], () =>
     DOCTOR_CHECKS.flatMap(({ code, assertionKind: expect }) => {

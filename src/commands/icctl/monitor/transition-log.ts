@@ -1,4 +1,4 @@
-/** Logs the errors and the causes of broken paths as they appear and disappear, because the metrics do not include their text. */
+/** Logs the errors and the causes of broken and lost paths as they appear and disappear, because the metrics do not include their text. */
 
 import { listDatabaseStates } from "#analysis/monitoring/infrastructure";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
@@ -29,7 +29,7 @@ export function createTransitionLog(log: (line: string) => void): (report: Monit
           text: locate(zone, `cannot read ${name}: ${error}`),
         });
     for (const { id, zone, code, severity, degrades, text } of health.problems)
-      if (severity === "error" || degrades === "paths-broken")
+      if (severity === "error" || degrades === "paths-broken" || degrades === "paths-lost")
         current.set(id, { severity, text: `${code} ${locate(zone, text)}` });
     const lines = [
       ...[...current].flatMap(([id, { severity, text }]) =>

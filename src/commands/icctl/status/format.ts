@@ -111,7 +111,11 @@ function formatWithLimit(
     ...(atFault === "" ? [] : [`Paths are broken by a problem in ${atFault}; see ${doctor}.`]),
     ...describeAssertionCounts(status.assertions),
     ...(verbose
-      ? [...describePeers(peers), describeUntested(probed) ?? [], summarizeUntested({ peers: [], zones: [], withTunnels })].flat()
+      ? [
+          ...describePeers(peers),
+          describeUntested(probed) ?? [],
+          summarizeUntested({ peers: [], zones: [], withTunnels }),
+        ].flat()
       : summarizeUntested({ peers, zones: probed, withTunnels })),
     ...(advice === 0 ? [] : [`Advice: ${formatCountedNoun(advice, "warning")}; see ${doctor}.`]),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ${doctor}.`]),

@@ -231,6 +231,7 @@ test("--fix requires confirmation, and muted findings are hidden", async () => {
   expect(await problems()).toEqual(["IC0204", "IC0303"]);
   expect(await mute("unmute", "IC0303:ts2")).toMatchObject({ status: 0, stderr: "" });
   expect((await mute("unmute", "IC0303:ts2")).stderr).toContain("no matching mute for IC0303:ts2 in");
+  expect(await mute("mute", "IC0655:az1/lr1")).toMatchObject({ status: 0, stderr: "" });
   expect(await mute("mute", "IC0801")).toMatchObject({
     status: 1,
     stderr: "ovn-icctl doctor mute: nothing to mute: no current finding matches IC0801\n",

@@ -68,9 +68,7 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
     const sandbox = await getSandbox();
     await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-enabled", inAz2(42).routerPort, "disabled"], "az2");
     const { text, status } = await runShort("status");
-    expect(text).toMatch(
-      /^1 of 44 transit switches has failed: ts-t42; 2 paths are broken\.\n/,
-    );
+    expect(text).toMatch(/^1 of 44 transit switches has failed: ts-t42; 2 paths are broken\.\n/);
     expect(text).toMatch(/^ts-t42 +FAILED /m);
     expect(status).toBe(2);
     expect(parseJsonOutput((await run("status --json")).text)).toMatchObject({
@@ -123,9 +121,7 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
       (await sandbox.run("ovn-sbctl", ["find", "Chassis", `name=${name}`], "az2")).trim() === "";
     await waitUntil(() => isWithdrawn("az1-gw1"), "az2 has removed the gateway");
     const { text, status } = await runShort("status");
-    expect(text).toMatch(
-      /^az1 has failed; 1 of 44 transit switches has failed: ts-t42\.\n/,
-    );
+    expect(text).toMatch(/^az1 has failed; 1 of 44 transit switches has failed: ts-t42\.\n/);
     expect(status).toBe(2);
     expect((await runShort("gateway list")).text).toMatch(/^Ports with a problem\n.*: DOWN/m);
     expect((await runShort("doctor")).text).toContain(

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
+import { listCutOffZones } from "#analysis/monitoring/loss-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
 import { computeStatus } from "#analysis/status/status";
@@ -16,7 +17,7 @@ import { CASES } from "../doctor/cases/all.ts";
 import type { FixtureMutation } from "../doctor/cases/mutations.ts";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import { buildTenantFixture, releasePort } from "../doctor/tenant-fixture.ts";
+import { buildTenantFixture, getTenantNames, releasePort } from "../doctor/tenant-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
 const TIMEOUT_MS = 10_000;
@@ -86,6 +87,10 @@ class Follower {
 
   get codes(): string[] {
     return listCodes(this.incremental.health.problems);
+  }
+
+  get losses(): string[] {
+    return this.codes.filter((code) => code.startsWith("IC0655"));
   }
 }
 
@@ -217,6 +222,92 @@ test("a changed assertion is evaluated, and so is the deletion of its router in 
   expect(follow("unreachable", addRouter("blue"))).toEqual([]);
   expect(follow("unreachable")).toEqual(["IC0653 az2"]);
   expect(follow("unreachable", addRouter("blue"))).toEqual([]);
+});
+
+const DAY_MS = 86_400_000;
+
+function buildTenants(...mutations: FixtureMutation[]): DeploymentState {
+  const fixture = buildTenantFixture(2);
+  for (const mutate of mutations) mutate(fixture);
+  return new DeploymentState(fixture.dumps);
+}
+
+const dropTraffic =
+  (tenant: number): FixtureMutation =>
+  (fixture) =>
+    fixture
+      .add("az1.nb", "Logical_Router_Policy", {
+        _uuid: `drop${tenant}`,
+        priority: 9,
+        match: "ip4",
+        action: "drop",
+      })
+      .set("az1.nb", "Logical_Router", getTenantNames(tenant, 1).router, { policies: [`drop${tenant}`] });
+
+/** Follows two working tenants until a change has lasted for the timeout. */
+function followLoss(...mutations: FixtureMutation[]): Follower {
+  const follower = new Follower().change(buildTenants()).advance(TIMEOUT_MS);
+  return follower
+    .change(buildTenants(...mutations))
+    .advance(TIMEOUT_MS)
+    .advance(TIMEOUT_MS);
+}
+
+test("a policy that blocks a working path degrades its tenant after the timeout, until it is removed", () => {
+  const follower = new Follower().change(buildTenants()).advance(TIMEOUT_MS);
+  expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS - 1).losses).toEqual([]);
+  expect(follower.advance(1).losses).toEqual(["IC0655 az1"]);
+  const { verdict, causes, nextSteps } = buildMonitorTopology(follower.report);
+  expect(verdict.text).toBe("1 of 2 transit switches is degraded (paths lost): ts2");
+  expect(causes).toMatchObject([
+    { text: expect.stringMatching(/^2 paths lost: .*policy/), since: expect.any(String) },
+  ]);
+  expect(nextSteps[0]?.fix.at(-1)?.argv).toContain("mute");
+  expect(listCutOffZones(follower.report.health)).toEqual([]);
+  expect(follower.change(buildTenants()).losses).toEqual([]);
+});
+
+test("a path that was blocked at the start is not lost", () => {
+  expect(new Follower().change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual([]);
+});
+
+test("a lost path is forgotten after 24 hours", () => {
+  const follower = followLoss(dropTraffic(2));
+  expect(follower.advance(DAY_MS - 2 * TIMEOUT_MS - 1).losses).toEqual(["IC0655 az1"]);
+  expect(follower.advance(1).losses).toEqual([]);
+});
+
+test("the loss of all paths cuts off both zones, and a mute accepts it", () => {
+  const follower = followLoss(dropTraffic(1), dropTraffic(2));
+  const { health } = follower.report;
+  expect(listCutOffZones(health)).toEqual(["az1", "az2"]);
+  follower.mutes = [{ code: "IC0655", row: null, until: null, ids: health.problems.map(({ id }) => id) }];
+  expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);
+  expect(listCutOffZones(follower.report.health)).toEqual([]);
+});
+
+test("a path that breaks keeps its own finding, with the time of the loss", () => {
+  const follower = followLoss(disablePort);
+  expect(follower.losses).toEqual([]);
+  expect(buildMonitorTopology(follower.report).causes[0]).toMatchObject({ since: expect.any(String) });
+});
+
+test.each([
+  { removed: "the switch port", hasRouterPort: true, isLost: true },
+  { removed: "the switch port and the router port", hasRouterPort: false, isLost: false },
+])("the removal of $removed is a loss: $isLost", ({ hasRouterPort, isLost }) => {
+  const { transit, router, port, switchPort } = getTenantNames(2, 1);
+  const follower = followLoss((fixture) => {
+    fixture
+      .drop("az1.nb", "Logical_Switch_Port", switchPort)
+      .set("az1.nb", "Logical_Switch", transit, { ports: [getTenantNames(2, 2).switchPort] });
+    if (hasRouterPort) return fixture;
+    return fixture
+      .drop("az1.nb", "Logical_Router_Port", port)
+      .drop("az1.nb", "Gateway_Chassis", port)
+      .set("az1.nb", "Logical_Router", router, { ports: [`${router}-ls1`] });
+  });
+  expect(follower.report.health.lostPaths.length > 0).toBe(isLost);
 });
 
 /** Adds two shards of routers that use no chassis. */

@@ -65,9 +65,7 @@ test("a stale learned route counts against the zone, whose controller has not re
 
 test("a disabled port remains the tenant's fault while a controller is stopped", () => {
   const { status } = getStatus(disablePort(buildTenants()).stopController("az2"));
-  expect(summarizeStatus(status).text).toBe(
-    "az2 has failed; 1 of 2 transit switches has failed: ts1",
-  );
+  expect(summarizeStatus(status).text).toBe("az2 has failed; 1 of 2 transit switches has failed: ts1");
 });
 
 test("a disabled port fails the zone if there is one routing domain", () => {

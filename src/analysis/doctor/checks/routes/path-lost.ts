@@ -5,7 +5,7 @@ import type { ChangedRow } from "#analysis/doctor/shared/changed-rows";
 import { listAttachmentPorts, listChangedRows } from "#analysis/doctor/shared/changed-rows";
 import type { Finding } from "#analysis/fixes/finding";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
-import type { BaselineComparison, StoppedPaths } from "#analysis/reachability/baseline";
+import type { StoppedPaths } from "#analysis/reachability/baseline";
 import { describeCause } from "#analysis/reachability/descriptions";
 import { listEndRouters } from "#analysis/reachability/lost-paths";
 import type { PathCause } from "#analysis/reachability/paths";
@@ -25,7 +25,8 @@ export const pathLost = defineCheck({
   title: "a path that worked in the baseline no longer delivers traffic",
   needsPaths: true,
   requires: ["icNb", "icSb"],
-  find: (deployment, _raw, comparison) => (comparison ? findLosses(deployment, comparison) : []),
+  find: (deployment, _raw, comparison) =>
+    comparison ? findLosses(deployment, comparison.lost, comparison.baseline) : [],
 });
 
 /** One cause of the loss of some paths. */
@@ -37,14 +38,19 @@ interface Loss {
   readonly key: readonly string[];
 }
 
-function findLosses(deployment: DeploymentState, { baseline, lost }: BaselineComparison): Finding[] {
+/** Returns one finding for each cause. Without `baseline`, a finding names the obstacle instead of the changed row. */
+export function findLosses(
+  deployment: DeploymentState,
+  lost: readonly StoppedPaths[],
+  baseline?: DeploymentState,
+): Finding[] {
   const losses = lost.flatMap(splitByRouter).flatMap((paths) =>
     paths.causes
       .filter(({ verdict }) => verdict !== "unknown")
       .map((cause): Loss => {
-        const [changed] = listChangedRows([baseline, deployment], paths, cause);
+        const [changed] = baseline ? listChangedRows([baseline, deployment], paths, cause) : [];
         const { zone, row }: { zone: string | null; row?: DecidingRow } = changed ?? cause;
-        const state = changed?.change === "removed" ? baseline : deployment;
+        const state = baseline && changed?.change === "removed" ? baseline : deployment;
         const ends = [paths.sources[0], paths.destinations[0]].map((end) => end?.zone ?? "").sort();
         const subject = row ? getRowKey(state, zone, row) : [...ends, cause.cause];
         // A mute of one filter value must not accept the paths that another value stops.
@@ -53,11 +59,12 @@ function findLosses(deployment: DeploymentState, { baseline, lost }: BaselineCom
       }),
   );
   return [...groupByKeys(losses, ({ key }) => [JSON.stringify(key)]).values()].flatMap(
-    ([first, ...others]) => (first ? toFinding(deployment, first, others) : []),
+    ([first, ...others]) =>
+      first ? toFinding(deployment, first, others, baseline ? "lost since the baseline" : "lost") : [],
   );
 }
 
-function toFinding(deployment: DeploymentState, first: Loss, others: readonly Loss[]): Finding {
+function toFinding(deployment: DeploymentState, first: Loss, others: readonly Loss[], verb: string): Finding {
   const { cause, changed, key } = first;
   const sets = [...new Set([first, ...others].map((loss) => loss.paths))];
   const paths = summarizeBrokenPaths(sets, { isTotalLoss: false, trace: cause.trace ?? [] });
@@ -79,7 +86,7 @@ function toFinding(deployment: DeploymentState, first: Loss, others: readonly Lo
   ];
   return {
     zone,
-    text: `${formatCountedNoun(paths.count, "path")} lost since the baseline: ${reasons.join("; ")}`,
+    text: `${formatCountedNoun(paths.count, "path")} ${verb}: ${reasons.join("; ")}`,
     rows: [...new Map(rows.map((one) => [one.uuid, one])).values()],
     key,
     isShared: true,

@@ -1,0 +1,52 @@
+/** Matches sets of paths whose networks are grouped differently. */
+
+import { joinKey } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import type { PathNetwork, PathSet } from "../reachability/paths.ts";
+import { countPaths } from "../reachability/paths.ts";
+
+/** A part of a divided set, and the indexed set that contains it, if there is one. */
+export interface MatchedPaths<T> extends PathSet {
+  readonly match: T | undefined;
+}
+
+/** Returns a function that divides a set into its intersections with `sets`, and the paths that none of them contains. */
+export function createPathDivider<T extends PathSet>(
+  sets: readonly T[],
+): (set: PathSet) => MatchedPaths<T>[] {
+  const index = groupByKeys(sets, listOwnerPairs);
+  return (set) => {
+    const matched: MatchedPaths<T>[] = [];
+    let rest = [{ sources: set.sources, destinations: set.destinations }];
+    for (const match of new Set(listOwnerPairs(set).flatMap((key) => index.get(key) ?? [])))
+      rest = rest.flatMap((part) => {
+        const [sources, otherSources] = partition(part.sources, match.sources);
+        if (sources.length === 0) return part;
+        const [destinations, otherDestinations] = partition(part.destinations, match.destinations);
+        if (destinations.length === 0) return part;
+        matched.push({ sources, destinations, match });
+        return [
+          { sources, destinations: otherDestinations },
+          { sources: otherSources, destinations: part.destinations },
+        ].filter((one) => countPaths(one) > 0);
+      });
+    return [...matched, ...rest.map((part) => ({ ...part, match: undefined }))];
+  };
+}
+
+function getOwnerKey({ zone, router, switch: name }: PathNetwork): string {
+  return joinKey(zone, router ?? "", name ?? "");
+}
+
+function listOwnerPairs({ sources, destinations }: PathSet): string[] {
+  const from = sources.slice(0, 1).map(getOwnerKey).join();
+  return Array.from(new Set(destinations.map(getOwnerKey)), (to) => joinKey(from, to));
+}
+
+/** Returns the networks that are among `others`, and those that are not. */
+function partition(networks: readonly PathNetwork[], others: readonly PathNetwork[]) {
+  const getKey = (network: PathNetwork) => joinKey(getOwnerKey(network), network.prefix);
+  const keys = new Set(others.map(getKey));
+  const parts = groupByKeys(networks, (network) => [keys.has(getKey(network))]);
+  return [parts.get(true) ?? [], parts.get(false) ?? []] as const;
+}
