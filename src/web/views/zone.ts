@@ -31,10 +31,12 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
   const summary = renderZoneSummary(index, zone);
   // A zone whose paths are broken by another zone is healthy, but its title must not look as if nothing is wrong.
   const state = verdict.state === "healthy" && summary !== null ? "degraded" : verdict.state;
+  // A verdict about the faults of tenants omits the zone.
+  const title = verdict.text.includes(name) ? verdict.text : `${verdict.text} (zone ${name})`;
   return {
     kind: "Availability zone",
     // The verdict of a removed zone is that of the earlier snapshot.
-    ...(isPresent(zone) ? { title: verdict.text, state, summary } : { title: name }),
+    ...(isPresent(zone) ? { title, state, summary } : { title: name }),
     facts: [
       formatQuantity(gateways.length, "gateway"),
       formatQuantity(ports.length, "port"),

@@ -226,6 +226,8 @@ test(`after random changes with seed ${SEED}, the metrics equal the results of s
       zones: await monitor.read("ovn_ic_zone_state"),
       ports: await monitor.read("ovn_ic_transit_ports"),
       faults: Object.keys(await monitor.read("ovn_ic_tenant_fault"))
+        // Without a baseline, status cannot report a lost path.
+        .filter((key) => !key.includes(" IC0655 "))
         .map((key) => key.replace(/ IC\d+ .*/, ""))
         .sort(),
     }).toEqual({
