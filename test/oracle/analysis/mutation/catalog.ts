@@ -3,6 +3,7 @@
  * Every value is well-formed, because the subject is configuration that OVN accepts.
  */
 import { hostAddress, networkPrefix, transitAddress } from "#test/harness/packets/topology";
+import { INCIDENTS } from "./incidents.ts";
 import type { Mutation, MutationContext, RowScope } from "./mutation.ts";
 import { addChild, deleteRow, runCommands, setChassisKey, setValue } from "./mutation.ts";
 import type { SavedRow } from "./saved-rows.ts";
@@ -560,6 +561,7 @@ export const MUTATIONS: readonly Mutation[] = [
     (row) => [...row.map("vips").keys()].map((vip) => `set ROW 'vips:"${vip}"=""'`),
     DELIBERATE,
   ),
+  ...INCIDENTS,
 ];
 
 /** The forwarding-relevant settings that have no mutation of their own, by reason. */

@@ -1,9 +1,9 @@
 /** Applies mutations to a running deployment, and finds out with real packets which flows they lose. */
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import { dumpDeployment } from "#deployment/databases/dump-deployment";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { getSandboxRemotes } from "#test/harness/databases/names";
-import { readLabState } from "#test/harness/deployment/lab-state";
 import type { FlowOutcome, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 import { EndlessForwardingError, PacketOracle } from "#test/harness/packets/packet-oracle";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
@@ -46,6 +46,8 @@ const FIRST_SOURCE_PORT = 10_000;
 /** The number of source ports with which a flow is tested on all of its ECMP routes. */
 const ECMP_TEST_COUNT = 10;
 const FIRST_ECMP_TEST_PORT = 30_000;
+/** The default of `status`. */
+const READ_TIMEOUT_MS = 30_000;
 
 export class MutationTestbed {
   readonly release: OvnRelease;
@@ -135,9 +137,17 @@ export class MutationTestbed {
     return lost;
   }
 
-  /** Reads all databases in full, as `status` does. */
-  readDeploymentState(): Promise<DeploymentState> {
-    return readLabState(this.#oracle.lab, {});
+  /** Reads all databases in full and checks the liveness of the components, as `status` does. */
+  async readDeploymentState(): Promise<DeploymentState> {
+    const { lab } = this.#oracle;
+    const toEndpoint = (database: DatabaseId) => ({ remotes: lab.getRemote(database), tls: {} });
+    const zones = lab.activeZones.map((name) => ({
+      name,
+      nb: toEndpoint(`${name}.nb`),
+      sb: toEndpoint(`${name}.sb`),
+    }));
+    const endpoints = { icNb: toEndpoint("ic.nb"), icSb: toEndpoint("ic.sb"), zones };
+    return new DeploymentState(await dumpDeployment(endpoints, { timeout: READ_TIMEOUT_MS }));
   }
 
   /** Returns the state without a mutation. It is read again if an undo may have left other UUIDs behind. */
@@ -149,7 +159,11 @@ export class MutationTestbed {
   /** Applies mutations, and waits until they have taken effect. */
   async apply(...mutations: readonly MutationInstance[]): Promise<void> {
     let merged = this.#deployment.chassisSettings;
-    for (const { commands, chassisSettings } of mutations) {
+    for (const { preparation, commands, chassisSettings } of mutations) {
+      if (preparation !== undefined) {
+        await this.#oracle.lab.run(preparation);
+        await this.#oracle.lab.settle();
+      }
       await this.#oracle.lab.run(commands);
       if (chassisSettings === undefined) continue;
       merged = { ...merged, ...chassisSettings };
@@ -161,11 +175,15 @@ export class MutationTestbed {
 
   /** Undoes all applied mutations. The caller must check the result with `restoreFlows` or `findLost`. */
   async undo(...mutations: readonly MutationInstance[]): Promise<void> {
+    const applied = mutations.flatMap(({ preparation = [], commands }) => [...preparation, ...commands]);
     const changed = this.#listDatabases().filter((database) =>
-      mutations.some(({ commands }) => commands[0]?.startsWith(`${database} `)),
+      applied.some((command) => command.startsWith(`${database} `)),
     );
     // The controllers delete the ports of every zone together with their transit switch or transit router.
     if (changed.includes("ic.nb")) return this.redeploy();
+    // Restoring one zone makes the controllers change the learned routes of the next one while it is restored.
+    if (mutations.some(({ commands }) => new Set(commands.map((one) => one.split(" ")[0])).size > 1))
+      return this.redeploy();
     if (mutations.some(({ chassisSettings }) => chassisSettings !== undefined))
       await this.#oracle.configureChassis(this.#deployment);
     for (const database of changed) await restoreRows(this.#clients, database, this.#rows);

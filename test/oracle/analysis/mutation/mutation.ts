@@ -24,14 +24,19 @@ export type MutationKind = "fault" | "deliberate" | "vm-port";
 export interface MutationInstance {
   readonly kind: MutationKind;
   readonly description: string;
-  /** Commands for `Lab.run`. They change one database. */
+  /** Commands for IC-NB. They take effect in the zones before `commands` run. */
+  readonly preparation?: readonly string[];
+  /** Commands for `Lab.run`. Each starts with the ID of its database. */
   readonly commands: readonly string[];
   /** Settings that are added to those of the deployment, by chassis. */
   readonly chassisSettings?: Readonly<Record<string, ChassisSettings>>;
 }
 
 export interface Mutation {
-  /** `DATABASE.TABLE.COLUMN`, `DATABASE.TABLE.COLUMN:KEY`, `DATABASE.TABLE` for a deletion, or `chassis.KEY`. */
+  /**
+   * `DATABASE.TABLE.COLUMN`, `DATABASE.TABLE.COLUMN:KEY`, `DATABASE.TABLE` for a deletion, `chassis.KEY` or
+   * `incident.NAME`.
+   */
   readonly setting: string;
   /** Returns undefined if the deployment has nothing to which the mutation applies. */
   readonly instantiate: (context: MutationContext) => MutationInstance | undefined;

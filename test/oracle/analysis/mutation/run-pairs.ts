@@ -74,7 +74,7 @@ async function* runDeploymentPairs(
     if (drawn === null) return;
     const { setting, instance } = drawn;
     // Undoing a change to IC-NB replaces all rows, to which the earlier mutations refer.
-    if (instance.kind !== "fault" || setting.startsWith("icNb.")) continue;
+    if (instance.kind !== "fault" || setting.startsWith("icNb.") || instance.preparation) continue;
     if (tried.has(instance.description)) continue;
     tried.add(instance.description);
     const second = await applyAlone(testbed, baseline, instance);
