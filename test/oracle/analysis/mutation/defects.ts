@@ -56,6 +56,20 @@ export const DEFECTS: readonly Defect[] = [
       'return createFailure({ verdict: "unknown", cause: "address-unknown", zone: null, text: "", trace: null });',
     caughtBy: "unknown-flows",
   },
+  {
+    title: "a baseline that shows no loss",
+    file: "src/analysis/reachability/baseline.ts",
+    original: 'return effect === "lost";',
+    replacement: "return false;",
+    caughtBy: "loss-accepted",
+  },
+  {
+    title: "a healthy state despite errors",
+    file: "src/analysis/doctor/framework/severity.ts",
+    original: 'if (severity === "error") return "failed";',
+    replacement: 'if (severity === "error" || degrades !== undefined) return "healthy";',
+    caughtBy: "outage-healthy",
+  },
 ];
 
 /**
@@ -89,7 +103,8 @@ export async function loadJudges(
       format: "esm",
       platform: "node",
       conditions: ["source"],
-      external: ["vitest"],
+      // commander calls `require`, which an ES module bundle does not have.
+      external: ["vitest", "commander"],
       logLevel: "error",
       plugins: [
         {

@@ -7,6 +7,8 @@ import {
   listNewlyBrokenPaths,
 } from "./judge.ts";
 import { judgeAssertions } from "./judge-assertions.ts";
+import type { StatusJudgement } from "./judge-status.ts";
+import { judgeStatus, STATUS_MISSES } from "./judge-status.ts";
 import { judgeZoneViews } from "./judge-zone-views.ts";
 import type { LimitName } from "./limits.ts";
 import type { WorkingFlow } from "./mutation-testbed.ts";
@@ -19,6 +21,7 @@ export const MISSES = {
   "false-alarm": "a path becomes broken, but its flows work",
   "false-claim": "one zone's view has a claim that is not confirmed",
   "wrong-assertion": "a packet refutes the result of an assertion",
+  ...STATUS_MISSES,
 } as const;
 
 export type Miss = keyof typeof MISSES;
@@ -37,6 +40,8 @@ export interface Judgement {
   readonly falseClaims: readonly string[];
   /** The results of assertions that a real packet refutes. */
   readonly wrongAssertions: readonly string[];
+  /** null if an excuse applies to all lost flows. */
+  readonly status: StatusJudgement | null;
   /** The excuses in addition to the outcome, once for each use. */
   readonly excuses: readonly LimitName[];
 }
@@ -61,16 +66,27 @@ export function judgeMutation(recording: MutationRecording): Judgement {
     assertions: assertions.count,
     falseClaims: views.falseClaims,
     wrongAssertions: assertions.wrong,
+    status: judgeStatusOf(recording, paths.outcome),
     excuses,
   };
 }
 
 /** Lists the requirements that a judgement violates. */
-export function listMisses({ outcome, falseClaims, wrongAssertions }: Judgement): Miss[] {
+export function listMisses({ outcome, falseClaims, wrongAssertions, status }: Judgement): Miss[] {
   const misses = [outcome].filter((name): name is Miss => name in MISSES);
   if (falseClaims.length > 0) misses.push("false-claim");
   if (wrongAssertions.length > 0) misses.push("wrong-assertion");
-  return misses;
+  return [...misses, ...(status?.misses.map(({ name }) => name) ?? [])];
+}
+
+function judgeStatusOf(recording: MutationRecording, outcome: Outcome): StatusJudgement | null {
+  if (outcome === "discarded" || outcome === "vm-port" || outcome === "rehashed") return null;
+  const lost = recording.lost.filter((flow) => !isRehashed(recording, flow));
+  return judgeStatus(recording, lost, outcome === "never-worked" || outcome === "no-host");
+}
+
+function isRehashed({ before, after, unreliable }: MutationRecording, flow: WorkingFlow): boolean {
+  return unreliable.includes(flow) && findUnnamedFlows(before, after, [flow]).omitted.length > 0;
 }
 
 function judgePaths(recording: MutationRecording): PathJudgement {
@@ -90,9 +106,10 @@ function judgePaths(recording: MutationRecording): PathJudgement {
   return { outcome: tested.length > 0 ? "never-worked" : "no-host", detail };
 }
 
-function judgeLosses({ mutation, before, after, lost, unreliable }: MutationRecording): PathJudgement {
+function judgeLosses(recording: MutationRecording): PathJudgement {
+  const { mutation, before, after, lost } = recording;
   const { unknown, omitted } = findUnnamedFlows(before, after, lost);
-  const rehashed = omitted.filter((flow) => unreliable.includes(flow));
+  const rehashed = lost.filter((flow) => isRehashed(recording, flow));
   if (rehashed.length === lost.length) return { outcome: "rehashed" };
   const report = (outcome: Outcome, [example]: readonly WorkingFlow[]): PathJudgement => ({
     outcome,

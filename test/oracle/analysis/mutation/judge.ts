@@ -11,10 +11,13 @@ import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 
-/** A path that is broken or partly broken. */
-export interface BrokenPath {
+export interface PathEnds {
   readonly source: PathNetwork;
   readonly destination: PathNetwork;
+}
+
+/** A path that is broken or partly broken. */
+export interface BrokenPath extends PathEnds {
   readonly isPartial: boolean;
   readonly description: string;
 }
@@ -75,6 +78,15 @@ export function listNewlyBrokenPaths(before: DeploymentState, after: DeploymentS
   return listBrokenPaths(after).filter((path) => !old.has(formatPath(path)));
 }
 
+/** Lists the paths that the comparison reports as lost, and that are not broken, such as newly blocked ones. */
+export function listStoppedPaths(before: DeploymentState, after: DeploymentState): PathEnds[] {
+  return compare(before)(after)
+    .filter((change) => change.effect === "lost" && !isBroken(change.after))
+    .flatMap(({ sources, destinations }) =>
+      sources.flatMap((source) => destinations.map((destination) => ({ source, destination }))),
+    );
+}
+
 /**
  * Checks whether a working flow refutes a broken path. Networks can overlap, so the flow must be on no path with
  * another verdict. A flow to a NAT address or a VIP shows nothing about the path to the host's own address.
@@ -101,6 +113,11 @@ export function containsEnd({ zone, prefix }: PathNetwork, end: FlowEnd): boolea
     network.length > 0 &&
     addresses.some((address) => prefixContains(network, address))
   );
+}
+
+/** Checks whether a filter, policy, ACL or discard route blocks a path that contains a flow. */
+export function isBlocked(deployment: DeploymentState, flow: WorkingFlow): boolean {
+  return analyze(deployment).groups.some((group) => group.verdict === "blocked" && hasFlow(group, flow));
 }
 
 /** Describes the verdicts of the paths that contain a flow. */
@@ -140,11 +157,12 @@ export function hasFlow({ sources, destinations }: PathSet, { client, server }: 
   );
 }
 
-export function formatPath({ source, destination }: Pick<BrokenPath, "source" | "destination">): string {
+export function formatPath({ source, destination }: PathEnds): string {
   return [source, destination].map(({ zone, prefix }) => `${getOriginalName(zone)} ${prefix}`).join(" > ");
 }
 
-function getOriginalName(zone: string): string {
+/** Returns the name that a zone has without a mutation. */
+export function getOriginalName(zone: string): string {
   return zone.replace(/-renamed$/, "");
 }
 

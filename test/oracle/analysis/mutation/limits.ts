@@ -43,6 +43,12 @@ export const LIMITS = {
     maxPercent: 3,
     reason: "a lost flow is ignored, because the undo has moved it to a failing ECMP route",
   },
+  "valid-configuration": {
+    of: "seeds",
+    maxPercent: 8,
+    reason: "an outage is healthy without a baseline, because the remaining rows are valid",
+  },
+  "listed-defect": { of: "seeds", maxPercent: 12, reason: "a listed defect lowers the state without a loss" },
   "view-misses": {
     of: "seeds",
     maxPercent: 4,

@@ -39,7 +39,8 @@ test.for(["23.03.1", "sid"] as const)(
     const results: MutationResult[] = [];
     for await (const result of runMutations(testbed, CASES)) {
       results.push(result);
-      const isPlain = ["harmless", "reported"].includes(result.outcome) && result.excuses.length === 0;
+      const isExcused = result.excuses.length > 0 || (result.status?.accepted.length ?? 0) > 0;
+      const isPlain = ["harmless", "reported"].includes(result.outcome) && !isExcused;
       if (!isPlain || isMiss(result) || !IS_SAMPLE_OF_CATALOG)
         console.log(`OVN ${release}, ${formatResult(result)}`);
     }

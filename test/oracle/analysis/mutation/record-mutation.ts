@@ -2,14 +2,16 @@
 import type { PathNetwork } from "#analysis/reachability/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
-import type { BrokenPath } from "./judge.ts";
-import { containsEnd, findUnnamedFlows, listNewlyBrokenPaths } from "./judge.ts";
+import type { BrokenPath, PathEnds } from "./judge.ts";
+import { containsEnd, findUnnamedFlows, listNewlyBrokenPaths, listStoppedPaths } from "./judge.ts";
 import type { MutationInstance } from "./mutation.ts";
 import type { MutationTestbed, WorkingFlow } from "./mutation-testbed.ts";
 import { SERVICES } from "./mutation-testbed.ts";
 
 /** All inputs of the judges. */
 export interface MutationRecording {
+  /** See `Mutation.setting`. */
+  readonly setting: string;
   readonly mutation: MutationInstance;
   readonly hosts: readonly PacketHost[];
   readonly before: DeploymentState;
@@ -31,12 +33,15 @@ export interface MutationRecording {
 /** The number of source ports that a broken path is tested with. They spread the flows over the ECMP routes. */
 const SOURCE_PORT_COUNT = 4;
 const FIRST_SOURCE_PORT = 15_000;
-/** The maximum number of broken paths on which a mutation gets additional flows. */
+/** The maximum number of broken paths, and of other lost paths, on which a mutation gets additional flows. */
 const MAX_TESTED_PATHS = 6;
+/** Includes the ports that only a few ACLs and policies match. */
+const PATH_SERVICES = [...SERVICES, { protocol: "tcp", port: 22 }, { protocol: "tcp", port: 443 }] as const;
 
 /** Applies and undoes a mutation. The analysis selects only the flows that are sent in addition to the regular ones. */
 export async function recordMutation(
   testbed: MutationTestbed,
+  setting: string,
   mutation: MutationInstance,
 ): Promise<MutationRecording> {
   const before = await testbed.readBaseline();
@@ -46,11 +51,13 @@ export async function recordMutation(
   const failed = await testbed.findLost(await testbed.findLost(testbed.flows));
   const working = testbed.flows.filter((flow) => !failed.includes(flow));
   // The regular flows can miss a loss that affects only one direction, protocol or ECMP route.
-  const extra = (failed.length > 0 ? [] : listNewlyBrokenPaths(before, after))
-    .map((path) => ({ path, flows: createPathFlows(testbed, path) }))
-    .filter(({ flows }) => flows.length > 0)
-    .slice(0, MAX_TESTED_PATHS);
-  const extraFlows = extra.flatMap(({ flows }) => flows);
+  const addFlows = <P extends PathEnds>(listPaths: (...states: [DeploymentState, DeploymentState]) => P[]) =>
+    (failed.length > 0 ? [] : listPaths(before, after))
+      .map((path) => ({ path, flows: createPathFlows(testbed, path) }))
+      .filter(({ flows }) => flows.length > 0)
+      .slice(0, MAX_TESTED_PATHS);
+  const extra = addFlows(listNewlyBrokenPaths);
+  const extraFlows = [...extra, ...addFlows(listStoppedPaths)].flatMap(({ flows }) => flows);
   const unaffected = new Set((await testbed.send(extraFlows)).map(({ flow }) => flow));
   await testbed.undo(mutation);
   const restored = (await testbed.restoreFlows(failed)) ?? [];
@@ -60,13 +67,13 @@ export async function recordMutation(
   const unreliable = await testbed.findUnreliable(omitted);
   const tested = extra.map(({ path, flows }) => ({ path, works: flows.map((flow) => unaffected.has(flow)) }));
   const { hosts } = testbed.deployment;
-  return { mutation, hosts, before, after, working, failed, restored, lost, unreliable, tested };
+  return { setting, mutation, hosts, before, after, working, failed, restored, lost, unreliable, tested };
 }
 
 /** Creates flows for each service between a host at each end of a path. Returns none if an end has no host. */
 function createPathFlows(
   { deployment: { hosts, services } }: MutationTestbed,
-  { source, destination }: BrokenPath,
+  { source, destination }: PathEnds,
 ): PacketFlow[] {
   const findAddress = (network: PathNetwork, zone: string, addresses: readonly string[]) =>
     addresses.find((address) => containsEnd(network, { zone, addresses: [address] }));
@@ -77,7 +84,7 @@ function createPathFlows(
   ].filter((address) => address !== undefined);
   if (client === undefined) return [];
   return targets.flatMap((to) =>
-    SERVICES.flatMap((service) =>
+    PATH_SERVICES.flatMap((service) =>
       Array.from({ length: SOURCE_PORT_COUNT }, (_, i) => ({
         from: client.name,
         to,

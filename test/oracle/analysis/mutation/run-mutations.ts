@@ -42,6 +42,7 @@ export const DROPPED: Judgement = {
   assertions: 0,
   falseClaims: [],
   wrongAssertions: [],
+  status: null,
   excuses: [],
 };
 
@@ -70,7 +71,7 @@ export async function* recordCases(
     if (drawn === null) continue;
     const { description } = drawn.instance;
     const processIds = testbed.processIds;
-    const recording = await recordMutation(testbed, drawn.instance).catch((cause: unknown) => {
+    const recording = await recordMutation(testbed, drawn.setting, drawn.instance).catch((cause: unknown) => {
       if (processIds !== testbed.processIds) return null;
       throw new Error(`cannot run mutation ${seed} on OVN ${testbed.release}: ${description}`, { cause });
     });

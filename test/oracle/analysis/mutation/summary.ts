@@ -1,9 +1,13 @@
 /** Formats the results of a run of mutations, and evaluates its limits. */
 import type { Judgement } from "./judge-mutation.ts";
 import { listMisses, MISSES } from "./judge-mutation.ts";
+import type { StatusJudgement } from "./judge-status.ts";
+import { EFFECTS } from "./judge-status.ts";
 import type { LimitName, LimitResult } from "./limits.ts";
 import { evaluateLimits, LIMITS } from "./limits.ts";
 import type { MutationResult } from "./run-mutations.ts";
+
+const STATES = ["failed", "degraded", "unknown", "healthy"] as const;
 
 /** Evaluates the limits of a run that has one judgement for each seed. */
 export function evaluateRun(judgements: readonly Judgement[]): LimitResult[] {
@@ -17,31 +21,35 @@ export function evaluateRun(judgements: readonly Judgement[]): LimitResult[] {
   });
 }
 
-function listCounted({ outcome, excuses }: Judgement): LimitName[] {
+function listCounted({ outcome, excuses, status }: Judgement): LimitName[] {
   const isJudged = outcome !== "dropped" && outcome !== "discarded";
   return [
     ...[outcome].filter((name): name is LimitName => name in LIMITS),
     ...(isJudged ? (["judged"] as const) : []),
     ...excuses,
+    ...(status?.accepted ?? []),
   ];
 }
 
 /** Formats a result with its seed and its evidence. */
 export function formatResult(result: MutationResult): string {
-  const { seed, outcome, excuses, setting, description, detail, falseClaims, wrongAssertions } = result;
-  const uses = [...new Set(excuses)].map((name) => `${excuses.filter((one) => one === name).length} ${name}`);
+  const { seed, outcome, excuses, setting, description, detail, falseClaims, wrongAssertions, status } =
+    result;
+  const all = [...excuses, ...(status?.accepted ?? [])];
+  const uses = [...new Set(all)].map((name) => `${all.filter((one) => one === name).length} ${name}`);
   return [
     `seed ${seed}: ${[outcome, ...uses].join(", ")}: ${setting}`,
     description,
     detail,
     ...falseClaims,
     ...wrongAssertions,
+    ...(status?.misses.map((miss) => `${miss.name}: ${miss.detail}`) ?? []),
   ]
     .filter((line) => line !== "")
     .join("\n  ");
 }
 
-/** Formats the number of mutations with each outcome, and each limit. */
+/** Formats the number of mutations with each outcome, each limit, and the states of `status`. */
 export function formatSummary(results: readonly MutationResult[]): string {
   const names: string[] = results.flatMap((one) =>
     one.outcome === "harmless" ? [one.outcome, ...listMisses(one)] : listMisses(one),
@@ -53,5 +61,23 @@ export function formatSummary(results: readonly MutationResult[]): string {
     formatCount("harmless", "no flow is lost, and no path becomes broken"),
     ...Object.entries(MISSES).map(([name, text]) => formatCount(name, `MISS: ${text}`)),
     ...evaluateRun(results).map(({ text }) => text),
+    ...formatStateTable("without a baseline", results, "withoutBaseline"),
+    ...formatStateTable("with a baseline", results, "withBaseline"),
   ].join("\n");
+}
+
+/** Counts the mutations with each effect and each state. The last column counts those with exit status 0. */
+function formatStateTable(
+  title: string,
+  results: readonly Judgement[],
+  run: keyof Pick<StatusJudgement, "withBaseline" | "withoutBaseline">,
+): string[] {
+  const formatRow = (label: string, cells: readonly (string | number)[]) =>
+    label.padEnd(20) + cells.map((cell) => String(cell).padStart(10)).join("");
+  const rows = EFFECTS.map((effect) => {
+    const runs = results.flatMap(({ status }) => (status?.effect === effect ? status[run] : []));
+    const counts = STATES.map((state) => runs.filter((one) => one.state === state).length);
+    return formatRow(effect, [...counts, runs.filter(({ exitStatus }) => exitStatus === 0).length]);
+  });
+  return ["", formatRow(title, [...STATES, "exit 0"]), ...rows];
 }

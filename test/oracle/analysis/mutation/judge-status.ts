@@ -1,0 +1,153 @@
+/** Compares the state and the exit status of `status` with the packets, with and without a baseline. */
+import type { DoctorProblem, DoctorReport } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, getProblemState, groupByCause, runChecks } from "#analysis/doctor/index";
+import type { HealthState } from "#analysis/status/status";
+import { deriveStatus } from "#analysis/status/status";
+import { summarizeStatus } from "#analysis/status/verdict";
+import { decideExitStatus, EXIT_STATUS } from "#commands/shared/output";
+import { memoizeByIdentity } from "#core/model/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { DEFECTS_WITHOUT_LOSS, VALID_CONFIGURATIONS } from "./accepted-states.ts";
+import { describeVerdicts, findUnnamedFlows, isBlocked } from "./judge.ts";
+import type { LimitName } from "./limits.ts";
+import type { WorkingFlow } from "./mutation-testbed.ts";
+import type { MutationRecording } from "./record-mutation.ts";
+import { hasRemovedEnd } from "./removed-networks.ts";
+
+export const STATUS_MISSES = {
+  "loss-accepted": "a path is lost, but the status with a baseline is healthy or has no error",
+  "outage-healthy": "a path is lost, but the status without a baseline is healthy",
+  "false-fault": "no path is lost, but the state is lowered without a listed defect",
+} as const;
+
+/**
+ * The effects of a mutation on the packets.
+ * - `outage`: a flow is lost between networks that still exist.
+ * - `no outage`: no flow is lost.
+ * - `removal`: each lost flow ends in a drained zone, or in a network that no longer exists.
+ */
+export const EFFECTS = ["outage", "no outage", "removal"] as const;
+
+/** The result of one run of `status`. */
+export interface StatusRun {
+  readonly state: HealthState;
+  readonly exitStatus: number;
+}
+
+export interface StatusJudgement {
+  readonly effect: (typeof EFFECTS)[number];
+  readonly withBaseline: StatusRun;
+  readonly withoutBaseline: StatusRun;
+  readonly misses: readonly { readonly name: keyof typeof STATUS_MISSES; readonly detail: string }[];
+  /** The lists of `accepted-states.ts` that the judge has used. */
+  readonly accepted: readonly LimitName[];
+}
+
+interface DiagnosedRun extends StatusRun {
+  /** The causes that lower the state. */
+  readonly faults: readonly DoctorProblem[];
+}
+
+type Runs = Readonly<Record<"withBaseline" | "withoutBaseline", DiagnosedRun>>;
+type RuleResult = Pick<StatusJudgement, "misses" | "accepted">;
+
+const VALID_SETTINGS = new Set(Object.values(VALID_CONFIGURATIONS).flat());
+const LISTED_CHECKS = new Set(Object.values(DEFECTS_WITHOUT_LOSS).flat());
+
+/**
+ * @param lost the flows whose loss is due to the mutation
+ * @param breaksUnusedPaths whether paths become broken that had no working flow or no host
+ */
+export function judgeStatus(
+  recording: MutationRecording,
+  lost: readonly WorkingFlow[],
+  breaksUnusedPaths: boolean,
+): StatusJudgement {
+  const { before, after } = recording;
+  const runs = {
+    withBaseline: runStatus(before, after, runChecks(after, DOCTOR_CHECKS, { baseline: before })),
+    withoutBaseline: runStatus(before, after, runChecks(after, DOCTOR_CHECKS)),
+  };
+  const [withBaseline, withoutBaseline] = [omitFaults(runs.withBaseline), omitFaults(runs.withoutBaseline)];
+  const states = { withBaseline, withoutBaseline };
+  if (lost.length === 0) return { effect: "no outage", ...states, ...judgeNoOutage(runs, breaksUnusedPaths) };
+  const outage = lost.filter((flow) => !hasRemovedEnd(before, after, flow));
+  if (outage.length === 0) return { effect: "removal", ...states, ...judgeRemoval(runs) };
+  return { effect: "outage", ...states, ...judgeOutage(runs, recording, outage) };
+}
+
+function judgeOutage(
+  { withBaseline, withoutBaseline }: Runs,
+  { setting, before, after }: MutationRecording,
+  lost: readonly WorkingFlow[],
+): RuleResult {
+  const describe = (run: StatusRun, flows: readonly WorkingFlow[]) =>
+    [
+      formatRun(run),
+      ...flows.slice(0, 1).map((one) => `${JSON.stringify(one.flow)} is ${describeVerdicts(after, one)}`),
+    ].join("; ");
+  const misses: StatusJudgement["misses"][number][] = [];
+  // A path that cannot be evaluated must only lower the state.
+  const isCertain = findUnnamedFlows(before, after, lost).unknown.length < lost.length;
+  if (withBaseline.state === "healthy" || (isCertain && withBaseline.exitStatus !== EXIT_STATUS.findings))
+    misses.push({ name: "loss-accepted", detail: describe(withBaseline, lost) });
+  const unblocked = lost.filter((flow) => !isBlocked(after, flow));
+  if (withoutBaseline.state !== "healthy" || unblocked.length === 0) return { misses, accepted: [] };
+  if (VALID_SETTINGS.has(setting)) return { misses, accepted: ["valid-configuration"] };
+  misses.push({ name: "outage-healthy", detail: describe(withoutBaseline, unblocked) });
+  return { misses, accepted: [] };
+}
+
+function judgeNoOutage({ withBaseline, withoutBaseline }: Runs, breaksUnusedPaths: boolean): RuleResult {
+  const faults = [...withBaseline.faults, ...withoutBaseline.faults];
+  // The limits `never-worked` and `no-host` count the paths that break without a loss.
+  const others = faults.filter(({ paths }) => paths === undefined || !breaksUnusedPaths);
+  const unlisted = others.filter(({ name }) => !LISTED_CHECKS.has(name));
+  if (unlisted.length > 0) return reportFalseFaults(unlisted);
+  return { misses: [], accepted: others.length > 0 ? ["listed-defect"] : [] };
+}
+
+/** A removal can leave rows that refer to the network, so it can lower the state. The baseline must not add a fault. */
+function judgeRemoval({ withBaseline, withoutBaseline }: Runs): RuleResult {
+  const known = new Set(withoutBaseline.faults.map(({ id }) => id));
+  return reportFalseFaults(withBaseline.faults.filter(({ id }) => !known.has(id)));
+}
+
+function reportFalseFaults(faults: readonly DoctorProblem[]): RuleResult {
+  const texts = new Set(faults.map((one) => `${getProblemState(one)} by ${one.name}: ${one.text}`));
+  const misses = texts.size === 0 ? [] : [{ name: "false-fault", detail: [...texts].join("; ") } as const];
+  return { misses, accepted: [] };
+}
+
+const listOldProblems = memoizeByIdentity(
+  (before: DeploymentState) => new Map(runChecks(before, DOCTOR_CHECKS).problems.map((one) => [one.id, one])),
+);
+
+/**
+ * Summarizes a report as `status` does. The random rules of a deployment have faults of their own, which would make
+ * every outage look reported. These findings are muted, unless the mutation makes them worse.
+ */
+function runStatus(before: DeploymentState, after: DeploymentState, report: DoctorReport): DiagnosedRun {
+  const problems = report.problems.filter((one) => isWorse(one, listOldProblems(before).get(one.id)));
+  const { state } = summarizeStatus(deriveStatus(after, { ...report, problems }));
+  const isIncomplete = report.skipped.some(({ failed }) => failed);
+  const severities = problems.map(({ severity }) => severity);
+  const faults = groupByCause(
+    after,
+    problems.filter((one) => getProblemState(one) !== "healthy"),
+  );
+  return { state, exitStatus: decideExitStatus(severities, isIncomplete, "error"), faults };
+}
+
+function isWorse(problem: DoctorProblem, old: DoctorProblem | undefined): boolean {
+  if (old === undefined || (problem.paths?.count ?? 0) > (old.paths?.count ?? 0)) return true;
+  return getProblemState(problem) !== getProblemState(old) && getProblemState(old) !== "failed";
+}
+
+function omitFaults({ state, exitStatus }: StatusRun): StatusRun {
+  return { state, exitStatus };
+}
+
+function formatRun({ state, exitStatus }: StatusRun): string {
+  return `${state}, exit status ${exitStatus}`;
+}
