@@ -3,6 +3,7 @@
 import type { ZoneView } from "#core/model/index";
 import {
   getLearnedRouteSource,
+  hasGatewayChassis,
   listAttachedTransitSwitches,
   listDeclaredSubnets,
   listReservations,
@@ -14,6 +15,17 @@ import { parseAddress } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { listImpliedSwitchNames } from "#deployment/port-naming";
+
+/**
+ * Returns the gateway ports that are connected to neither a switch nor a peer. Deleting a transit switch or its
+ * switch port leaves such a port behind.
+ */
+export function listDisconnectedGatewayPorts({ nb, nbIndexes }: ZoneView): LogicalRouterPort[] {
+  return [...nb.Logical_Router_Port].filter(
+    (port) =>
+      hasGatewayChassis(port) && port.peer === null && !nbIndexes.switchPortByRouterPort.has(port.name),
+  );
+}
 
 /**
  * Returns the existing transit switch that the rows link to a disconnected router port. The links are the port's

@@ -1,10 +1,10 @@
 /** Determines which addresses of a network can belong to its hosts. */
 
 import { networkKey } from "#core/model/index";
-import type { Prefix } from "#core/net/prefix";
-import { parseNetwork } from "#core/net/prefix";
+import type { Address, Prefix } from "#core/net/prefix";
+import { formatPrefix, parseNetwork, toHostPrefix } from "#core/net/prefix";
 import { getOrCreate } from "#core/util/maps";
-import { encodePrefix } from "./packets/encoding.ts";
+import { encodeAddress, encodePrefix } from "./packets/encoding.ts";
 import type { Interval } from "./packets/packet-space.ts";
 import { Partition } from "./packets/partition.ts";
 
@@ -40,6 +40,7 @@ export const UNROUTABLE_PREFIXES = [
 export class AddressSpace {
   readonly #nodes = new Map<string, PrefixNode>();
   readonly #partitions = new Map<number, Partition<PrefixNode | null>>();
+  #reassigned: readonly { readonly address: Address; readonly network: string }[] = [];
 
   /** Sets the role of a prefix, unless it has a role of higher precedence. An invalid prefix is ignored. */
   setRole(text: string, role: PrefixNode["role"]): void {
@@ -52,6 +53,18 @@ export class AddressSpace {
       for (const one of UNROUTABLE_PREFIXES) this.setRole(one, "reserved");
   }
 
+  /** Returns the canonical text of the prefix to which an address belongs, or "". All roles must have been set. */
+  findPrefix(address: Address): string {
+    const node = this.#getPartition(address.family).find(encodeAddress(address)).label;
+    return node === null ? "" : formatPrefix(node.prefix);
+  }
+
+  /** Moves single addresses to the networks with the given canonical texts. All roles must have been set. */
+  reassign(hosts: readonly { readonly address: Address; readonly network: string }[]): void {
+    this.#reassigned = hosts;
+    if (hosts.length > 0) this.#partitions.clear();
+  }
+
   /** Lists the addresses of a network, given its canonical text. All roles must have been set. */
   listHostAddresses(key: string): Interval[] {
     const node = this.#nodes.get(key);
@@ -60,7 +73,7 @@ export class AddressSpace {
     const bounds = encodePrefix(node.prefix);
     // The first and the last address of a network do not belong to hosts.
     const margin = bounds.last - bounds.first > 1n ? 1n : 0n;
-    return getOrCreate(this.#partitions, family, () => this.#partition(family))
+    return this.#getPartition(family)
       .getClass(node)
       .map(({ first, last }) => ({
         first: first === bounds.first ? first + margin : first,
@@ -69,10 +82,19 @@ export class AddressSpace {
       .filter(({ first, last }) => first <= last);
   }
 
+  #getPartition(family: number): Partition<PrefixNode | null> {
+    return getOrCreate(this.#partitions, family, () => this.#partition(family));
+  }
+
   #partition(family: number): Partition<PrefixNode | null> {
     const nodes = [...this.#nodes.values()].filter(({ prefix }) => prefix.family === family);
+    const hosts = this.#reassigned
+      .filter(({ address }) => address.family === family)
+      .map(({ address, network }) =>
+        Object.assign(encodePrefix(toHostPrefix(address)), { label: this.#nodes.get(network) ?? null }),
+      );
     return new Partition<PrefixNode | null>(
-      nodes.map((node) => Object.assign(encodePrefix(node.prefix), { label: node })),
+      [...nodes.map((node) => Object.assign(encodePrefix(node.prefix), { label: node })), ...hosts],
       null,
       (outer, inner) => (inner?.role === "local" && outer?.prefix.length !== 0 ? outer : inner),
     );

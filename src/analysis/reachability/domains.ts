@@ -8,6 +8,8 @@ import type { RoutingDomain } from "#deployment/routing-domains";
 import { listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { uniqueNameOrUuid } from "../fixes/fixes.ts";
+import type { LostAttachment } from "./lost-attachments.ts";
+import { listLostAttachments } from "./lost-attachments.ts";
 
 /** A router of a domain, with the names that identify it. */
 export interface DomainRouter extends ZoneRouter {
@@ -24,6 +26,8 @@ export interface DomainState {
   readonly deployment: DeploymentState;
   readonly domain: RoutingDomain;
   readonly routers: readonly DomainRouter[];
+  /** The routers that belong to the domain, but whose link to it no longer exists. */
+  readonly lostAttachments: readonly (LostAttachment & DomainRouter)[];
 }
 
 /** Groups the domains that share a router or a transit switch in different states. A change can join or split domains. */
@@ -85,7 +89,14 @@ function createDomainState(
   deployments: readonly DeploymentState[],
 ): DomainState {
   const routers = getDomainRows(deployment, [domain]).listRouters();
-  return { index, deployment, domain, routers: routers.map((one) => identifyRouter(deployments, one)) };
+  const lost = listLostAttachments(deployment, domain);
+  return {
+    index,
+    deployment,
+    domain,
+    routers: routers.map((one) => identifyRouter(deployments, one)),
+    lostAttachments: lost.map((one) => ({ ...one, ...identifyRouter(deployments, one) })),
+  };
 }
 
 function identifyRouter(

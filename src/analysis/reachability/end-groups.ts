@@ -31,16 +31,16 @@ export class EndGroup {
   readonly addresses: readonly Interval[];
   /** The lowest and the highest address. */
   readonly bounds: Interval;
-  /** The addresses by `PathEnd.traits`; null if all ends have the same traits. */
+  /** The addresses by `PathEnd.traits`, with separate classes for shadowed VMs; null if there is only one class. */
   readonly byTraits: Partition | null;
   readonly #byEnd: Partition<PathEnd | null>;
 
   constructor(first: PathEnd, ends: readonly PathEnd[]) {
-    const partition = <L>(getLabel: (end: PathEnd) => L) =>
+    const partition = <L>(getLabel: (end: PathEnd) => L, nested: (Interval & { label: L })[] = []) =>
       new Partition<L | null>(
-        ends.flatMap((end) =>
-          end.addresses.map(({ first, last }) => ({ first, last, label: getLabel(end) })),
-        ),
+        ends
+          .flatMap((end) => end.addresses.map(({ first, last }) => ({ first, last, label: getLabel(end) })))
+          .concat(nested),
         null,
       );
     this.ends = ends;
@@ -56,9 +56,18 @@ export class EndGroup {
       // biome-ignore lint/complexity/useMathMinMax: the operands are bigints
       last: a.last > b.last ? a.last : b.last,
     }));
-    this.byTraits = ends.every(({ traits }) => traits === first.traits)
-      ? null
-      : partition(({ traits }) => traits);
+    // No lookup separates these addresses if the two networks have equal traits.
+    const shadowed = ends.flatMap(({ shadowed = [] }) =>
+      Array.from(shadowed, ([address, hosts]) => ({
+        first: address,
+        last: address,
+        label: hosts.map(({ index, network, shadow }) => `${index} ${network} ${shadow}`).join(),
+      })),
+    );
+    this.byTraits =
+      shadowed.length === 0 && ends.every(({ traits }) => traits === first.traits)
+        ? null
+        : partition(({ traits }) => traits, shadowed);
     this.#byEnd = partition((end) => end);
   }
 
@@ -90,7 +99,7 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
       states.flatMap((state) => state?.host?.gateway?.networks.map(networkKey) ?? []),
     ),
   );
-  const describe = ({ zone, owner, peer, host, kind, localZones, prefix, key }: LocatedNetwork) =>
+  const describe = ({ zone, owner, peer, host, kind, localZones, prefix, key, fault }: LocatedNetwork) =>
     // The network of a VM's gateway has no routed path to that VM, unlike the other networks of its router.
     [
       zone,
@@ -102,6 +111,7 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
       prefix.family,
       owner === null && prefix.length === 0,
       gateways.has(key) && key,
+      fault?.row?.uuid,
     ].join();
   const groups = groupByKeys([...listNetworkEnds(domains), ...hosts], ({ states, tenantGroup }) => [
     [tenantGroup, ...states.map((state) => state && describe(state))].join(";"),

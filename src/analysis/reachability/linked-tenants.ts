@@ -52,7 +52,8 @@ function narrowState(whole: DomainState, tenants: readonly TagTenant[] | null): 
     ({ router }) =>
       uuids.has(router._uuid) || domain.transitRouters.includes(TRANSIT_ROUTER_OPTION.get(router) ?? ""),
   );
-  return { ...whole, domain, routers, whole };
+  // Only a connected port shows the tenant of a router.
+  return { ...whole, domain, routers, lostAttachments: [], whole };
 }
 
 function listLinks(state: DomainState): TenantLink[] {

@@ -1,5 +1,6 @@
 /** Finds the ends of the paths in a group of routing domains, and sorts them into classes. */
 
+import type { Fault } from "#core/model/faults";
 import {
   groupByKeys,
   joinKey,
@@ -48,9 +49,12 @@ import { AddressSpace } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
 import type { TenantState } from "./linked-tenants.ts";
 import { groupLinkedTenants } from "./linked-tenants.ts";
+import { encodeAddress } from "./packets/encoding.ts";
 import type { Interval } from "./packets/packet-space.ts";
 import type { PathNetwork } from "./paths.ts";
 import { describePort } from "./port-traits.ts";
+import type { ShadowedHost } from "./shadowed-hosts.ts";
+import { listShadowedHosts } from "./shadowed-hosts.ts";
 
 /** A network in one state of the deployment. */
 export interface NetworkState {
@@ -76,6 +80,8 @@ export interface NetworkState {
   readonly services: readonly TraceService[];
   /** Set for a VIP that has no backends. It takes its address from other networks, but is not an end of paths. */
   readonly isIdle?: boolean;
+  /** Set if a fault has removed the link to the domain. It breaks all paths of the network. */
+  readonly fault?: Fault;
 }
 
 /** The VM that is an end of layer 2 paths. */
@@ -102,6 +108,8 @@ export interface PathEnd {
   readonly addresses: readonly Interval[];
   /** Equal for the ends that are attached alike, so that only the lookups of their addresses can distinguish them. */
   readonly traits: string;
+  /** The VMs among `addresses` that are within a more specific network, by their encoded address. */
+  readonly shadowed?: ReadonlyMap<bigint, readonly ShadowedHost[]>;
   /** The position of the network's group of linked tenants. Paths exist only within a group. Absent for a VM. */
   readonly tenantGroup?: number;
 }
@@ -113,7 +121,10 @@ export function listNetworkEnds(domains: readonly DomainState[]): PathEnd[] {
 
 /** Each group has its own address space, so that equal or nested prefixes of other tenants hide no addresses. */
 function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): PathEnd[] {
-  const own = domains.map((domain) => domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)));
+  const own = domains.map((domain) => [
+    ...domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)),
+    ...listLostNetworks(domain),
+  ]);
   const isShared = domains.some(({ domain, routers }) => routers.length > 0 && domain.unreadZones.length > 0);
   if (!isShared && !own.flat().some(isSource)) return [];
   const space = new AddressSpace();
@@ -133,6 +144,9 @@ function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): P
       space.setRole(key, "network");
     }
   }
+  const hosts = domains.flatMap((domain) => listShadowedHosts(domain, space));
+  space.reassign(hosts);
+  const shadowed = groupByKeys(hosts, ({ network }) => [network]);
   return [...networks.values()].flatMap((states) => {
     const latest = states.findLast((state) => state !== undefined);
     const addresses = latest === undefined ? [] : space.listHostAddresses(latest.key);
@@ -144,6 +158,9 @@ function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): P
       addresses,
       traits: states.map((state) => state && describeAttachment(state)).join(),
       tenantGroup,
+      ...(shadowed.has(latest.key) && {
+        shadowed: groupByKeys(shadowed.get(latest.key) ?? [], ({ address }) => [encodeAddress(address)]),
+      }),
     };
   });
 }
@@ -208,7 +225,7 @@ function listNetworks(
   own: readonly NetworkState[],
   space: AddressSpace,
 ): LocatedNetwork[] {
-  for (const owner of domain.routers) reserveRouterAddresses(owner, space);
+  for (const owner of [...domain.routers, ...domain.lostAttachments]) reserveRouterAddresses(owner, space);
   const external = own.filter(({ kind }) => kind === "external");
   const services = domain.routers.flatMap((owner) => listServices(domain, owner));
   const isShadowing = createShadowTest(own);
@@ -295,6 +312,28 @@ export function listOwnNetworks(domain: DomainState, owner: DomainRouter): Netwo
     kind: kind === "connected" && isExternalPort(view, port) ? "external" : kind,
     services: [],
   }));
+}
+
+function listLostNetworks(domain: DomainState): NetworkState[] {
+  return domain.lostAttachments.flatMap((owner): NetworkState[] => {
+    const { zone, fault, networks } = owner;
+    if (networks === undefined)
+      return listOwnNetworks(domain, owner).flatMap((one) =>
+        one.kind === "connected" ? { ...one, fault } : [],
+      );
+    return networks
+      .flatMap((text) => parseNetwork(text) ?? [])
+      .map((prefix) => ({
+        domain,
+        zone,
+        owner,
+        prefix,
+        key: formatPrefix(prefix),
+        kind: "connected",
+        services: [],
+        fault,
+      }));
+  });
 }
 
 /** Groups the VIPs and the NAT rules of a router by their address, as a canonical prefix. */

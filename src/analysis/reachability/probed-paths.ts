@@ -27,7 +27,7 @@ import type { ProbedPair, ProbedPaths, StateResults } from "./pair-results.ts";
 import type { PathNetwork } from "./paths.ts";
 import { compareNetworks } from "./paths.ts";
 import type { ProbeResult } from "./probes.ts";
-import { createFailure, getResultKey, runProbe } from "./probes.ts";
+import { createFailure, getResultKey, runPathProbe, runProbe } from "./probes.ts";
 import { StoppedPairs } from "./stopped-pairs.ts";
 import type { Probe, TracedRequest, TrafficClass } from "./traffic-classes.ts";
 import { TrafficClassifier } from "./traffic-classes.ts";
@@ -197,7 +197,7 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
     const [source, destination] = ends;
-    const probed = runProbe(deployment, source, destination, probe, own.lookups);
+    const probed = runPathProbe(deployment, source, destination, probe, own.lookups);
     // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
     if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
     const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);

@@ -16,11 +16,14 @@ import { listCrossings } from "./crossings.ts";
 import type { Delivery } from "./deliveries.ts";
 import { DELIVERIES, findDelivery } from "./deliveries.ts";
 import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
-import type { LocatedNetwork } from "./networks.ts";
+import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isConnected } from "./networks.ts";
+import { decodeAddress, encodeAddress } from "./packets/encoding.ts";
 import type { PathCause, PathCrossing } from "./paths.ts";
 import { getCauseKey } from "./paths.ts";
 import { isRowOfPort } from "./port-traits.ts";
+import type { ShadowedHost } from "./shadowed-hosts.ts";
+import { explainShadowedHost } from "./shadowed-hosts.ts";
 import type { Probe } from "./traffic-classes.ts";
 
 /** The result of one request and its replies. */
@@ -93,6 +96,13 @@ export function runProbe(
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return { ...createFailure(skipped), isStoppedAtSource: true };
+  const faults = [source, destination].flatMap(({ fault }) => fault ?? []);
+  if (faults.length > 0) {
+    const shared = findSharedNetwork(destination, source);
+    if (shared !== null) return createFailure(shared);
+    const causes = faults.map((fault): PathCause => ({ ...fault, verdict: "broken", trace: null }));
+    return { ...createFailure(...causes), delivery: "interrupted" };
+  }
   const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
   const getArguments = () => formatTraceArguments(source, destination, probe);
   const assessRequest = memoizeByIdentity((path: PacketPath) => {
@@ -155,6 +165,46 @@ export function runProbe(
     ...(works && causes.length > 0 && { routes: paths.map(getRoutesKey).sort().join() }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
+}
+
+/**
+ * Like `runProbe`, but a more specific network breaks the traffic of a shadowed VM only if the configuration lets the
+ * other addresses of its network pass. Separate tenants may use nested prefixes.
+ */
+export function runPathProbe(
+  deployment: DeploymentState,
+  source: LocatedNetwork,
+  destination: LocatedNetwork,
+  probe: Probe,
+  lookups: Lookup[],
+): ProbeResult {
+  const result = runProbe(deployment, source, destination, probe, lookups);
+  const hosts = [
+    ...listHostsAt(probe.from, probe.source),
+    ...listHostsAt(probe.to, probe.destination),
+  ].filter(({ index }) => index === source.domain.index);
+  if (hosts.length === 0 || result.causes.every(isIntended)) return result;
+  const ordinary = {
+    ...probe,
+    source: avoidShadowedHost(probe.from, probe.source),
+    destination: avoidShadowedHost(probe.to, probe.destination),
+  };
+  const other = runProbe(deployment, source, destination, ordinary, lookups);
+  if (!other.works && other.causes.every(isIntended)) return { ...other, isStoppedAtSource: false };
+  return { ...result, causes: result.causes.map((cause) => explainShadowedHost(cause, hosts)) };
+}
+
+function listHostsAt({ shadowed }: PathEnd, address: Address): readonly ShadowedHost[] {
+  return shadowed?.get(encodeAddress(address)) ?? [];
+}
+
+/** Replaces the address of a shadowed VM with another address of its network, if there is one. */
+function avoidShadowedHost(end: PathEnd, address: Address): Address {
+  if (listHostsAt(end, address).length === 0) return address;
+  const free = end.addresses
+    .flatMap(({ first, last }) => [first, last])
+    .find((one) => !end.shadowed?.has(one));
+  return free === undefined ? address : decodeAddress(address.family, free);
 }
 
 /** Checks whether a step passes a packet to another zone, to another address, or to a host on a connected network. */
@@ -274,14 +324,14 @@ function findCauses(
   return [found, ...(isOnCourse ? routes : [])].map((one) => ({ ...one, trace: getArguments() }));
 }
 
-export function locateAddress({ zone, owner, host, peer }: LocatedNetwork, address: Address): TraceEndpoint {
+export function locateAddress({ zone, owner, host, peer, key }: LocatedNetwork, address: Address): TraceEndpoint {
   if (host !== undefined)
     return { at: { zone, row: switchPortRef(host.port) }, addresses: [address], isAnyHost: true };
   if (owner === null) return { at: null, addresses: [address], peer };
   const { view, router } = owner;
   return getRouterAddresses(view, router).has(formatAddress(address))
     ? { at: { zone, row: routerRef(router) }, addresses: [address] }
-    : createNetworkEndpoint(zone, view, router, address);
+    : createNetworkEndpoint(zone, view, router, address, getEdgeNetworks(view, router).get(key));
 }
 
 export function formatTraceArguments(

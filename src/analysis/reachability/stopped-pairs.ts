@@ -170,7 +170,7 @@ function classifyEnd(
 ): { readonly key: unknown[]; readonly offered?: OfferedNetwork } | null {
   const { domain, zone, kind, owner, peer, prefix, localZones, services } = target;
   const { deployment } = domain;
-  if (kind === "host") return null;
+  if (kind === "host" || target.fault !== undefined) return null;
   const key = [
     [zone, kind, owner === null, peer === undefined, prefix.length === 0, services],
     [listTransits(domain.domain)[0], router && listNearestTransits(deployment, router)],

@@ -105,16 +105,28 @@ function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null
     return nexthop !== null && view.nbIndexes.routerPortByName.get(port.peer) === undefined;
   if (isOnTransitSwitchCached(view, port)) return false;
   const isRemote =
-    findTransitRouterOfLink(view, port) !== undefined && findAttachedSwitch(view, port) === undefined;
+    findTransitRouterOfLink(view, port) !== undefined &&
+    findAttachedSwitch(view, port) === undefined &&
+    !isUnlinkedOwnPort(view, port);
   return !isRemote && (nexthop === null || findAdjacentRouterPort(view, port, nexthop) === undefined);
+}
+
+/** Checks whether the zone owns a port of a transit router, and none of its routers names that port as its peer. */
+function isUnlinkedOwnPort(view: ZoneView, { name }: LogicalRouterPort): boolean {
+  const binding = view.icSbIndexes.portByName.get(name);
+  return (
+    binding !== undefined && view.isOwnRow(binding) && !view.nb.Logical_Router_Port.index("peer").has(name)
+  );
 }
 
 /**
  * Locates an address behind a router. If no edge network contains the address, the endpoint is at the router, as
  * for a VIP or a NAT address.
+ * @param own the host's network, which takes precedence over a more specific connected network
  */
-export function createNetworkEndpoint(zone: string, view: ZoneView, router: LogicalRouter, address: Address) {
-  const network = findEdgeNetwork(view, router, address);
+export function createNetworkEndpoint(zone: string, view: ZoneView, router: LogicalRouter, address: Address, own?: EdgeNetwork) {
+  const longest = findEdgeNetwork(view, router, address);
+  const network = own?.kind === "connected" && longest?.kind === "connected" ? own : longest;
   const ls = network && findAttachedSwitch(view, network.port);
   const target: NetworkTarget = { zone, address, router, network: network ?? null };
   return { at: { zone, row: ls ? switchRef(ls) : routerRef(router) }, addresses: [address], target };

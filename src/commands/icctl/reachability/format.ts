@@ -17,7 +17,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";
-import { describePeers, nameVerdict } from "../shared/format/coverage.ts";
+import { describePeers, NO_PATHS_REASON, nameVerdict } from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import type { PathListOptions } from "../shared/format/paths.ts";
 import { formatPathLines, truncateCauses } from "../shared/format/paths.ts";
@@ -79,7 +79,7 @@ function formatHeadline({ verdict, counts }: ReachabilityReport): string {
     return `${broken} of ${formatCountedNoun(total, "path")} ${broken === 1 ? "is" : "are"} ${state}broken.`;
   }
   if (verdict === "unknown") return `Reachability unknown: ${details || "no path could be evaluated"}.`;
-  if (total === 0) return "No paths between zones.";
+  if (total === 0) return `No paths between zones. ${NO_PATHS_REASON}`;
   if (counts.reachable < total) return `No broken paths: ${details}.`;
   return total === 1 ? "The only path is reachable." : `${formatAllOf(total, "paths")} are reachable.`;
 }

@@ -1,7 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { listDisconnectedGatewayPorts } from "#analysis/doctor/shared/disconnected-ports";
 import { attachFix, icNbctlFix } from "#analysis/fixes/fixes";
-import { findFormerSwitch } from "#analysis/fixes/former-switches";
+import { findFormerSwitch, listDisconnectedGatewayPorts } from "#analysis/fixes/former-switches";
 import { createFaultId } from "#core/model/faults";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, routerPortRef } from "#core/model/index";

@@ -15,6 +15,10 @@ import type { ActiveController } from "#deployment/liveness/liveness";
 import type { SelectionOptions } from "./selection.ts";
 import { formatFollowUp } from "./selection.ts";
 
+/** The explanation of a result without any path. */
+export const NO_PATHS_REASON =
+  "No transit switch or router joins networks of one tenant and address family in two zones.";
+
 /**
  * Returns a sentence with the number of paths that have each verdict.
  *
@@ -25,8 +29,9 @@ export function describePathCounts(counts: PathCounts | null, selection: Selecti
   const parts = PATH_VERDICTS.filter((verdict) => counts[verdict] > 0).map(
     (verdict) => `${counts[verdict]} ${nameVerdict(verdict)}`,
   );
+  if (parts.length === 0) return `Paths between zones: none. ${NO_PATHS_REASON}`;
   const needsAttention = counts.broken + counts["partly-broken"] + counts.unknown > 0;
-  return `Paths between zones: ${parts.join(", ") || "none"}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;
+  return `Paths between zones: ${parts.join(", ")}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;
 }
 
 /**

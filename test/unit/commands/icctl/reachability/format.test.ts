@@ -48,5 +48,7 @@ test("the causes of blocked paths are listed only with -v", () => {
 });
 
 test("a deployment without paths is not called reachable", () => {
-  expect(format("healthy", [])).toBe("No paths between zones.\n");
+  expect(format("healthy", []).replaceAll("\n", " ")).toBe(
+    "No paths between zones. No transit switch or router joins networks of one tenant and address family in two zones. ",
+  );
 });

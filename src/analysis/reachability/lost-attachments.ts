@@ -1,0 +1,103 @@
+/**
+ * Finds the networks that a faulty port has taken out of their routing domain. No trace can start or end there, so
+ * their paths would otherwise disappear instead of breaking.
+ */
+
+import type { Fault } from "#core/model/faults";
+import { memoizeByIdentity, routerPortRef } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import type { ZoneRouter } from "#deployment/domain-rows";
+import { getDomainRows, hasTransit } from "#deployment/domain-rows";
+import type { ResolvedTransitPort } from "#deployment/resolved-ports";
+import { listDeclaredPorts } from "#deployment/resolved-ports";
+import type { RoutingDomain } from "#deployment/routing-domains";
+import { findRoutingDomain } from "#deployment/routing-domains";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
+import { findFormerSwitch, listDisconnectedGatewayPorts } from "../fixes/former-switches.ts";
+
+/** A router that a fault separates from a transit switch or transit router. */
+export interface LostAttachment extends ZoneRouter {
+  readonly transit: string;
+  readonly fault: Fault;
+  /** Set for a zone's copy of a transit router: the networks of the port that the copy lacks. */
+  readonly networks?: readonly string[];
+}
+
+/** Lists the lost attachments of a domain, at most one for each router that has no other transit port. */
+export function listLostAttachments(deployment: DeploymentState, domain: RoutingDomain): LostAttachment[] {
+  const byTransit = groupLostAttachments(deployment);
+  const all = [...domain.transitSwitches, ...domain.transitRouters].flatMap(
+    (name) => byTransit.get(name) ?? [],
+  );
+  return [...new Map(all.map((one) => [one.networks ?? one.router, one])).values()];
+}
+
+/** Returns a fault if a zone has registered a declared port, and the port's chassis is no longer in any zone. */
+export function findLostChassisFault(
+  { ic, loadedZones }: DeploymentState,
+  { name, kind, transit, zone, declaration }: ResolvedTransitPort,
+): Fault | null {
+  if (declaration === undefined || !isLoaded(zone)) return null;
+  const { chassis, _uuid: uuid } = declaration;
+  // Every zone has its own copy of a transit switch port without a chassis.
+  if (chassis === "" && kind === "Transit_Switch_Port") return null;
+  if (ic.icSbIndexes.gatewayByName.has(chassis)) return null;
+  if ([...loadedZones.values()].some(({ view }) => view.sbIndexes.chassisByName.has(chassis))) return null;
+  const why = chassis === "" ? "no chassis is set" : `no registered zone has chassis ${chassis}`;
+  return {
+    cause: "port-not-bound",
+    zone: zone.name,
+    row: { database: "icNb", table: kind, uuid, name },
+    text: `port ${name} on ${transit} has lost its chassis: ${why}`,
+  };
+}
+
+const groupLostAttachments = memoizeByIdentity((deployment: DeploymentState) =>
+  groupByKeys(
+    [
+      ...[...deployment.loadedZones.values()].flatMap((zone) => listWithoutSwitchPort(deployment, zone)),
+      ...listDeclaredPorts(deployment).flatMap((port) => listWithoutChassis(deployment, port)),
+    ].sort((a, b) => (a.fault.text < b.fault.text ? -1 : 1)),
+    ({ transit }) => [transit],
+  ),
+);
+
+function listWithoutSwitchPort(deployment: DeploymentState, zone: LoadedZone): LostAttachment[] {
+  return listDisconnectedGatewayPorts(zone.view).flatMap((port) => {
+    const routers = listSeparatedRouters(deployment, zone, port._uuid);
+    const transit = routers.length === 0 ? undefined : findFormerSwitch(zone.view, port);
+    if (transit === undefined) return [];
+    const text = `router port ${port.name} is no longer connected to transit switch ${transit}`;
+    const fault: Fault = { cause: "no-switch-port", zone: zone.name, row: routerPortRef(port), text };
+    return routers.map((router) => ({ ...router, transit, fault }));
+  });
+}
+
+/** The controller deletes such a port of a transit router, and makes such a port of a transit switch remote. */
+function listWithoutChassis(deployment: DeploymentState, port: ResolvedTransitPort): LostAttachment[] {
+  const { name, transit, zone, declaration } = port;
+  const fault = findLostChassisFault(deployment, port);
+  if (fault === null || declaration === undefined || !isLoaded(zone)) return [];
+  const { view } = zone;
+  const peer =
+    "peer" in declaration
+      ? view.nbIndexes.routerPortByName.get(declaration.peer)
+      : view.nb.Logical_Router_Port.index("peer").get(name);
+  if (peer !== undefined)
+    return listSeparatedRouters(deployment, zone, peer._uuid).map((one) => ({ ...one, transit, fault }));
+  const router = view.nbIndexes.routerByTransitRouter.get(transit);
+  if (router === undefined || !view.nbIndexes.switchPortByRouterPort.has(name)) return [];
+  return [{ zone: zone.name, view, router, transit, fault, networks: port.addresses }];
+}
+
+/** Lists the routers in the domain of a router port, unless that domain still has a transit switch or router. */
+function listSeparatedRouters(
+  deployment: DeploymentState,
+  { name: zone, view }: LoadedZone,
+  portUuid: string,
+): readonly ZoneRouter[] {
+  const router = view.nbIndexes.routerByPort.get(portUuid);
+  const domain = router && findRoutingDomain(deployment, { kind: "router", zone, uuid: router._uuid });
+  return !domain || hasTransit(domain) ? [] : getDomainRows(deployment, [domain]).listRouters();
+}
