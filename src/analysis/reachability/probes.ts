@@ -100,8 +100,7 @@ export function runProbe(
   if (faults.length > 0) {
     const shared = findSharedNetwork(destination, source);
     if (shared !== null) return createFailure(shared);
-    const causes = faults.map((fault): PathCause => ({ ...fault, verdict: "broken", trace: null }));
-    return { ...createFailure(...causes), delivery: "interrupted" };
+    return createFailure(...faults.map((fault): PathCause => ({ ...fault, verdict: "broken", trace: null })));
   }
   const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
   const getArguments = () => formatTraceArguments(source, destination, probe);

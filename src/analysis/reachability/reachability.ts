@@ -190,7 +190,8 @@ function findNewlyBrokenPaths({
 export function listNewFaults(old: ProbeResult, now: ProbeResult): PathCause[] {
   const listFaults = ({ causes }: ProbeResult) => causes.filter(({ verdict }) => verdict === "broken");
   const known = new Set(listFaults(old).map(getCauseKey));
-  if (known.size > 0 && compareProbe(old, now) !== "lost") return [];
+  // The fault of a lost attachment is found without a trace, so it hides the faults that its repair reveals.
+  if (listFaults(old).some(({ trace }) => trace !== null) && compareProbe(old, now) !== "lost") return [];
   return listFaults(now).filter((cause) => !known.has(getCauseKey(cause)));
 }
 

@@ -46,11 +46,11 @@ test("only the withdrawn networks of a class are lost", () => {
   ]);
 });
 
-test("a detached router loses its paths", () => {
+test("a router whose switch port names another router port has broken paths", () => {
   const detached = createDeploymentWithVms().set("az2.nb", "Logical_Switch_Port", "ts1-az2", {
     options: { "router-port": "other" },
   });
-  expect(compare(createDeploymentWithVms(), detached)).toEqual(both("lost: reachable to null"));
+  expect(compare(createDeploymentWithVms(), detached)).toEqual(both("lost: reachable to broken"));
 });
 
 test("a setting that is not simulated makes the effect unknown", () => {
