@@ -323,7 +323,10 @@ function findCauses(
   return [found, ...(isOnCourse ? routes : [])].map((one) => ({ ...one, trace: getArguments() }));
 }
 
-export function locateAddress({ zone, owner, host, peer, key }: LocatedNetwork, address: Address): TraceEndpoint {
+export function locateAddress(
+  { zone, owner, host, peer, key }: LocatedNetwork,
+  address: Address,
+): TraceEndpoint {
   if (host !== undefined)
     return { at: { zone, row: switchPortRef(host.port) }, addresses: [address], isAnyHost: true };
   if (owner === null) return { at: null, addresses: [address], peer };

@@ -124,7 +124,13 @@ function isUnlinkedOwnPort(view: ZoneView, { name }: LogicalRouterPort): boolean
  * for a VIP or a NAT address.
  * @param own the host's network, which takes precedence over a more specific connected network
  */
-export function createNetworkEndpoint(zone: string, view: ZoneView, router: LogicalRouter, address: Address, own?: EdgeNetwork) {
+export function createNetworkEndpoint(
+  zone: string,
+  view: ZoneView,
+  router: LogicalRouter,
+  address: Address,
+  own?: EdgeNetwork,
+) {
   const longest = findEdgeNetwork(view, router, address);
   const network = own?.kind === "connected" && longest?.kind === "connected" ? own : longest;
   const ls = network && findAttachedSwitch(view, network.port);

@@ -32,11 +32,14 @@ async function expectFlow(from: string, to: string, lost?: readonly ["request" |
 
 /** Asserts that packets from `vm1-1` to an address in 10.2.1.0/24 are lost, and that their path has a verdict. */
 async function expectLostPath(to: string, verdict: string, row: string) {
-  expect.soft(await oracle.send({ from: "vm1-1", to, protocol: "udp", port: 80 })).toMatchObject({ works: false });
+  expect
+    .soft(await oracle.send({ from: "vm1-1", to, protocol: "udp", port: 80 }))
+    .toMatchObject({ works: false });
   const { groups } = analyzeReachability(await readLabState(oracle.lab, TRACE_TABLES));
   const path = groups.find(
     ({ sources, destinations }) =>
-      sources.some(({ prefix }) => prefix === "10.1.1.0/24") && destinations.some(({ prefix }) => prefix === "10.2.1.0/24"),
+      sources.some(({ prefix }) => prefix === "10.1.1.0/24") &&
+      destinations.some(({ prefix }) => prefix === "10.2.1.0/24"),
   );
   expect.soft([path?.verdict, path?.causes[0]?.row?.name]).toEqual([verdict, row]);
 }
@@ -112,7 +115,11 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
     "az2 lrp-set-gateway-chassis edge-uplink az2-gw1",
   ]);
   await expectFlow("vm1-1", "10.2.1.22");
-  await oracle.change(["az2 lr-del edge", "az2 lsp-del ls-edge", "ic set Transit_Router_Port tr1-az2 chassis=retired"]);
+  await oracle.change([
+    "az2 lr-del edge",
+    "az2 lsp-del ls-edge",
+    "ic set Transit_Router_Port tr1-az2 chassis=retired",
+  ]);
   await expectLostPath("10.2.1.22", "broken", "tr1-az2");
   await oracle.change(["az2 lsp-del ls-tr1", "ic set Transit_Router_Port tr1-az2 chassis=az2-gw1"]);
   await expectLostPath("10.2.1.22", "broken", "tr1-az2");
@@ -120,7 +127,11 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
 
 it("loses the path to a VM that a more specific network of the sender's zone hides", async () => {
   await oracle.deploy(
-    twoZoneDeployment(["az1 ls-add old", "az1 lrp-add lr1 lr1-old 02:00:00:09:09:01 10.2.1.1/25", "az1 lsp-add-router-port old old-lr1 lr1-old"]),
+    twoZoneDeployment([
+      "az1 ls-add old",
+      "az1 lrp-add lr1 lr1-old 02:00:00:09:09:01 10.2.1.1/25",
+      "az1 lsp-add-router-port old old-lr1 lr1-old",
+    ]),
   );
   await expectLostPath("10.2.1.10", "partly-broken", "old");
 });

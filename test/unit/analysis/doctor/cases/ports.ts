@@ -339,13 +339,15 @@ export const PORT_CASES: readonly CheckCase[] = [
     findings: ["IC0206 warning", "IC0413 error"],
     fix: ["ic: ovn-ic-nbctl set Transit_Router_Port trp1 chassis=CHASSIS ?"],
     nearMiss: (fixture) =>
-      addTransitRouterPort(fixture).add("ic.sb", "Port_Binding", {
-        logical_port: "trp1",
-        transit_switch: "tr1",
-        availability_zone: "az2",
-        tunnel_key: 1,
-        type: "transit-router-port",
-      }),
+      addTransitRouterPort(fixture)
+        .set("ic.nb", "Transit_Router_Port", "trp1", { chassis: "gw2" })
+        .add("ic.sb", "Port_Binding", {
+          logical_port: "trp1",
+          transit_switch: "tr1",
+          availability_zone: "az2",
+          tunnel_key: 1,
+          type: "transit-router-port",
+        }),
     nearMissFindings: ["IC0206 warning"],
   },
   {
