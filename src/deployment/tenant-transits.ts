@@ -35,6 +35,14 @@ export function listNearestTransits(deployment: DeploymentState, router: Routing
   return listTransits(getLocalParts(deployment)(router) ?? findRoutingDomain(deployment, router));
 }
 
+/** Lists a router and the routers that it is linked to within its zone. */
+export function listLinkedRouters(
+  deployment: DeploymentState,
+  member: RouterMember,
+): RoutingDomain["routers"] {
+  return getLocalParts(deployment)(member)?.routers ?? [];
+}
+
 /** Lists the router itself if it has a transit port, or else the routers of its zone through which it is attached. */
 export function listAttachedRouters(deployment: DeploymentState, member: RouterMember): ZoneRouter[] {
   const { zone } = member;
@@ -47,7 +55,7 @@ export function listAttachedRouters(deployment: DeploymentState, member: RouterM
         : [];
     });
   const own = select([member]);
-  return own.length > 0 ? own : select(getLocalParts(deployment)(member)?.routers ?? []);
+  return own.length > 0 ? own : select(listLinkedRouters(deployment, member));
 }
 
 /** Omits the hubs, unless the list has nothing else. */

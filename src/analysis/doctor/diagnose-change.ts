@@ -56,6 +56,11 @@ export function findRowProblems(
   return runChecks(deployment, ROW_CHECKS, { dryRuns, withoutPaths: true }).problems;
 }
 
+/** Checks whether the paths decide if a problem is a note. A new path does not make such a problem new. */
+function needsConfirmation({ code }: DoctorProblem): boolean {
+  return getCheck(code).confirmedBy !== undefined;
+}
+
 /** Returns the problems whose identity is not known, or is known only with a lower severity. */
 export function subtractProblems(
   problems: readonly DoctorProblem[],
@@ -65,7 +70,10 @@ export function subtractProblems(
   const byIdentity = groupByKeys(known, (problem) => [identify(problem)]);
   const getRank = ({ severity }: DoctorProblem) => SEVERITIES.indexOf(severity);
   return problems.filter(
-    (problem) => !byIdentity.get(identify(problem))?.some((one) => getRank(one) >= getRank(problem)),
+    (problem) =>
+      !byIdentity
+        .get(identify(problem))
+        ?.some((one) => needsConfirmation(one) || getRank(one) >= getRank(problem)),
   );
 }
 
@@ -81,7 +89,7 @@ export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDi
   const { before, after, paths } = change;
   const diagnose = (state: DeploymentState) => {
     const { problems } = runChecks(state, DOCTOR_CHECKS, { withoutPaths: paths === null });
-    return problems.filter(({ severity }) => severity !== "info");
+    return problems.filter((problem) => problem.severity !== "info" || needsConfirmation(problem));
   };
   const diagnoseEarlier = memoizeByIdentity((state: DeploymentState) =>
     state === before ? diagnose(state) : findRowProblems(state),

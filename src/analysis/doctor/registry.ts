@@ -29,6 +29,7 @@ export { vxlanKeyTooLarge } from "./checks/keys/vxlan-key-too-large.ts";
 export { duplicatePortName } from "./checks/ports/duplicate-port-name.ts";
 export { duplicateRouterPort } from "./checks/ports/duplicate-router-port.ts";
 export { duplicateTransitAddress } from "./checks/ports/duplicate-transit-address.ts";
+export { gatewayBypassed } from "./checks/ports/gateway-bypassed.ts";
 export { gatewayChassisUnusable } from "./checks/ports/gateway-chassis-unusable.ts";
 export { gatewayDrainIncomplete } from "./checks/ports/gateway-drain-incomplete.ts";
 export { portAddressMismatch } from "./checks/ports/port-address-mismatch.ts";
@@ -79,6 +80,7 @@ export { routeTableWithoutLearned } from "./checks/routes/route-table-without-le
 export { snatAddressUnroutable } from "./checks/routes/snat-address-unroutable.ts";
 export { staticRouteShadowed } from "./checks/routes/static-route-shadowed.ts";
 export { vipShadowsLearnedRoute } from "./checks/routes/vip-shadows-learned-route.ts";
+export { zoneCutOff } from "./checks/routes/zone-cut-off.ts";
 export { certificateInvalid } from "./checks/servers/certificate-invalid.ts";
 export { clusterIdMismatch } from "./checks/servers/cluster-id-mismatch.ts";
 export { conversionBlocked } from "./checks/servers/conversion-blocked.ts";

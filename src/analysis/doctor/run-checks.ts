@@ -22,7 +22,6 @@ import type { AssertionCounts, AssertionResult } from "../assertions/assertions.
 import { countAssertions, evaluateAssertionsInSteps } from "../assertions/assertions.ts";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
-import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
 import type { BaselineComparison } from "../reachability/baseline.ts";
 import { compareWithBaseline } from "../reachability/baseline.ts";
@@ -32,7 +31,8 @@ import { splitByRouter } from "../reachability/paths.ts";
 import { analyzeReachability, analyzeReachabilityInSteps } from "../reachability/reachability.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import { countByVerdict } from "../reachability/summary.ts";
-import type { CheckCode, DoctorCheck } from "./framework/check.ts";
+import { summarizeBrokenPaths } from "./framework/broken-paths.ts";
+import type { CheckCode, DoctorCheck, ZoneFinding } from "./framework/check.ts";
 import { isDeploymentCheck } from "./framework/check.ts";
 import { completeExplainFix } from "./framework/explain-fix.ts";
 import { assessPaths } from "./framework/path-assessment.ts";
@@ -162,15 +162,22 @@ export function* inspectInSteps(
     names.size === 0 ? rawDeployment : new DeploymentState(rawDeployment.dumps, rawDeployment.rows, names),
   );
   const found = new Map<string, Detection>();
-  const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
-    for (const finding of findings) {
-      const problem = toProblem(rawDeployment, check, finding);
+  const collect = (check: DoctorCheck, findings: Iterable<ZoneFinding>, canClear = false) => {
+    for (const { stops, ...finding } of findings) {
+      const trace = stops?.[0]?.causes[0]?.trace ?? [];
+      const paths = stops && summarizeBrokenPaths(stops, { isTotalLoss: true, trace });
+      const problem = { ...toProblem(rawDeployment, check, finding), ...(paths && { paths }) };
       if (deployment.zones.get(problem.zone)?.kind === "ignored" && check !== registry.zoneNotRegistered)
         continue;
       if (finding.verboseOnly === true && !verbose) continue;
       const pending = canClear ? (finding.pending ?? [problem.id]) : [];
-      const known = found.get(problem.id) ?? { problem, pending, faults: [], example: finding.example };
-      found.set(problem.id, { ...known, faults: [...new Set([...known.faults, ...(finding.faults ?? [])])] });
+      const { example, family, faults = [] } = finding;
+      const known = found.get(problem.id) ?? { problem, pending, faults: [], example, family };
+      found.set(problem.id, {
+        ...known,
+        faults: [...new Set([...known.faults, ...faults])],
+        family: known.family === family ? family : undefined,
+      });
     }
   };
   const skipped = new Map<string, SkippedChecks & { readonly checks: CheckCode[] }>();
@@ -258,6 +265,9 @@ export function* inspectInSteps(
       ...(icImpact && { icImpact }),
       skipped: [
         ...skipped.values(),
+        ...(withoutPaths || [...skipped.values()].some(({ failed }) => failed)
+          ? []
+          : listUnreadDatabases(rawDeployment, [...selected])),
         ...(reportsPaths ? listUnknownDomains(deployment, groups) : []),
         ...listUnknownAssertions(deployment, assertions, selected),
         ...(comparison && selected.has(registry.pathLost.code)
@@ -306,6 +316,15 @@ const CHECK_BY_CODE = new Map<string | null, DoctorCheck>(DOCTOR_CHECKS.map((che
 /** Returns the check that has a code, or else `broken-path`. */
 export function getCheck(code: string | null): DoctorCheck {
   return CHECK_BY_CODE.get(code) ?? registry.brokenPath;
+}
+
+/** Returns an entry for each unreadable database. It makes a report incomplete, even if no selected check requires it. */
+function listUnreadDatabases(deployment: DeploymentState, checks: readonly CheckCode[]): SkippedChecks[] {
+  const away = findUnreachableIcDatabase(deployment, IC_DATABASES);
+  if (away !== undefined) return [{ zone: null, reason: describeUnreachable(away), failed: true, checks }];
+  return [...deployment.zones.values()]
+    .filter(({ kind }) => kind === "unread")
+    .map((zone) => ({ zone: zone.name, reason: describeNotLoaded(zone)[0], failed: true, checks }));
 }
 
 /** Returns an entry for each zone of each transit datapath or tag whose paths between readable zones are all unknown. */

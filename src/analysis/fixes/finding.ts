@@ -47,6 +47,8 @@ export interface Finding extends Omit<Problem, "code" | "hints"> {
   readonly subject?: FindingSubject;
   /** Why this warning degrades the state, if the check's other warnings are advice. */
   readonly degrades?: Degradation;
+  /** The address family of the paths that can confirm the finding, if its check sets `confirmedBy`. Default: both. */
+  readonly family?: 4 | 6 | undefined;
   /** Rows involved, starting with the cause. */
   readonly rows: readonly RowRef[];
   readonly fix: readonly Fix[];

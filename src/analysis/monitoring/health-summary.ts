@@ -102,8 +102,10 @@ export function* summarizeHealth(
     ports: ports.map(({ zone, name, state }) => ({ zone, name, state })),
     problems,
     skipped: report.skipped,
-    overdueChanges: problems.flatMap(({ id, zone }) => overdue.get(id)?.map((key) => ({ zone, key })) ?? []),
     lostPaths: [],
+    overdueChanges: problems
+      .filter(({ severity }) => severity === "error")
+      .flatMap(({ id, zone }) => overdue.get(id)?.map((key) => ({ zone, key })) ?? []),
   };
 }
 

@@ -29,12 +29,12 @@ function isOfRouter(network: PathNetwork | undefined): boolean {
   return network !== undefined && network.switch === undefined;
 }
 
-function getDirectionKey(from: PathNetwork | undefined, to: PathNetwork | undefined): string {
+export function getDirectionKey(from: PathNetwork | undefined, to: PathNetwork | undefined): string {
   return joinKey(from?.zone ?? "", from?.router ?? "", to?.zone ?? "", to?.router ?? "");
 }
 
 /** A verdict describes the worst traffic of a path, so a blocked or broken path can carry other traffic. */
-function mayWork({ verdict, causes, crossings }: PathGroup): boolean {
+export function mayWork({ verdict, causes, crossings }: PathGroup): boolean {
   const works = verdict === "reachable" || verdict === "peer" || verdict === "partly-broken";
   return works || crossings.length > 0 || causes.some((cause) => cause.verdict === "unknown");
 }
@@ -45,6 +45,11 @@ function isRouted(group: PathGroup): boolean {
 
 function isIntendedLackOfRoute({ verdict, cause }: PathCause): boolean {
   return verdict === "not-connected" || (verdict === "blocked" && ROUTE_CAUSES.has(cause));
+}
+
+/** Checks whether a path with the given verdict is stopped because a router has no route. */
+export function lacksRoute({ causes }: PathGroup, verdict: PathCause["verdict"]): boolean {
+  return causes.some((one) => one.verdict === verdict && ROUTE_CAUSES.has(one.cause));
 }
 
 const ROUTE_CAUSES: ReadonlySet<PathCause["cause"]> = new Set([

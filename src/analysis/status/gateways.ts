@@ -8,7 +8,12 @@ import {
   NOT_REGISTERED,
 } from "#core/model/chassis";
 import type { PortGateways } from "#core/model/gateways";
-import { listOtherGateways, predictFailover, resolvePortGateways } from "#core/model/gateways";
+import {
+  listBypassedGateways,
+  listOtherGateways,
+  predictFailover,
+  resolvePortGateways,
+} from "#core/model/gateways";
 import { hasGatewayChassis } from "#core/model/index";
 import type { FaultZone } from "#core/model/router-link-faults";
 import type { PortBinding } from "#core/schema/ic-sb";
@@ -169,11 +174,17 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
   return [...listed.values()];
 }
 
+/** Omits the gateways that OVN cannot reach, because they cannot take over. */
+function omitBypassed(gateways: PortGateways): PortGateways {
+  const bypassed = listBypassedGateways(gateways);
+  return { ...gateways, candidates: gateways.candidates.filter((one) => !bypassed.includes(one)) };
+}
+
 function findFailover(port: ResolvedTransitPort): PortFailover | null {
   if (!isLoaded(port.zone) || port.routerPort === undefined) return null;
   const gateways = resolvePortGateways(port.zone.view, port.routerPort);
   const { active } = gateways;
-  const { standby } = predictFailover(gateways);
+  const { standby } = predictFailover(omitBypassed(gateways));
   return active === null || standby === undefined ? null : { port, active, standby: standby.chassis };
 }
 
@@ -318,10 +329,14 @@ function describeOutage(
 function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
   if (gateways.pinnedTo !== null)
     return { state: "no-failover", text: "the router is pinned with options:chassis" };
-  const { standby, obstacle } = predictFailover(gateways);
+  const { standby, obstacle } = predictFailover(omitBypassed(gateways));
   if (obstacle !== undefined)
     return { state: "no-failover", text: `${obstacle.chassis} ${obstacle.problem ?? "is drained"}` };
-  if (standby === undefined) return { state: "no-failover", text: "no standby gateway" };
+  if (standby === undefined) {
+    const [bypassed] = listBypassedGateways(gateways);
+    const text = bypassed && `${bypassed.chassis} has a higher priority, but has not claimed the port`;
+    return { state: "no-failover", text: text ?? "no standby gateway" };
+  }
   const liveness = findGatewayLiveness(zone, standby.chassis);
   const text = `ovn-controller on ${standby.chassis} ${liveness?.text}`;
   if (liveness?.state === "not-working") return { state: "no-failover", text };

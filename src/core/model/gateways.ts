@@ -117,6 +117,16 @@ export function findPreferredGateway({ candidates }: PortGateways): GatewayCandi
 }
 
 /**
+ * Returns the usable gateways with a higher priority than the active one. Unless the port is about to move, OVN cannot
+ * reach them. The list is empty while a drain is moving the port.
+ */
+export function listBypassedGateways(gateways: PortGateways): GatewayCandidate[] {
+  const active = gateways.candidates.find(({ chassis }) => chassis === gateways.active);
+  if (active === undefined || active.isDrained) return [];
+  return listUsableStandbys(gateways).filter(({ priority }) => priority > active.priority);
+}
+
+/**
  * Returns a port's candidates other than `gateway` in order of preference, including unusable ones.
  *
  * @param gateway default: the active gateway

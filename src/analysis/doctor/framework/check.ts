@@ -6,6 +6,7 @@ import type {
   SimulatedChange,
 } from "#analysis/fixes/simulated-change";
 import type { BaselineComparison } from "#analysis/reachability/baseline";
+import type { PathGroup } from "#analysis/reachability/paths";
 import type { Assertion } from "#core/model/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
@@ -65,6 +66,11 @@ export interface CheckMetadata {
   readonly assertionKind?: Assertion["expect"];
   /** Why the check's warnings degrade the state. Without a reason they are advice, and leave it healthy. */
   readonly degrades?: Degradation;
+  /**
+   * Set if the check reports a missing route, address family or published gateway: the verdict of a path that needs
+   * it. A finding is a note unless such a path confirms it, or its paths cannot be evaluated.
+   */
+  readonly confirmedBy?: "broken" | "blocked" | "not-connected";
   /** One-line description of the problem. */
   readonly title: string;
   /** The stage under which `status` shows the findings. By default, it follows from the group. */
@@ -106,9 +112,10 @@ export interface CheckMetadata {
   readonly leadsTo?: CheckCode;
   /**
    * The component of a zone that clears the findings when it applies a pending change. `ProblemTracker` waits for
-   * it, and raises a finding to an error if it remains. Only a `ZoneCheck` may set this field.
+   * it, and raises a finding to an error if it remains. A port that the gateways do not move still works, so such a
+   * finding keeps its severity. Only a `ZoneCheck` may set this field.
    */
-  readonly awaits?: "controller" | "northd";
+  readonly awaits?: "controller" | "northd" | "gateways";
   /** Whether the check counts the rows of all routing domains. It is skipped if only some domains are selected. */
   readonly needsAllDomains?: true;
 }
@@ -134,6 +141,12 @@ export interface DeploymentCheck extends CheckMetadata {
   ) => Iterable<Finding>;
 }
 
+/** A finding of a `ZoneCheck`. */
+export interface ZoneFinding extends Finding {
+  /** The paths that the finding stops, if no fault of a trace identifies them. */
+  readonly stops?: readonly PathGroup[];
+}
+
 /** A check that runs once for each loaded zone. */
 export interface ZoneCheck extends CheckMetadata {
   /** Returns a reason to skip the check in a zone, or null if the check should run. */
@@ -145,7 +158,7 @@ export interface ZoneCheck extends CheckMetadata {
     planned: ZoneDryRun,
     deployment: DeploymentState,
     check: CheckMetadata,
-  ) => Iterable<Finding>;
+  ) => Iterable<ZoneFinding>;
 }
 
 /** The properties that `defineCheck` derives. */

@@ -12,6 +12,7 @@ import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { summarizeBrokenPaths } from "./broken-paths.ts";
 import type { DoctorCheck } from "./check.ts";
+import { isUnconfirmed } from "./path-confirmation.ts";
 import type { Detection } from "./problem.ts";
 import { toProblem } from "./problem.ts";
 import { toFinding } from "./report-port-faults.ts";
@@ -62,7 +63,10 @@ export function assessPaths(
   const pathsByProblem = new Map<string, PathGroup[]>();
   const detections = [...detectionById.values()].map((detection) => {
     const own = stopsByDetection.get(detection) ?? [];
-    if (own[0] === undefined) return detection;
+    if (own[0] === undefined)
+      return isUnconfirmed(deployment, getCheck(detection.problem.code), detection)
+        ? { ...detection, isUnconfirmed: true as const }
+        : detection;
     const sets = [...new Set(own.map(({ group }) => group))];
     pathsByProblem.set(detection.problem.id, sets);
     const paths = summarizeBrokenPaths(sets, {

@@ -35,6 +35,7 @@ export function canMakeProgress(
   awaits: CheckMetadata["awaits"],
 ): boolean {
   if (awaits === "controller" && hasFailedIcDatabase(deployment)) return false;
+  if (awaits === "gateways") return true;
   return awaits !== undefined && liveness[awaits].state !== "not-working";
 }
 

@@ -61,6 +61,9 @@ export interface PeerContact {
 export interface Detection {
   readonly problem: DoctorProblem;
   readonly example?: Finding["example"];
+  readonly family?: Finding["family"];
+  /** Set if the check needs a path to confirm the problem, and the evaluated paths do not. */
+  readonly isUnconfirmed?: true;
   /** See `Finding.faults`. */
   readonly faults: readonly FaultId[];
   /** The keys of the changes that would clear the problem. Changes that wait for a failed component are omitted. */
@@ -80,11 +83,12 @@ export function toProblem(
     pending,
     faults: _faults,
     example: _example,
+    family: _family,
     ...finding
   } = found;
   const id = identifyFinding(deployment, code, found);
   const { zone } = finding;
-  const isWaiting = awaits !== undefined && zone !== null && pending?.length !== 0;
+  const isWaiting = awaits !== undefined && awaits !== "gateways" && zone !== null && pending?.length !== 0;
   const lag = isWaiting && { causedBy: [createLagId(zone, awaits)] };
   return { id, code, name, group, subject, severity, ...lag, ...finding };
 }

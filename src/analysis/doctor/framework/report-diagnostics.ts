@@ -22,6 +22,8 @@ interface DiagnosticReportSpec {
   readonly formatMessage?: (fact: string, diagnostic: Diagnostic, zone: LoadedZone) => string;
   /** See `Finding.severity`. */
   readonly getSeverity?: (diagnostic: Diagnostic, zone: LoadedZone) => Severity;
+  /** See `Finding.family`. */
+  readonly getFamily?: (diagnostic: Diagnostic, zone: LoadedZone) => 4 | 6;
   /** Returns a `Finding.key` that is the same in all zones that observe the fault. */
   readonly getKey?: (diagnostic: Diagnostic, zone: LoadedZone) => readonly KeyPart[];
   /** See `Finding.causedBy`. By default, the diagnostics that one row or option decides have one cause. */
@@ -40,6 +42,7 @@ export function reportDiagnostics({
   fix,
   formatMessage,
   getSeverity,
+  getFamily,
   getKey,
   getCause,
   reassign,
@@ -58,6 +61,7 @@ export function reportDiagnostics({
         rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
         fix: fix(diagnostic, zone, deployment),
         faults,
+        family: getFamily?.(diagnostic, zone),
         ...(cause && { causedBy: [cause] }),
         ...(getKey && { key: getKey(diagnostic, zone), isShared: true }),
       };

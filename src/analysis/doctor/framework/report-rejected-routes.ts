@@ -1,3 +1,4 @@
+import { createFaultId } from "#core/model/faults";
 import type { PrefixFilter, ReasonCode } from "#core/model/index";
 import { toRowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -24,6 +25,8 @@ interface RejectionReportSpec {
     zone: LoadedZone,
     deployment: DeploymentState,
   ) => string | null;
+  /** See `Finding.family`. */
+  readonly getFamily?: (dropped: RejectionGroup) => 4 | 6;
   readonly fix: (dropped: RejectionGroup, zone: LoadedZone) => readonly Fix[];
 }
 
@@ -33,6 +36,7 @@ export function reportRejectedRoutes({
   shouldReport,
   because,
   findImpact,
+  getFamily,
   fix,
 }: RejectionReportSpec): ZoneCheck["findIn"] {
   return function* (zone, { rejections }, deployment) {
@@ -49,6 +53,8 @@ export function reportRejectedRoutes({
         ...(impact === null && { severity: "info" }),
         rows: [row],
         example,
+        causedBy: [createFaultId(reason, zone.name, `${row.uuid} ${decidedBy?.option}`)],
+        family: getFamily?.(one),
         key: [row, decidedBy?.option ?? reason],
         fix: fix(one, zone),
       };

@@ -14,6 +14,9 @@ export function assessProblem(
   isOverdue: boolean,
 ): DoctorProblem {
   const { degrades: declared = check.degrades, ...problem } = detection.problem;
+  // An invalid value is a mistake even if no path needs it, and write commands must refuse it.
+  if (detection.isUnconfirmed)
+    return { ...problem, severity: check.validation === "invalid-input" ? "warning" : "info" };
   const severity =
     !isOverdue && findAwaitedCronJob(deployment, check, detection) !== undefined
       ? "warning"
@@ -49,7 +52,7 @@ export function findAwaitedCronJob(
  */
 function decideSeverity(check: DoctorCheck, { problem, pending }: Detection, isOverdue: boolean): Severity {
   const { subject, severity, paths } = problem;
-  if (pending.length > 0) return isOverdue ? "error" : severity;
+  if (pending.length > 0) return isOverdue && check.awaits !== "gateways" ? "error" : severity;
   if (subject === "interconnection" || check.assertionKind !== undefined)
     return paths === undefined ? severity : "error";
   if (paths !== undefined) return paths.isTotalLoss ? "error" : "warning";

@@ -131,12 +131,7 @@ test.each<[string, Mutation[], string[], string]>([
     ["IC0808", "IC0808"],
     "healthy",
   ],
-  [
-    "a zone that does not learn routes",
-    [filterRoutes({ "ic-route-learn": "false" })],
-    ["IC0601"],
-    "degraded",
-  ],
+  ["a zone that does not learn routes", [filterRoutes({ "ic-route-learn": "false" })], ["IC0656"], "failed"],
   ["a zone's deny list", [filterRoutes({ "ic-route-denylist": "10.0.2.0/24" })], ["IC0508"], "healthy"],
   ["wrong tunnel keys", [changeKeys], ["IC0804"], "failed"],
   ["a gateway that a stopped controller has not registered", [loseGw3, stopController], ["IC0215"], "failed"],

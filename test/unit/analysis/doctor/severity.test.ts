@@ -7,7 +7,7 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
 import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
 import type { FixtureMutation } from "./cases/mutations.ts";
-import { setPortOptions, setZoneOptions } from "./cases/mutations.ts";
+import { forgetRoutes, setPortOptions, setZoneOptions } from "./cases/mutations.ts";
 import { addBgpRoute, addKubeOvnPolicies } from "./cases/route-conflicts.ts";
 import { addTransitSnat, failOver, setGateways } from "./cases/traffic-loss.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
@@ -133,7 +133,7 @@ test.each<[string, string, string[], FixtureMutation[]]>([
     "two disabled options",
     "IC0601",
     ["warning", "warning"],
-    [setZoneOptions({ "ic-route-adv": "false", "ic-route-learn": "false" })],
+    [setZoneOptions({ "ic-route-adv": "false", "ic-route-learn": "false" }), forgetRoutes],
   ],
   ["a learned route next to a BGP route", "IC0614", ["warning"], [addBgpRoute("10.0.2.0/24")]],
   ["a backup for a BGP route", "IC0614", [], [addBgpRoute("10.0.2.1/24")]],
@@ -168,7 +168,7 @@ test.each([
   ["10.0.0.0/88", "no-routes"],
   ["10.0.0.0/8,11.0.0.0/88", undefined],
 ])("the allow list %s degrades its zone with the reason %s", (list, degrades) => {
-  const problems = diagnose(setPortOptions({ "ic-route-filter-learn": list }));
+  const problems = diagnose(setPortOptions({ "ic-route-filter-learn": list }), forgetRoutes);
   expect(problems.filter(({ code }) => code === "IC0501").map((one) => one.degrades)).toEqual([degrades]);
 });
 

@@ -40,7 +40,11 @@ function buildDeployment(...mutations: Mutation[]): DeploymentState {
 
 test.each<[string, Mutation[], string]>([
   ["a registered standby", [assign("gw1", "gw3")], "redundant: can fail over to gw3"],
-  ["a standby with a higher priority", [assign("gw3", "gw1")], "redundant: can fail over to gw3"],
+  [
+    "a standby with a higher priority",
+    [assign("gw3", "gw1")],
+    "no-failover: gw3 has a higher priority, but has not claimed the port",
+  ],
   ["an HA chassis group", [assign("gw1"), assignGroup], "redundant: can fail over to gw3"],
   ["a missing chassis before the standby", [assign("gw1", "gw9", "gw3")], "redundant: can fail over to gw3"],
   ["two standbys of equal priority", tieStandbys, "redundant: can fail over to gw4"],

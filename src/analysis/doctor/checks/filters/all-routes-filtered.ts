@@ -38,6 +38,7 @@ export const allRoutesFiltered = defineCheck({
   subject: "tenant",
   severity: "warning",
   degrades: "no-routes",
+  confirmedBy: "blocked",
   title: "a filter blocks all routes to a router or from a zone",
   *findIn(zone, { unadvertised }, deployment) {
     if (isDrained(zone.view)) return;

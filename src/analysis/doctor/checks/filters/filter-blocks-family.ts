@@ -17,6 +17,7 @@ export const filterBlocksFamily = defineCheck({
   subject: "tenant",
   severity: "warning",
   degrades: "no-routes",
+  confirmedBy: "blocked",
   title: "an allow list blocks all IPv4 or all IPv6 routes",
   *findIn({ name, view }, _planned, deployment) {
     const listOffered = function* (router: string) {
@@ -41,7 +42,7 @@ export const filterBlocksFamily = defineCheck({
           )[other];
           if (blocked === undefined) continue;
           const text = `${describeFilter(filter)} has no IPv${other} prefix and blocks all IPv${other} routes, e.g. ${networkKey(blocked)}`;
-          yield createFilterFinding(name, filter, text, blocked);
+          yield { ...createFilterFinding(name, filter, text, blocked), family: other };
         }
       }
     }

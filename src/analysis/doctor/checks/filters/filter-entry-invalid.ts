@@ -14,6 +14,7 @@ export const filterEntryInvalid = defineCheck({
   name: "filter-entry-invalid",
   subject: "tenant",
   severity: "warning",
+  confirmedBy: "blocked",
   title: "a prefix list has an invalid entry",
   validation: "invalid-input",
   *findIn({ name, view }, dryRun) {

@@ -16,6 +16,7 @@ export const gatewayMissing = defineCheck({
   name: "gateway-missing",
   subject: "interconnection",
   severity: "error",
+  confirmedBy: "broken",
   title: "a zone has no interconnection gateway",
   requires: ["icSb"],
   *find({ ic, zones }) {

@@ -16,6 +16,7 @@ export const gatewayNotRegistered = defineCheck({
   subject: "interconnection",
   severity: "error",
   awaits: "controller",
+  confirmedBy: "broken",
   title: "a zone's gateways are not registered in IC-SB",
   *findIn(zone) {
     const { name, view } = zone;

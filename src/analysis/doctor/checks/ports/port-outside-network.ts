@@ -21,6 +21,7 @@ export const portOutsideNetwork = defineCheck({
   name: "port-outside-network",
   subject: "interconnection",
   severity: "error",
+  confirmedBy: "broken",
   title: "a router port is not in the same subnet as the other zones' ports",
   findIn: reportDiagnostics({
     reasons: ["nexthop-not-on-network"],
@@ -30,6 +31,7 @@ export const portOutsideNetwork = defineCheck({
       decidedBy,
       ...(view.nb.Logical_Router_Port.get(decidedBy.uuid)?.networks ?? []),
     ],
+    getFamily: getNexthopFamily,
     fix: suggestAddress,
     reassign: reassignToAdvertiser,
   }),
@@ -53,12 +55,17 @@ function reassignToAdvertiser(
   return [{ ...diagnostic, decidedBy: routerPortRef(port) }, owner];
 }
 
-function suggestAddress({ subject, decidedBy }: Diagnostic, { name, view }: LoadedZone): Fix[] {
-  const port = decidedBy?.name ?? "";
+function getNexthopFamily({ subject }: Diagnostic, { view }: LoadedZone): 4 | 6 {
+  return view.icSb.Route.get(subject.uuid)?.nexthop.includes(":") ? 6 : 4;
+}
+
+function suggestAddress(diagnostic: Diagnostic, zone: LoadedZone): Fix[] {
+  const { name, view } = zone;
+  const port = diagnostic.decidedBy?.name ?? "";
   const [switchPort] = view.nbIndexes.switchPortByRouterPort.find(port);
   const binding = view.icSbIndexes.portByName.get(switchPort?.name);
-  const isIpv6 = view.icSb.Route.get(subject.uuid)?.nexthop.includes(":") === true;
-  const network = binding && findCommonNetwork(view, binding.transit_switch, isIpv6 ? 6 : 4);
+  const family = getNexthopFamily(diagnostic, zone);
+  const network = binding && findCommonNetwork(view, binding.transit_switch, family);
   if (binding === undefined || network === undefined)
     return [buildAddressFix(name, buildNetworkCommands(port, "ADDRESS"))];
   const own = view.nbIndexes.routerPortByName.get(port)?.networks ?? [];
@@ -70,7 +77,9 @@ function suggestAddress({ subject, decidedBy }: Diagnostic, { name, view }: Load
   const shared = listOtherPorts(view, binding.transit_switch, binding.logical_port)
     .flatMap(({ address }) => address.split(" ").slice(1))
     .map((one) => networkKey(one));
-  const unused = own.filter((one) => one.includes(":") === isIpv6 && !shared.includes(networkKey(one)));
+  const unused = own.filter(
+    (one) => one.includes(":") === (family === 6) && !shared.includes(networkKey(one)),
+  );
   const address = suggestFreeAddress(view, binding, network) ?? "ADDRESS";
   return [
     buildAddressFix(name, buildNetworkCommands(port, address, unused.length === 1 ? unused[0] : undefined)),

@@ -4,11 +4,19 @@ import { findFormerSwitch, listDisconnectedGatewayPorts } from "#analysis/fixes/
 import { createFaultId } from "#core/model/faults";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, routerPortRef } from "#core/model/index";
+import type { PortBinding } from "#core/schema/ic-sb";
+import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
-import type { LoadedZone } from "#deployment/state/deployment-state";
+import {
+  findConnectedRouter,
+  findZoneByUuid,
+  listInterconnectionPorts,
+  listZoneTransitPorts,
+} from "#deployment/resolved-ports";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
+import { isHub, listNearestTransits } from "#deployment/tenant-transits";
 
 /** Reports the router ports that remain after a transit switch or its switch port was deleted. */
 export const zoneWithoutPort = defineCheck({
@@ -18,31 +26,53 @@ export const zoneWithoutPort = defineCheck({
   severity: "error",
   degrades: "redundancy-lost",
   title: "a router has lost its connection to a transit switch",
-  *findIn(zone, _planned, { zones }) {
+  *findIn(zone, _planned, deployment) {
     const { name, row, view } = zone;
     const ports = listDisconnectedGatewayPorts(view);
     if (row === undefined || ports.length === 0) return;
     const isAttached = (router: LogicalRouter) => listInterconnectionPorts(view, router).length > 0;
     const isZoneAttached = [...view.nb.Logical_Router].some(isAttached);
-    const peerNetworks = [...zones.values()]
-      .flatMap((peer) =>
-        !isLoaded(peer) || peer.name === name ? [] : listDisconnectedGatewayPorts(peer.view),
-      )
-      .flatMap(({ networks }) => networks);
+    const otherZones = [...deployment.loadedZones.values()].filter((other) => other.name !== name);
+    const disconnected = otherZones.flatMap((other) =>
+      listDisconnectedGatewayPorts(other.view).map((port) => ({ other, port })),
+    );
+    const transitPorts = listZoneTransitPorts(deployment, zone);
     for (const port of ports) {
       const router = view.nbIndexes.routerByPort.get(port._uuid);
       const transitSwitch = findFormerSwitch(view, port);
-      const hasPeer =
-        transitSwitch !== undefined || hasTransitSubnet(view, port) || sharesSubnet(port, peerNetworks);
+      const bindings =
+        transitSwitch === undefined
+          ? listBindingsInSubnet(view, port)
+          : view.icSbIndexes.portBySwitch.find(transitSwitch);
+      const stranded = disconnected.filter(
+        (one) => transitSwitch === undefined && sharesSubnet(port, one.port.networks),
+      );
+      const hasPeer = transitSwitch !== undefined || bindings.length > 0 || stranded.length > 0;
       // A port without a peer in its subnet may be unrelated to the interconnection.
       if (router === undefined || (isZoneAttached && !hasPeer)) continue;
+      // A hub connects the tenants to its services, so it replaces only another hub.
+      const wasOnHub = transitSwitch !== undefined && isHub(deployment, transitSwitch);
+      const remaining = transitPorts
+        .filter(({ routerPort: other }) => other && other !== port && router.ports.includes(other._uuid))
+        .map(({ transit }) => transit)
+        .filter((transit) => wasOnHub || !isHub(deployment, transit));
+      const isReached = [
+        ...bindings.filter((one) => !view.isOwnRow(one)).map((one) => listBindingTransits(deployment, one)),
+        ...stranded.map(({ other, port: { _uuid } }) =>
+          listRouterTransits(deployment, other, other.view.nbIndexes.routerByPort.get(_uuid)?._uuid),
+        ),
+      ].map((transits) => transits.some((transit) => remaining.includes(transit)));
+      // Tenants can share a subnet, so without the switch, some of these routers can be unrelated.
+      const losesRouters =
+        isReached.includes(false) && (transitSwitch !== undefined || !isReached.includes(true));
       const isCutOff = !isAttached(router);
+      const effect = losesRouters ? ", and no other port reaches the same routers" : "";
       yield {
         zone: name,
-        severity: isCutOff ? "error" : "warning",
+        severity: isCutOff || losesRouters ? "error" : "warning",
         text:
           `port ${port.name} of router ${router.name} is not connected to a switch` +
-          (isCutOff ? ", so the router cannot reach other zones" : ""),
+          (isCutOff ? ", so the router cannot reach other zones" : effect),
         rows: [routerPortRef(port)],
         faults: [createFaultId("no-switch-port", name, port._uuid)],
         fix: reattachFixes(zone, router, port, transitSwitch),
@@ -55,9 +85,28 @@ function sharesSubnet(port: LogicalRouterPort, networks: readonly string[]): boo
   return port.networks.some((own) => networks.some((other) => networkKey(own) === networkKey(other)));
 }
 
-/** Checks whether any transit switch has a port in the same subnet as `port`. */
-function hasTransitSubnet({ icSb, icNbIndexes }: ZoneView, port: LogicalRouterPort): boolean {
-  return [...icSb.Port_Binding].some(
+function listRouterTransits(deployment: DeploymentState, { name }: LoadedZone, uuid = ""): string[] {
+  return listNearestTransits(deployment, { kind: "router", zone: name, uuid });
+}
+
+/** Lists the transit switches and routers over which other zones can reach the router of an IC-SB port. */
+function listBindingTransits(deployment: DeploymentState, binding: PortBinding): string[] {
+  const owner = findZoneByUuid(deployment, binding.availability_zone);
+  if (isLoaded(owner))
+    return listRouterTransits(
+      deployment,
+      owner,
+      findConnectedRouter(owner.view, binding.logical_port)?._uuid,
+    );
+  return deployment.ic.icSbIndexes.portByZone
+    .find(binding.availability_zone)
+    .filter((other) => PORT_ROUTER_KEY.get(other) === PORT_ROUTER_KEY.get(binding))
+    .map((other) => other.transit_switch);
+}
+
+/** Lists the ports of any transit switch that are in the same subnet as `port`. */
+function listBindingsInSubnet({ icSb, icNbIndexes }: ZoneView, port: LogicalRouterPort): PortBinding[] {
+  return [...icSb.Port_Binding].filter(
     ({ address, transit_switch: name }) =>
       icNbIndexes.transitSwitchByName.has(name) && sharesSubnet(port, address.split(" ").slice(1)),
   );

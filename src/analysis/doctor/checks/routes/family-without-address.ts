@@ -1,7 +1,10 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected-routes";
+import type { RejectionGroup } from "#analysis/doctor/framework/zone-dry-run";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import { isLinkLocalNexthop, parsePrefix } from "#core/net/prefix";
+
+const getFamily = ({ reason }: RejectionGroup) => (reason === "no-ipv4-address-on-port" ? 4 : 6);
 
 export const familyWithoutAddress = defineCheck({
   code: "IC0605",
@@ -9,19 +12,21 @@ export const familyWithoutAddress = defineCheck({
   subject: "interconnection",
   severity: "warning",
   degrades: "no-routes",
+  confirmedBy: "not-connected",
   title: "a transit switch port has no IPv4 or IPv6 address to use as a route's next hop",
   findIn: reportRejectedRoutes({
     reasons: ["no-ipv4-address-on-port", "no-ipv6-address-on-port"],
     // The rejection is only temporary if the router port already has a suitable address, because the controller
     // is about to copy that address to IC-SB.
-    shouldReport: ({ reason, decidedBy }, { view }) => {
-      const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid);
+    shouldReport: (group, { view }) => {
+      const port = view.nb.Logical_Router_Port.get(group.decidedBy?.uuid);
       const networks = port?.networks.flatMap((text) => parsePrefix(text) ?? []) ?? [];
-      const family = reason.includes("4") ? 4 : 6;
+      const family = getFamily(group);
       return !networks.some((network) => network.family === family && !isLinkLocalNexthop(network));
     },
-    because: ({ reason, decidedBy }) =>
-      `port ${decidedBy?.name} has no ${reason.includes("4") ? "IPv4" : "IPv6"} address to use as the next hop`,
+    getFamily,
+    because: (group) =>
+      `port ${group.decidedBy?.name} has no IPv${getFamily(group)} address to use as the next hop`,
     fix: ({ decidedBy }, { name }) => [
       nbctlFix(name, ["add", "Logical_Router_Port", decidedBy?.name ?? "", "networks", "ADDRESS"], {
         placeholders: ["ADDRESS"],

@@ -29,6 +29,7 @@ export const routeOptionOff = defineCheck({
   subject: "interconnection",
   severity: "warning",
   degrades: "no-routes",
+  confirmedBy: "not-connected",
   title: "a zone does not advertise or learn routes because an option is disabled",
   // Write commands compare the paths before and after the change instead.
   validation: "skip",

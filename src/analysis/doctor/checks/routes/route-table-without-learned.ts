@@ -18,6 +18,7 @@ export const routeTableWithoutLearned = defineCheck({
   subject: "tenant",
   severity: "warning",
   degrades: "no-routes",
+  confirmedBy: "not-connected",
   title: "a router port uses a route table that lacks routes to other zones",
   *findIn({ name: zone, view }) {
     if (!detectNorthdRelease(view).certain) return;

@@ -58,6 +58,16 @@ const drainWithPriority =
 
 export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
   {
+    code: "IC0420",
+    mutate: (fixture) =>
+      setZoneOptions({ "ovn-ic-drained-gateway-gw1": undefined })(drainWithPriority(5)(fixture)),
+    findings: ["IC0420 warning"],
+    fix: ["ic: ovn-icctl gateway list --probe"],
+    // The drain has not moved the port yet.
+    nearMiss: drainWithPriority(0),
+    nearMissFindings: ["IC0418 warning"],
+  },
+  {
     code: "IC0418",
     mutate: drainWithPriority(20),
     findings: ["IC0418 warning"],

@@ -51,6 +51,12 @@ export const setZoneOptions = (more: object) => (fixture: DeploymentFixture) =>
 export const setPortOptions = (more: object) => (fixture: DeploymentFixture) =>
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options: more });
 
+/** Deletes the route that az1 has learned. */
+export const forgetRoutes = (fixture: DeploymentFixture) =>
+  fixture
+    .drop("az1.nb", "Logical_Router_Static_Route")
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] });
+
 /** Registers a port of az2 on ts2, another tenant's transit switch, which reuses the subnet of ts1. */
 export const addOtherTenantPort = (address: string) => (fixture: DeploymentFixture) =>
   fixture.add("ic.sb", "Port_Binding", {

@@ -253,7 +253,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     code: "IC0410",
     mutate: (fixture) =>
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] }),
-    findings: ["IC0410 error", "IC0701 error"],
+    findings: ["IC0410 info", "IC0701 error"],
     fix: [
       "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24",
     ],

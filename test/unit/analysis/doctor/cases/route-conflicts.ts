@@ -307,7 +307,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
       setZoneOptions({ "ic-route-adv": "false" }),
       addPeerStaticRoute("10.9.0.0/16", "10.0.2.9"),
     ),
-    findings: ["IC0206 warning", "IC0601 warning", "IC0703 error"],
+    findings: ["IC0206 warning", "IC0601 info", "IC0703 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
     nearMiss: combine(
       setZoneOptions({ "ic-route-adv": "false" }),
@@ -318,7 +318,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0601",
     mutate: combine(setZoneOptions({ "ic-route-learn": "false" }), addStaticRoute("10.9.0.0/16", "10.0.1.9")),
-    findings: ["IC0206 warning", "IC0601 warning", "IC0701 error"],
+    findings: ["IC0206 warning", "IC0601 info", "IC0701 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
     nearMiss: combine(
       setZoneOptions({ "ic-route-learn": "false" }),
@@ -341,7 +341,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0617",
     mutate: combine(setNorthdRelease("23.03.1"), setLearnedOrigin("static"), setRouteTable),
-    findings: ["IC0206 warning", "IC0617 warning"],
+    findings: ["IC0206 warning", "IC0617 info"],
     fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ls1", "ic: ovn-icctl route explain 10.0.2.0/24"],
     // Learned connected routes apply to all route tables.
     nearMiss: combine(setNorthdRelease("23.03.1"), setRouteTable),

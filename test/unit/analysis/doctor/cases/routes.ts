@@ -3,7 +3,7 @@
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { DeploymentFixture } from "../deployment-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
-import { nbUuid, setPortOptions, setZoneOptions } from "./mutations.ts";
+import { forgetRoutes, nbUuid, setPortOptions, setZoneOptions } from "./mutations.ts";
 
 /** Adds a route advertised by az2. */
 const advertise =
@@ -71,7 +71,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
       setPortOptions({ "ic-route-filter-adv": "10.0.0.0/8" })(fixture);
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] });
     },
-    findings: ["IC0503 warning"],
+    findings: ["IC0503 info"],
     fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain fd01::/64"],
     nearMiss: setPortOptions({ "ic-route-filter-adv": "10.0.0.0/8" }),
   },
@@ -185,10 +185,10 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0506",
     mutate: setZoneOptions({ "ic-route-adv": "ture" }),
-    findings: ["IC0506 warning", "IC0601 warning", "IC0703 error"],
+    findings: ["IC0506 warning", "IC0601 info", "IC0703 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
     nearMiss: setZoneOptions({ "ic-route-adv": "No" }),
-    nearMissFindings: ["IC0601 warning", "IC0703 error"],
+    nearMissFindings: ["IC0601 info", "IC0703 error"],
   },
   {
     code: "IC0506",
@@ -200,14 +200,14 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0601",
     mutate: setZoneOptions({ "ic-route-adv": "no" }),
-    findings: ["IC0601 warning", "IC0703 error"],
+    findings: ["IC0601 info", "IC0703 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
     nearMiss: setZoneOptions({ "ic-route-adv": "TRUE" }),
   },
   {
     code: "IC0601",
     mutate: setZoneOptions({ "ic-route-learn": undefined }),
-    findings: ["IC0601 warning", "IC0701 error"],
+    findings: ["IC0601 info", "IC0701 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
     nearMiss: setZoneOptions({ "ic-route-learn": "True" }),
   },
@@ -229,10 +229,18 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     nearMissFindings: ["IC0206 warning", "IC0703 error"],
   },
   {
+    code: "IC0656",
+    mutate: (fixture) => forgetRoutes(setZoneOptions({ "ic-route-learn": undefined })(fixture)),
+    findings: ["IC0601 warning", "IC0656 error"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
+    nearMiss: (fixture) => forgetRoutes(setZoneOptions({ "ic-route-denylist": "10.0.2.0/24" })(fixture)),
+    nearMissFindings: ["IC0508 warning"],
+  },
+  {
     code: "IC0605",
     mutate: (fixture) =>
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] }),
-    findings: ["IC0605 warning"],
+    findings: ["IC0605 info"],
     fix: ["az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks ADDRESS ?"],
     // No finding is expected: link-local networks are never advertised, and the transit port's address is
     // empty only because it is not registered yet.

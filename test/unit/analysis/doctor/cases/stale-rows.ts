@@ -76,14 +76,14 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
       fixture
         .drop("ic.sb", "Route", "az2")
         .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv": "false" } }),
-    findings: ["IC0601 warning", "IC0701 error"],
+    findings: ["IC0601 info", "IC0701 error"],
     fix: [
       `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")} ?`,
     ],
     // az2 withdrew the route by mistake but still has the network, so the learned route still works.
     nearMiss: (fixture) =>
       fixture.drop("ic.sb", "Route", "az2").drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
-    nearMissFindings: ["IC0107 error"],
+    nearMissFindings: ["IC0107 info"],
   },
   {
     // No port has the address of the next hop.
@@ -152,11 +152,11 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw2")
         .drop("ic.sb", "Encap", "gw2")
         .set("az2.sb", "Chassis", "gw2", { other_config: { "is-interconn": undefined } }),
-    findings: ["IC0101 error", "IC0405 error", "IC0702 warning"],
+    findings: ["IC0101 info", "IC0405 error", "IC0702 warning"],
     fix: ["az1: ovn-sbctl --if-exists chassis-del gw2 ?"],
     // The gateway exists but is not registered, so the tunnel still works.
     nearMiss: (fixture) => fixture.drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
-    nearMissFindings: ["IC0107 error"],
+    nearMissFindings: ["IC0107 info"],
   },
   {
     code: "IC0703",

@@ -71,11 +71,11 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } }),
-    findings: ["IC0101 error", "IC0405 error", "IC0702 warning"],
+    findings: ["IC0101 info", "IC0405 error", "IC0702 warning"],
     fix: ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
     // The chassis is a gateway but is not registered yet.
     nearMiss: (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
-    nearMissFindings: ["IC0107 error"],
+    nearMissFindings: ["IC0107 info"],
   },
   {
     code: "IC0102",
@@ -142,7 +142,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
   {
     code: "IC0107",
     mutate: (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
-    findings: ["IC0107 error"],
+    findings: ["IC0107 info"],
     fix: ["az1: ovn-icctl sync --once --zone az1"],
     nearMiss: (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
     nearMissFindings: ["IC0206 warning", "IC0416 error", "IC0701 error", "IC0703 error"],
@@ -155,7 +155,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
-    findings: ["IC0107 error", "IC0206 warning", "IC0701 error", "IC0703 error"],
+    findings: ["IC0107 info", "IC0206 warning", "IC0701 error", "IC0703 error"],
     fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic ?"],
     nearMiss: noChange,
   },
@@ -419,7 +419,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
       fixture
         .add("ic.sb", "Availability_Zone", { name: "az3" })
         .set("ic.sb", "Gateway", "gw1", { availability_zone: "az3" }),
-    nearMissFindings: ["IC0107 error", "IC0203 error", "IC0206 warning"],
+    nearMissFindings: ["IC0107 info", "IC0203 error", "IC0206 warning"],
   },
   {
     code: "IC0214",

@@ -1,0 +1,40 @@
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { createFaultId } from "#core/model/faults";
+import { listBypassedGateways, resolvePortGateways } from "#core/model/gateways";
+import { groupByKeys } from "#core/util/group-by";
+import { suggestArgv } from "#core/util/suggested-commands";
+import { listInterconnectionPorts } from "#deployment/resolved-ports";
+
+export const gatewayBypassed = defineCheck({
+  code: "IC0420",
+  name: "gateway-bypassed",
+  subject: "interconnection",
+  severity: "warning",
+  degrades: "redundancy-lost",
+  title: "a gateway with a lower priority holds a transit port",
+  stage: "gateways",
+  // The rows are the same just after an undrain or a change of priorities.
+  awaits: "gateways",
+  validation: "skip",
+  *findIn({ name: zone, view }) {
+    const ports = [...view.nb.Logical_Router]
+      .flatMap((router) => listInterconnectionPorts(view, router))
+      .map((port) => ({ name: port.name, gateways: resolvePortGateways(view, port) }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
+    const byGateway = groupByKeys(ports, ({ gateways }) =>
+      listBypassedGateways(gateways).map(({ chassis }) => chassis),
+    );
+    for (const [name, [port, ...others]] of byGateway) {
+      const chassis = view.sbIndexes.chassisByName.get(name);
+      if (chassis === undefined || port === undefined) continue;
+      const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+      yield {
+        zone,
+        text: `gateway ${name} is down or unreachable: port ${port.name}${more} is on ${port.gateways.active}, which has a lower priority`,
+        rows: [{ database: "sb", table: "Chassis", uuid: chassis._uuid, name }],
+        causedBy: [createFaultId("gateway-not-working", zone, name)],
+        fix: [{ zone: null, argv: suggestArgv("gateway", "list", "--probe") }],
+      };
+    }
+  },
+});

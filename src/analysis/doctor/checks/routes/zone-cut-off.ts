@@ -1,0 +1,97 @@
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { explainRouteFix, setOptionFix } from "#analysis/fixes/fixes";
+import { analyzeReachability } from "#analysis/reachability/index";
+import type { PathGroup } from "#analysis/reachability/paths";
+import { sortPathSets } from "#analysis/reachability/summary";
+import { lacksRoute, mayWork } from "#analysis/reachability/total-loss";
+import { createFaultId, isFaultOfKind } from "#core/model/faults";
+import type { ZoneView } from "#core/model/index";
+import {
+  hasGatewayChassis,
+  isDrained,
+  isLearnedRoute,
+  listLoadBalancers,
+  listRouterPorts,
+  nbGlobalRef,
+  networkKey,
+} from "#core/model/index";
+import { isOnPortNetwork } from "#core/model/next-hops";
+import { parsePrefix } from "#core/net/prefix";
+import { listVipPrefixes } from "#core/net/vips";
+import { ADVERTISE_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
+import type { LogicalRouterPort } from "#core/schema/nb";
+import { resolveRegisteredPort } from "#deployment/resolved-ports";
+import { isLoaded } from "#deployment/state/deployment-state";
+
+export const zoneCutOff = defineCheck({
+  code: "IC0656",
+  name: "zone-cut-off",
+  subject: "interconnection",
+  severity: "error",
+  title: "an attached zone learns no routes, and none of its paths works",
+  // A deployment passes through this state while it is built. Write commands compare the paths instead.
+  validation: "skip",
+  needsPaths: true,
+  needsAllDomains: true,
+  *findIn(zone, _planned, deployment) {
+    const { name, view } = zone;
+    // The rows are tested first, because `monitor` would otherwise trace all routing domains at once.
+    if (isDrained(view) || [...view.nb.Logical_Router_Static_Route].some(isLearnedRoute)) return;
+    const { portByZone, portBySwitch, routeBySwitch } = view.icSbIndexes;
+    const switches = [...new Set(portByZone.find(view.zone).map((port) => port.transit_switch))];
+    const [offered] = switches
+      .flatMap((transit) => routeBySwitch.find(transit))
+      .flatMap((route) => (view.isOwnRow(route) ? [] : networkKey(route.ip_prefix)))
+      .sort();
+    if (offered === undefined) return;
+    const isTranslated = switches
+      .flatMap((transit) => portBySwitch.find(transit))
+      .map((binding) => resolveRegisteredPort(deployment, binding))
+      .some(
+        ({ zone: owner, routerPort }) => isLoaded(owner) && routerPort && hasNatOrVip(owner.view, routerPort),
+      );
+    if (isTranslated) return;
+    const paths = analyzeReachability(deployment).groups.filter(({ sources, destinations }) =>
+      [sources[0]?.zone, destinations[0]?.zone].includes(name),
+    );
+    // A broken path has a finding of its own.
+    const unrouted = paths.filter((group) => lacksRoute(group, "not-connected"));
+    if (unrouted.length === 0 || !paths.every(isLost)) return;
+    const global = nbGlobalRef(view);
+    const enable = [ADVERTISE_OPTION, LEARN_OPTION]
+      .filter((option) => !option.get(view))
+      .map((option) => setOptionFix(zone, global, option.name, "true"))
+      .map((fix) => ({ ...fix, condition: "the routes are needed" }));
+    yield {
+      zone: name,
+      text: `zone ${name} is cut off: it learns none of the other zones' routes, such as ${offered}`,
+      rows: [global],
+      key: [],
+      faults: [
+        createFaultId("advertising-off", name, `${global.uuid} ${ADVERTISE_OPTION.name}`),
+        createFaultId("learning-off", name, `${global.uuid} ${LEARN_OPTION.name}`),
+      ],
+      stops: sortPathSets(unrouted),
+      fix: enable.length > 0 ? enable : [explainRouteFix(offered)],
+    };
+  },
+});
+
+/** A path that waits for a controller or for ovn-northd is not lost. */
+function isLost(group: PathGroup): boolean {
+  const isWaiting = group.causes.some(({ causedBy }) => causedBy?.some((id) => isFaultOfKind(id, "behind")));
+  return (group.verdict === "broken" || group.verdict === "not-connected") && !mayWork(group) && !isWaiting;
+}
+
+/** Checks whether a transit port translates addresses, so that zones can use it without any exchanged route. */
+function hasNatOrVip(view: ZoneView, port: LogicalRouterPort): boolean {
+  const router = view.nbIndexes.routerByPort.get(port._uuid);
+  if (router === undefined) return false;
+  const rules = view.nb.NAT.follow(router.nat);
+  const hasUplink = listRouterPorts(view, router).some((other) => other !== port && hasGatewayChassis(other));
+  if (rules.some((rule) => !hasUplink || rule.gateway_port === port._uuid)) return true;
+  const vips = listLoadBalancers(view, router).flatMap(listVipPrefixes);
+  return [...rules.map((rule) => rule.external_ip), ...vips]
+    .flatMap((text) => parsePrefix(text) ?? [])
+    .some((address) => isOnPortNetwork(port, address));
+}

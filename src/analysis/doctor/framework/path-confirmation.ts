@@ -1,0 +1,66 @@
+/** Decides whether any path needs the route, address family or gateway that a finding reports as missing. */
+
+import { analyzeReachability } from "#analysis/reachability/index";
+import type { PathGroup, PathNetwork } from "#analysis/reachability/paths";
+import { isBroken, splitByRouter } from "#analysis/reachability/paths";
+import { getDirectionKey, lacksRoute, mayWork } from "#analysis/reachability/total-loss";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import { listConnectedZones } from "#deployment/resolved-ports";
+import { listRowMembers } from "#deployment/row-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
+import { listLinkedRouters } from "#deployment/tenant-transits";
+import type { DoctorCheck } from "./check.ts";
+import type { Detection } from "./problem.ts";
+
+/** Checks whether a check sets `confirmedBy`, all paths that its finding concerns are known, and none confirms it. */
+export function isUnconfirmed(
+  deployment: DeploymentState,
+  { confirmedBy }: DoctorCheck,
+  { problem: { zone, rows }, family }: Detection,
+): boolean {
+  if (confirmedBy === undefined || zone === null || !deployment.loadedZones.has(zone)) return false;
+  const others = listConnectedZones(deployment, zone);
+  if (others.some(({ kind }) => kind === "unread")) return false;
+  const members = rows.flatMap((row) => listRowMembers(deployment, row));
+  const transits = members.flatMap((one) => (one.kind === "router" ? [] : one.name));
+  const routers = members.flatMap((one) => (one.kind === "router" ? listLinkedRouters(deployment, one) : []));
+  const ends = routers.length === 0 ? [joinKey(zone)] : routers.map(({ name }) => joinKey(zone, name ?? ""));
+  const concerned = [...new Set(ends)]
+    .flatMap((end) => groupPathsByEnd(deployment).get(end) ?? [])
+    .filter((group) => transits.length === 0 || group.transits.some((name) => transits.includes(name)));
+  // The networks of a peer that advertises nothing are not known.
+  if (concerned.length === 0) return !others.some(isPeer);
+  const own = family === undefined ? concerned : selectFamily(concerned, family);
+  return !own.some(
+    (group) =>
+      isBroken(group.verdict) ||
+      group.verdict === "unknown" ||
+      group.verdict === "peer" ||
+      lacksRoute(group, confirmedBy),
+  );
+}
+
+/** Omits the routers that are separated in the other family too, such as two tenants on a hub. */
+function selectFamily(groups: readonly PathGroup[], family: 4 | 6): PathGroup[] {
+  const isOfFamily = ({ prefix }: PathNetwork) => prefix.includes(":") === (family === 6);
+  const byDirection = groupByKeys(groups, ({ sources: [from], destinations: [to] }) => [
+    getDirectionKey(from, to),
+  ]);
+  return [...byDirection.values()].flatMap((all) => {
+    const others = all.filter(({ destinations }) => !destinations.some(isOfFamily));
+    const isSeparated =
+      others.length > 0 && others.every((one) => one.verdict === "blocked" && !mayWork(one));
+    return isSeparated ? [] : all.filter(({ destinations }) => destinations.some(isOfFamily));
+  });
+}
+
+/** Groups the paths by the zones at their ends, and by those zones with their routers. */
+const groupPathsByEnd = memoizeByIdentity((deployment: DeploymentState) =>
+  groupByKeys(analyzeReachability(deployment).groups.flatMap(splitByRouter), ({ sources, destinations }) =>
+    [sources[0], destinations[0]].flatMap((end) =>
+      end === undefined ? [] : [joinKey(end.zone), joinKey(end.zone, end.router ?? "")],
+    ),
+  ),
+);
