@@ -22,6 +22,7 @@ import type { AssertionCounts, AssertionResult } from "../assertions/assertions.
 import { countAssertions, evaluateAssertionsInSteps } from "../assertions/assertions.ts";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
+import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
 import type { BaselineComparison } from "../reachability/baseline.ts";
 import { compareWithBaseline } from "../reachability/baseline.ts";
@@ -31,8 +32,7 @@ import { splitByRouter } from "../reachability/paths.ts";
 import { analyzeReachability, analyzeReachabilityInSteps } from "../reachability/reachability.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import { countByVerdict } from "../reachability/summary.ts";
-import { summarizeBrokenPaths } from "./framework/broken-paths.ts";
-import type { CheckCode, DoctorCheck, ZoneFinding } from "./framework/check.ts";
+import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isDeploymentCheck } from "./framework/check.ts";
 import { completeExplainFix } from "./framework/explain-fix.ts";
 import { assessPaths } from "./framework/path-assessment.ts";
@@ -162,11 +162,9 @@ export function* inspectInSteps(
     names.size === 0 ? rawDeployment : new DeploymentState(rawDeployment.dumps, rawDeployment.rows, names),
   );
   const found = new Map<string, Detection>();
-  const collect = (check: DoctorCheck, findings: Iterable<ZoneFinding>, canClear = false) => {
-    for (const { stops, ...finding } of findings) {
-      const trace = stops?.[0]?.causes[0]?.trace ?? [];
-      const paths = stops && summarizeBrokenPaths(stops, { isTotalLoss: true, trace });
-      const problem = { ...toProblem(rawDeployment, check, finding), ...(paths && { paths }) };
+  const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
+    for (const finding of findings) {
+      const problem = toProblem(rawDeployment, check, finding);
       if (deployment.zones.get(problem.zone)?.kind === "ignored" && check !== registry.zoneNotRegistered)
         continue;
       if (finding.verboseOnly === true && !verbose) continue;

@@ -6,7 +6,6 @@ import type {
   SimulatedChange,
 } from "#analysis/fixes/simulated-change";
 import type { BaselineComparison } from "#analysis/reachability/baseline";
-import type { PathGroup } from "#analysis/reachability/paths";
 import type { Assertion } from "#core/model/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
@@ -141,12 +140,6 @@ export interface DeploymentCheck extends CheckMetadata {
   ) => Iterable<Finding>;
 }
 
-/** A finding of a `ZoneCheck`. */
-export interface ZoneFinding extends Finding {
-  /** The paths that the finding stops, if no fault of a trace identifies them. */
-  readonly stops?: readonly PathGroup[];
-}
-
 /** A check that runs once for each loaded zone. */
 export interface ZoneCheck extends CheckMetadata {
   /** Returns a reason to skip the check in a zone, or null if the check should run. */
@@ -158,7 +151,7 @@ export interface ZoneCheck extends CheckMetadata {
     planned: ZoneDryRun,
     deployment: DeploymentState,
     check: CheckMetadata,
-  ) => Iterable<ZoneFinding>;
+  ) => Iterable<Finding>;
 }
 
 /** The properties that `defineCheck` derives. */

@@ -1,3 +1,4 @@
+import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { explainRouteFix, setOptionFix } from "#analysis/fixes/fixes";
 import { analyzeReachability } from "#analysis/reachability/index";
@@ -55,7 +56,7 @@ export const zoneCutOff = defineCheck({
       [sources[0]?.zone, destinations[0]?.zone].includes(name),
     );
     // A broken path has a finding of its own.
-    const unrouted = paths.filter((group) => lacksRoute(group, "not-connected"));
+    const unrouted = sortPathSets(paths.filter((group) => lacksRoute(group, "not-connected")));
     if (unrouted.length === 0 || !paths.every(isLost)) return;
     const global = nbGlobalRef(view);
     const enable = [ADVERTISE_OPTION, LEARN_OPTION]
@@ -71,7 +72,10 @@ export const zoneCutOff = defineCheck({
         createFaultId("advertising-off", name, `${global.uuid} ${ADVERTISE_OPTION.name}`),
         createFaultId("learning-off", name, `${global.uuid} ${LEARN_OPTION.name}`),
       ],
-      stops: sortPathSets(unrouted),
+      paths: summarizeBrokenPaths(unrouted, {
+        isTotalLoss: true,
+        trace: unrouted[0]?.causes[0]?.trace ?? [],
+      }),
       fix: enable.length > 0 ? enable : [explainRouteFix(offered)],
     };
   },
