@@ -1,12 +1,13 @@
 /** Remembers the paths that have worked, so that the monitor detects their loss without a baseline. */
 
-import { joinKey, routerRef } from "#core/model/index";
+import { joinKey } from "#core/model/index";
 import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { StoppedPaths } from "../reachability/baseline.ts";
 import type { UsedAttachment } from "../reachability/lost-paths.ts";
-import { assessLoss, hasPort, listEndRouters, listUsedAttachments } from "../reachability/lost-paths.ts";
-import type { PathCause, PathGroup, PathVerdict } from "../reachability/paths.ts";
+import { assessLoss, listUsedAttachments } from "../reachability/lost-paths.ts";
+import type { PathGroup, PathVerdict } from "../reachability/paths.ts";
+import { NO_PATH_CAUSE } from "../reachability/reachability.ts";
 import { createPathDivider } from "./path-divider.ts";
 
 /** After this time, a loss counts as accepted. */
@@ -107,7 +108,7 @@ export class PathMemory {
         for (const set of isUnknown ? [] : loss.lost) {
           const next = { ...part, ...set, ...this.#advance(part, now, currentAt) };
           missing.push(next);
-          const causes = match?.causes ?? [explainDisappearance(deployment, next)];
+          const causes = match?.causes ?? [NO_PATH_CAUSE];
           if (next.isConfirmed) lost.push({ ...next, verdict: match?.verdict ?? null, causes });
         }
       }
@@ -146,7 +147,10 @@ function toSeen(deployment: DeploymentState, groups: readonly PathGroup[]): Seen
     deployment,
     groups.flatMap(({ crossings }) => crossings),
   );
-  return { groups, attachments: new Map(used.map((one) => [joinKey(one.zone, one.ports[0] ?? ""), one])) };
+  return {
+    groups,
+    attachments: new Map(used.map((one) => [joinKey(one.zone, one.ports[0]?.name ?? ""), one])),
+  };
 }
 
 function toMissing(group: PathGroup, known: SeenPaths["attachments"], now: number): MissingPaths {
@@ -163,31 +167,5 @@ function toMissing(group: PathGroup, known: SeenPaths["attachments"], now: numbe
     changedAt: now,
     since: null,
     isConfirmed: false,
-  };
-}
-
-/** Names the transit datapath or the port that was removed, because no trace explains a path that has disappeared. */
-function explainDisappearance({ ic, loadedZones }: DeploymentState, paths: MissingPaths): PathCause {
-  const exists = (name: string) =>
-    [ic.icNb.Transit_Switch, ic.icNb.Transit_Router].some((table) => table.index("name").has(name));
-  const transit = paths.transits.find((name) => !exists(name));
-  const [port] = paths.attachments.flatMap(({ zone, ports }) => {
-    const view = loadedZones.get(zone)?.view;
-    return ports.flatMap((name) => (view === undefined || hasPort(view, name) ? [] : { zone, name }));
-  });
-  // The router gives the finding an identity that differs between tenants.
-  const ends = [...paths.sources.slice(0, 1), ...paths.destinations.slice(0, 1)];
-  const end = ends.find(({ zone }) => zone === port?.zone) ?? ends[0];
-  const view = end && loadedZones.get(end.zone)?.view;
-  const [router] = end?.router && view ? listEndRouters(view, end) : [];
-  const ofPort = port ? `port ${port.name} was removed` : "the networks are no longer connected";
-  return {
-    verdict: "not-connected",
-    cause: "no-path",
-    zone: end?.zone ?? null,
-    text:
-      transit === undefined ? ofPort : `the ports on ${transit} are gone, because it was removed from IC-NB`,
-    ...(router && { row: routerRef(router) }),
-    trace: null,
   };
 }

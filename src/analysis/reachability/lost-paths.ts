@@ -1,10 +1,10 @@
 /**
  * Decides whether a path that worked, and no longer delivers, is a loss or was removed on purpose. The decision needs
- * only the current rows and the names in an `EarlierPaths`, so the caller does not have to keep the earlier rows.
+ * only the current rows and the references in an `EarlierPaths`, so the caller does not have to keep the earlier rows.
  */
 
-import type { ZoneView } from "#core/model/index";
-import { isDrained, joinKey, memoizeByIdentity } from "#core/model/index";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { isDrained, joinKey, memoizeByIdentity, routerPortRef, switchPortRef } from "#core/model/index";
 import { findPeerRouterPort } from "#core/model/switch-ports";
 import type { LogicalRouter } from "#core/schema/nb";
 import { listPeerNetworks } from "#deployment/peer-networks";
@@ -20,8 +20,9 @@ import { countPaths } from "./paths.ts";
 /** The ports that connect a zone to a transit switch or transit router. */
 export interface UsedAttachment {
   readonly zone: string;
+  readonly transit: string;
   /** The port on the transit switch or transit router, followed by the port that it is connected to. */
-  readonly ports: readonly string[];
+  readonly ports: readonly RowRef[];
 }
 
 /** Paths that delivered traffic in an earlier state. */
@@ -42,11 +43,15 @@ export function listUsedAttachments(
   crossings: readonly PathCrossing[],
 ): UsedAttachment[] {
   // Both ends of a transit router's crossing name the port of the receiving zone.
-  const ends = crossings.flatMap(({ from, to }) => (from.port === to.port ? [to] : [from, to]));
+  const ends = crossings.flatMap(({ from, to, transit }) =>
+    (from.port === to.port ? [to] : [from, to]).map((end) => ({ ...end, transit })),
+  );
   const distinct = new Map(ends.map((end) => [joinKey(end.zone, end.port), end]));
-  return [...distinct.values()].map(({ zone, port }) => {
+  return [...distinct.values()].flatMap(({ zone, port, transit }) => {
     const view = findView(deployment.zones.get(zone));
-    return { zone, ports: [port, ...(view ? listConnectedPorts(view, port) : [])] };
+    if (view === undefined) return [];
+    const ports = [port, ...listConnectedPorts(view, port)].flatMap((name) => findPort(view, name) ?? []);
+    return ports.length === 0 ? [] : { zone, transit, ports };
   });
 }
 
@@ -101,14 +106,16 @@ function assessEnd(
   if (isDrained(view) || !hasNetwork(view, network)) return "removed";
   const own = attachments.filter((one) => one.zone === zone.name);
   if (own.length === 0) return "present";
-  const exists = (name: string) => hasPort(view, name);
+  const exists = ({ name }: RowRef) => findPort(view, name) !== undefined;
   if (!own.some(({ ports }) => ports.some(exists))) return "removed";
   return own.some(({ ports }) => ports.every(exists)) ? "present" : "cut";
 }
 
-/** Checks whether NB has a switch port or a router port with a name. */
-export function hasPort({ nbIndexes }: ZoneView, name: string): boolean {
-  return nbIndexes.switchPortByName.has(name) || nbIndexes.routerPortByName.has(name);
+/** Finds the switch port or the router port with a name. */
+export function findPort({ nbIndexes }: ZoneView, name: string): RowRef | undefined {
+  const switchPort = nbIndexes.switchPortByName.get(name);
+  const routerPort = nbIndexes.routerPortByName.get(name);
+  return switchPort ? switchPortRef(switchPort) : routerPort && routerPortRef(routerPort);
 }
 
 const getPeerNetworks = memoizeByIdentity(

@@ -195,19 +195,16 @@ export function listNewFaults(old: ProbeResult, now: ProbeResult): PathCause[] {
   return listFaults(now).filter((cause) => !known.has(getCauseKey(cause)));
 }
 
-const NO_PATH: ProbeResult = {
-  works: false,
-  crossings: new Map(),
-  causes: [
-    {
-      verdict: "not-connected",
-      cause: "no-path",
-      zone: null,
-      text: "a network or a VM was removed, withdrawn or detached",
-      trace: null,
-    },
-  ],
+/** The cause of the loss of a path that has disappeared. */
+export const NO_PATH_CAUSE: PathCause = {
+  verdict: "not-connected",
+  cause: "no-path",
+  zone: null,
+  text: "a network or a VM was removed, withdrawn or detached",
+  trace: null,
 };
+
+const NO_PATH: ProbeResult = { works: false, crossings: new Map(), causes: [NO_PATH_CAUSE] };
 
 /** All values of `ReachabilityEffect`, from the most to the least severe. */
 export const EFFECTS_BY_SEVERITY: readonly ReachabilityEffect[] = [

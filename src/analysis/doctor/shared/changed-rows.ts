@@ -1,28 +1,31 @@
-/** Finds the rows whose change since a baseline can explain a lost path. */
+/** Finds the rows whose change can explain a lost path. */
 
 import { isDeepStrictEqual } from "node:util";
+import { getRowKey } from "#analysis/doctor/framework/row-keys";
 import type { StoppedPaths } from "#analysis/reachability/baseline";
-import { hasPort, listEndRouters } from "#analysis/reachability/lost-paths";
+import { findPort, listEndRouters } from "#analysis/reachability/lost-paths";
 import type { PathCause } from "#analysis/reachability/paths";
-import type { RowRef, ZoneView } from "#core/model/index";
+import type { RowRef } from "#core/model/index";
 import {
   listOwnStaticRoutes,
   listRouterPorts,
   routerPortRef,
   routerRef,
   staticRouteRef,
-  switchPortRef,
 } from "#core/model/index";
 import { parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
 
-/** A row that differs between the baseline and the current state. */
+/** A row that has changed since some paths worked. */
 export interface ChangedRow {
   /** null for a row of IC-NB. */
   readonly zone: string | null;
-  readonly row: RowRef;
-  readonly change: "added" | "removed" | "changed";
+  /** Absent if the row was removed. */
+  readonly row?: RowRef;
+  readonly key: readonly string[];
+  /** @example "Transit_Switch ts1 was removed" */
+  readonly text: string;
 }
 
 type States = readonly [baseline: DeploymentState, current: DeploymentState];
@@ -42,8 +45,6 @@ const CHILD_COLUMNS = ["ports", "static_routes", "policies", "nat"];
 
 /** Lists the changes that can explain a cause, the most likely first. */
 export function listChangedRows(states: States, paths: StoppedPaths, cause: PathCause): ChangedRow[] {
-  const removed = listRemovedTransitRows(states, paths);
-  if (removed.length > 0) return removed;
   const { row } = cause;
   // The row of a filter can be in another zone than the router that lacks the route.
   const own =
@@ -56,34 +57,29 @@ export function listChangedRows(states: States, paths: StoppedPaths, cause: Path
     .flatMap(({ zone, row }) => compareRow(states, zone, row));
 }
 
-function listRemovedTransitRows([baseline, current]: States, paths: StoppedPaths): ChangedRow[] {
-  const switches = paths.transits
-    .filter((name) => !current.ic.icNbIndexes.transitSwitchByName.has(name))
-    .flatMap((name) => baseline.ic.icNbIndexes.transitSwitchByName.get(name) ?? [])
-    .map(({ _uuid: uuid, name }): RowRef => ({ database: "icNb", table: "Transit_Switch", uuid, name }));
-  if (switches.length > 0) return switches.map((row) => ({ zone: null, row, change: "removed" }));
-  return listAttachmentPorts(baseline, paths)
-    .filter(({ zone, row }) => {
-      const view = current.loadedZones.get(zone)?.view;
-      return view !== undefined && !hasPort(view, row.name);
-    })
-    .map((port) => ({ ...port, change: "removed" }));
+/** Finds a transit switch or a port that the paths used, and that no longer exists. This needs no baseline. */
+export function findRemovedRow(
+  { ic, loadedZones }: DeploymentState,
+  { attachments }: StoppedPaths,
+): ChangedRow | undefined {
+  for (const { transit, ports } of attachments)
+    if (ports[0]?.table === "Logical_Switch_Port" && !ic.icNbIndexes.transitSwitchByName.has(transit))
+      return { zone: null, key: [transit], text: `Transit_Switch ${transit} was removed` };
+  for (const { zone, ports } of attachments) {
+    const view = loadedZones.get(zone)?.view;
+    const port = view && ports.find(({ name }) => findPort(view, name) === undefined);
+    if (port)
+      return { zone, key: [zone, `port=${port.name}`], text: `${port.table} ${port.name} was removed` };
+  }
+  return undefined;
 }
 
 /** Lists the ports that the paths used, and that exist in a state. */
 export function listAttachmentPorts({ loadedZones }: DeploymentState, { attachments }: StoppedPaths) {
   return attachments.flatMap(({ zone, ports }) => {
     const view = loadedZones.get(zone)?.view;
-    return ports.flatMap((name) => (view && findPort(view, name)) ?? []).map((row) => ({ zone, row }));
+    return ports.flatMap(({ name }) => (view && findPort(view, name)) ?? []).map((row) => ({ zone, row }));
   });
-}
-
-function findPort({ nbIndexes }: ZoneView, name: string): RowRef | undefined {
-  const [switchPort, routerPort] = [
-    nbIndexes.switchPortByName.get(name),
-    nbIndexes.routerPortByName.get(name),
-  ];
-  return switchPort ? switchPortRef(switchPort) : routerPort && routerPortRef(routerPort);
 }
 
 /** Lists the routers at both ends with their rules and ports, and their routes to the networks of the paths. */
@@ -127,5 +123,7 @@ function compareRow(states: States, zone: string, row: RowRef): ChangedRow[] {
     return found && Object.entries(found).filter(([column]) => !CHILD_COLUMNS.includes(column));
   });
   if (isDeepStrictEqual(old, now)) return [];
-  return [{ zone, row, change: old === undefined ? "added" : now === undefined ? "removed" : "changed" }];
+  const change = old === undefined ? "added" : now === undefined ? "removed" : "changed";
+  const key = getRowKey(states[now === undefined ? 0 : 1], zone, row);
+  return [{ zone, key, text: `${row.table} ${row.name} was ${change}`, ...(now && { row }) }];
 }

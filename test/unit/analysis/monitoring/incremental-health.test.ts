@@ -310,6 +310,23 @@ test.each([
   expect(follower.report.health.lostPaths.length > 0).toBe(isLost);
 });
 
+test("a deleted transit switch is one loss that names the switch", () => {
+  const follower = followLoss((fixture) => {
+    for (const n of [1, 2] as const) {
+      const [own, other] = [getTenantNames(2, n), getTenantNames(2, n === 1 ? 2 : 1)];
+      fixture
+        .drop(`az${n}.nb`, "Logical_Switch_Port", own.switchPort)
+        .drop(`az${n}.nb`, "Logical_Switch_Port", other.switchPort)
+        .drop(`az${n}.nb`, "Logical_Switch", own.transit)
+        .drop("ic.sb", "Port_Binding", own.switchPort);
+    }
+    return fixture.drop("ic.nb", "Transit_Switch", "ts2");
+  });
+  expect(follower.report.health.problems.filter(({ code }) => code === "IC0655")).toMatchObject([
+    { id: "IC0655:ts2", text: "2 paths lost: Transit_Switch ts2 was removed" },
+  ]);
+});
+
 /** Adds two shards of routers that use no chassis. */
 const addRouters: FixtureMutation = (fixture) =>
   fixture.add("az2.nb", "Logical_Router", ...Array.from({ length: 32 }, (_, i) => ({ name: `r${i}` })));

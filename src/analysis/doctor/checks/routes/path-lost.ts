@@ -2,7 +2,7 @@ import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getRowKey } from "#analysis/doctor/framework/row-keys";
 import type { ChangedRow } from "#analysis/doctor/shared/changed-rows";
-import { listAttachmentPorts, listChangedRows } from "#analysis/doctor/shared/changed-rows";
+import { findRemovedRow, listAttachmentPorts, listChangedRows } from "#analysis/doctor/shared/changed-rows";
 import type { Finding } from "#analysis/fixes/finding";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import type { StoppedPaths } from "#analysis/reachability/baseline";
@@ -38,7 +38,7 @@ interface Loss {
   readonly key: readonly string[];
 }
 
-/** Returns one finding for each cause. Without `baseline`, a finding names the obstacle instead of the changed row. */
+/** Returns one finding for each cause. Without `baseline`, the only change that a finding names is a removal. */
 export function findLosses(
   deployment: DeploymentState,
   lost: readonly StoppedPaths[],
@@ -48,11 +48,14 @@ export function findLosses(
     paths.causes
       .filter(({ verdict }) => verdict !== "unknown")
       .map((cause): Loss => {
-        const [changed] = baseline ? listChangedRows([baseline, deployment], paths, cause) : [];
+        const changed =
+          findRemovedRow(deployment, paths) ??
+          (baseline && listChangedRows([baseline, deployment], paths, cause)[0]);
         const { zone, row }: { zone: string | null; row?: DecidingRow } = changed ?? cause;
-        const state = baseline && changed?.change === "removed" ? baseline : deployment;
         const ends = [paths.sources[0], paths.destinations[0]].map((end) => end?.zone ?? "").sort();
-        const subject = row ? getRowKey(state, zone, row) : [...ends, cause.cause];
+        const subject =
+          changed?.key ??
+          (row ? getRowKey(deployment, zone, row) : [...ends, ...paths.transits, cause.cause]);
         // A mute of one filter value must not accept the paths that another value stops.
         const option = row?.value ? [`${row.option}=${row.value}`] : [];
         return { paths, cause, changed, key: [...subject, ...option] };
@@ -71,9 +74,9 @@ function toFinding(deployment: DeploymentState, first: Loss, others: readonly Lo
   const zone = changed
     ? changed.zone
     : (cause.zone ?? paths.zones.find((one) => deployment.loadedZones.has(one)) ?? null);
-  const subject = changed && changed.change !== "removed" ? changed : cause;
+  const subject = changed?.row ? changed : cause;
   const reasons = [
-    ...(changed ? [describeChange(changed)] : []),
+    ...(changed ? [changed.text] : []),
     ...(changed && cause.cause === "no-path" ? [] : [describeCause(cause)]),
   ];
   // A path that has disappeared has no obstacle. Its remaining ports link it to the findings of other checks.
@@ -97,10 +100,6 @@ function toFinding(deployment: DeploymentState, first: Loss, others: readonly Lo
       ...(subject.row ? [showRowFix(subject.zone, subject.row)] : []),
     ],
   };
-}
-
-function describeChange({ row, change }: ChangedRow): string {
-  return `${row.table} ${row.name} was ${change}`;
 }
 
 function listRouters({ loadedZones }: DeploymentState, { sources, destinations }: StoppedPaths): RowRef[] {
