@@ -28,7 +28,7 @@ import type { BaselineComparison } from "../reachability/baseline.ts";
 import { compareWithBaseline } from "../reachability/baseline.ts";
 import { describeCause } from "../reachability/descriptions.ts";
 import type { PathGroup, PathNetwork, PathSet } from "../reachability/paths.ts";
-import { splitByRouter } from "../reachability/paths.ts";
+import { listEnds, listEndZones, splitByRouter } from "../reachability/paths.ts";
 import { analyzeReachability, analyzeReachabilityInSteps } from "../reachability/reachability.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import { countByVerdict } from "../reachability/summary.ts";
@@ -329,8 +329,7 @@ function listUnreadDatabases(deployment: DeploymentState, checks: readonly Check
 function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
   const { zones, loadedZones } = deployment;
   const checks = [registry.brokenPath.code];
-  const listZones = ({ sources, destinations }: PathGroup) =>
-    [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""].filter((zone) => !isPeer(zones.get(zone)));
+  const listZones = (group: PathGroup) => listEndZones(group).filter((zone) => !isPeer(zones.get(zone)));
   const readable = groups.filter((group) => listZones(group).every((zone) => loadedZones.has(zone)));
   if (!readable.some(({ verdict }) => verdict === "unknown")) return [];
   const owners = new Map<string, Pick<SkippedChecks, "transit" | "tag">>();
@@ -339,13 +338,11 @@ function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGr
       transit,
     ]),
   );
-  const listOwners = ({ transits, sources, destinations, verdict }: PathGroup) =>
-    transits.flatMap((transit) => {
-      const tenants = [sources[0], destinations[0]].flatMap(
-        (end) => (end && getTenants(end).get(transit)) ?? [],
-      );
+  const listOwners = (group: PathGroup) =>
+    group.transits.flatMap((transit) => {
+      const tenants = listEnds(group).flatMap((end) => getTenants(end).get(transit) ?? []);
       // A blocked path to another tenant does not show that a tenant's own paths can be evaluated.
-      if (verdict === "blocked" && new Set(tenants.map(formatTenant)).size > 1) return [];
+      if (group.verdict === "blocked" && new Set(tenants.map(formatTenant)).size > 1) return [];
       for (const one of tenants) owners.set(formatTenant(one), { transit, tag: one.tag });
       return tenants.length === 0 ? [transit] : [...new Set(tenants.map(formatTenant))];
     });
@@ -365,8 +362,8 @@ function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGr
 
 /** A zone or a tenant with a path that may have been lost is not known to be healthy. */
 function listUnknownLosses({ zones }: DeploymentState, { unknown }: BaselineComparison): SkippedChecks[] {
-  const gaps = unknown.flatMap(({ sources, destinations, transits, causes: [cause] }) => {
-    const ends = [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""];
+  const gaps = unknown.flatMap(({ transits, causes: [cause], ...paths }) => {
+    const ends = listEndZones(paths);
     // The checks of such a zone are already reported as skipped.
     if (ends.some((zone) => zones.get(zone)?.kind === "unread")) return [];
     const peer = cause?.verdict === "unknown" ? undefined : ends.find((zone) => isPeer(zones.get(zone)));

@@ -7,7 +7,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findLosses, pathLost } from "../doctor/checks/routes/path-lost.ts";
 import { toProblem } from "../doctor/framework/problem.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
-import { isBroken } from "../reachability/paths.ts";
+import { isBroken, listEndZones } from "../reachability/paths.ts";
 import type { HealthSummary } from "./health-summary.ts";
 import { mergeHealth, summarizeHealth } from "./health-summary.ts";
 import type { LostPaths } from "./path-memory.ts";
@@ -67,6 +67,6 @@ export function listCutOffZones({ problems, paths }: HealthSummary): string[] {
     if (severity === "error") for (const zone of broken?.zones ?? []) zones.delete(zone);
   for (const group of paths.flatMap(({ groups }) => groups))
     if (group.verdict === "unknown" || rateDelivery(group) > 0)
-      for (const end of [group.sources[0], group.destinations[0]]) zones.delete(end?.zone ?? "");
+      for (const zone of listEndZones(group)) zones.delete(zone);
   return [...zones].sort();
 }

@@ -7,6 +7,7 @@ import type { StoppedPaths } from "../reachability/baseline.ts";
 import type { UsedAttachment } from "../reachability/lost-paths.ts";
 import { assessLoss, listUsedAttachments } from "../reachability/lost-paths.ts";
 import type { PathGroup, PathVerdict } from "../reachability/paths.ts";
+import { listEndZones } from "../reachability/paths.ts";
 import { NO_PATH_CAUSE } from "../reachability/reachability.ts";
 import { createPathDivider } from "./path-divider.ts";
 
@@ -102,7 +103,7 @@ export class PathMemory {
         const loss = assessLoss(deployment, part);
         const isUnknown = match
           ? match.verdict === "unknown"
-          : [part.sources[0], part.destinations[0]].some((end) => unchecked.has(end?.zone ?? ""));
+          : listEndZones(part).some((zone) => unchecked.has(zone));
         for (const set of isUnknown ? [...loss.lost, ...loss.unknown] : loss.unknown)
           missing.push({ ...part, ...set, since: part.isConfirmed ? part.since : null });
         for (const set of isUnknown ? [] : loss.lost) {

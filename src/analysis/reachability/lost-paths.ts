@@ -15,7 +15,7 @@ import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import { listVmAddresses } from "./hosts.ts";
 import { groupServiceAddresses } from "./networks.ts";
 import type { PathCrossing, PathNetwork, PathSet } from "./paths.ts";
-import { countPaths } from "./paths.ts";
+import { countPaths, listEnds } from "./paths.ts";
 
 /** The ports that connect a zone to a transit switch or transit router. */
 export interface UsedAttachment {
@@ -136,8 +136,17 @@ function hasNetwork(view: ZoneView, network: PathNetwork): boolean {
   );
 }
 
+/** Lists the known routers at both ends of a set of paths. */
+export function listPathRouters({ loadedZones }: DeploymentState, paths: PathSet) {
+  return listEnds(paths).flatMap((end) => {
+    const view = loadedZones.get(end.zone)?.view;
+    if (view === undefined || end.router === null) return [];
+    return listEndRouters(view, end).map((router) => ({ zone: end.zone, view, router }));
+  });
+}
+
 /** Lists the routers that a network can belong to. A network that was seen only as a route can belong to any. */
-export function listEndRouters({ nb }: ZoneView, { router }: PathNetwork): readonly LogicalRouter[] {
+function listEndRouters({ nb }: ZoneView, { router }: PathNetwork): readonly LogicalRouter[] {
   return router === null ? [...nb.Logical_Router] : nb.Logical_Router.index("name").find(router);
 }
 

@@ -132,6 +132,16 @@ export function countPaths({ sources, destinations }: PathSet): number {
   return sources.length * destinations.length;
 }
 
+/** Returns the first source and the first destination of a set. Each has the zone of all networks at its end. */
+export function listEnds({ sources, destinations }: PathSet): PathNetwork[] {
+  return [...sources.slice(0, 1), ...destinations.slice(0, 1)];
+}
+
+/** Returns the zone of the sources and the zone of the destinations. */
+export function listEndZones(set: PathSet): string[] {
+  return listEnds(set).map(({ zone }) => zone);
+}
+
 /** Orders networks by zone, router and prefix. */
 export function compareNetworks(a: PathNetwork | undefined, b: PathNetwork | undefined): number {
   const compare = (field: "zone" | "router" | "prefix") =>

@@ -1,6 +1,6 @@
 /** Finds the paths that depend on a zone. */
-import type { PathGroup } from "#analysis/reachability/index";
 import { analyzeReachability, countAllPaths, describeCause } from "#analysis/reachability/index";
+import { listEndZones } from "#analysis/reachability/paths";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
@@ -14,8 +14,6 @@ export interface ZonePaths {
 
 /** Evaluates all paths, and selects those that would be affected by the removal of a zone. */
 export function findZonePaths(deployment: DeploymentState, name: string): ZonePaths {
-  const listEndZones = ({ sources, destinations }: PathGroup) =>
-    [sources[0], destinations[0]].flatMap((end) => end?.zone ?? []);
   const groups = analyzeReachability(deployment).groups.filter(
     (group) => listEndZones(group).includes(name) || group.crossings.some(({ to }) => to.zone === name),
   );

@@ -3,6 +3,7 @@
 import type { BrokenPaths } from "#analysis/fixes/finding";
 import { describePathSet } from "#analysis/reachability/descriptions";
 import type { PathGroup } from "#analysis/reachability/paths";
+import { listEndZones } from "#analysis/reachability/paths";
 import { countAllPaths } from "#analysis/reachability/summary";
 
 /** A symbol keeps the paths, which can be many thousands, out of JSON. */
@@ -18,14 +19,10 @@ export function summarizeBrokenPaths(
   groups: readonly TransitPaths[],
   evidence: Pick<BrokenPaths, "isTotalLoss" | "trace">,
 ): TrackedPaths {
-  const ends = groups.flatMap(({ sources, destinations }) => [
-    ...sources.slice(0, 1),
-    ...destinations.slice(0, 1),
-  ]);
   return {
     count: countAllPaths(groups),
     isTotalLoss: evidence.isTotalLoss,
-    zones: [...new Set(ends.map(({ zone }) => zone))].sort(),
+    zones: [...new Set(groups.flatMap(listEndZones))].sort(),
     transits: [...new Set(groups.flatMap(({ transits }) => transits))].sort(),
     example: groups.slice(0, 1).map(describePathSet).join(),
     trace: evidence.trace,

@@ -2,7 +2,7 @@
 
 import { analyzeReachability } from "#analysis/reachability/index";
 import type { PathGroup, PathNetwork } from "#analysis/reachability/paths";
-import { isBroken, splitByRouter } from "#analysis/reachability/paths";
+import { isBroken, listEnds, splitByRouter } from "#analysis/reachability/paths";
 import { getDirectionKey, lacksRoute, mayWork } from "#analysis/reachability/total-loss";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
@@ -58,9 +58,7 @@ function selectFamily(groups: readonly PathGroup[], family: 4 | 6): PathGroup[] 
 
 /** Groups the paths by the zones at their ends, and by those zones with their routers. */
 const groupPathsByEnd = memoizeByIdentity((deployment: DeploymentState) =>
-  groupByKeys(analyzeReachability(deployment).groups.flatMap(splitByRouter), ({ sources, destinations }) =>
-    [sources[0], destinations[0]].flatMap((end) =>
-      end === undefined ? [] : [joinKey(end.zone), joinKey(end.zone, end.router ?? "")],
-    ),
+  groupByKeys(analyzeReachability(deployment).groups.flatMap(splitByRouter), (group) =>
+    listEnds(group).flatMap(({ zone, router }) => [joinKey(zone), joinKey(zone, router ?? "")]),
   ),
 );

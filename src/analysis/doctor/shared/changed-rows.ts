@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { getRowKey } from "#analysis/doctor/framework/row-keys";
 import type { StoppedPaths } from "#analysis/reachability/baseline";
-import { findPort, listEndRouters } from "#analysis/reachability/lost-paths";
+import { findPort, listPathRouters } from "#analysis/reachability/lost-paths";
 import type { PathCause } from "#analysis/reachability/paths";
 import type { RowRef } from "#core/model/index";
 import {
@@ -83,18 +83,18 @@ export function listAttachmentPorts({ loadedZones }: DeploymentState, { attachme
 }
 
 /** Lists the routers at both ends with their rules and ports, and their routes to the networks of the paths. */
-function listRouterRows({ loadedZones }: DeploymentState, { sources, destinations }: StoppedPaths) {
-  const networks = [...sources, ...destinations].flatMap(({ prefix }) => parsePrefix(prefix) ?? []);
+function listRouterRows(deployment: DeploymentState, paths: StoppedPaths) {
+  const networks = [...paths.sources, ...paths.destinations].flatMap(
+    ({ prefix }) => parsePrefix(prefix) ?? [],
+  );
   const isRelevant = ({ ip_prefix }: { readonly ip_prefix: string }) => {
     const prefix = parseRoutePrefix(ip_prefix);
     return (
       prefix !== null && networks.some((one) => prefixContains(prefix, one) || prefixContains(one, prefix))
     );
   };
-  return [...sources.slice(0, 1), ...destinations.slice(0, 1)].flatMap((end) => {
-    const view = loadedZones.get(end.zone)?.view;
-    if (view === undefined || end.router === null) return [];
-    const rows = listEndRouters(view, end).flatMap((router) => [
+  return listPathRouters(deployment, paths).flatMap(({ zone, view, router }) =>
+    [
       ...listOwnStaticRoutes(view, router).filter(isRelevant).map(staticRouteRef),
       ...view.nb.Logical_Router_Policy.follow(router.policies).map(({ _uuid, priority, match }) =>
         createRef("Logical_Router_Policy", _uuid, `${priority} ${match}`),
@@ -102,9 +102,8 @@ function listRouterRows({ loadedZones }: DeploymentState, { sources, destination
       ...view.nb.NAT.follow(router.nat).map(({ _uuid, external_ip }) => createRef("NAT", _uuid, external_ip)),
       ...listRouterPorts(view, router).map(routerPortRef),
       routerRef(router),
-    ]);
-    return rows.map((row) => ({ zone: end.zone, row }));
-  });
+    ].map((row) => ({ zone, row })),
+  );
 }
 
 function createRef(table: string, uuid: string, name: string): RowRef {

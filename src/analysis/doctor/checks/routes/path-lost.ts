@@ -7,11 +7,11 @@ import type { Finding } from "#analysis/fixes/finding";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import type { StoppedPaths } from "#analysis/reachability/baseline";
 import { describeCause } from "#analysis/reachability/descriptions";
-import { listEndRouters } from "#analysis/reachability/lost-paths";
+import { listPathRouters } from "#analysis/reachability/lost-paths";
 import type { PathCause } from "#analysis/reachability/paths";
-import { isFaultCause, splitByRouter } from "#analysis/reachability/paths";
+import { isFaultCause, listEndZones, splitByRouter } from "#analysis/reachability/paths";
 import { getFaultId } from "#core/model/faults";
-import type { DecidingRow, RowRef } from "#core/model/index";
+import type { DecidingRow } from "#core/model/index";
 import { groupByKeys, routerRef, toRowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -52,7 +52,7 @@ export function findLosses(
           findRemovedRow(deployment, paths) ??
           (baseline && listChangedRows([baseline, deployment], paths, cause)[0]);
         const { zone, row }: { zone: string | null; row?: DecidingRow } = changed ?? cause;
-        const ends = [paths.sources[0], paths.destinations[0]].map((end) => end?.zone ?? "").sort();
+        const ends = listEndZones(paths).sort();
         const subject =
           changed?.key ??
           (row ? getRowKey(deployment, zone, row) : [...ends, ...paths.transits, cause.cause]);
@@ -85,7 +85,7 @@ function toFinding(deployment: DeploymentState, first: Loss, others: readonly Lo
     ...(subject.row ? [toRowRef(subject.row)] : []),
     ...ports.map(({ row }) => row),
     // The routers attribute the loss to their tenants, even if the changed row no longer exists.
-    ...sets.flatMap((set) => listRouters(deployment, set)),
+    ...sets.flatMap((set) => listPathRouters(deployment, set)).map(({ router }) => routerRef(router)),
   ];
   return {
     zone,
@@ -100,11 +100,4 @@ function toFinding(deployment: DeploymentState, first: Loss, others: readonly Lo
       ...(subject.row ? [showRowFix(subject.zone, subject.row)] : []),
     ],
   };
-}
-
-function listRouters({ loadedZones }: DeploymentState, { sources, destinations }: StoppedPaths): RowRef[] {
-  return [...sources.slice(0, 1), ...destinations.slice(0, 1)].flatMap((end) => {
-    const view = loadedZones.get(end.zone)?.view;
-    return view === undefined || end.router === null ? [] : listEndRouters(view, end).map(routerRef);
-  });
 }

@@ -3,6 +3,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { explainRouteFix, setOptionFix } from "#analysis/fixes/fixes";
 import { analyzeReachability } from "#analysis/reachability/index";
 import type { PathGroup } from "#analysis/reachability/paths";
+import { listEndZones } from "#analysis/reachability/paths";
 import { sortPathSets } from "#analysis/reachability/summary";
 import { lacksRoute, mayWork } from "#analysis/reachability/total-loss";
 import { createFaultId, isFaultOfKind } from "#core/model/faults";
@@ -52,8 +53,8 @@ export const zoneCutOff = defineCheck({
         ({ zone: owner, routerPort }) => isLoaded(owner) && routerPort && hasNatOrVip(owner.view, routerPort),
       );
     if (isTranslated) return;
-    const paths = analyzeReachability(deployment).groups.filter(({ sources, destinations }) =>
-      [sources[0]?.zone, destinations[0]?.zone].includes(name),
+    const paths = analyzeReachability(deployment).groups.filter((group) =>
+      listEndZones(group).includes(name),
     );
     // A broken path has a finding of its own.
     const unrouted = sortPathSets(paths.filter((group) => lacksRoute(group, "not-connected")));
