@@ -7,9 +7,9 @@ import { listEndZones } from "#analysis/reachability/paths";
 import { sortPathSets } from "#analysis/reachability/summary";
 import { lacksRoute, mayWork } from "#analysis/reachability/total-loss";
 import { createFaultId, isFaultOfKind } from "#core/model/faults";
+import { listNatPorts } from "#core/model/gateway-ports";
 import type { ZoneView } from "#core/model/index";
 import {
-  hasGatewayChassis,
   isDrained,
   isLearnedRoute,
   listLoadBalancers,
@@ -92,11 +92,11 @@ function isLost(group: PathGroup): boolean {
 function hasNatOrVip(view: ZoneView, port: LogicalRouterPort): boolean {
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   if (router === undefined) return false;
+  const ports = listRouterPorts(view, router);
   const rules = view.nb.NAT.follow(router.nat);
-  const hasUplink = listRouterPorts(view, router).some((other) => other !== port && hasGatewayChassis(other));
-  if (rules.some((rule) => !hasUplink || rule.gateway_port === port._uuid)) return true;
-  const vips = listLoadBalancers(view, router).flatMap(listVipPrefixes);
-  return [...rules.map((rule) => rule.external_ip), ...vips]
+  if (rules.some((rule) => listNatPorts(router, ports, rule).includes(port))) return true;
+  return listLoadBalancers(view, router)
+    .flatMap(listVipPrefixes)
     .flatMap((text) => parsePrefix(text) ?? [])
     .some((address) => isOnPortNetwork(port, address));
 }
