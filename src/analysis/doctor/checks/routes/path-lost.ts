@@ -1,8 +1,12 @@
 import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
+import type { ChangedRow } from "#analysis/doctor/framework/changed-rows";
+import {
+  findRemovedRow,
+  listAttachmentPorts,
+  listChangedRows,
+} from "#analysis/doctor/framework/changed-rows";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getRowKey } from "#analysis/doctor/framework/row-keys";
-import type { ChangedRow } from "#analysis/doctor/shared/changed-rows";
-import { findRemovedRow, listAttachmentPorts, listChangedRows } from "#analysis/doctor/shared/changed-rows";
 import type { Finding } from "#analysis/fixes/finding";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import type { StoppedPaths } from "#analysis/reachability/baseline";

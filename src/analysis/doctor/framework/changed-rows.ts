@@ -1,7 +1,6 @@
 /** Finds the rows whose change can explain a lost path. */
 
 import { isDeepStrictEqual } from "node:util";
-import { getRowKey } from "#analysis/doctor/framework/row-keys";
 import type { StoppedPaths } from "#analysis/reachability/baseline";
 import { findPort, listPathRouters } from "#analysis/reachability/lost-paths";
 import type { PathCause } from "#analysis/reachability/paths";
@@ -16,6 +15,7 @@ import {
 import { parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
+import { getRowKey } from "./row-keys.ts";
 
 /** A row that has changed since some paths worked. */
 export interface ChangedRow {
