@@ -61,10 +61,19 @@ export function assessPaths(
   const stopsByDetection = groupByKeys(stops, ({ detection }) => [detection]);
   const isTotalLoss = createTotalLossTest(stops.length === 0 ? [] : groups);
   const pathsByProblem = new Map<string, PathGroup[]>();
+  // The cause of another error is shown in its place, so it must not become a note.
+  const errorCauses = new Set(
+    found
+      .filter(
+        ({ problem }) => problem.severity === "error" && getCheck(problem.code).confirmedBy === undefined,
+      )
+      .flatMap(({ problem }) => problem.causedBy ?? []),
+  );
   const detections = [...detectionById.values()].map((detection) => {
     const own = stopsByDetection.get(detection) ?? [];
     if (own[0] === undefined)
-      return isUnconfirmed(deployment, getCheck(detection.problem.code), detection)
+      return !detection.faults.some((id) => errorCauses.has(id)) &&
+        isUnconfirmed(deployment, getCheck(detection.problem.code), detection)
         ? { ...detection, isUnconfirmed: true as const }
         : detection;
     const sets = [...new Set(own.map(({ group }) => group))];

@@ -152,7 +152,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw2")
         .drop("ic.sb", "Encap", "gw2")
         .set("az2.sb", "Chassis", "gw2", { other_config: { "is-interconn": undefined } }),
-    findings: ["IC0101 info", "IC0405 error", "IC0702 warning"],
+    findings: ["IC0101 error", "IC0405 error", "IC0702 warning"],
     fix: ["az1: ovn-sbctl --if-exists chassis-del gw2 ?"],
     // The gateway exists but is not registered, so the tunnel still works.
     nearMiss: (fixture) => fixture.drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),

@@ -71,7 +71,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } }),
-    findings: ["IC0101 info", "IC0405 error", "IC0702 warning"],
+    findings: ["IC0101 error", "IC0405 error", "IC0702 warning"],
     fix: ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
     // The chassis is a gateway but is not registered yet.
     nearMiss: (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
@@ -155,7 +155,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
-    findings: ["IC0107 info", "IC0206 warning", "IC0701 error", "IC0703 error"],
+    findings: ["IC0107 error", "IC0206 warning", "IC0701 error", "IC0703 error"],
     fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic ?"],
     nearMiss: noChange,
   },

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import { getCheck } from "#analysis/doctor/index";
+import { zoneCutOff } from "#analysis/doctor/registry";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
@@ -36,7 +37,9 @@ test.each(EDIT_CASES)(
     const refused = errors.filter(({ code }) => code !== undefined).map(({ waiver }) => waiver);
     const missed = problems.filter(({ id, code, severity, paths }) => {
       const { validation, group, excuse } = getCheck(code);
-      const isSimulated = (validation !== "skip" && group !== "servers") || paths !== undefined;
+      // The paths of a zone that is cut off are not connected, as they are while a deployment is built.
+      const breaksPaths = paths !== undefined && code !== zoneCutOff.code;
+      const isSimulated = (validation !== "skip" && group !== "servers") || breaksPaths;
       const isExcused = excuse !== undefined && warnings.some((warning) => warning.code === code);
       return severity === "error" && isSimulated && !isExcused && !refused.includes(id);
     });
