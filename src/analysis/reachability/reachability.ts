@@ -1,5 +1,6 @@
 /** Computes which networks can reach each other across zones, and how two states differ. */
 
+import { joinKey } from "#core/model/index";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/routing-domains";
@@ -253,14 +254,25 @@ function comparePaths({
 function compareProbe(old: ProbeResult, now: ProbeResult): ReachabilityEffect | null {
   const removed = subtractCrossings(old.crossings, now.crossings).length > 0;
   const added = subtractCrossings(now.crossings, old.crossings).length > 0;
-  if (old.works && hasCertainFailure(now) && (!hasCertainFailure(old) || (removed && !isUnknown(now))))
-    return "lost";
+  const failsMore = () => !hasCertainFailure(old) || (hasExtraBranch(old, now) && !isUnknown(now));
+  if (old.works && hasCertainFailure(now) && failsMore()) return "lost";
   if (isUnknown(old) || isUnknown(now)) return "unknown";
-  if (now.works && (!old.works || (hasCertainFailure(old) && (added || !hasCertainFailure(now)))))
+  if (
+    now.works &&
+    (!old.works || (hasCertainFailure(old) && (hasExtraBranch(now, old) || !hasCertainFailure(now))))
+  )
     return "gained";
   // Other routes can move a flow to a branch that has been failing all along.
   if (old.routes !== undefined && now.routes !== undefined && old.routes !== now.routes) return "unknown";
   return added ? "moved" : removed ? "redundancy-lost" : null;
+}
+
+/** Checks whether a result has a working crossing that another lacks, and that has not only moved to another gateway. */
+function hasExtraBranch(result: ProbeResult, other: ProbeResult): boolean {
+  const getPortsKey = ({ transit, from, to }: PathCrossing) =>
+    joinKey(transit, from.zone, from.port, to.zone, to.port);
+  const moved = new Set(subtractCrossings(other.crossings, result.crossings).map(getPortsKey));
+  return subtractCrossings(result.crossings, other.crossings).some((one) => !moved.has(getPortsKey(one)));
 }
 
 /** Checks whether any branch of a probe has an unknown result. */

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { compareReachability, predictReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
+import { addChassis, assign, bind, publish } from "#test/unit/deployment/gateway-mutations";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { addAcl, addPolicy, addRoutedNetworks, formatPaths, setRoutes } from "./fixtures.ts";
@@ -92,6 +93,21 @@ test("replacing ECMP routes of which one fails may move flows to it, so the effe
   expect(compare(createDeployment("10.0.2.0/24"), createDeployment("10.0.0.0/8"))).toContain(
     "10.0.1.0/24 > 10.0.2.0/24 unknown: partly-broken to partly-broken",
   );
+});
+
+test("a partly broken path whose port moves to another gateway is not lost", () => {
+  const createDeployment = () =>
+    setRoutes(
+      createDeploymentWithVms(),
+      "drop",
+      { ip_prefix: "10.0.2.0/24", nexthop: "169.254.100.2" },
+      { ip_prefix: "10.0.2.0/24", nexthop: "169.254.100.77" },
+    );
+  const moved = createDeployment()
+    .drop("az1.nb", "Gateway_Chassis", "lr1-gw")
+    .set("az2.sb", "Port_Binding", "ts1-az1", { chassis: "gw3" });
+  for (const mutate of [addChassis("gw3", "registered"), assign("gw3"), bind("gw3"), publish]) mutate(moved);
+  expect(compare(createDeployment(), moved)).toEqual(both("moved: partly-broken to partly-broken"));
 });
 
 test("a plan lists an unknown path if its next hop changes, and omits it otherwise", () => {
