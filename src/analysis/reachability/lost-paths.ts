@@ -4,18 +4,28 @@
  */
 
 import type { RowRef, ZoneView } from "#core/model/index";
-import { isDrained, joinKey, memoizeByIdentity, routerPortRef, switchPortRef } from "#core/model/index";
+import {
+  isDrained,
+  isLearnedRoute,
+  joinKey,
+  memoizeByIdentity,
+  routerPortRef,
+  STATIC_ROUTES_BY_NETWORK,
+  switchPortRef,
+} from "#core/model/index";
 import { findPeerRouterPort } from "#core/model/switch-ports";
+import { parseNetwork } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import { listPeerNetworks } from "#deployment/peer-networks";
 import { listRoutingDomains } from "#deployment/routing-domains";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import { listVmAddresses } from "./hosts.ts";
 import { groupServiceAddresses } from "./networks.ts";
 import type { PathCrossing, PathNetwork, PathSet } from "./paths.ts";
 import { countPaths, listEnds } from "./paths.ts";
+import { hasHostsWithoutGateway } from "./stranded-hosts.ts";
 
 /** The ports that connect a zone to a transit switch or transit router. */
 export interface UsedAttachment {
@@ -103,7 +113,8 @@ function assessEnd(
     return getPeerNetworks(deployment).has(joinKey(zone.name, network.prefix)) ? "present" : "unknown";
   if (!isLoaded(zone)) return "unknown";
   const { view } = zone;
-  if (isDrained(view) || !hasNetwork(view, network)) return "removed";
+  if (isDrained(view)) return "removed";
+  if (!hasNetwork(view, network) && !isStranded(deployment, view, network)) return "removed";
   const own = attachments.filter((one) => one.zone === zone.name);
   if (own.length === 0) return "present";
   const exists = ({ name }: RowRef) => findPort(view, name) !== undefined;
@@ -134,6 +145,23 @@ function hasNetwork(view: ZoneView, network: PathNetwork): boolean {
       getEdgeNetworks(view, router).has(network.prefix) ||
       groupServiceAddresses({ view, router }).has(network.prefix),
   );
+}
+
+/** Checks whether a network that its router no longer leads to has kept its VMs or its static route. */
+function isStranded(deployment: DeploymentState, view: ZoneView, network: PathNetwork): boolean {
+  const prefix = parseNetwork(network.prefix);
+  if (prefix === null || network.switch !== undefined) return false;
+  // A default route contains the VMs of all networks.
+  if (prefix.length > 0 && hasHostsWithoutGateway(view, prefix)) return true;
+  const hasRoute = listEndRouters(view, network)
+    .flatMap((router) => STATIC_ROUTES_BY_NETWORK.find(view, router, network.prefix))
+    .some((route) => !isLearnedRoute(route));
+  // The route also remains if the network has moved to another router.
+  const isInZone = (zone: ZoneState) =>
+    isLoaded(zone)
+      ? hasNetwork(zone.view, { ...network, router: null })
+      : getPeerNetworks(deployment).has(joinKey(zone.name, network.prefix));
+  return hasRoute && ![...deployment.zones.values()].some(isInZone);
 }
 
 /** Lists the known routers at both ends of a set of paths. */

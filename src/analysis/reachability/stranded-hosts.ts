@@ -1,11 +1,12 @@
-/** Distinguishes a router port that has never had a switch from a port that has lost the link to its switch. */
+/** Finds the VMs that have lost their router, which distinguish a damaged network from an unused or removed one. */
 
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/next-hops";
 import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
-import { parseAddress } from "#core/net/prefix";
-import type { LogicalRouterPort } from "#core/schema/nb";
+import type { Address, Prefix } from "#core/net/prefix";
+import { parseAddress, prefixContains } from "#core/net/prefix";
+import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 
 /** Checks whether a switch that is connected to no router has a VM on one of a router port's networks. */
 export function hasStrandedHosts(view: ZoneView, port: LogicalRouterPort): boolean {
@@ -16,6 +17,29 @@ const listUnroutedAddresses = memoizePerPass((view: ZoneView) =>
   [...view.nb.Logical_Switch]
     .map((ls) => listSwitchPorts(view, ls))
     .filter((ports) => ports.every((port) => findPeerRouterPort(view, port) === undefined))
-    .flatMap((ports) => ports.filter(({ type }) => type === "").flatMap(listPortAddresses))
-    .flatMap((text) => parseAddress(text) ?? []),
+    .flatMap(listHostAddresses),
 );
+
+/**
+ * Checks whether a VM in a network lacks a gateway, although its switch has a port for a router. A switch without such
+ * a port is isolated on purpose, and can belong to another tenant with the same prefix.
+ */
+export function hasHostsWithoutGateway(view: ZoneView, network: Prefix): boolean {
+  return listAddressesWithoutGateway(view).some((address) => prefixContains(network, address));
+}
+
+const listAddressesWithoutGateway = memoizePerPass((view: ZoneView) =>
+  [...view.nb.Logical_Switch].flatMap((ls) => {
+    const ports = listSwitchPorts(view, ls);
+    if (!ports.some(({ type }) => type === "router")) return [];
+    const gateways = ports.flatMap((port) => findPeerRouterPort(view, port) ?? []);
+    return listHostAddresses(ports).filter((host) => !gateways.some((port) => isOnPortNetwork(port, host)));
+  }),
+);
+
+function listHostAddresses(ports: readonly LogicalSwitchPort[]): Address[] {
+  return ports
+    .filter(({ type }) => type === "")
+    .flatMap(listPortAddresses)
+    .flatMap((text) => parseAddress(text) ?? []);
+}

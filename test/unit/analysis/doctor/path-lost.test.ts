@@ -68,8 +68,54 @@ test("a path that was already blocked in the baseline is not lost", () => {
 });
 
 test("a removed network is not a loss", () => {
-  const before = addRoutedNetworks(createDeploymentWithVms(), ["172.16.1.0/24"]);
-  expect(findLosses(createDeploymentWithVms(), before)).toMatchObject(NO_LOSS);
+  expect(findLosses(createDeploymentWithVms(), withRoutedNetwork())).toMatchObject(NO_LOSS);
+});
+
+const withRoutedNetwork = () => addRoutedNetworks(createDeploymentWithVms(), ["172.16.1.0/24"]);
+const setNexthop = (nexthop: string) =>
+  withRoutedNetwork().set("az2.nb", "Logical_Router_Static_Route", "172.16.1.0/24", { nexthop });
+
+test.each(["169.254.100.77", "192.0.2.1"])(
+  "a route whose next hop becomes %s loses its network",
+  (nexthop) => {
+    expect(findLosses(setNexthop(nexthop), withRoutedNetwork()).problems).toMatchObject([
+      { zone: "az2", text: expect.stringMatching(/Static_Route 172.16.1.0\/24.* was changed/) },
+    ]);
+  },
+);
+
+test("a route that follows its network to another zone is not a loss", () => {
+  const moved = setRoutes(setNexthop("169.254.100.1"), "keep", {
+    ip_prefix: "172.16.1.0/24",
+    nexthop: "10.0.1.10",
+  }).drop("az1.nb", "Logical_Router_Static_Route", "172.16.1.0/24");
+  expect(findLosses(moved, withRoutedNetwork())).toMatchObject(NO_LOSS);
+});
+
+const readdress = () =>
+  createDeploymentWithVms().set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.77.1/24"] });
+const withoutGateway = () =>
+  createDeploymentWithVms()
+    .drop("az2.nb", "Logical_Router_Port", "lr2-ls1")
+    .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1"] });
+
+test.each([
+  ["changed", readdress()],
+  ["removed", withoutGateway()],
+])("a router port that was %s while its VMs remain is a loss", (change, now) => {
+  expect(findLosses(now).problems).toMatchObject([
+    { zone: "az2", text: `2 paths lost since the baseline: Logical_Router_Port lr2-ls1 was ${change}` },
+  ]);
+});
+
+test("a network that was renumbered with its VMs, or that has lost both ports to its router, is not a loss", () => {
+  const renumbered = readdress().set("az2.nb", "Logical_Switch_Port", "vm2", {
+    addresses: ["aa:aa:aa:aa:02:10 10.0.77.10"],
+  });
+  const isolated = withoutGateway()
+    .drop("az2.nb", "Logical_Switch_Port", "ls2-lr2")
+    .set("az2.nb", "Logical_Switch", "ls2", { ports: ["vm2"] });
+  for (const now of [renumbered, isolated]) expect(findLosses(now)).toMatchObject(NO_LOSS);
 });
 
 test("an attachment that has lost both of its ports is not a loss", () => {
