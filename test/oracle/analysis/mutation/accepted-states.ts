@@ -28,8 +28,19 @@ export const VALID_CONFIGURATIONS: Readonly<Record<string, readonly string[]>> =
     "nb.NAT.match",
     "nb.Load_Balancer.protocol",
   ],
+  "a router port does not need a switch, and no VM remains that could use it": ["nb.Logical_Switch"],
   "zones do not have to be connected, and no row shows that they were": ["icNb.Transit_Switch"],
 };
+
+/**
+ * The settings that stop the exchange of routes. The remaining rows are valid only if both zones of a lost flow still
+ * have a working flow, because static routes, policies and stretched switches can connect zones without an exchange.
+ */
+export const ROUTE_EXCHANGE_SETTINGS: readonly string[] = [
+  "nb.NB_Global.options:ic-route-adv",
+  "nb.NB_Global.options:ic-route-learn",
+  "incident.overwritten-route-options",
+];
 
 /** The names of the checks that may lower the state although no packet is lost, by reason. */
 export const DEFECTS_WITHOUT_LOSS: Readonly<Record<string, readonly string[]>> = {
@@ -37,6 +48,9 @@ export const DEFECTS_WITHOUT_LOSS: Readonly<Record<string, readonly string[]>> =
     "gateway-chassis-unusable",
     "port-on-remote-chassis",
     "zone-without-port",
+  ],
+  "a declared port without a chassis can carry no traffic, even if its paths have never worked": [
+    "transit-router-port-unbound",
   ],
   "a duplicate address works only until a neighbor learns the other port": ["duplicate-transit-address"],
 };

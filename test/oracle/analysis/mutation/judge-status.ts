@@ -1,18 +1,20 @@
 /** Compares the state and the exit status of `status` with the packets, with and without a baseline. */
-import type { DoctorProblem, DoctorReport } from "#analysis/doctor/index";
+import type { DoctorProblem } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, getProblemState, groupByCause, runChecks } from "#analysis/doctor/index";
+import type { BaselineOptions } from "#analysis/doctor/run-checks";
+import { inspectDeployment } from "#analysis/doctor/run-checks";
 import type { HealthState } from "#analysis/status/status";
 import { deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
 import { decideExitStatus, EXIT_STATUS } from "#commands/shared/output";
 import { memoizeByIdentity } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { DEFECTS_WITHOUT_LOSS, VALID_CONFIGURATIONS } from "./accepted-states.ts";
-import { describeVerdicts, findUnnamedFlows, isBlocked } from "./judge.ts";
+import { DEFECTS_WITHOUT_LOSS, ROUTE_EXCHANGE_SETTINGS, VALID_CONFIGURATIONS } from "./accepted-states.ts";
+import { describeVerdicts, findUnnamedFlows, hasAffectedPath, isBlocked } from "./judge.ts";
 import type { LimitName } from "./limits.ts";
-import type { WorkingFlow } from "./mutation-testbed.ts";
+import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 import type { MutationRecording } from "./record-mutation.ts";
-import { hasRemovedEnd } from "./removed-networks.ts";
+import { hasRemovedEnd, hasUndeclaredEnd } from "./removed-networks.ts";
 
 export const STATUS_MISSES = {
   "loss-accepted": "a path is lost, but the status with a baseline is healthy or has no error",
@@ -65,8 +67,8 @@ export function judgeStatus(
 ): StatusJudgement {
   const { before, after } = recording;
   const runs = {
-    withBaseline: runStatus(before, after, runChecks(after, DOCTOR_CHECKS, { baseline: before })),
-    withoutBaseline: runStatus(before, after, runChecks(after, DOCTOR_CHECKS)),
+    withBaseline: runStatus(recording, lost, { baseline: before }),
+    withoutBaseline: runStatus(recording, lost, {}),
   };
   const [withBaseline, withoutBaseline] = [omitFaults(runs.withBaseline), omitFaults(runs.withoutBaseline)];
   const states = { withBaseline, withoutBaseline };
@@ -78,9 +80,10 @@ export function judgeStatus(
 
 function judgeOutage(
   { withBaseline, withoutBaseline }: Runs,
-  { setting, before, after }: MutationRecording,
+  recording: MutationRecording,
   lost: readonly WorkingFlow[],
 ): RuleResult {
+  const { before, after } = recording;
   const describe = (run: StatusRun, flows: readonly WorkingFlow[]) =>
     [
       formatRun(run),
@@ -88,14 +91,26 @@ function judgeOutage(
     ].join("; ");
   const misses: StatusJudgement["misses"][number][] = [];
   // A path that cannot be evaluated must only lower the state.
-  const isCertain = findUnnamedFlows(before, after, lost).unknown.length < lost.length;
+  const { unknown } = findUnnamedFlows(before, after, lost);
+  const isCertain = unknown.length < lost.length;
   if (withBaseline.state === "healthy" || (isCertain && withBaseline.exitStatus !== EXIT_STATUS.findings))
     misses.push({ name: "loss-accepted", detail: describe(withBaseline, lost) });
-  const unblocked = lost.filter((flow) => !isBlocked(after, flow));
+  // The databases do not show the fault of an unknown path. The limit `unknown-flows` counts these flows.
+  const unblocked = lost.filter((flow) => !isBlocked(after, flow) && !unknown.includes(flow));
   if (withoutBaseline.state !== "healthy" || unblocked.length === 0) return { misses, accepted: [] };
-  if (VALID_SETTINGS.has(setting)) return { misses, accepted: ["valid-configuration"] };
-  misses.push({ name: "outage-healthy", detail: describe(withoutBaseline, unblocked) });
+  const invalid = unblocked.filter((flow) => !isValidWithout(recording, flow));
+  if (invalid.length === 0) return { misses, accepted: ["valid-configuration"] };
+  misses.push({ name: "outage-healthy", detail: describe(withoutBaseline, invalid) });
   return { misses, accepted: [] };
+}
+
+/** Checks whether the remaining rows are a valid configuration, in which a lost flow is not meant to work. */
+function isValidWithout({ setting, before, after, working }: MutationRecording, flow: WorkingFlow): boolean {
+  // A router does not have to serve each address of a VM.
+  if (VALID_SETTINGS.has(setting) || hasUndeclaredEnd(before, after, flow)) return true;
+  const isConnected = ({ zone }: FlowEnd) =>
+    working.some(({ client, server }) => client.zone === zone || server.zone === zone);
+  return ROUTE_EXCHANGE_SETTINGS.includes(setting) && isConnected(flow.client) && isConnected(flow.server);
 }
 
 function judgeNoOutage({ withBaseline, withoutBaseline }: Runs, breaksUnusedPaths: boolean): RuleResult {
@@ -127,8 +142,19 @@ const listOldProblems = memoizeByIdentity(
  * Summarizes a report as `status` does. The random rules of a deployment have faults of their own, which would make
  * every outage look reported. These findings are muted, unless the mutation makes them worse.
  */
-function runStatus(before: DeploymentState, after: DeploymentState, report: DoctorReport): DiagnosedRun {
-  const problems = report.problems.filter((one) => isWorse(one, listOldProblems(before).get(one.id)));
+function runStatus(
+  { before, after }: MutationRecording,
+  lost: readonly WorkingFlow[],
+  options: BaselineOptions,
+): DiagnosedRun {
+  const { report, pathsByProblem } = inspectDeployment(after, DOCTOR_CHECKS, options);
+  const problems = report.problems.filter((one) => {
+    const broken = pathsByProblem.get(one.id);
+    if (broken !== undefined && hasAffectedPath(before, broken, lost)) return true;
+    // A warning counts only with its paths. A renamed row changes its ID, and a path can change its cause.
+    if (broken !== undefined && one.severity !== "error") return false;
+    return isWorse(one, listOldProblems(before).get(one.id));
+  });
   const { state } = summarizeStatus(deriveStatus(after, { ...report, problems }));
   const isIncomplete = report.skipped.some(({ failed }) => failed);
   const severities = problems.map(({ severity }) => severity);
@@ -140,7 +166,7 @@ function runStatus(before: DeploymentState, after: DeploymentState, report: Doct
 }
 
 function isWorse(problem: DoctorProblem, old: DoctorProblem | undefined): boolean {
-  if (old === undefined || (problem.paths?.count ?? 0) > (old.paths?.count ?? 0)) return true;
+  if (old === undefined) return true;
   return getProblemState(problem) !== getProblemState(old) && getProblemState(old) !== "failed";
 }
 

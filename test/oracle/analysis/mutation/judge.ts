@@ -53,18 +53,27 @@ export function isReportedByStatus(
   lost: readonly WorkingFlow[],
 ): boolean {
   const { report, pathsByProblem } = inspectDeployment(after, DOCTOR_CHECKS, {});
-  const old = new Set(listBrokenPaths(before).map(formatPath));
-  const isNew = ({ sources, destinations }: PathSet) =>
-    sources.some((source) =>
-      destinations.some((destination) => !old.has(formatPath({ source, destination }))),
-    );
   const broken = report.problems.flatMap(({ id }) => pathsByProblem.get(id) ?? []);
-  if (broken.some((set) => isNew(set) || lost.some((flow) => hasFlow(set, flow))))
+  if (hasAffectedPath(before, broken, lost))
     return listStates(deriveStatus(after, report)).some(
       (state) => state === "failed" || state === "degraded",
     );
   const oldErrors = listErrors(before);
   return listErrors(after).some((error) => !oldErrors.includes(error));
+}
+
+/** Checks whether any of some broken paths was not broken before a mutation, or contains a lost flow. */
+export function hasAffectedPath(
+  before: DeploymentState,
+  broken: readonly PathSet[],
+  lost: readonly WorkingFlow[],
+): boolean {
+  const old = new Set(listBrokenPaths(before).map(formatPath));
+  const isNew = ({ sources, destinations }: PathSet) =>
+    sources.some((source) =>
+      destinations.some((destination) => !old.has(formatPath({ source, destination }))),
+    );
+  return broken.some((set) => isNew(set) || lost.some((flow) => hasFlow(set, flow)));
 }
 
 /** Lists the states of all parts. The testbed is not probed, so a zone's unknown state would hide a degraded stage. */

@@ -8,8 +8,21 @@ import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 
 /** Checks whether the zone at either end of a flow is drained, or no longer has the network, NAT address or VIP. */
 export function hasRemovedEnd(before: DeploymentState, after: DeploymentState, flow: WorkingFlow): boolean {
+  return [flow.client, flow.server].some((end) => {
+    const [old, current] = [findView(before, end), findView(after, end)];
+    if (current.nb.NB_Global.first()?.options.get("ovn-ic-drained") === "true") return true;
+    return end.addresses.some((address) => isUndeclared(old, current, address) && !hasVm(current, address));
+  });
+}
+
+/** Checks whether the routers no longer have the network at either end of a flow, even if its VMs remain. */
+export function hasUndeclaredEnd(
+  before: DeploymentState,
+  after: DeploymentState,
+  flow: WorkingFlow,
+): boolean {
   return [flow.client, flow.server].some((end) =>
-    isRemoved(findView(before, end), findView(after, end), end),
+    end.addresses.some((address) => isUndeclared(findView(before, end), findView(after, end), address)),
   );
 }
 
@@ -19,23 +32,32 @@ function findView({ loadedZones }: DeploymentState, { zone }: FlowEnd): ZoneView
   return found.view;
 }
 
-function isRemoved(before: ZoneView, after: ZoneView, { addresses }: FlowEnd): boolean {
-  if (after.nb.NB_Global.first()?.options.get("ovn-ic-drained") === "true") return true;
-  return addresses.some((address) => {
-    const [old, current] = [listDeclarations(before, address), listDeclarations(after, address)];
-    const kind = old.findIndex((isDeclared) => isDeclared);
-    return kind >= 0 && !current[kind];
-  });
+/** Checks whether a VM has an address, on a switch that still has a port for a router. */
+function hasVm({ nb }: ZoneView, address: string): boolean {
+  return [...nb.Logical_Switch]
+    .map(({ ports }) => nb.Logical_Switch_Port.follow(ports))
+    .filter((ports) => ports.some(({ type }) => type === "router"))
+    .flat()
+    .some(({ type, addresses }) => type === "" && addresses.some((one) => one.split(" ").includes(address)));
+}
+
+function isUndeclared(before: ZoneView, after: ZoneView, address: string): boolean {
+  const [old, current] = [listDeclarations(before, address), listDeclarations(after, address)];
+  const kind = old.findIndex((lengths) => lengths.length > 0);
+  if (kind < 0) return false;
+  // A shorter prefix that was already there, such as a summary route, is another network.
+  const [longest, ...shorter] = old[kind] ?? [];
+  return (current[kind] ?? []).every((length) => length !== longest && shorter.includes(length));
 }
 
 /**
- * Returns whether a zone has an address as a NAT address or VIP, on a connected network, and behind a route. The first
- * of these that applies defines the network of the address.
+ * Returns the lengths, longest first, of a zone's prefixes that contain an address: as a NAT address or VIP, as a
+ * connected network, and as a route. The first of these lists that is not empty defines the network of the address.
  */
-function listDeclarations({ nb, sb }: ZoneView, text: string): boolean[] {
+function listDeclarations({ nb, sb }: ZoneView, text: string): number[][] {
   const address = parseAddress(text);
-  const contains = (prefix: Prefix | null) =>
-    address !== null && prefix !== null && prefix.length > 0 && prefixContains(prefix, address);
+  const contains = (prefix: Prefix) =>
+    address !== null && prefix.length > 0 && prefixContains(prefix, address);
   const attached = new Set(
     [...nb.Logical_Router, ...nb.Logical_Switch].flatMap(({ load_balancer, load_balancer_group }) => [
       ...load_balancer,
@@ -57,7 +79,13 @@ function listDeclarations({ nb, sb }: ZoneView, text: string): boolean[] {
     ),
     ...sb.Learned_Route,
   ].map(({ ip_prefix }) => ip_prefix);
-  return [services, networks, routes].map((prefixes) => prefixes.some((one) => contains(parsePrefix(one))));
+  return [services, networks, routes].map((prefixes) =>
+    prefixes
+      .flatMap((one) => parsePrefix(one) ?? [])
+      .filter(contains)
+      .map(({ length }) => length)
+      .sort((a, b) => b - a),
+  );
 }
 
 function omitPort(vip: string): string {
