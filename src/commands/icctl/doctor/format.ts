@@ -281,6 +281,7 @@ function formatMute({ mute, problems }: MuteState): string {
   const suggest = (verb: string) => shellQuote(suggestArgv("doctor", verb, target));
   if (isObsoleteMute(mute))
     return `${name} is no longer muted, because the mute has an old format. Renew it with ${suggest("mute")}, or remove it with ${suggest("unmute")}`;
+  if (problems === 0 && code === pathLost.code) return `${name} is muted for --baseline and the monitor.`;
   if (problems === 0) return `${name} is muted but no longer occurs. Remove the mute: ${suggest("unmute")}`;
   return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
 }

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from "commander";
 import { pathLost } from "#analysis/doctor/checks/routes/path-lost";
-import type { DoctorCheck, DoctorProblem, Mute } from "#analysis/doctor/index";
+import type { DoctorCheck, DoctorProblem } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, findIdentityCode, runChecks, selectWithEffects } from "#analysis/doctor/index";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
@@ -32,7 +32,7 @@ export function muteCommands(): readonly Command[] {
       parseMuteTarget,
     )
     .option("--for <DURATION>", "Expire the mute after this time, e.g. 30m, 2h or 7d", parseDurationMs)
-    .addOption(baselineOption());
+    .addOption(baselineOption("Snapshot to compare with, to mute lost paths (IC0655)"));
   const unmute = new Command("unmute")
     .description("Show muted findings again")
     .argument("<CHECK[=ROW]>", "The same argument that was passed to `doctor mute`", parseMuteTarget)
@@ -63,8 +63,7 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
   if (ids.length === 0)
     throw new CommandError(`nothing to mute: no current finding matches ${formatMuteTarget({ check, row })}`);
   const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();
-  const mute: Mute = { code: check.code, row, until, ids };
-  writeMuteFile(file, [...others, mute]);
+  writeMuteFile(file, [...others, { code: check.code, row, until, ids }]);
   const end = until === null ? "" : ` until ${until}`;
   writeEscaped(1, `${check.code} ${check.name}: ${formatCountedNoun(ids.length, "problem")} muted${end}\n`);
   return EXIT_STATUS.ok;

@@ -58,6 +58,7 @@ test("a new filter is an error in every mode until it is muted", async () => {
   expect(await compare(`doctor mute ${id}`)).toMatchObject({ status: 0 });
   for (const line of ["status", "doctor --switch ts1"])
     expect.soft(await compare(line), line).toMatchObject({ status: 0 });
+  expect.soft((await run("doctor")).stdout).toContain(`${id} is muted for --baseline and the monitor.`);
 });
 
 test("a deleted switch port is one error for both routers, and a detached router is not a loss", async () => {

@@ -15,8 +15,8 @@ export interface ComparisonOptions extends DeploymentOptions {
   readonly baseline?: string;
 }
 
-export function baselineOption(): Option {
-  return new Option("--baseline <FILE>", "Report the paths that worked in this snapshot and are lost");
+export function baselineOption(help = "Report the paths that worked in this snapshot and are lost"): Option {
+  return new Option("--baseline <FILE>", help);
 }
 
 /** The first state, its baseline, and a function that reads the state again. */
