@@ -89,10 +89,12 @@ export function showChassisSettingsFix(zone: LoadedZone, name: string): Fix {
 }
 
 /** Builds a command that shows a row. */
-export function showRowFix(zone: string | null, { database, table, uuid, name }: RowRef): Fix {
+export function showRowFix(zone: string | null, row: RowRef): Fix {
+  const { database, table, uuid, name } = row;
   const program = { nb: "ovn-nbctl", sb: "ovn-sbctl", icNb: "ovn-ic-nbctl", icSb: "ovn-ic-sbctl" }[database];
   if (table === "NB_Global") return { zone, argv: [program, "list", table, "."] };
-  if (table === "Logical_Switch" || table === "Logical_Router")
+  // `show` prints the ports, but no options.
+  if ((table === "Logical_Switch" || table === "Logical_Router") && !("option" in row))
     return { zone, argv: [program, "show", uuid] };
   const hasUniqueName = table === "Logical_Switch_Port" || table === "Logical_Router_Port";
   const argv = [program, "list", table, hasUniqueName && isPlainName(name) ? name : uuid];

@@ -305,7 +305,7 @@ function describeRouterPort(
     name: routerPort.name,
     transit,
     active: gateways.active,
-    standby: listOtherGateways(gateways).map(({ chassis }) => chassis),
+    standby: listOtherGateways(omitBypassed(gateways)).map(({ chassis }) => chassis),
     ...(outage === null ? judgeFailover(state, gateways) : { state: "down", text: outage }),
   };
 }
