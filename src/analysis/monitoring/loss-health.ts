@@ -5,6 +5,7 @@ import type { Steps } from "#core/util/steps";
 import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findLosses, pathLost } from "../doctor/checks/routes/path-lost.ts";
+import { zoneCutOff } from "../doctor/checks/routes/zone-cut-off.ts";
 import { toProblem } from "../doctor/framework/problem.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import { isBroken, listEndZones } from "../reachability/paths.ts";
@@ -63,8 +64,10 @@ function listLossProblems(deployment: DeploymentState, lost: readonly LostPaths[
 export function listCutOffZones({ problems, paths }: HealthSummary): string[] {
   const zones = new Set(problems.flatMap((one) => (one.code === pathLost.code && one.paths?.zones) || []));
   if (zones.size === 0) return [];
-  for (const { severity, paths: broken } of problems)
-    if (severity === "error") for (const zone of broken?.zones ?? []) zones.delete(zone);
+  // The paths of a zone that is cut off are not connected, so they raise no alert about broken paths.
+  for (const { code, severity, paths: broken } of problems)
+    if (severity === "error" && code !== zoneCutOff.code)
+      for (const zone of broken?.zones ?? []) zones.delete(zone);
   for (const group of paths.flatMap(({ groups }) => groups))
     if (group.verdict === "unknown" || rateDelivery(group) > 0)
       for (const zone of listEndZones(group)) zones.delete(zone);

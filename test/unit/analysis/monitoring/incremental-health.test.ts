@@ -15,6 +15,7 @@ import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import { CASES } from "../doctor/cases/all.ts";
 import type { FixtureMutation } from "../doctor/cases/mutations.ts";
+import { forgetRoutes, setZoneOptions } from "../doctor/cases/mutations.ts";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames, releasePort } from "../doctor/tenant-fixture.ts";
@@ -284,6 +285,14 @@ test("the loss of all paths cuts off both zones, and a mute accepts it", () => {
   follower.mutes = [{ code: "IC0655", row: null, until: null, ids: health.problems.map(({ id }) => id) }];
   expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);
   expect(listCutOffZones(follower.report.health)).toEqual([]);
+});
+
+test("a zone that stops learning routes is cut off, although an error reports it", () => {
+  const follower = new Follower().change(new DeploymentState(buildTenantFixture(1).dumps));
+  const fixture = forgetRoutes(setZoneOptions({ "ic-route-learn": undefined })(buildTenantFixture(1)));
+  follower.advance(TIMEOUT_MS).change(new DeploymentState(fixture.dumps));
+  expect(follower.advance(TIMEOUT_MS).advance(TIMEOUT_MS).codes).toContain("IC0656 az1");
+  expect(listCutOffZones(follower.report.health)).toEqual(["az1", "az2"]);
 });
 
 test("a path that breaks keeps its own finding, with the time of the loss", () => {
