@@ -63,6 +63,8 @@ function listLossProblems(deployment: DeploymentState, lost: readonly LostPaths[
 /** Lists the zones that have lost all of their paths, unless the losses are muted or an error reports broken paths. */
 export function listCutOffZones({ problems, paths }: HealthSummary): string[] {
   const zones = new Set(problems.flatMap((one) => (one.code === pathLost.code && one.paths?.zones) || []));
+  // This finding needs no earlier state, so it also pages after a restart.
+  for (const { code, zone } of problems) if (code === zoneCutOff.code && zone !== null) zones.add(zone);
   if (zones.size === 0) return [];
   // The paths of a zone that is cut off are not connected, so they raise no alert about broken paths.
   for (const { code, severity, paths: broken } of problems)

@@ -293,6 +293,8 @@ test("a zone that stops learning routes is cut off, although an error reports it
   follower.advance(TIMEOUT_MS).change(new DeploymentState(fixture.dumps));
   expect(follower.advance(TIMEOUT_MS).advance(TIMEOUT_MS).codes).toContain("IC0656 az1");
   expect(listCutOffZones(follower.report.health)).toEqual(["az1", "az2"]);
+  const restarted = new Follower().change(new DeploymentState(fixture.dumps));
+  expect(listCutOffZones(restarted.advance(TIMEOUT_MS).advance(TIMEOUT_MS).report.health)).toEqual(["az1"]);
 });
 
 test("a path that breaks keeps its own finding, with the time of the loss", () => {
