@@ -33,7 +33,7 @@ export function listLostAttachments(deployment: DeploymentState, domain: Routing
   return [...new Map(all.map((one) => [one.networks ?? one.router, one])).values()];
 }
 
-/** Returns a fault if a zone has registered a declared port, and the port's chassis is no longer in any zone. */
+/** @internal Returns a fault if a zone has registered a declared port whose chassis is no longer in any zone. */
 export function findLostChassisFault(
   { ic, loadedZones }: DeploymentState,
   { name, kind, transit, zone, declaration }: ResolvedTransitPort,
