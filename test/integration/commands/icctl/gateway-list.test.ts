@@ -21,7 +21,7 @@ test("gateway list and status follow a port from unclaimed to redundant to drain
     );
   await nbctl(
     "az1",
-    ...joinCtlCommands("lrp-set-gateway-chassis lr1-ts1 gwa 20", "lrp-set-gateway-chassis lr1-ts1 gwb 10"),
+    ...joinCtlCommands("lrp-set-gateway-chassis lr1-ts1 gwa 5", "lrp-set-gateway-chassis lr1-ts1 gwb 10"),
   );
   await settled();
   expect(await list()).toMatchObject({
@@ -44,6 +44,11 @@ gwb in zone az1
   state    in service (ovn-controller not tested)
   active   lr1-ts1 on ts1: can fail over to gwa
 `);
+
+  await nbctl("az1", "lrp-set-gateway-chassis", "lr1-ts1", "gwa", "20");
+  expect(parseJsonOutput((await list("--json")).stdout)).toMatchObject({
+    ports: [{ name: "lr1-ts1", active: "gwb", standby: [], state: "no-failover" }],
+  });
 
   const records = ["gwa", "gwb"].map((name) => `options:${formatGatewayDrainOption(name)}=true`);
   await nbctl("az1", "set", "NB_Global", ".", ...records.slice(0, 1));

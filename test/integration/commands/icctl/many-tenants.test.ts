@@ -108,7 +108,7 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
     const sandbox = await getSandbox();
     await sandbox.run("ovn-nbctl", ["--wait=sb", "lsp-del", inAz2(7).switchPort], "az2");
     expect((await runShort("status")).text).toMatch(
-      /^1 of 44 transit switches has failed: ts-t42; 1 detached router has failed: az2\/vpc-t7\.\n/,
+      /^2 of 44 transit switches have failed: ts-t7, ts-t42; 1 detached router has failed: az2\/vpc-t7\.\n/,
     );
   });
 
@@ -121,7 +121,7 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
       (await sandbox.run("ovn-sbctl", ["find", "Chassis", `name=${name}`], "az2")).trim() === "";
     await waitUntil(() => isWithdrawn("az1-gw1"), "az2 has removed the gateway");
     const { text, status } = await runShort("status");
-    expect(text).toMatch(/^az1 has failed; 1 of 44 transit switches has failed: ts-t42\.\n/);
+    expect(text).toMatch(/^az1 has failed; 2 of 44 transit switches have failed: ts-t7, ts-t42\.\n/);
     expect(status).toBe(2);
     expect((await runShort("gateway list")).text).toMatch(/^Ports with a problem\n.*: DOWN/m);
     expect((await runShort("doctor")).text).toContain(

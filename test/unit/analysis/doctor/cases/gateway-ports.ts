@@ -60,7 +60,12 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
   {
     code: "IC0420",
     mutate: (fixture) =>
-      setZoneOptions({ "ovn-ic-drained-gateway-gw1": undefined })(drainWithPriority(5)(fixture)),
+      setZoneOptions({ "ovn-ic-drained-gateway-gw1": undefined })(drainWithPriority(5)(fixture)).set(
+        "az1.nb",
+        "Gateway_Chassis",
+        "second",
+        { priority: 200 },
+      ),
     findings: ["IC0420 warning"],
     fix: ["ic: ovn-icctl gateway list --probe"],
     // The drain has not moved the port yet.
