@@ -41,7 +41,7 @@ const NOT_APPLICABLE: readonly SilentCases[] = [
     reportedBy: "IC0651",
   },
   {
-    ids: ["IC0415#1", "IC0415#3"],
+    ids: ["IC0415#1", "IC0415#3", "IC0420#1"],
     platforms: ["incus"],
     reason: "northd ignores Gateway_Chassis rows on a port that has an HA chassis group",
   },
