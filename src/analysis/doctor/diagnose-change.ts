@@ -1,5 +1,6 @@
 /** Judges a change by the difference between the diagnoses of the states before and after it. */
 
+import { listNbWrites, setsOption } from "#analysis/fixes/nb-writes";
 import type { ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { getFaultId } from "#core/model/faults";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
@@ -219,8 +220,12 @@ function describeWithPaths({ text, paths }: DoctorProblem): string {
 /** Returns the fixes that set an option. The rows of other fixes may exist only in the simulation. */
 function listRepairHints({ paths, fix }: DoctorProblem): Hint[] {
   return fix
-    .filter(({ argv }) => paths !== undefined && argv.some((word) => word.startsWith("options:")))
-    .map(({ zone, argv }) => ({ text: `if you proceed, then repair the paths in ${zone}`, argv }));
+    .filter(({ argv }) => paths !== undefined && listNbWrites(argv).some(setsOption))
+    .map(({ zone, argv, placeholders }) => ({
+      text: `if you proceed, then repair the paths in ${zone}`,
+      argv,
+      ...(placeholders && { placeholders }),
+    }));
 }
 
 /** Omits the rows and the fix of a problem, because they can refer to rows that exist only in the simulation. */

@@ -15,7 +15,8 @@ import {
 } from "#core/schema/keys/index";
 import type { RouteRejection } from "#core/sync/reconcilers/index";
 import { getTagRules } from "#core/sync/reconcilers/index";
-import { quoteCtlValue, undrainFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
+import { undrainFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
+import { changeElement, formatNbctlArgv, setColumn, setKey } from "../fixes/nb-writes.ts";
 import { hasStaticTransitRoute } from "../routing/static-routing.ts";
 
 /** A change to one value in the zone's NB. */
@@ -233,9 +234,12 @@ function buildFixCommand(
 ): readonly string[] {
   const { table } = decision;
   const row = formatRecordArg(view, decision);
-  if (key !== null && value === null) return ["ovn-nbctl", "remove", table, row, column, key];
-  const name = key === null ? column : `${column}:${key}`;
-  return ["ovn-nbctl", "set", table, row, `${name}=${quoteCtlValue(value ?? "")}`];
+  if (key === null) return formatNbctlArgv([setColumn(table, row, column, value ?? "")]);
+  return formatNbctlArgv([
+    value === null
+      ? changeElement("remove", table, row, column, key)
+      : setKey(table, row, column, key, value),
+  ]);
 }
 
 /** Formats the record argument for ovn-nbctl: the name if it is unique, otherwise the UUID. */

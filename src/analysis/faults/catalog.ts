@@ -22,6 +22,7 @@ import {
   showRowFix,
   syncOnceFix,
 } from "../fixes/fixes.ts";
+import { nbCommand } from "../fixes/nb-writes.ts";
 import {
   assignGatewayFixes,
   claimPortFixes,
@@ -99,7 +100,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     subject: "by-row",
     code: "IC0409",
     text: "The addresses of a switch port lack the MAC of its router port.",
-    fix: (zone, { name }) => [nbctlFix(zone.name, ["lsp-set-addresses", name, "router"])],
+    fix: (zone, { name }) => [nbctlFix(zone.name, [nbCommand("lsp-set-addresses", [name, "router"])])],
   },
   "port-not-bound": {
     verdict: "broken",

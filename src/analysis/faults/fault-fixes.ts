@@ -16,7 +16,6 @@ import {
   chassisSettingFix,
   denyRouteFixes,
   nbctlFix,
-  quoteCtlValue,
   removeOptionFix,
   startChassisFix,
   uniqueNameOrUuid,
@@ -26,10 +25,12 @@ import {
   addGatewayFix,
   findEvidentGateway,
   listUnassignedGateways,
+  mergeIfIncomplete,
   replaceGatewaysFixes,
   requestChassisFix,
   translatesAddresses,
 } from "../fixes/gateway-fixes.ts";
+import { changeElement, nbCommand, setColumn, setKey } from "../fixes/nb-writes.ts";
 import { skipsLoadBalancerReplies } from "../routing/forced-snat.ts";
 
 /** Gives a router port its first gateway. */
@@ -104,10 +105,15 @@ export function unpinRouterFixes(zone: LoadedZone, port: LogicalRouterPort): Fix
   const router = nbIndexes.routerByPort.get(port._uuid);
   if (router === undefined || translatesAddresses(router)) return [];
   const record = uniqueNameOrUuid(router, nb.Logical_Router);
-  const unpin = nbctlFix(zone.name, ["remove", "Logical_Router", record, "options", "chassis"]);
+  const unpin = nbctlFix(zone.name, [
+    changeElement("remove", "Logical_Router", record, "options", "chassis"),
+  ]);
   const commands =
     listAssignedGateways(zone.view, port).length > 0 ? [unpin] : [unpin, addGatewayFix(zone, port)];
-  return commands.map((fix) => ({ ...fix, condition: "the router does not have to run on one chassis" }));
+  return mergeIfIncomplete(commands).map((fix) => ({
+    ...fix,
+    condition: "the router does not have to run on one chassis",
+  }));
 }
 
 /**
@@ -126,13 +132,14 @@ export function setRouterPortFixes({ name, view }: LoadedZone, subject: RowRef):
       findFormerSwitch(view, port) === transitSwitch,
   );
   const sure = free !== undefined && others.length === 0 ? free.name : undefined;
-  const argv = [
-    "set",
+  const write = setKey(
     "Logical_Switch_Port",
     subject.name,
-    `options:${ROUTER_PORT_OPTION.name}=${quoteCtlValue(sure ?? "ROUTER_PORT")}`,
-  ];
-  return [nbctlFix(name, argv, sure === undefined ? { placeholders: ["ROUTER_PORT"] } : {})];
+    "options",
+    ROUTER_PORT_OPTION.name,
+    sure ?? "ROUTER_PORT",
+  );
+  return [nbctlFix(name, [write], sure === undefined ? { placeholders: ["ROUTER_PORT"] } : {})];
 }
 
 /** Connects a port of type `switch` to a peer, or else pins it to a gateway. */
@@ -140,17 +147,17 @@ export function repairSwitchLinkFixes({ name: zone, view }: LoadedZone, { uuid, 
   const port = view.nb.Logical_Switch_Port.get(uuid);
   if (port === undefined || findPeerSwitchPort(view, port) !== undefined)
     return [requestChassisFix(zone, name)];
-  const link = (from: string, to: string) => ["lsp-set-type", from, "switch", `peer=${to}`];
-  return [nbctlFix(zone, [...link(name, "PORT"), "--", ...link("PORT", name)], { placeholders: ["PORT"] })];
+  const link = (from: string, to: string) => nbCommand("lsp-set-type", [from, "switch", `peer=${to}`]);
+  return [nbctlFix(zone, [link(name, "PORT"), link("PORT", name)], { placeholders: ["PORT"] })];
 }
 
 /** Enables a switch port, a router port or a router. */
 export function enableRowFixes({ name: zone, view }: LoadedZone, { table, uuid, name }: RowRef): Fix[] {
-  const argv =
+  const write =
     table === "Logical_Router"
-      ? ["set", table, uniqueNameOrUuid({ _uuid: uuid, name }, view.nb.Logical_Router), "enabled=true"]
-      : [table === "Logical_Router_Port" ? "lrp-set-enabled" : "lsp-set-enabled", name, "enabled"];
-  return [{ ...nbctlFix(zone, argv), condition: "the port or router was disabled by mistake" }];
+      ? setColumn(table, uniqueNameOrUuid({ _uuid: uuid, name }, view.nb.Logical_Router), "enabled", "true")
+      : nbCommand(table === "Logical_Router_Port" ? "lrp-set-enabled" : "lsp-set-enabled", [name, "enabled"]);
+  return [{ ...nbctlFix(zone, [write]), condition: "the port or router was disabled by mistake" }];
 }
 
 /**

@@ -21,7 +21,9 @@ import type {
 } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
-import { icSbctlFix, nbctlFix, sbctlFix } from "./fixes.ts";
+import { ATTACHMENT_CONDITION, icSbctlFix, nbctlFix, sbctlFix } from "./fixes.ts";
+import type { NbWrite } from "./nb-writes.ts";
+import { changeElement, nbCommand } from "./nb-writes.ts";
 
 /**
  * The property key under which a fix stores its edit. The key is a symbol, so that the edit is omitted from
@@ -37,7 +39,9 @@ interface AutomaticFix extends Fix {
  * Returns the edits that fix a finding. Returns an empty list if any command in the fix must be run manually.
  */
 export function listFixEdits(fix: readonly AutomaticFix[]): DatabaseEdit[] {
-  const edits = fix.flatMap((command) => (command.condition === undefined && command[EDIT]) || []);
+  const edits = fix.flatMap(({ condition, [EDIT]: edit }) =>
+    condition === undefined || condition === ATTACHMENT_CONDITION ? (edit ?? []) : [],
+  );
   return edits.length === fix.length ? edits : [];
 }
 
@@ -48,16 +52,18 @@ export function listFixEdits(fix: readonly AutomaticFix[]): DatabaseEdit[] {
 export function requireReviewOfPlaceholders(fix: AutomaticFix): Fix {
   if (fix.placeholders === undefined) return fix;
   const { [EDIT]: _edit, ...command } = fix;
-  return { ...command, argv: fix.argv.filter((word) => word !== "--yes") };
+  return fix.argv.includes("--yes")
+    ? { ...command, argv: fix.argv.filter((word) => word !== "--yes") }
+    : command;
 }
 
 function withEdit(command: Fix, edit: DatabaseEdit): AutomaticFix {
   return { ...command, [EDIT]: edit };
 }
 
-function buildNbFix(zone: string, argv: string[], fill: (txn: Transaction<Schemas["nb"]>) => void): Fix {
+function buildNbFix(zone: string, write: NbWrite, fill: (txn: Transaction<Schemas["nb"]>) => void): Fix {
   const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill };
-  return withEdit(nbctlFix(zone, argv), edit);
+  return withEdit(nbctlFix(zone, [write]), edit);
 }
 
 /** Stops an edit whose precondition no longer holds, so that the checks run again. */
@@ -77,7 +83,7 @@ function hasSameColumns<R>(before: R, now: R, columns: readonly (keyof R)[]): bo
  */
 export function removeKeyFix(zone: string, { table, uuid }: RowRef, key: string, record = uuid): Fix {
   const column = table === "Logical_Switch" ? "other_config" : "options";
-  return buildNbFix(zone, ["remove", table, record, column, key], (txn) => {
+  return buildNbFix(zone, changeElement("remove", table, record, column, key), (txn) => {
     for (const row of txn.rows("Logical_Switch"))
       if (row._uuid === uuid) txn.removeKey("Logical_Switch", row._uuid, "other_config", key);
     for (const name of ["Logical_Router", "Logical_Router_Port", "Logical_Switch_Port"] as const)
@@ -91,7 +97,7 @@ export function removeKeyFix(zone: string, { table, uuid }: RowRef, key: string,
  * yet.
  */
 export function useRouterAddressesFix(zone: string, { _uuid, name }: LogicalSwitchPort): Fix {
-  return buildNbFix(zone, ["lsp-set-addresses", name, "router"], (txn) => {
+  return buildNbFix(zone, nbCommand("lsp-set-addresses", [name, "router"]), (txn) => {
     requireUnchanged(txn.get("Logical_Switch_Port", _uuid)?.addresses.length === 0);
     txn.verify("Logical_Switch_Port", _uuid, ["addresses"]);
     txn.update("Logical_Switch_Port", _uuid, { addresses: ["router"] });
@@ -107,7 +113,7 @@ export function assignFirstGatewayFix(
 ): Fix {
   const routerColumns = ["nat", "load_balancer", "load_balancer_group"] as const;
   const portColumns = ["gateway_chassis", "ha_chassis_group"] as const;
-  return buildNbFix(zone, ["lrp-set-gateway-chassis", port.name, chassis], (txn) => {
+  return buildNbFix(zone, nbCommand("lrp-set-gateway-chassis", [port.name, chassis]), (txn) => {
     const routerNow = txn.get("Logical_Router", router._uuid);
     const portNow = txn.get("Logical_Router_Port", port._uuid);
     requireUnchanged(routerNow !== undefined && hasSameColumns(router, routerNow, routerColumns));
@@ -130,7 +136,8 @@ export function deleteRouteFix(
   record: string,
   route: LogicalRouterStaticRoute,
 ): Fix {
-  return buildNbFix(zone, ["remove", "Logical_Router", record, "static_routes", route._uuid], (txn) => {
+  const write = changeElement("remove", "Logical_Router", record, "static_routes", route._uuid);
+  return buildNbFix(zone, write, (txn) => {
     const now = txn.get("Logical_Router_Static_Route", route._uuid);
     if (now === undefined || txn.get("Logical_Router", router._uuid) === undefined) return;
     requireUnchanged(now.nexthop === route.nexthop);
@@ -141,7 +148,7 @@ export function deleteRouteFix(
 
 /** Deletes a switch, unless its ports have changed. */
 export function deleteSwitchFix(zone: string, row: LogicalSwitch): Fix {
-  return buildNbFix(zone, ["--if-exists", "ls-del", row._uuid], (txn) => {
+  return buildNbFix(zone, nbCommand("ls-del", [row._uuid], ["--if-exists"]), (txn) => {
     const now = txn.get("Logical_Switch", row._uuid);
     if (now === undefined) return;
     requireUnchanged(hasSameColumns(row, now, ["ports"]));
@@ -152,7 +159,7 @@ export function deleteSwitchFix(zone: string, row: LogicalSwitch): Fix {
 
 /** Deletes a router, unless its ports have changed. */
 export function deleteRouterFix(zone: string, row: LogicalRouter): Fix {
-  return buildNbFix(zone, ["--if-exists", "lr-del", row._uuid], (txn) => {
+  return buildNbFix(zone, nbCommand("lr-del", [row._uuid], ["--if-exists"]), (txn) => {
     const now = txn.get("Logical_Router", row._uuid);
     if (now === undefined) return;
     requireUnchanged(hasSameColumns(row, now, ["ports"]));

@@ -13,6 +13,8 @@ import type { Fix } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isAggregateDiscardRow } from "../routing/aggregate-discards.ts";
 import { hasStaticTransitRoute } from "../routing/static-routing.ts";
+import type { NbWrite } from "./nb-writes.ts";
+import { listNbWrites, nbCommand } from "./nb-writes.ts";
 
 /**
  * The effect of a write on the operator's configuration.
@@ -22,27 +24,8 @@ import { hasStaticTransitRoute } from "../routing/static-routing.ts";
  */
 type WriteEffect = "widens-filter" | "changes-forwarding" | "none";
 
-/** One change that an `ovn-nbctl` command makes. */
-export interface NbWrite {
-  readonly verb: string;
-  /** Empty unless the verb is `set`, `add`, `remove` or `clear`. */
-  readonly table: string;
-  /** The name or UUID of the row. */
-  readonly record: string;
-  readonly column: string;
-  /** The key in a map, or else the element that is added or removed. */
-  readonly key: string;
-  /** The value of `set`, without quotes. */
-  readonly value: string;
-}
-
-const DATABASE_VERBS = new Set(["set", "add", "remove", "clear"]);
-
 const HARMLESS_VERBS = new Set([
   "get",
-  "list",
-  "lr-route-list",
-  "show",
   "ha-chassis-group-add-chassis",
   "ha-chassis-group-remove-chassis",
   "lrp-del",
@@ -119,37 +102,14 @@ const DENY_LIST_KEYS = getNames(keys.DENY_ADVERTISE_OPTION, keys.DENY_LEARN_OPTI
 /** Lists the writes of a command with their effects. Only a zone's NB holds filters, routes, policies, NAT rules and ACLs. */
 export function classifyFix(
   { loadedZones }: DeploymentState,
-  { zone, argv: [program, ...words] }: Fix,
+  { zone, argv, isInspection }: Fix,
 ): (NbWrite & { readonly effect: WriteEffect })[] {
-  const isUnknownSubcommand = program === "ovn-icctl" && !HARMLESS_SUBCOMMANDS.has(words[0] ?? "");
-  if (program !== "ovn-nbctl" && !isUnknownSubcommand) return [];
   const view = loadedZones.get(zone)?.view;
-  return splitCommands(words)
-    .flatMap(parseWrites)
-    .map((write) => ({ ...write, effect: classifyWrite(view, write) }));
-}
-
-/** Splits a command line at `--`, and omits the options. See ovn-nbctl(8). */
-function splitCommands(words: readonly string[]): string[][] {
-  const commands: string[][] = [[]];
-  for (const word of words)
-    if (word === "--") commands.push([]);
-    else if (!word.startsWith("--")) commands.at(-1)?.push(word);
-  return commands;
-}
-
-function parseWrites([verb, ...args]: readonly string[]): NbWrite[] {
-  if (verb === undefined) return [];
-  if (!DATABASE_VERBS.has(verb))
-    return [{ verb, table: "", record: args[0] ?? "", column: "", key: "", value: "" }];
-  const [table = "", record = "", ...rest] = args;
-  const row = { verb, table, record };
-  if (verb === "add" || verb === "remove")
-    return rest.slice(1).map((key) => ({ ...row, column: rest[0] ?? "", key, value: "" }));
-  return rest.map((setting) => {
-    const [, column = "", key = "", value = ""] = /^([^:=]*):?([^=]*)=?"?(.*?)"?$/s.exec(setting) ?? [];
-    return { ...row, column, key, value };
-  });
+  const writes = listNbWrites(argv).map((write) => ({ ...write, effect: classifyWrite(view, write) }));
+  if (writes.length > 0 || isInspection) return writes;
+  const [program, verb = ""] = argv;
+  const isUnknown = program === "ovn-nbctl" || (program === "ovn-icctl" && !HARMLESS_SUBCOMMANDS.has(verb));
+  return isUnknown ? [{ ...nbCommand(verb, []), effect: "widens-filter" }] : [];
 }
 
 function classifyWrite(view: ZoneView | undefined, write: NbWrite): WriteEffect {

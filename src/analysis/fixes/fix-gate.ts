@@ -7,9 +7,9 @@ import type { RowRef } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { NbWrite } from "./fix-effects.ts";
 import { classifyFix } from "./fix-effects.ts";
-import { explainRouteFix, showRowFix, traceFix } from "./fixes.ts";
+import { explainRouteFix, inspectionFix, showRowFix, traceFix } from "./fixes.ts";
+import type { NbWrite } from "./nb-writes.ts";
 
 /** A problem with its final severity. */
 interface AssessedProblem {
@@ -41,7 +41,7 @@ function showWrittenRow(zone: string | null, write: NbWrite, [cause]: readonly R
   const { table, record, column, key } = write;
   if (table === "") return cause === undefined ? [] : [showRowFix(zone, cause)];
   const row = column === "static_routes" ? ["Logical_Router_Static_Route", key] : [table, record];
-  return [{ zone, argv: ["ovn-nbctl", "list", ...row] }];
+  return [inspectionFix(zone, "ovn-nbctl", "list", ...row)];
 }
 
 function suggestAnalysis({ paths, rows = [] }: AssessedProblem, { key, column }: NbWrite): Fix {

@@ -24,6 +24,7 @@ import {
   DENYLIST_OPTION,
   LEARN_OPTION,
   NO_DYNAMIC_LEARNING_OPTION,
+  ROUTER_PORT_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Chassis, ServiceMonitor } from "#core/schema/sb";
@@ -31,6 +32,8 @@ import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { detectController, hasControllerBehavior, supportsOption } from "#deployment/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
+import type { NbWrite } from "./nb-writes.ts";
+import { changeElement, formatNbctlArgv, nbCommand, setColumn, setKey } from "./nb-writes.ts";
 
 type FixOptions = Pick<Fix, "placeholders">;
 
@@ -39,9 +42,27 @@ export function addCondition(fix: Fix, condition: string): Fix {
   return { ...fix, condition: fix.condition === undefined ? condition : `${fix.condition} and ${condition}` };
 }
 
+/** The condition of each command that can join tenants. `doctor --fix` leaves it to the join guard. */
+export const ATTACHMENT_CONDITION = "the port is meant to reach the other ports of its switch";
+
 /** Builds an `ovn-nbctl` command for a zone. */
-export function nbctlFix(zone: string, argv: readonly string[], options: FixOptions = {}): Fix {
-  return { zone, argv: ["ovn-nbctl", ...argv], ...options };
+export function nbctlFix(zone: string, writes: readonly NbWrite[], options: FixOptions = {}): Fix {
+  const fix = { zone, argv: formatNbctlArgv(writes), ...options };
+  return writes.some(changesAttachment) ? addCondition(fix, ATTACHMENT_CONDITION) : fix;
+}
+
+/** A wrong address or link may be all that separates a misplaced port from another tenant. */
+function changesAttachment({ verb, column, key }: NbWrite): boolean {
+  return (
+    ["lsp-set-addresses", "lsp-set-type"].includes(verb) ||
+    ["mac", "networks"].includes(column) ||
+    key === ROUTER_PORT_OPTION.name
+  );
+}
+
+/** Builds a command that only shows rows. */
+export function inspectionFix(zone: string | null, ...argv: readonly string[]): Fix {
+  return { zone, argv, isInspection: true };
 }
 
 /** Builds an `ovn-sbctl` command for a zone. */
@@ -84,21 +105,21 @@ export function getChassisHost({ view }: LoadedZone, name: string) {
 
 /** Builds a command that shows the settings of a chassis, including those of its tunnels. */
 export function showChassisSettingsFix(zone: LoadedZone, name: string): Fix {
-  const argv = ["ovs-vsctl", "get", "Open_vSwitch", ".", "external_ids"];
-  return { zone: zone.name, argv, host: getChassisHost(zone, name).hostname || name };
+  const show = inspectionFix(zone.name, "ovs-vsctl", "get", "Open_vSwitch", ".", "external_ids");
+  return { ...show, host: getChassisHost(zone, name).hostname || name };
 }
 
 /** Builds a command that shows a row. */
 export function showRowFix(zone: string | null, row: RowRef): Fix {
   const { database, table, uuid, name } = row;
   const program = { nb: "ovn-nbctl", sb: "ovn-sbctl", icNb: "ovn-ic-nbctl", icSb: "ovn-ic-sbctl" }[database];
-  if (table === "NB_Global") return { zone, argv: [program, "list", table, "."] };
+  if (table === "NB_Global") return inspectionFix(zone, program, "list", table, ".");
   // `show` prints the ports, but no options.
   if ((table === "Logical_Switch" || table === "Logical_Router") && !("option" in row))
-    return { zone, argv: [program, "show", uuid] };
+    return inspectionFix(zone, program, "show", uuid);
   const hasUniqueName = table === "Logical_Switch_Port" || table === "Logical_Router_Port";
   const argv = [program, "list", table, hasUniqueName && isPlainName(name) ? name : uuid];
-  return { zone: database === "nb" || database === "sb" ? zone : null, argv };
+  return inspectionFix(database === "nb" || database === "sb" ? zone : null, ...argv);
 }
 
 /**
@@ -127,7 +148,9 @@ export function traceFix(args?: readonly string[]): Fix {
 export function inspectRouteFixes(zone: string, row: RowRef, route?: string): Fix[] {
   // `ovn-nbctl show` omits the options of a router.
   const show =
-    row.table === "Logical_Router" ? nbctlFix(zone, ["list", row.table, row.uuid]) : showRowFix(zone, row);
+    row.table === "Logical_Router"
+      ? inspectionFix(zone, "ovn-nbctl", "list", row.table, row.uuid)
+      : showRowFix(zone, row);
   return [show, explainRouteFix(route)];
 }
 
@@ -213,11 +236,7 @@ export function undrainFix(zone: string): Fix {
 
 /** Sets an option of a row in a zone's northbound database. */
 export function setOptionFix(zone: FaultZone, row: RowRef, option: string, value: string): Fix {
-  return nbctlFix(zone.name, [
-    "set",
-    ...formatRecordArgs(zone, row),
-    `options:${option}=${quoteCtlValue(value)}`,
-  ]);
+  return nbctlFix(zone.name, [setKey(row.table, formatRecord(zone, row), "options", option, value)]);
 }
 
 /** Builds the command that stops a router from learning routes from a routing protocol at one port. */
@@ -226,18 +245,19 @@ export function disableDynamicLearningFix(zone: FaultZone, port: LogicalRouterPo
 }
 
 export function removeOptionFix(zone: FaultZone, row: RowRef, option: string): Fix {
-  return nbctlFix(zone.name, ["remove", ...formatRecordArgs(zone, row), "options", option]);
+  return nbctlFix(zone.name, [
+    changeElement("remove", row.table, formatRecord(zone, row), "options", option),
+  ]);
 }
 
 /**
- * Returns the table and record arguments that identify a row in an `ovn-nbctl` command. A port can always be
+ * Returns the argument that identifies a row in an `ovn-nbctl` command. A port can always be
  * identified by its name, but several routers can have the same name.
  */
-function formatRecordArgs({ view }: FaultZone, { table, uuid, name }: RowRef): string[] {
-  if (table === "NB_Global") return [table, "."];
-  if (table === "Logical_Router")
-    return [table, uniqueNameOrUuid({ _uuid: uuid, name }, view.nb.Logical_Router)];
-  return [table, isPlainName(name) ? name : uuid];
+function formatRecord({ view }: FaultZone, { table, uuid, name }: RowRef): string {
+  if (table === "NB_Global") return ".";
+  if (table === "Logical_Router") return uniqueNameOrUuid({ _uuid: uuid, name }, view.nb.Logical_Router);
+  return isPlainName(name) ? name : uuid;
 }
 
 /** Returns the name of a router or switch if it is unambiguous, otherwise its UUID. */
@@ -271,7 +291,8 @@ export function removeRouteFixes(
   const [router, ...others] = findRoutersByStaticRoute(view, { _uuid: uuid });
   if (router === undefined || others.length > 0) return [];
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
-  return [{ ...nbctlFix(zone, ["remove", "Logical_Router", record, "static_routes", uuid]), ...options }];
+  const write = changeElement("remove", "Logical_Router", record, "static_routes", uuid);
+  return [{ ...nbctlFix(zone, [write]), ...options }];
 }
 
 /**
@@ -325,49 +346,37 @@ function denyInZoneFixes(zone: LoadedZone, network: string): Fix[] {
 }
 
 /**
- * Quotes a value for OVN utilities such as `ovn-nbctl`. A plain word is left unquoted. This function does not
- * apply shell quoting.
- */
-export function quoteCtlValue(value: string): string {
-  return /^[\w./-]+$/.test(value) ? value : JSON.stringify(value);
-}
-
-/**
  * Builds a command that changes the next hop of a static route. The command contains a placeholder for the
  * new address.
  */
 export function changeNexthopFix(zone: string, route: string): Fix {
-  return nbctlFix(zone, ["set", "Logical_Router_Static_Route", route, "nexthop=ADDRESS"], {
+  return nbctlFix(zone, [setColumn("Logical_Router_Static_Route", route, "nexthop", "ADDRESS")], {
     placeholders: ["ADDRESS"],
   });
 }
 
 /**
- * Builds the `ovn-nbctl` arguments that map a monitored backend to a zone, in each load balancer that maps the
+ * Builds the writes that map a monitored backend to a zone, in each load balancer that maps the
  * backend to the monitor's logical port.
- *
- * @returns null if no load balancer has such a mapping
  */
-export function buildBackendZoneArgs(
+export function buildBackendZoneWrites(
   { nb }: ZoneView,
   { ip, logical_port: logicalPort }: ServiceMonitor,
   zone: string,
-): string[] | null {
-  const commands = [...nb.Load_Balancer].flatMap(({ _uuid, ip_port_mappings: mappings }) =>
+): NbWrite[] {
+  return [...nb.Load_Balancer].flatMap(({ _uuid, ip_port_mappings: mappings }) =>
     [...mappings].flatMap(([backend, value]) => {
       // The value is PORT:SOURCE:ZONE. IPv6 addresses are in brackets (ovn-nb(5), ip_port_mappings).
       const [, port, source] = /^([^:]+):(\[.*\]|[^:]+)/.exec(value) ?? [];
       if (port !== logicalPort || hostKey(backend.replace(/[[\]]/g, "")) !== hostKey(ip)) return [];
-      const mapping = `${quoteCtlValue(backend)}=${quoteCtlValue(`${port}:${source}:${zone}`)}`;
-      return ["--", "set", "Load_Balancer", _uuid, `ip_port_mappings:${mapping}`];
+      return setKey("Load_Balancer", _uuid, "ip_port_mappings", backend, `${port}:${source}:${zone}`);
     }),
   );
-  return commands.length === 0 ? null : commands.slice(1);
 }
 
 export function deleteMacBindingFixes({ name, view }: LoadedZone, { table, uuid }: RowRef): Fix[] {
   const fixed = view.sb.Static_MAC_Binding.get(uuid);
   return fixed === undefined
     ? [sbctlFix(name, "--if-exists", "destroy", table, uuid)]
-    : [nbctlFix(name, ["static-mac-binding-del", fixed.logical_port, fixed.ip])];
+    : [nbctlFix(name, [nbCommand("static-mac-binding-del", [fixed.logical_port, fixed.ip])])];
 }

@@ -1,4 +1,4 @@
-/** Finds the transit switch to which a disconnected router port was attached. */
+/** Finds the transit switch to which a disconnected or misplaced router port belongs. */
 
 import type { ZoneView } from "#core/model/index";
 import {
@@ -10,8 +10,10 @@ import {
   listStaticRoutes,
 } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/next-hops";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import { parseAddress } from "#core/net/prefix";
+import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { listImpliedSwitchNames } from "#deployment/port-naming";
@@ -87,8 +89,33 @@ function listSwitchesInPortName(view: ZoneView, router: LogicalRouter, port: Log
   return listImpliedSwitchNames(port.name, [router.name, view.identity.name ?? ""]).flatMap((name) => {
     const row = view.icNbIndexes.transitSwitchByName.get(name);
     if (row === undefined) return [];
-    const used = hostKeys(view.icSbIndexes.portBySwitch.find(row.name).map(({ address }) => address));
-    const known = [...listDeclaredSubnets(row), ...used.flatMap((key) => parseAddress(key) ?? [])];
+    const known = listKnownAddresses(view, row);
     return known.length === 0 || known.some((address) => isOnPortNetwork(port, address)) ? row.name : [];
   });
+}
+
+/** Lists the declared subnets of a switch and the addresses of its ports, except those of `omitted`. */
+function listKnownAddresses(view: ZoneView, row: TransitSwitch, omitted?: string) {
+  const ports = view.icSbIndexes.portBySwitch.find(row.name).filter((one) => one.logical_port !== omitted);
+  const used = hostKeys(ports.map(({ address }) => address));
+  return [...listDeclaredSubnets(row), ...used.flatMap((key) => parseAddress(key) ?? [])];
+}
+
+/**
+ * Returns the transit switch that a port was probably meant for: the port is outside the subnets of its own switch, and
+ * only this switch has the port's subnet, with the port's address unused. Returns undefined for any other port.
+ */
+export function findIntendedSwitch(view: ZoneView, port: LogicalRouterPort): string | undefined {
+  const router = view.nbIndexes.routerByPort.get(port._uuid);
+  const current = view.icNbIndexes.transitSwitchByName.get(findTransitSwitchOfRouterPort(view, port));
+  if (router === undefined || current === undefined) return undefined;
+  const [switchPort] = view.nbIndexes.switchPortByRouterPort.find(port.name);
+  const neighbors = listKnownAddresses(view, current, switchPort?.name);
+  if (neighbors.length === 0 || neighbors.some((address) => isOnPortNetwork(port, address))) return undefined;
+  const attached = listAttachedTransitSwitches(view, router._uuid);
+  const taken = hostKeys(port.networks).flatMap((key) => view.icSbIndexes.portByAddress.find(key));
+  const [only, ...others] = [...view.icNb.Transit_Switch]
+    .filter(({ name }) => !attached.includes(name) && !taken.some((one) => one.transit_switch === name))
+    .filter((row) => listKnownAddresses(view, row).some((address) => isOnPortNetwork(port, address)));
+  return others.length === 0 ? only?.name : undefined;
 }

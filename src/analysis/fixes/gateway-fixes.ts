@@ -10,6 +10,8 @@ import type { Fix } from "#core/util/problem";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { addCondition, nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
+import type { NbWrite } from "./nb-writes.ts";
+import { changeElement, formatNbctlArgv, listNbWrites, nbCommand, setColumn, setKey } from "./nb-writes.ts";
 
 /** Returns whether a router has NAT rules or load balancers, both of which depend on its gateway ports. */
 export function translatesAddresses({ nat, load_balancer, load_balancer_group }: LogicalRouter): boolean {
@@ -47,9 +49,9 @@ function hasSharedGroup({ nb, nbIndexes: { routerByPort } }: ZoneView, port: Log
 
 /** Gives a port another HA chassis group. A change to a shared group would move the ports of other routers too. */
 function replaceGroupFix(zone: string, port: LogicalRouterPort): Fix {
-  const getGroup = ["--", "--id=@group", "get", "HA_Chassis_Group", "GROUP"];
-  const argv = [...getGroup, "--", "set", "Logical_Router_Port", port.name, "ha_chassis_group=@group"];
-  return nbctlFix(zone, argv, { placeholders: ["GROUP"] });
+  const getGroup = nbCommand("get", ["HA_Chassis_Group", "GROUP"], ["--", "--id=@group"]);
+  const setGroup = setColumn("Logical_Router_Port", port.name, "ha_chassis_group", "GROUP", "@group");
+  return nbctlFix(zone, [getGroup, setGroup], { placeholders: ["GROUP"] });
 }
 
 /**
@@ -67,28 +69,27 @@ export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
   const minimum = (gateways.find(({ isDrained }) => isDrained)?.priority ?? -1) + 1;
   const priority = gateways.length === 0 ? [] : [String(Math.max(lowest - 1, minimum))];
   const group = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group);
-  const argv =
+  const write =
     group === undefined
-      ? ["lrp-set-gateway-chassis", port.name, chassis ?? "CHASSIS", ...priority]
-      : [
-          "ha-chassis-group-add-chassis",
+      ? nbCommand("lrp-set-gateway-chassis", [port.name, chassis ?? "CHASSIS", ...priority])
+      : nbCommand("ha-chassis-group-add-chassis", [
           uniqueNameOrUuid(group, view.nb.HA_Chassis_Group),
           chassis ?? "CHASSIS",
           priority[0] ?? "0",
-        ];
-  const { natArgs = [], condition } = hasGatewayChassis(port) ? {} : planNatChanges(view, port);
+        ]);
+  const { writes = [], condition } = hasGatewayChassis(port) ? {} : planNatChanges(view, port);
   return {
-    ...nbctlFix(zone.name, [...argv, ...natArgs], chassis === undefined ? { placeholders: ["CHASSIS"] } : {}),
+    ...nbctlFix(zone.name, [write, ...writes], chassis === undefined ? { placeholders: ["CHASSIS"] } : {}),
     ...(condition === undefined ? {} : { condition }),
   };
 }
 
 /**
  * Determines how a router's NAT rules and load balancers are affected when `port` becomes a gateway port. In
- * the result, `natArgs` holds the arguments that keep each NAT rule on its current port, and `condition`
+ * the result, `writes` holds the writes that keep each NAT rule on its current port, and `condition`
  * describes the behavior that cannot be preserved.
  */
-function planNatChanges(view: ZoneView, port: LogicalRouterPort): { natArgs?: string[]; condition?: string } {
+function planNatChanges(view: ZoneView, port: LogicalRouterPort): { writes?: NbWrite[]; condition?: string } {
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   if (router === undefined || !translatesAddresses(router)) return {};
   const ports = listRouterPorts(view, router);
@@ -96,38 +97,35 @@ function planNatChanges(view: ZoneView, port: LogicalRouterPort): { natArgs?: st
   if (uplink === undefined)
     return { condition: "the router's NAT rules and load balancers should apply to traffic between zones" };
   if (others.length > 0) return {};
-  const natArgs = view.nb.NAT.follow(router.nat)
+  const writes = view.nb.NAT.follow(router.nat)
     .filter((rule) => rule.gateway_port === null && listNatPorts(router, ports, rule).includes(uplink))
-    .flatMap(({ _uuid }) => ["--", "set", "NAT", _uuid, `gateway_port=${uplink._uuid}`]);
+    .map(({ _uuid }) => setColumn("NAT", _uuid, "gateway_port", uplink._uuid));
   return router.load_balancer.length + router.load_balancer_group.length === 0
-    ? { natArgs }
+    ? { writes }
     : {
-        natArgs,
+        writes,
         condition: "ovn-northd supports load balancers on a router with two gateway ports (23.03 does not)",
       };
 }
 
 /**
  * Removes a chassis from a port's list of gateway chassis. If the port has an HA chassis group, the chassis
- * is removed from that group instead. If the group is shared, the command contains a placeholder.
+ * is removed from that group instead.
  */
-export function removeGatewayFix(
-  { name: zone, view }: LoadedZone,
-  port: LogicalRouterPort,
-  chassis: string,
-): Fix {
-  if (hasSharedGroup(view, port)) return replaceGroupFix(zone, port);
+function removeGatewayFix({ name: zone, view }: LoadedZone, port: LogicalRouterPort, chassis: string): Fix {
   const group = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group);
   if (group !== undefined) {
     const record = uniqueNameOrUuid(group, view.nb.HA_Chassis_Group);
-    const fix = nbctlFix(zone, ["ha-chassis-group-remove-chassis", record, chassis]);
+    const fix = nbctlFix(zone, [nbCommand("ha-chassis-group-remove-chassis", [record, chassis])]);
     return addCondition(fix, "no other port in the group needs the chassis");
   }
   // `lrp-del-gateway-chassis PORT gw10` can remove gw1 instead (findings/gateway-removal-by-prefix.sh).
-  const rows = listAssignedGateways(view, port).flatMap((one) =>
-    one.chassis === chassis ? one.row._uuid : [],
-  );
-  return nbctlFix(zone, ["remove", "Logical_Router_Port", port.name, "gateway_chassis", ...rows]);
+  const writes = listAssignedGateways(view, port)
+    .filter((one) => one.chassis === chassis)
+    .map(({ row }) =>
+      changeElement("remove", "Logical_Router_Port", port.name, "gateway_chassis", row._uuid),
+    );
+  return nbctlFix(zone, writes);
 }
 
 /**
@@ -142,14 +140,24 @@ export function replaceGatewaysFixes(
   keepsGateway: boolean,
 ): Fix[] {
   if (hasSharedGroup(zone.view, port)) return [replaceGroupFix(zone.name, port)];
-  return [
-    ...(keepsGateway ? [] : [addGatewayFix(zone, port)]),
-    ...removed.map((chassis) => removeGatewayFix(zone, port, chassis)),
-  ];
+  const removals = removed.map((chassis) => removeGatewayFix(zone, port, chassis));
+  return keepsGateway ? removals : mergeIfIncomplete([addGatewayFix(zone, port), ...removals]);
+}
+
+/**
+ * Merges the commands that replace a gateway into one transaction if the operator must name the new gateway. Otherwise
+ * the shell would reject the addition, and still run the removal.
+ */
+export function mergeIfIncomplete(fixes: Fix[]): Fix[] {
+  const incomplete = fixes.find(({ placeholders }) => placeholders !== undefined);
+  if (incomplete === undefined) return fixes;
+  const argv = formatNbctlArgv(fixes.flatMap((fix) => listNbWrites(fix.argv)));
+  const conditions = new Set(fixes.flatMap((fix) => (fix === incomplete ? [] : (fix.condition ?? []))));
+  return [[...conditions].reduce<Fix>(addCondition, { ...incomplete, argv })];
 }
 
 /** Suggests pinning a port of type `switch` to a gateway, which the operator must choose. */
 export function requestChassisFix(zone: string, port: string): Fix {
-  const argv = ["set", "Logical_Switch_Port", port, `options:${REQUESTED_CHASSIS_OPTION.name}=CHASSIS`];
-  return { ...nbctlFix(zone, argv), placeholders: ["CHASSIS"] };
+  const write = setKey("Logical_Switch_Port", port, "options", REQUESTED_CHASSIS_OPTION.name, "CHASSIS");
+  return nbctlFix(zone, [write], { placeholders: ["CHASSIS"] });
 }

@@ -24,6 +24,7 @@ import { countAssertions, evaluateAssertions } from "../assertions/assertions.ts
 import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { DoctorReport } from "../doctor/run-checks.ts";
+import { findIntendedSwitch } from "../fixes/former-switches.ts";
 import type { PathGroup } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
 import { countByVerdict } from "../reachability/summary.ts";
@@ -84,8 +85,17 @@ function isSharedFault(deployment: DeploymentState, problem: DoctorProblem): boo
   );
 }
 
-/** A row of a router counts against the router's own switches, unless a path or another row identifies one of them. */
-function listProblemTransits(deployment: DeploymentState, { rows, paths }: DoctorProblem): string[] {
+/**
+ * A row of a router counts against the router's own switches, unless a path or another row identifies one of them. A
+ * misplaced port counts against the switch that it is missing from, because the tenant of its current switch works.
+ */
+function listProblemTransits(deployment: DeploymentState, { zone, rows, paths }: DoctorProblem): string[] {
+  const view = deployment.loadedZones.get(zone)?.view;
+  const intended = rows.flatMap(({ uuid }) => {
+    const port = view?.nb.Logical_Router_Port.get(uuid);
+    return (view && port && findIntendedSwitch(view, port)) ?? [];
+  });
+  if (intended.length > 0) return [...new Set(intended)];
   const members = rows.flatMap((row) => listRowMembers(deployment, row));
   const named = new Set([
     ...(paths?.transits ?? []),

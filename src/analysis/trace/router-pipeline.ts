@@ -28,6 +28,7 @@ import { compareNatural } from "#core/util/natural-order";
 import { listDisabledFaults } from "#deployment/port-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { nbctlFix, removeOptionFix } from "../fixes/fixes.ts";
+import { clearColumn } from "../fixes/nb-writes.ts";
 import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
 import { isEcho } from "../routing/packet.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
@@ -194,7 +195,7 @@ function reportBfdDown(
     text: `router ${router.name} ignores its route to ${name}: the BFD session with ${nexthop} is down`,
     row: { database: "nb", table: "Logical_Router_Static_Route", uuid, name },
     fix: {
-      ...nbctlFix(trace.zone.name, ["clear", "Logical_Router_Static_Route", uuid, "bfd"]),
+      ...nbctlFix(trace.zone.name, [clearColumn("Logical_Router_Static_Route", uuid, "bfd")]),
       condition: "the next hop does not run BFD",
     },
   });

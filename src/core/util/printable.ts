@@ -63,6 +63,23 @@ export function shellQuote(words: readonly string[]): string {
   return words.map(shellQuoteWord).join(" ");
 }
 
+/**
+ * Like `shellQuote`, but writes each placeholder as an unquoted `<NAME>`. A shell reads that as a redirection from a
+ * missing file, or as a syntax error, and does not run the command.
+ */
+export function formatCommandLine(command: {
+  readonly argv: readonly string[];
+  readonly placeholders?: readonly string[];
+}): string {
+  const { argv, placeholders = [] } = command;
+  if (placeholders.length === 0) return shellQuote(argv);
+  const pattern = new RegExp(`(?<![\\w-])(${placeholders.join("|")})(?![\\w-])`);
+  const formatPart = (part: string, i: number) => (i % 2 === 1 ? `<${part}>` : part && shellQuoteWord(part));
+  const line = argv.map((word) => word.split(pattern).map(formatPart).join("") || "''").join(" ");
+  // fish still truncates the file that follows the ">", so that must not be a path.
+  return line.replaceAll("> /", ">'' /");
+}
+
 function shellQuoteWord(word: string): string {
   // A word that starts with "=" or "%" must be quoted, because zsh expands a leading "=" and fish expands a
   // leading "%".

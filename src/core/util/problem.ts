@@ -1,6 +1,6 @@
 /** The problem and error types that carry advice for the operator. */
 import type { ErrorCode } from "./error-code.ts";
-import { shellQuote } from "./printable.ts";
+import { formatCommandLine } from "./printable.ts";
 import type { Severity } from "./severity.ts";
 
 /** An option that a hint refers to. Each user interface has its own name for it. */
@@ -39,7 +39,7 @@ export interface OptionReference {
  */
 export type Hint =
   | string
-  | { readonly text?: string; readonly argv: readonly string[] }
+  | { readonly text?: string; readonly argv: readonly string[]; readonly placeholders?: readonly string[] }
   | { readonly parts: readonly (string | OptionReference)[] };
 
 /** One command of a suggested fix. */
@@ -47,8 +47,10 @@ export interface Fix {
   /** Zone whose databases the command changes; null for the IC databases. */
   readonly zone: string | null;
   readonly argv: readonly string[];
-  /** Upper-case words in `argv` that the administrator must replace. */
+  /** Upper-case words in `argv` that the administrator must replace. They are printed as `<NAME>`. */
   readonly placeholders?: readonly string[];
+  /** Set if the command only shows rows. */
+  readonly isInspection?: true;
   /**
    * A precondition that the administrator must confirm before running the command. The text is printed after
    * the word "if".
@@ -135,7 +137,7 @@ export function formatHint(
   if (typeof hint === "string") return hint;
   if ("parts" in hint)
     return hint.parts.map((part) => (typeof part === "string" ? part : formatOption(part))).join("");
-  return hint.text === undefined ? shellQuote(hint.argv) : `${hint.text}: ${shellQuote(hint.argv)}`;
+  return hint.text === undefined ? formatCommandLine(hint) : `${hint.text}: ${formatCommandLine(hint)}`;
 }
 
 function formatLibraryOption({ option, values }: OptionReference): string {

@@ -92,18 +92,19 @@ function findPinnedPorts(deployment: DeploymentState, zone: ZoneState, chassis: 
             uniqueNameOrUuid(router, findView(zone)?.nb.Logical_Router ?? []),
             `options:${ROUTER_CHASSIS_OPTION.name}=CHASSIS`,
           ],
+          placeholders: ["CHASSIS"],
         },
       ],
     })),
     ...switchPorts.map(({ name }) => ({
       zone: zone.name,
       text: `port ${name} is pinned to ${chassis} by options:requested-chassis and cannot fail over`,
-      hints: [{ argv: requestChassisFix(zone.name, name).argv }],
+      hints: [{ argv: requestChassisFix(zone.name, name).argv, placeholders: ["CHASSIS"] }],
     })),
     ...declared.map(({ kind: table, name }) => ({
       zone: zone.name,
       text: `${table} ${name} is bound to ${chassis} in IC-NB and cannot fail over`,
-      hints: [{ argv: ["ovn-ic-nbctl", "set", table, name, "chassis=CHASSIS"] }],
+      hints: [{ argv: ["ovn-ic-nbctl", "set", table, name, "chassis=CHASSIS"], placeholders: ["CHASSIS"] }],
     })),
   ];
 }

@@ -131,7 +131,7 @@ export function listRbacSteps(plans: Readonly<Record<IcDatabaseName, AccessPlan>
   );
   const text = `cannot restore RBAC, so the restricted zones are locked out or unrestricted (${faults.join("; ")})`;
   const hints = [
-    { text: "after the restore, run", argv },
+    { text: "after the restore, run", argv, placeholders: ["NB_LISTENER", "SB_LISTENER"] },
     "start every server with the options --db-ic-nb-schema and --db-ic-sb-schema that the command prints",
     "then restore the snapshot again, so that the restricted zones own their rows",
   ];

@@ -1,4 +1,5 @@
-import { buildBackendZoneArgs } from "#analysis/fixes/fixes";
+import { buildBackendZoneWrites } from "#analysis/fixes/fixes";
+import { formatNbctlArgv } from "#analysis/fixes/nb-writes";
 import { findRoutersByStaticRoute, getLearnedRouteSource } from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/next-hops";
 import { TARGET_ZONE_OPTION } from "#core/schema/keys/index";
@@ -87,8 +88,8 @@ export function listBackendRenameCommands(
   return [...loadedZones.values()].flatMap(({ name: other, view }) =>
     [...view.sb.Service_Monitor].flatMap((monitor): [string, string[]][] => {
       if (TARGET_ZONE_OPTION.get(monitor) !== name) return [];
-      const words = buildBackendZoneArgs(view, monitor, next);
-      return words === null ? [] : [[other, ["ovn-nbctl", ...words]]];
+      const writes = buildBackendZoneWrites(view, monitor, next);
+      return writes.length === 0 ? [] : [[other, [...formatNbctlArgv(writes)]]];
     }),
   );
 }

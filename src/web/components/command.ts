@@ -1,5 +1,5 @@
 import type { DoctorProblem } from "#analysis/topology/model";
-import { shellQuote } from "#core/util/printable";
+import { formatCommandLine } from "#core/util/printable";
 import { h } from "../util/dom.ts";
 
 /** Renders the message for the operator of a peer. Returns null if no peer must act. */
@@ -17,7 +17,8 @@ export function renderContact(contact: DoctorProblem["contact"]): HTMLElement | 
  * Renders a suggested command. The zone, host and condition come first, so that the user reads them before
  * the command.
  */
-export function renderCommand({ argv, zone, host, condition }: DoctorProblem["fix"][number]): HTMLElement {
+export function renderCommand(fix: DoctorProblem["fix"][number]): HTMLElement {
+  const { zone, host, condition, isInspection } = fix;
   const context = [
     ...(zone === null ? [] : [`in zone ${zone}`]),
     ...(host === undefined ? [] : [`on ${host}`]),
@@ -26,7 +27,7 @@ export function renderCommand({ argv, zone, host, condition }: DoctorProblem["fi
   return h(
     "p",
     { class: "command" },
-    context === "" ? null : h("small", {}, `Run ${context}:`),
-    h("code", {}, new Text(shellQuote(argv))),
+    context === "" ? null : h("small", {}, `${isInspection ? "Inspect" : "Run"} ${context}:`),
+    h("code", {}, new Text(formatCommandLine(fix))),
   );
 }

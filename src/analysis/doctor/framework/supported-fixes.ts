@@ -1,4 +1,5 @@
 import { addCondition, controllerStatusFix, isSyncOnceFix } from "#analysis/fixes/fixes";
+import { listNbWrites, setsOption } from "#analysis/fixes/nb-writes";
 import { getNorthdVersion } from "#core/model/releases";
 import type { Fix } from "#core/util/problem";
 import { detectController, getOptionRelease, supportsOption } from "#deployment/controller-release";
@@ -17,9 +18,9 @@ export function selectSupportedFixes({ zones }: DeploymentState, fixes: readonly
       return controllerStatusFix(zone.name);
     if (zone !== undefined && isSyncOnceFix(fix))
       return { ...fix, argv: [...fix.argv, ...listZoneOptions(zone)] };
-    const [, verb, table = "", , setting = ""] = fix.argv;
-    const option = /^options:([^=]+)=/.exec(setting)?.[1];
-    if (!isLoaded(zone) || verb !== "set" || option === undefined) return fix;
+    const write = listNbWrites(fix.argv).find(setsOption);
+    if (!isLoaded(zone) || write === undefined) return fix;
+    const { table, key: option } = write;
     const controller = detectController(zone);
     const isSupported = supportsOption(controller, option, table);
     if (isSupported === false) return [];

@@ -1,4 +1,5 @@
 import { nbctlFix } from "#analysis/fixes/fixes";
+import { nbCommand } from "#analysis/fixes/nb-writes";
 import type { ZoneView } from "#core/model/index";
 import { PEER_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
@@ -22,7 +23,7 @@ export function listExtraSwitchPorts(view: ZoneView, routerPort: string): Logica
 /** Deletes an extra switch port, but not its router port. */
 export function deleteExtraSwitchPortFix(zone: string, name: string): Fix {
   return {
-    ...nbctlFix(zone, ["--if-exists", "lsp-del", name]),
+    ...nbctlFix(zone, [nbCommand("lsp-del", [name], ["--if-exists"])]),
     condition: "this switch port is no longer needed",
   };
 }

@@ -1,4 +1,5 @@
 import { icNbctlFix, nbctlFix, syncOnceFix } from "#analysis/fixes/fixes";
+import { changeElement } from "#analysis/fixes/nb-writes";
 import type { OrphanedResources, ZoneView } from "#core/model/index";
 import {
   findOrphans,
@@ -57,7 +58,9 @@ function detectForeignIcNb(zone: LoadedZone, hasOtherTransits: boolean): Foreign
   if (lacks === null) return null;
   const { switches, routers, ports } = lacks;
   const condition = "the IC database was recreated on purpose";
-  const forget = nbctlFix(name, ["remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY.name]);
+  const forget = nbctlFix(name, [
+    changeElement("remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY.name),
+  ]);
   return {
     zone,
     database: "icNb",

@@ -1,4 +1,6 @@
-import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
+import { nbctlFix } from "#analysis/fixes/fixes";
+import type { NbWrite } from "#analysis/fixes/nb-writes";
+import { changeElement } from "#analysis/fixes/nb-writes";
 import type { ZoneView } from "#core/model/index";
 import { listReservations } from "#core/model/index";
 import {
@@ -59,26 +61,17 @@ export function suggestFreeAddress(view: ZoneView, port: PortBinding, network: P
   return free ? formatPrefix(free) : null;
 }
 
-/**
- * Returns the `ovn-nbctl` commands that change one element of a router port's `networks` column. The other
- * elements are left unchanged.
- */
-export function buildNetworkCommands(port: string, added: string, removed?: string): string[][] {
-  const build = (verb: string, network: string) => [
-    verb,
-    "Logical_Router_Port",
-    port,
-    "networks",
-    quoteCtlValue(network),
-  ];
+/** Returns the writes that change one element of a router port's `networks` column, and keep the others. */
+export function buildNetworkWrites(port: string, added: string, removed?: string): NbWrite[] {
+  const build = (verb: "add" | "remove", network: string) =>
+    changeElement(verb, "Logical_Router_Port", port, "networks", network);
   return [build("add", added), ...(removed === undefined ? [] : [build("remove", removed)])];
 }
 
-/** Joins `ovn-nbctl` commands into one transaction, and marks the placeholders in the commands. */
-export function buildAddressFix(zone: string, commands: readonly string[][]): Fix {
-  const argv = commands.flatMap((command) => ["--", ...command]).slice(1);
+/** Builds one command from writes, and marks their placeholders. */
+export function buildAddressFix(zone: string, writes: readonly NbWrite[]): Fix {
   const placeholders = ["PORT", "MAC", "ADDRESS", "OLD_ADDRESS"].filter((word) =>
-    argv.some((one) => one.split("=").at(-1) === word),
+    writes.some(({ record, key, value }) => [record, key, value].includes(word)),
   );
-  return nbctlFix(zone, argv, placeholders.length === 0 ? {} : { placeholders });
+  return nbctlFix(zone, writes, placeholders.length === 0 ? {} : { placeholders });
 }

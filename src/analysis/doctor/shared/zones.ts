@@ -1,4 +1,5 @@
-import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
+import { nbctlFix } from "#analysis/fixes/fixes";
+import { setColumn } from "#analysis/fixes/nb-writes";
 import { findFormerZone } from "#core/sync/reconcilers/index";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -11,8 +12,8 @@ export function renameZoneFix({ name: zone, view }: LoadedZone, name: string | n
   const owner = view.icSbIndexes.zoneByName.get(name);
   const isFree = owner === undefined || view.listOwnGatewaysByZone().has(owner._uuid);
   return name !== null && isFree
-    ? nbctlFix(zone, ["set", "NB_Global", ".", `name=${quoteCtlValue(name)}`])
-    : nbctlFix(zone, ["set", "NB_Global", ".", "name=NAME"], { placeholders: ["NAME"] });
+    ? nbctlFix(zone, [setColumn("NB_Global", ".", "name", name)])
+    : nbctlFix(zone, [setColumn("NB_Global", ".", "name", "NAME")], { placeholders: ["NAME"] });
 }
 
 /** Yields pairs of deployments that have the same zone name. */

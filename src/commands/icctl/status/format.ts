@@ -24,9 +24,9 @@ import { describeCronJob } from "#core/model/cron-job";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { putDistinctFirst } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
-import { shellQuote, toPrintable } from "#core/util/printable";
+import { formatCommandLine, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
-import { suggestCommand } from "#core/util/suggested-commands";
+import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
 import {
   describeAssertionCounts,
@@ -38,7 +38,7 @@ import {
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { formatFollowUp, hasSelection } from "../shared/format/selection.ts";
-import { formatContactLines, listFixLocations } from "../shared/format/shell-command.ts";
+import { formatContactLines, listFixNotes } from "../shared/format/shell-command.ts";
 import { formatComponentTable } from "./components.ts";
 import { describeIcServers } from "./ic-databases.ts";
 
@@ -281,13 +281,17 @@ function suggestCommands(
   const unattached = zones.find(({ mode }) => mode === "unattached");
   return unattached === undefined
     ? []
-    : [heading(`Next: ${suggestCommand("attach", `${unattached.zone}/ROUTER`, "SWITCH")}`)];
+    : [
+        heading(
+          `Next: ${formatCommandLine({ argv: suggestArgv("attach", `${unattached.zone}/ROUTER`, "SWITCH"), placeholders: ["ROUTER", "SWITCH"] })}`,
+        ),
+      ];
 }
 
 /** Formats a fix as a comment and a command on separate lines, so that the comment can be wrapped. */
 function formatCommand(fix: Fix, palette: TerminalPalette): string[] {
   const condition = fix.condition === undefined ? [] : [`if ${toPrintable(fix.condition)}`];
-  const comment = [...listFixLocations(fix), ...condition].join(", ");
+  const comment = [...listFixNotes(fix), ...condition].join(", ");
   const lines = comment === "" ? [] : palette.wrap(comment, "  # ".length).split("\n");
-  return [...lines.map((line) => palette.dim(`  # ${line.trim()}`)), `  ${shellQuote(fix.argv)}`];
+  return [...lines.map((line) => palette.dim(`  # ${line.trim()}`)), `  ${formatCommandLine(fix)}`];
 }

@@ -8,7 +8,7 @@ import type {
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { shellQuote, toPrintable } from "#core/util/printable";
+import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import type { NameAnnotator } from "#deployment/neutron-names";
 import { formatFailedComponents, formatNextSteps } from "../shared/format/failed-components.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
@@ -298,9 +298,11 @@ function suggestCommands(
         ...suggestRouteCommands(first.explanation),
       ];
     if (first?.fix === undefined) return [];
-    const { zone, argv, host, condition } = first.fix;
+    const { zone, host, condition, isInspection } = first.fix;
     const where = host === undefined ? (zone === null ? "" : `, in ${zone}`) : `, on ${host}`;
     const caveat = condition === undefined ? "" : `\n  Only if ${toPrintable(condition)}.`;
-    return [`Next${toPrintable(where)}: ${shellQuote(argv)}${caveat}`];
+    return [
+      `${isInspection ? "Inspect" : "Next"}${toPrintable(where)}: ${formatCommandLine(first.fix)}${caveat}`,
+    ];
   });
 }

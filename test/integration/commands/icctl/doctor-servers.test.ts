@@ -114,6 +114,6 @@ test("doctor reports a server that needs a restart after an online schema conver
   await ovsdbClient("convert", server.remote, schema);
   const doctor = ["doctor", "--check=IC0910", `--ic-nb-db=${server.remote}`, `--ic-sb-db=${server.remote}`];
   expect((await runProgram([...OVN_IC_COMMAND, ...doctor], { PATH: process.env["PATH"] })).stdout).toContain(
-    "ovn-ctl --db-ic-nb-schema=RBAC_SCHEMA_FILE restart_ic_nb_ovsdb",
+    "ovn-ctl --db-ic-nb-schema=<RBAC_SCHEMA_FILE> restart_ic_nb_ovsdb",
   );
 });

@@ -22,7 +22,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await renameZone(sandbox, "");
     const before = countTransactions(sandbox);
     const stderr =
-      "ovn-icctl sync: NB_Global.name is empty: interconnection is disabled for this zone; to enable it, run: ovn-nbctl set NB_Global . name=NAME\n";
+      "ovn-icctl sync: NB_Global.name is empty: interconnection is disabled for this zone; to enable it, run: ovn-nbctl set NB_Global . name=<NAME>\n";
     for (const options of [[], ["--quiet"], ["--dry-run"]])
       expect(await runSyncCommand(sandbox, ...options)).toEqual({ status: 1, stdout: "", stderr });
     const json = await runSyncCommand(sandbox, "--json");

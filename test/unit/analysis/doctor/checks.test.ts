@@ -116,7 +116,7 @@ test.each(AUTOMATIC_CASES)(
       const edits = listFixEdits(fix);
       const { steps, errors } = await planChange(new DeploymentState(buildFixture(mutate).dumps), { edits });
       expect([steps.length, errors]).toEqual([edits.length, []]);
-      expect(JSON.stringify(fix)).toBe(JSON.stringify(fix, ["zone", "argv"]));
+      expect(JSON.stringify(fix)).toBe(JSON.stringify(fix, ["zone", "argv", "condition"]));
     }
   },
 );
@@ -166,7 +166,7 @@ test("reports only one of two ports in different subnets", () => {
   const problems = findProblems(fixture).filter(({ code }) => code === "IC0410");
   expect(problems.map(({ fix }) => fix.map(formatFix))).toEqual([
     [
-      "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24",
+      "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24 ?",
     ],
   ]);
   expect(problems).toMatchObject([{ zone: "az1" }]);

@@ -5,6 +5,15 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listRoutes } from "#analysis/explain/index";
 import { gateFixes } from "#analysis/fixes/fix-gate";
+import type { NbWrite } from "#analysis/fixes/nb-writes";
+import {
+  changeElement,
+  clearColumn,
+  formatNbctlArgv,
+  nbCommand,
+  setColumn,
+  setKey,
+} from "#analysis/fixes/nb-writes";
 import { isLearnedRoute } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 import { isDatabaseDump } from "#deployment/state/database-dump";
@@ -19,7 +28,10 @@ import { DeploymentFixture } from "./deployment-fixture.ts";
 const diagnose = ({ dumps }: DeploymentFixture) =>
   runChecks(new DeploymentState(dumps), DOCTOR_CHECKS, { verbose: true }).problems;
 
-const toFix = (command: string): Fix => ({ zone: "az1", argv: command.split(" ") });
+const toCommand = (...writes: NbWrite[]) => formatNbctlArgv(writes);
+const setDenyList = (value: string) =>
+  setKey("Logical_Router_Port", "lr1-ts1", "options", "ic-route-deny-learn", value);
+const setGateway = nbCommand("lrp-set-gateway-chassis", ["lr1-ts1", "gw1"]);
 
 /** Offers routes to az1 that the filters of the cases reject. */
 function addProbeRoutes(fixture: DeploymentFixture): DeploymentFixture {
@@ -106,37 +118,44 @@ const buildFilteredZone = () =>
     setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16" })(addProbeRoutes(new DeploymentFixture())),
   );
 
-const isPrinted = (fixture: DeploymentFixture, command: string, severity: "error" | "warning") => {
-  const fix = toFix(command);
+const isPrinted = (fixture: DeploymentFixture, argv: readonly string[], severity: "error" | "warning") => {
+  const fix = { zone: "az1", argv };
   return gateFixes(new DeploymentState(fixture.dumps), { severity, fix: [fix] }).includes(fix);
 };
 
 test.each([
-  ["remove Logical_Router_Port lr1-ts1 options ic-route-deny-learn", "10.9.1.0/24"],
-  ["set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.9.0.0/24", "10.9.1.0/24"],
+  [
+    toCommand(changeElement("remove", "Logical_Router_Port", "lr1-ts1", "options", "ic-route-deny-learn")),
+    "10.9.1.0/24",
+  ],
+  [toCommand(setDenyList("10.9.0.0/24")), "10.9.1.0/24"],
   // The new option hides the entries of the old one.
-  ["set NB_Global . options:ic-route-denylist=10.8.0.0/16", "172.16.1.0/24"],
-  ["lsp-del old -- set NB_Global . options:ic-route-learn-default=true", "0.0.0.0/0"],
-])("%s admits %s, and is withheld even for an error", (words, prefix) => {
-  const [fixture, command] = [buildFilteredZone(), `ovn-nbctl ${words}`];
-  expect(listAdmittedRoutes(fixture.dumps, toFix(command))).toEqual([`az1 ${prefix}`]);
-  expect(isPrinted(fixture, command, "error")).toBe(false);
+  [toCommand(setKey("NB_Global", ".", "options", "ic-route-denylist", "10.8.0.0/16")), "172.16.1.0/24"],
+  [
+    toCommand(
+      nbCommand("lsp-del", ["old"]),
+      setKey("NB_Global", ".", "options", "ic-route-learn-default", "true"),
+    ),
+    "0.0.0.0/0",
+  ],
+])("%j admits %s, and is withheld even for an error", (argv, prefix) => {
+  const fixture = buildFilteredZone();
+  expect(listAdmittedRoutes(fixture.dumps, { zone: "az1", argv })).toEqual([`az1 ${prefix}`]);
+  expect(isPrinted(fixture, argv, "error")).toBe(false);
 });
 
 test.each([
-  ["ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1", true, true],
-  [
-    'ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn="10.9.0.0/16,10.8.0.0/16"',
-    true,
-    false,
-  ],
-  ["ovn-nbctl lr-policy-add lr1 101 ip4 allow", true, false],
-  ["ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 -- set NAT rule gateway_port=port", true, false],
-  ["ovn-nbctl acl-del ts1", false, false],
-  ["ovn-nbctl clear Logical_Router_Port lr1-ts1 options", false, false],
-  ["ovn-nbctl set Logical_Router lr1 options:future-option=true", false, false],
-  ["ovn-icctl apply manifest.yaml", false, false],
-])("%s is printed for an error: %s, and for a warning: %s", (command, forError, forWarning) => {
+  [toCommand(setGateway), true, true],
+  [toCommand(setDenyList("10.9.0.0/16,10.8.0.0/16")), true, false],
+  [toCommand(nbCommand("lr-policy-add", ["lr1", "101", "ip4", "allow"])), true, false],
+  [toCommand(setGateway, setColumn("NAT", "rule", "gateway_port", "port")), true, false],
+  [toCommand(nbCommand("acl-del", ["ts1"])), false, false],
+  [toCommand(clearColumn("Logical_Router_Port", "lr1-ts1", "options")), false, false],
+  [toCommand(setKey("Logical_Router", "lr1", "options", "future-option", "true")), false, false],
+  // These commands were not built from writes.
+  [["ovn-nbctl", "lsp-del", "old"], false, false],
+  [["ovn-icctl", "apply", "manifest.yaml"], false, false],
+])("%j is printed for an error: %s, and for a warning: %s", (command, forError, forWarning) => {
   const fixture = buildFilteredZone();
   expect([isPrinted(fixture, command, "error"), isPrinted(fixture, command, "warning")]).toEqual([
     forError,

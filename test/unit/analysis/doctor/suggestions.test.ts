@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listFixEdits, removeKeyFix, requireReviewOfPlaceholders } from "#analysis/fixes/automatic-fixes";
+import { attributeProblems } from "#analysis/status/attribution";
 import { formatGatewayDrainOption } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { FixtureMutation } from "./cases/mutations.ts";
@@ -226,5 +227,35 @@ test.each(["IC0404", "IC0415"])("%s does not edit an HA chassis group that anoth
     .add("az1.nb", "Logical_Router_Port", { name: "uplink", ha_chassis_group: "shared" });
   expect(listManualCommands(fixture, code)).toEqual([
     "-- --id=@group get HA_Chassis_Group GROUP -- set Logical_Router_Port lr1-ts1 ha_chassis_group=@group",
+  ]);
+});
+
+test("a port in the subnet of another switch is moved there, and counts against that switch", () => {
+  const { dumps } = addOtherTenantPort("169.254.101.2")(
+    new DeploymentFixture().add("ic.nb", "Transit_Switch", { name: "ts2" }),
+  )
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] })
+    .set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:01 169.254.101.1/24" })
+    .set("ic.sb", "Route", "az1", { nexthop: "169.254.101.1" });
+  const deployment = new DeploymentState(dumps);
+  const problems = runChecks(deployment, DOCTOR_CHECKS).problems.filter(({ code }) => code === "IC0410");
+  const condition = "router lr1 belongs on ts2";
+  expect(attributeProblems(deployment, problems)).toMatchObject([
+    {
+      transits: ["ts2"],
+      problem: {
+        text: expect.stringMatching(/its subnet belongs to ts2$/),
+        fix: [
+          { argv: ["ovn-nbctl", "lsp-del", "ts1-az1"], condition },
+          { argv: ["ovn-icctl", "attach", "--yes", "--router-port", "lr1-ts1", "lr1", "ts2"], condition },
+        ],
+      },
+    },
+  ]);
+});
+
+test("replaces the only gateway of a port in one transaction if the operator must choose the new one", () => {
+  expect(listManualCommands(assignGateway(buildTwoGateways(), "lr1-ts1", "gone"), "IC0415")).toEqual([
+    expect.stringMatching(/^lrp-set-gateway-chassis lr1-ts1 CHASSIS 19 -- remove .* gateway_chassis /),
   ]);
 });

@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix } from "#analysis/fixes/fixes";
+import { setColumn } from "#analysis/fixes/nb-writes";
 import { nbGlobalRef } from "#core/model/index";
 import { formatNameList } from "#core/util/summarize-names";
 import { listIpsecMismatches } from "#deployment/ipsec";
@@ -27,7 +28,7 @@ export const ipsecMismatch = defineCheck({
         text: `${text}: traffic between them is lost or unencrypted`,
         rows: [view, peer.view].map(nbGlobalRef),
         key: [peer.name],
-        fix: [{ ...nbctlFix(name, ["set", "NB_Global", ".", `ipsec=${!ipsec}`]), condition }],
+        fix: [{ ...nbctlFix(name, [setColumn("NB_Global", ".", "ipsec", String(!ipsec))]), condition }],
       };
     const unread = peers.filter((peer) => !isLoaded(peer)).map(({ name }) => name);
     if (ipsec && unread.length > 0)

@@ -2,6 +2,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { getSbDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, recomputeNorthdFix, syncOnceFix } from "#analysis/fixes/fixes";
+import { changeElement } from "#analysis/fixes/nb-writes";
 import { createFaultId } from "#core/model/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch, routerRef, switchPortRef, switchRef } from "#core/model/index";
@@ -83,7 +84,7 @@ interface KeyRequester {
 function withdrawRequestFix(zone: string, { subject, column, options }: KeyRequester): Fix {
   return options.has(TRANSIT_SWITCH_KEY.name) || options.has(TRANSIT_ROUTER_OPTION.name)
     ? syncOnceFix(zone)
-    : nbctlFix(zone, ["remove", subject.table, subject.uuid, column, TUNNEL_KEY_OPTION.name]);
+    : nbctlFix(zone, [changeElement("remove", subject.table, subject.uuid, column, TUNNEL_KEY_OPTION.name)]);
 }
 
 /** Finds another switch or router that requests `key`. */

@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
-import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
+import { nbctlFix } from "#analysis/fixes/fixes";
+import { setColumn } from "#analysis/fixes/nb-writes";
 
 export const duplicatePortName = defineCheck({
   code: "IC0407",
@@ -15,7 +16,7 @@ export const duplicatePortName = defineCheck({
       database === "nb" && uuid !== ""
         ? [
             {
-              ...nbctlFix(zone.name, ["set", table, uuid, `name=${quoteCtlValue(`${zone.name}-${name}`)}`]),
+              ...nbctlFix(zone.name, [setColumn(table, uuid, "name", `${zone.name}-${name}`)]),
               condition: "no interface, port or CMS refers to the port by name",
             },
           ]

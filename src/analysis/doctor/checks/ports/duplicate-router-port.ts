@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { deleteExtraSwitchPortFix, listExtraSwitchPorts } from "#analysis/doctor/shared/extra-switch-ports";
 import { nbctlFix } from "#analysis/fixes/fixes";
+import { nbCommand } from "#analysis/fixes/nb-writes";
 import {
   listAttachedTransitSwitches,
   listTransitPorts,
@@ -44,7 +45,10 @@ export const duplicateRouterPort = defineCheck({
           text: `router ${router.name} has ${all.length} ports on ${transitSwitch}: ${all.map(({ name }) => name).join(", ")}`,
           rows: all.map(routerPortRef),
           fix: others.map(({ binding, routerPort }) => ({
-            ...nbctlFix(zone, ["lsp-del", binding.logical_port, "--", "lrp-del", routerPort.name]),
+            ...nbctlFix(zone, [
+              nbCommand("lsp-del", [binding.logical_port]),
+              nbCommand("lrp-del", [routerPort.name]),
+            ]),
             condition: "the extra port is not needed",
           })),
         };

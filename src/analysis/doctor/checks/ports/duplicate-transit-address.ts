@@ -2,11 +2,11 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { deleteExtraSwitchPortFix, listExtraSwitchPorts } from "#analysis/doctor/shared/extra-switch-ports";
 import {
   buildAddressFix,
-  buildNetworkCommands,
+  buildNetworkWrites,
   listOtherPorts,
   suggestFreeAddress,
 } from "#analysis/doctor/shared/transit-addresses";
-import { quoteCtlValue } from "#analysis/fixes/fixes";
+import { setColumn } from "#analysis/fixes/nb-writes";
 import type { ZoneView } from "#core/model/index";
 import { groupByKeys, icPortRef, listIncusAllocations, listReservations } from "#core/model/index";
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
@@ -121,17 +121,17 @@ function changeAddressFix(
   const routerPort = view && findConnectedRouterPort(view, port.logical_port);
   const record = routerPort?.name ?? "PORT";
   const networks = routerPort?.networks ?? [];
-  const commands = addresses.flatMap((address) => {
+  const writes = addresses.flatMap((address) => {
     if (isMacKey(address)) {
       const mac = view === undefined ? "MAC" : suggestFreeMac(view, port.transit_switch, port.logical_port);
-      return [["set", "Logical_Router_Port", record, `mac=${quoteCtlValue(mac)}`]];
+      return setColumn("Logical_Router_Port", record, "mac", mac);
     }
     const old = networks.find((network) => hostKey(network) === address);
     const network = parsePrefix(old ?? "");
     const free = view && network && suggestFreeAddress(view, port, network);
-    return buildNetworkCommands(record, free ?? "ADDRESS", old ?? "OLD_ADDRESS");
+    return buildNetworkWrites(record, free ?? "ADDRESS", old ?? "OLD_ADDRESS");
   });
-  return buildAddressFix(zone, commands);
+  return buildAddressFix(zone, writes);
 }
 
 /** Suggests an unused MAC address by changing the last byte of another port's MAC address. */

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { addCondition } from "#analysis/fixes/fixes";
-import { removeGatewayFix } from "#analysis/fixes/gateway-fixes";
+import { replaceGatewaysFixes } from "#analysis/fixes/gateway-fixes";
 import { describeUnusableChassis } from "#core/model/chassis";
 import { findActiveGateway, listAssignedGateways } from "#core/model/gateways";
 import type { ZoneView } from "#core/model/index";
@@ -27,17 +27,20 @@ export const gatewayChassisUnusable = defineCheck({
           const reason = describeUnreportedProblem(view, port, chassis);
           return reason === null ? [] : { chassis, reason };
         });
+        const hasUsable = unusable.length < gateways.length;
         for (const { chassis, reason } of unusable) {
           const cause = findUnusableGatewayFault(zone, chassis);
           const condition = `${chassis} will not become an interconnection gateway of this zone`;
           yield {
             zone: zone.name,
-            severity: unusable.length === gateways.length ? "error" : "warning",
+            severity: hasUsable ? "warning" : "error",
             text: `gateway chassis ${chassis} of port ${port.name} on router ${router.name} ${reason}`,
             rows: [routerPortRef(port)],
             ...(cause && { causedBy: [cause] }),
             key: [routerPortRef(port), chassis],
-            fix: [addCondition(removeGatewayFix(zone, port, chassis), condition)],
+            fix: replaceGatewaysFixes(zone, port, [chassis], hasUsable).map((fix) =>
+              addCondition(fix, condition),
+            ),
           };
         }
       }

@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { useRouterAddressesFix } from "#analysis/fixes/automatic-fixes";
 import { nbctlFix } from "#analysis/fixes/fixes";
+import { nbCommand } from "#analysis/fixes/nb-writes";
 import { createFaultId } from "#core/model/faults";
 import { findTransitSwitchOfPort, routerPortRef, switchPortRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
@@ -43,7 +44,7 @@ export const portAddressMismatch = defineCheck({
         fix: [
           port.addresses.length === 0
             ? useRouterAddressesFix(name, port)
-            : nbctlFix(name, ["lsp-set-addresses", port.name, "router", ...kept]),
+            : nbctlFix(name, [nbCommand("lsp-set-addresses", [port.name, "router", ...kept])]),
         ],
       };
     }

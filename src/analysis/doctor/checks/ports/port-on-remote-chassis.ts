@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { addCondition, nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { replaceGatewaysFixes } from "#analysis/fixes/gateway-fixes";
+import { setKey } from "#analysis/fixes/nb-writes";
 import { findRedirectChassis, getPinnedChassis } from "#core/model/chassis";
 import { listAssignedGateways } from "#core/model/gateways";
 import { isLocalChassis, listRouterPorts, routerPortRef, routerRef } from "#core/model/index";
@@ -23,13 +24,13 @@ export const portOnRemoteChassis = defineCheck({
       const pinned = getPinnedChassis(router);
       if (pinned !== null && isRemote(pinned)) {
         const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
-        const argv = ["set", "Logical_Router", record, `options:${ROUTER_CHASSIS_OPTION.name}=CHASSIS`];
+        const write = setKey("Logical_Router", record, "options", ROUTER_CHASSIS_OPTION.name, "CHASSIS");
         yield {
           zone: name,
           text: `gateway router ${router.name} is scheduled on chassis ${pinned}, which belongs to another zone`,
           rows: [routerRef(router)],
           key: [routerRef(router), pinned],
-          fix: [nbctlFix(name, argv, { placeholders: ["CHASSIS"] })],
+          fix: [nbctlFix(name, [write], { placeholders: ["CHASSIS"] })],
         };
       }
       for (const port of listRouterPorts(view, router)) {

@@ -2,11 +2,14 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import {
   buildAddressFix,
-  buildNetworkCommands,
+  buildNetworkWrites,
   findCommonNetwork,
   listOtherPorts,
   suggestFreeAddress,
 } from "#analysis/doctor/shared/transit-addresses";
+import { addCondition, attachFix, nbctlFix } from "#analysis/fixes/fixes";
+import { findIntendedSwitch } from "#analysis/fixes/former-switches";
+import { nbCommand } from "#analysis/fixes/nb-writes";
 import type { Diagnostic } from "#core/model/index";
 import { networkKey, routerPortRef } from "#core/model/index";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
@@ -32,7 +35,13 @@ export const portOutsideNetwork = defineCheck({
       ...(view.nb.Logical_Router_Port.get(decidedBy.uuid)?.networks ?? []),
     ],
     getFamily: getNexthopFamily,
-    fix: suggestAddress,
+    formatMessage: (fact, diagnostic, zone) => {
+      const intended = findSwitchOfSubnet(diagnostic, zone);
+      return intended === undefined
+        ? fact
+        : `${fact}; port ${diagnostic.decidedBy?.name} is on the wrong switch: its subnet belongs to ${intended}`;
+    },
+    fix: (diagnostic, zone) => suggestMove(diagnostic, zone) ?? suggestAddress(diagnostic, zone),
     reassign: reassignToAdvertiser,
   }),
 });
@@ -44,7 +53,7 @@ function reassignToAdvertiser(
   { zones }: DeploymentState,
 ): [Diagnostic, LoadedZone] | null {
   const route = learner.view.icSb.Route.get(diagnostic.subject.uuid);
-  if (route === undefined || suggestAddress(diagnostic, learner).length > 0) return null;
+  if (route === undefined || findSwitchOfSubnet(diagnostic, learner) !== undefined) return null;
   const owner = [...zones.values()].find(({ row }) => row?._uuid === route.availability_zone);
   if (!isLoaded(owner)) return null;
   const { view } = owner;
@@ -52,11 +61,33 @@ function reassignToAdvertiser(
     .find(hostKey(route.nexthop))
     .find((one) => findTransitSwitchOfRouterPort(view, one) === route.transit_switch);
   if (port === undefined) return null;
+  if (findIntendedSwitch(view, port) === undefined && suggestAddress(diagnostic, learner).length > 0)
+    return null;
   return [{ ...diagnostic, decidedBy: routerPortRef(port) }, owner];
 }
 
 function getNexthopFamily({ subject }: Diagnostic, { view }: LoadedZone): 4 | 6 {
   return view.icSb.Route.get(subject.uuid)?.nexthop.includes(":") ? 6 : 4;
+}
+
+function findSwitchOfSubnet({ decidedBy }: Diagnostic, { view }: LoadedZone): string | undefined {
+  const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid);
+  return port && findIntendedSwitch(view, port);
+}
+
+/** Moves a misplaced port. A new address would connect it to the tenant of its current switch. */
+function suggestMove(diagnostic: Diagnostic, zone: LoadedZone): Fix[] | null {
+  const { nb, nbIndexes } = zone.view;
+  const intended = findSwitchOfSubnet(diagnostic, zone);
+  const port = nb.Logical_Router_Port.get(diagnostic.decidedBy?.uuid);
+  const router = port && nbIndexes.routerByPort.get(port._uuid);
+  if (intended === undefined || port === undefined || router === undefined) return null;
+  const unplug = nbIndexes.switchPortByRouterPort
+    .find(port.name)
+    .map(({ name }) => nbCommand("lsp-del", [name]));
+  return [nbctlFix(zone.name, unplug), attachFix(zone, router, port, intended)].map((fix) =>
+    addCondition(fix, `router ${router.name} belongs on ${intended}`),
+  );
 }
 
 function suggestAddress(diagnostic: Diagnostic, zone: LoadedZone): Fix[] {
@@ -67,7 +98,7 @@ function suggestAddress(diagnostic: Diagnostic, zone: LoadedZone): Fix[] {
   const family = getNexthopFamily(diagnostic, zone);
   const network = binding && findCommonNetwork(view, binding.transit_switch, family);
   if (binding === undefined || network === undefined)
-    return [buildAddressFix(name, buildNetworkCommands(port, "ADDRESS"))];
+    return [buildAddressFix(name, buildNetworkWrites(port, "ADDRESS"))];
   const own = view.nbIndexes.routerPortByName.get(port)?.networks ?? [];
   // This port may already be in the same subnet as most ports on the transit switch. In that case, another
   // zone's port has the wrong address.
@@ -82,6 +113,6 @@ function suggestAddress(diagnostic: Diagnostic, zone: LoadedZone): Fix[] {
   );
   const address = suggestFreeAddress(view, binding, network) ?? "ADDRESS";
   return [
-    buildAddressFix(name, buildNetworkCommands(port, address, unused.length === 1 ? unused[0] : undefined)),
+    buildAddressFix(name, buildNetworkWrites(port, address, unused.length === 1 ? unused[0] : undefined)),
   ];
 }

@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected-routes";
 import type { RejectionGroup } from "#analysis/doctor/framework/zone-dry-run";
-import { nbctlFix } from "#analysis/fixes/fixes";
+import { buildAddressFix, buildNetworkWrites } from "#analysis/doctor/shared/transit-addresses";
 import { isLinkLocalNexthop, parsePrefix } from "#core/net/prefix";
 
 const getFamily = ({ reason }: RejectionGroup) => (reason === "no-ipv4-address-on-port" ? 4 : 6);
@@ -28,9 +28,7 @@ export const familyWithoutAddress = defineCheck({
     because: (group) =>
       `port ${group.decidedBy?.name} has no IPv${getFamily(group)} address to use as the next hop`,
     fix: ({ decidedBy }, { name }) => [
-      nbctlFix(name, ["add", "Logical_Router_Port", decidedBy?.name ?? "", "networks", "ADDRESS"], {
-        placeholders: ["ADDRESS"],
-      }),
+      buildAddressFix(name, buildNetworkWrites(decidedBy?.name ?? "", "ADDRESS")),
     ],
   }),
 });

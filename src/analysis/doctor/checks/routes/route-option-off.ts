@@ -7,7 +7,7 @@ import {
   listMissingReturnRoutes,
 } from "#analysis/doctor/shared/route-exchange";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
-import { nbctlFix, setOptionFix, undrainFix } from "#analysis/fixes/fixes";
+import { inspectionFix, setOptionFix, undrainFix } from "#analysis/fixes/fixes";
 import { hasStaticTransitRoute } from "#analysis/routing/static-routing";
 import { isDrained, nbGlobalRef, routerRef } from "#core/model/index";
 import type { ZoneOption } from "#core/schema/keys/index";
@@ -53,7 +53,7 @@ export const routeOptionOff = defineCheck({
         subject: "tenant",
         rows: [routerRef(router)],
         key: [routerRef(router), to],
-        fix: [nbctlFix(zone.name, ["lr-route-list", router._uuid])],
+        fix: [inspectionFix(zone.name, "ovn-nbctl", "lr-route-list", router._uuid)],
       };
   },
 });

@@ -2,6 +2,7 @@ import type { DoctorCheck } from "#analysis/doctor/framework/check";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
+import { nbCommand } from "#analysis/fixes/nb-writes";
 import type { ExcusableProblem } from "#analysis/fixes/simulated-change";
 import type { Diversion } from "#analysis/routing/diversions";
 import { describeDiversion, findDiversions } from "#analysis/routing/diversions";
@@ -118,11 +119,12 @@ function suggestExemptions(
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([network, { prefix, route }]) => ({
       ...nbctlFix(zone, [
-        "lr-policy-add",
-        record,
-        String(priority),
-        `ip${prefix.family}.dst == ${network}`,
-        ...(policy === null ? ["reroute", route.nexthop] : ["allow"]),
+        nbCommand("lr-policy-add", [
+          record,
+          String(priority),
+          `ip${prefix.family}.dst == ${network}`,
+          ...(policy === null ? ["reroute", route.nexthop] : ["allow"]),
+        ]),
       ]),
       condition: `this traffic is allowed to bypass ${nexthops.join(", ")}`,
     }));

@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
+import { nbctlFix } from "#analysis/fixes/fixes";
+import { setColumn } from "#analysis/fixes/nb-writes";
 import { lookupRoutes } from "#analysis/routing/route-lookup";
 import { isUnconditionalNat } from "#analysis/routing/translated-destinations";
 import { createFaultId } from "#core/model/faults";
@@ -131,6 +132,6 @@ function useTransitAddressFixes(
 ): Fix[] {
   const address = listPortAddresses(port).find((one) => one.family === family);
   if (rule.type !== "snat" || address === undefined) return [];
-  const argv = ["set", "NAT", rule._uuid, `external_ip=${quoteCtlValue(formatAddress(address))}`];
-  return [{ ...nbctlFix(zone, argv), condition: "the rule is meant only for traffic to other zones" }];
+  const write = setColumn("NAT", rule._uuid, "external_ip", formatAddress(address));
+  return [{ ...nbctlFix(zone, [write]), condition: "the rule is meant only for traffic to other zones" }];
 }

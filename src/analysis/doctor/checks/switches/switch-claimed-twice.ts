@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import { nbctlFix } from "#analysis/fixes/fixes";
+import { changeElement } from "#analysis/fixes/nb-writes";
 import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 
 export const switchClaimedTwice = defineCheck({
@@ -19,8 +20,8 @@ export const switchClaimedTwice = defineCheck({
     },
     fix: ({ subject: { table, uuid } }, { name }) => [
       table === "Logical_Switch"
-        ? nbctlFix(name, ["remove", table, uuid, "other_config", TRANSIT_SWITCH_KEY.name])
-        : nbctlFix(name, ["remove", table, uuid, "options", TRANSIT_ROUTER_OPTION.name]),
+        ? nbctlFix(name, [changeElement("remove", table, uuid, "other_config", TRANSIT_SWITCH_KEY.name)])
+        : nbctlFix(name, [changeElement("remove", table, uuid, "options", TRANSIT_ROUTER_OPTION.name)]),
     ],
   }),
 });

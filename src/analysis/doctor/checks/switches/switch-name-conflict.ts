@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
+import { nbctlFix } from "#analysis/fixes/fixes";
+import { setColumn } from "#analysis/fixes/nb-writes";
 import { findSwitchForTransitSwitch, switchRef } from "#core/model/index";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 
@@ -22,7 +23,7 @@ export const switchNameConflict = defineCheck({
         key: [switchRef(row)],
         fix: [
           {
-            ...nbctlFix(zone, ["set", "Logical_Switch", uuid, `name=${quoteCtlValue(`${zone}-${name}`)}`]),
+            ...nbctlFix(zone, [setColumn("Logical_Switch", uuid, "name", `${zone}-${name}`)]),
             condition: "no CMS refers to the switch by name",
           },
         ],

@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
+import { changeElement } from "#analysis/fixes/nb-writes";
 import { switchRef } from "#core/model/index";
 import { EVPN_VNI_KEY, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 
@@ -26,11 +27,13 @@ export const switchWithVni = defineCheck({
         key: [switchRef(row), vni],
         fix: [
           nbctlFix(zone, [
-            "remove",
-            "Logical_Switch",
-            uniqueNameOrUuid(row, view.nb.Logical_Switch),
-            "other_config",
-            option,
+            changeElement(
+              "remove",
+              "Logical_Switch",
+              uniqueNameOrUuid(row, view.nb.Logical_Switch),
+              "other_config",
+              option,
+            ),
           ]),
         ],
       };

@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { buildBackendZoneArgs, nbctlFix } from "#analysis/fixes/fixes";
+import { buildBackendZoneWrites, nbctlFix } from "#analysis/fixes/fixes";
 import { TARGET_ZONE_OPTION } from "#core/schema/keys/index";
 
 /**
@@ -16,12 +16,12 @@ export const monitorZoneUnknown = defineCheck({
       const zone = TARGET_ZONE_OPTION.get(monitor);
       if (!monitor.remote || zone === undefined || view.icSbIndexes.zoneByName.has(zone)) continue;
       const { _uuid: uuid, ip, port, logical_port: logicalPort } = monitor;
-      const argv = buildBackendZoneArgs(view, monitor, "ZONE");
+      const writes = buildBackendZoneWrites(view, monitor, "ZONE");
       yield {
         zone: name,
         text: `backend ${ip} port ${port} is mapped to unknown zone ${zone}: its health check does not run`,
         rows: [{ database: "sb", table: "Service_Monitor", uuid, name: logicalPort }],
-        fix: argv === null ? [] : [nbctlFix(name, argv, { placeholders: ["ZONE"] })],
+        fix: writes.length === 0 ? [] : [nbctlFix(name, writes, { placeholders: ["ZONE"] })],
       };
     }
   },

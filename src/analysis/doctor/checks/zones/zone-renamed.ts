@@ -1,5 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
+import { nbctlFix } from "#analysis/fixes/fixes";
+import { setColumn } from "#analysis/fixes/nb-writes";
 import { FORMER_ZONE_REASON, findFormerZone, suggestFormerZoneFix } from "#core/sync/reconcilers/index";
 
 export const zoneRenamed = defineCheck({
@@ -15,7 +17,8 @@ export const zoneRenamed = defineCheck({
       if (former === null) return [];
       const { command } = suggestFormerZoneFix(view, former.row);
       const condition = `the zone was previously named ${former.row.name}`;
-      return [{ zone: command[0] === "ovn-nbctl" ? name : null, argv: command, condition }];
+      const restoreName = nbctlFix(name, [setColumn("NB_Global", ".", "name", former.row.name)]);
+      return [{ ...(command[0] === "ovn-nbctl" ? restoreName : { zone: null, argv: command }), condition }];
     },
   }),
 });

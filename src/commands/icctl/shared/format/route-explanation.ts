@@ -6,8 +6,8 @@ import type { RouteExplanation, RoutePath, RouterOutcome, RuleResult } from "#an
 import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#analysis/explain/index";
 import { networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { shellQuote, toPrintable } from "#core/util/printable";
-import { suggestCommand } from "#core/util/suggested-commands";
+import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import type { SelectionOptions } from "./selection.ts";
 import { formatFollowUp } from "./selection.ts";
@@ -241,8 +241,10 @@ export function suggestRouteCommands(found: RouteExplanation, selection: Selecti
   const suggest = (...words: string[]) => [`Next: ${formatFollowUp(words, selection)}`];
   const { paths, routers, staticPaths, verdict, prefix, aggregate } = found;
   if (aggregate?.relation === "unused") return suggest("route", "explain", aggregate.prefix);
-  if (found.unattached !== null)
-    return [`Next: ${suggestCommand("attach", formatRouterName(found.unattached), "SWITCH")}`];
+  if (found.unattached !== null) {
+    const argv = suggestArgv("attach", formatRouterName(found.unattached), "SWITCH");
+    return [`Next: ${formatCommandLine({ argv, placeholders: ["SWITCH"] })}`];
+  }
   const [held] = found.held;
   if (held !== undefined) return suggest("route", "explain", held.replacement);
   if (verdict === "not-found" && routers.length > 0) return suggest("doctor");

@@ -1,7 +1,7 @@
 import type { PeerContact } from "#analysis/doctor/index";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
-import { shellQuote, toPrintable } from "#core/util/printable";
+import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { nameZone } from "#deployment/state/deployment-state";
 
@@ -10,7 +10,7 @@ import { nameZone } from "#deployment/state/deployment-state";
  * command. A comment on the preceding line states when to run the command.
  */
 export function formatFixLines(fix: Fix, palette: TerminalPalette): string[] {
-  const command = shellQuote(fix.argv) + formatComment(fix, palette);
+  const command = formatCommandLine(fix) + formatComment(fix, palette);
   return fix.condition === undefined
     ? [command]
     : [palette.dim(`# if ${toPrintable(fix.condition)}:`), command];
@@ -33,17 +33,18 @@ export function formatTransaction(fix: Omit<Fix, "condition">): string {
   return commands.map(shellQuote).join(" \\\n    -- ") + formatComment(fix, PLAIN_PALETTE);
 }
 
-/** Returns the phrases that state where to run a command, such as "on gw1" and "in az1". */
-export function listFixLocations({ zone, host }: Fix): string[] {
+/** Returns the phrases of the comment on a command, such as "inspection", "on gw1" and "in az1". */
+export function listFixNotes({ zone, host, isInspection }: Fix): string[] {
   return [
+    ...(isInspection ? ["inspection"] : []),
     ...(host === undefined ? [] : [`on ${quoteInComment(host)}`]),
     ...(zone === null ? [] : [`in ${quoteInComment(nameZone(zone))}`]),
   ];
 }
 
 function formatComment(fix: Fix, palette: TerminalPalette): string {
-  const locations = listFixLocations(fix);
-  return locations.length === 0 ? "" : palette.dim(`  # ${locations.join(", ")}`);
+  const notes = listFixNotes(fix);
+  return notes.length === 0 ? "" : palette.dim(`  # ${notes.join(", ")}`);
 }
 
 /**

@@ -20,7 +20,7 @@ export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
   const summary = "NB_Global.name is empty: interconnection is disabled for this zone";
   return {
     reason: UNNAMED_ZONE_REASON,
-    text: `${summary}; to enable it, run: ovn-nbctl set NB_Global . name=NAME`,
+    text: `${summary}; to enable it, run: ovn-nbctl set NB_Global . name=<NAME>`,
     summary,
     subject: { database: "nb", table: "NB_Global", uuid, name: "" },
   };

@@ -119,7 +119,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     mutate: (fixture) =>
       fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options: { "router-port": "lr1-ts9" } }),
     findings: ["IC0401 error", "IC0701 error", "IC0703 error"],
-    fix: ["az1: ovn-nbctl set Logical_Switch_Port ts1-az1 options:router-port=lr1-ts1"],
+    fix: ["az1: ovn-nbctl set Logical_Switch_Port ts1-az1 options:router-port=lr1-ts1 ?"],
     nearMiss: (fixture) =>
       fixture.add("az1.nb", "Logical_Router_Port").add("az1.nb", "Logical_Router", { name: "lr9" }),
     nearMissFindings: ["IC0209 error"],
@@ -200,7 +200,7 @@ export const PORT_CASES: readonly CheckCase[] = [
         .set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:01 169.254.100.1/24" }),
     findings: ["IC0206 warning", "IC0408 error", "IC0416 error", "IC0703 error"],
     fix: [
-      'az2: ovn-nbctl set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:02" -- add Logical_Router_Port lr2-ts1 networks 169.254.100.2/24 -- remove Logical_Router_Port lr2-ts1 networks 169.254.100.1/24',
+      'az2: ovn-nbctl set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:02" -- add Logical_Router_Port lr2-ts1 networks 169.254.100.2/24 -- remove Logical_Router_Port lr2-ts1 networks 169.254.100.1/24 ?',
     ],
     // The same address on a different switch is not a conflict.
     nearMiss: (fixture) =>
@@ -224,7 +224,7 @@ export const PORT_CASES: readonly CheckCase[] = [
         .set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:02 169.254.100.1/24" }),
     findings: ["IC0206 warning", "IC0408 error", "IC0703 error"],
     fix: [
-      "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.2/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.100.1/24",
+      "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.2/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 ?",
     ],
     nearMiss: noChange,
   },
@@ -235,7 +235,7 @@ export const PORT_CASES: readonly CheckCase[] = [
         addresses: ["aa:aa:aa:aa:aa:09 169.254.100.9"],
       }),
     findings: ["IC0409 warning"],
-    fix: ["az1: ovn-nbctl lsp-set-addresses ts1-az1 router"],
+    fix: ["az1: ovn-nbctl lsp-set-addresses ts1-az1 router ?"],
     nearMiss: (fixture) =>
       fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", {
         addresses: ["AA:aa:aa:aa:aa:1 169.254.100.1"],
@@ -245,7 +245,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     code: "IC0409",
     mutate: (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { addresses: [] }),
     findings: ["IC0409 warning"],
-    fix: ["az1: ovn-nbctl lsp-set-addresses ts1-az1 router"],
+    fix: ["az1: ovn-nbctl lsp-set-addresses ts1-az1 router ?"],
     isAutomatic: true,
     nearMiss: noChange,
   },
@@ -255,7 +255,7 @@ export const PORT_CASES: readonly CheckCase[] = [
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] }),
     findings: ["IC0410 info", "IC0701 error"],
     fix: [
-      "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24",
+      "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24 ?",
     ],
     nearMiss: (fixture) =>
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.100.1/16"] }),

@@ -1,6 +1,10 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { formatFixLines, formatTransaction } from "#commands/icctl/shared/format/shell-command";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
+import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 import { PRINT_WORDS, readPrintedWords, SHELLS } from "#test/harness/programs/shell-words";
 
 describe.each(SHELLS)("%s", (shell) => {
@@ -10,6 +14,24 @@ describe.each(SHELLS)("%s", (shell) => {
     expect(text.split("\n")).toHaveLength(2);
     expect(readPrintedWords(shell, text)).toEqual(words);
   });
+
+  test.each(["CHASSIS", "chassis=CHASSIS", 'key="a b:CHASSIS"'])(
+    "runs no command that has the placeholder in %s",
+    (word) => {
+      const cwd = createTempDirectory();
+      const file = join(cwd, "schema");
+      writeFileSync(file, "kept");
+      for (const argv of [
+        ["echo", word],
+        ["echo", word, file],
+      ]) {
+        const [line = ""] = formatFixLines({ zone: "az1", argv, placeholders: ["CHASSIS"] }, PLAIN_PALETTE);
+        expect(line).toContain("<CHASSIS>");
+        const { stdout, stderr } = spawnSync(shell, ["-c", line], { encoding: "utf8", cwd });
+        expect([stdout, stderr === "", readFileSync(file, "utf8")]).toEqual(["", false, "kept"]);
+      }
+    },
+  );
 
   test("does not evaluate a zone name even if comments are disabled", () => {
     const [line = ""] = formatFixLines({ zone: "$(exit 9); exit 9", argv: PRINT_WORDS }, PLAIN_PALETTE);
