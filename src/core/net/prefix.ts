@@ -378,7 +378,7 @@ const LOOPBACK = parseNetworks("127.0.0.0/8", "::1/128");
 const MULTICAST = parseNetworks("224.0.0.0/4", "ff00::/8");
 const NON_HOST_NETWORKS = parseNetworks("0.0.0.0/8", "255.255.255.255/32", "::/96");
 
-const PRIVATE_NETWORKS = parseNetworks(
+export const PRIVATE_NETWORKS = parseNetworks(
   "10.0.0.0/8",
   "172.16.0.0/12",
   "192.168.0.0/16",

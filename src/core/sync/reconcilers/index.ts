@@ -21,7 +21,7 @@ export { findLearnRejection, isLearningEnabled } from "./routes/learning-rules.t
 export { listContributors } from "./routes/route-candidates.ts";
 export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
 export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";
-export { getDenyListOption } from "./routes/route-filters.ts";
+export { getDenyListOption, passesPrefixRules } from "./routes/route-filters.ts";
 export { ROUTE_QUOTA } from "./routes/route-guards.ts";
 export { countSkippedOffers } from "./routes/tag-index.ts";
 export { acceptsTag, checkTag, getTagRules } from "./routes/tag-rules.ts";

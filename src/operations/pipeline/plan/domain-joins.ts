@@ -1,11 +1,12 @@
 /**
- * Detects changes that connect tenants to each other. A join is a newly routed request between routers of different
- * tenants. A new link between private switches and a port that learns every tag are joins even without such a
- * request, because the tenants may have no networks yet, or may be in zones that were not read.
+ * Detects changes that connect tenants to each other. A join is a newly routed request or permitted route between routers
+ * of different tenants. A new link between private switches and a port that learns every tag are joins even without
+ * either, because the tenants may have no networks yet, or may be in zones that were not read.
  */
 
 import { formatIdentity } from "#analysis/doctor/index";
 import type { RouterPair } from "#analysis/reachability/router-pairs";
+import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { Hint, Problem } from "#core/util/problem";
@@ -17,6 +18,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TagTenants, TenantPort } from "#deployment/tag-tenants";
 import { findTagTenants, learnsTag, listAllowedTags, listTagTenants } from "#deployment/tag-tenants";
 import { isHub, listAttachedRouters, listNearestTransits, listTransits } from "#deployment/tenant-transits";
+import { listPermittedPairs } from "./permitted-pairs.ts";
 import { divideAtHubs, isIntendedPair, listRouterOwners, listRouterTags } from "./router-tenancy.ts";
 import { JOIN_DOMAINS_WAIVER } from "./waivers.ts";
 
@@ -62,16 +64,21 @@ export function findDomainJoins(
   routed: readonly RouterPair[],
   recovering: readonly string[],
 ): DomainJoin[] {
-  const opened = routed.filter(
-    ({ from, to, wasDelivered }) =>
-      !wasDelivered && ![from, to].some(({ zone }) => recovering.includes(zone)),
-  );
+  const isOpened = ({ from, to, wasDelivered }: RouterPair) =>
+    !wasDelivered && ![from, to].some(({ zone }) => recovering.includes(zone));
+  const opened = routed.filter(isOpened);
+  // A trace takes precedence, because it also recognizes a repair and a path that existed before.
+  const getKey = ({ from, to }: RouterPair) => joinKey(from.zone, from.uuid, to.zone, to.uuid);
+  const routedKeys = new Set(routed.map(getKey));
+  const permitted = [...after.ic.icNb.Transit_Switch]
+    .flatMap(({ name }) => listPermittedPairs(before, after, name))
+    .filter((pair) => isOpened(pair) && !routedKeys.has(getKey(pair)));
   const isIntended = (pair: RouterPair) => isIntendedPair(after, [pair.from, pair.to], () => pair.networks);
   const links = findLinkedTenants(before, after, routed)
     .map((domains) => describeLink(before, domains))
     .filter(({ causes }) => !opened.some(causes) || !opened.filter(causes).every(isIntended));
   const configured = [...links, ...findOpenTagPorts(before, after, recovering)];
-  const traced = opened
+  const traced = [...opened, ...permitted]
     .filter((pair) => !configured.some(({ causes }) => causes(pair)))
     .flatMap((pair) => {
       const join = findSeparateSwitches(before, after, pair) ?? findSeparateTenants(before, after, pair);

@@ -28,7 +28,7 @@ import { MAX_REPORTED_ENTRIES } from "../shared/rejection.ts";
 import type { RejectionRule } from "../shared/rules.ts";
 import { findFirstRejection } from "../shared/rules.ts";
 import type { PrefixRuleContext } from "./route-filters.ts";
-import { createPrefixRules } from "./route-filters.ts";
+import { PREFIX_RULES } from "./route-filters.ts";
 import { checkOutputPortUsable, checkPortUsable, checkStaticRouteUsable } from "./usable-routes.ts";
 
 export type RouteSourceKind = "static" | "connected" | "loadbalancer" | "aggregate" | "dynamic";
@@ -73,14 +73,11 @@ const USABLE_PORT_RULE: RejectionRule<AdvertiseContext> = {
 
 const USABLE_ROUTE_RULE: RejectionRule<AdvertiseContext> = { name: "usable-route", check: checkRouteUsable };
 
-/** The advertising rules that depend only on the prefix and the port. */
-export const ADVERTISING_FILTERS = createPrefixRules("adv");
-
 /** The advertising rules that apply to all kinds of route source, in evaluation order. */
 const COMMON_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   { name: "advertising-enabled", check: ({ view }) => checkAdvertisingEnabled(view) },
   { name: "prefix", check: checkPrefixValid },
-  ...ADVERTISING_FILTERS,
+  ...PREFIX_RULES.adv,
   { name: "port-address", check: checkPortHasAddress },
 ];
 

@@ -32,7 +32,7 @@ import type { RouteRejection, WarningSink } from "../shared/rejection.ts";
 import type { RejectionRule, RuleEvaluation } from "../shared/rules.ts";
 import { evaluateRules, findFirstRejection } from "../shared/rules.ts";
 import type { PrefixRuleContext } from "./route-filters.ts";
-import { createPrefixRules } from "./route-filters.ts";
+import { PREFIX_RULES } from "./route-filters.ts";
 import {
   checkConnectedOverlap,
   checkNexthopNotOwn,
@@ -65,8 +65,6 @@ interface ParsedOffer extends RouteOffer {
 
 type FilterRule = RejectionRule<PrefixRuleContext & { readonly prefix: Prefix }>;
 
-const PREFIX_RULES = createPrefixRules("learn");
-
 const PREFIX_GUARDS: readonly FilterRule[] = [
   {
     name: "prefix-length",
@@ -79,7 +77,7 @@ const PREFIX_GUARDS: readonly FilterRule[] = [
 ];
 
 /** The learning rules that depend only on the prefix and the port, and so also apply to a withdrawn route. */
-export const LEARNING_FILTERS: readonly FilterRule[] = [...PREFIX_RULES, ...PREFIX_GUARDS];
+export const LEARNING_FILTERS: readonly FilterRule[] = [...PREFIX_RULES.learn, ...PREFIX_GUARDS];
 
 /** The learning rules for an advertised route that has a valid prefix and next hop, in evaluation order. */
 const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
@@ -96,7 +94,7 @@ const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
     check: ({ port: { router } }) =>
       router.enabled === false ? { reason: "router-disabled", decidedBy: routerRef(router) } : null,
   },
-  ...PREFIX_RULES,
+  ...PREFIX_RULES.learn,
   { name: "own-static-route", check: checkStaticRouteConflict },
   { name: "nexthop-network", check: checkNexthopOnLink },
   {

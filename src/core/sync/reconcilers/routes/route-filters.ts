@@ -26,7 +26,7 @@ import {
 } from "#core/schema/keys/index";
 import type { NBGlobal } from "#core/schema/nb";
 import type { RouteRejection, WarningSink } from "../shared/rejection.ts";
-import { warnInvalidFilterEntries } from "../shared/rejection.ts";
+import { DISCARD_WARNINGS, warnInvalidFilterEntries } from "../shared/rejection.ts";
 import type { RejectionRule } from "../shared/rules.ts";
 
 type RouteDirection = "adv" | "learn";
@@ -51,7 +51,7 @@ export interface PrefixRuleContext {
 }
 
 /** Creates the prefix rules for a direction, in evaluation order. */
-export function createPrefixRules(direction: RouteDirection): readonly RejectionRule<PrefixRuleContext>[] {
+function createPrefixRules(direction: RouteDirection): readonly RejectionRule<PrefixRuleContext>[] {
   const option = FILTER_OPTIONS[direction].defaultRoute;
   const checkDenied = (context: PrefixRuleContext) => checkDenyLists(context, direction);
   return [
@@ -71,6 +71,17 @@ export function createPrefixRules(direction: RouteDirection): readonly Rejection
     { name: "deny-list", check: (context) => checkDenied(context)[0] ?? null, checkAll: checkDenied },
     { name: "allow-list", check: (context) => checkAllowLists(context, direction) },
   ];
+}
+
+/** The rules that depend only on the prefix and the port. */
+export const PREFIX_RULES = { adv: createPrefixRules("adv"), learn: createPrefixRules("learn") };
+
+/** Checks whether a port's filters accept a prefix, whether or not the zone has enabled that direction. */
+export function passesPrefixRules(
+  direction: RouteDirection,
+  input: Omit<PrefixRuleContext, "plan">,
+): boolean {
+  return PREFIX_RULES[direction].every(({ check }) => check({ ...input, plan: DISCARD_WARNINGS }) === null);
 }
 
 function createPrefixRule(

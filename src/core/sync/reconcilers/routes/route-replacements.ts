@@ -29,11 +29,12 @@ import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { ReplacementRule } from "#core/sync/plan/index";
 import { DISCARD_WARNINGS } from "../shared/rejection.ts";
 import { findFirstRejection } from "../shared/rules.ts";
-import { ADVERTISING_FILTERS, passesFilters, selectNexthop } from "./advertising-rules.ts";
+import { passesFilters, selectNexthop } from "./advertising-rules.ts";
 import { listCoveredPrefixes } from "./covered-prefixes.ts";
 import { findLearnRejection, isNexthopOnLink, LEARNING_FILTERS } from "./learning-rules.ts";
 import { createOverlapFinder } from "./overlapping-prefixes.ts";
 import { groupAggregatesByPrefix, listRouteCandidates } from "./route-candidates.ts";
+import { passesPrefixRules } from "./route-filters.ts";
 
 /** The shortest prefix length of a replacement, which excludes default routes. */
 const MIN_REPLACEMENT_LENGTH = 1;
@@ -107,10 +108,7 @@ function isFiltered(view: ZoneView, route: Route, prefix: Prefix): boolean {
       view.nb.Logical_Router.follow(listAttachedRouters(view, route.transit_switch))
         .flatMap((router) => listTransitPorts(view, router, route.transit_switch))
         .filter((port) => selectNexthop(port, prefix) === route.nexthop)
-        .some(
-          (port) =>
-            findFirstRejection(ADVERTISING_FILTERS, { view, plan: DISCARD_WARNINGS, port, prefix }) !== null,
-        )
+        .some((port) => !passesPrefixRules("adv", { view, port, prefix }))
     );
   if (first.aggregate === undefined)
     return !sources.some((candidate) =>

@@ -46,13 +46,16 @@ const ROUTERS = [
 ] as const;
 
 describe("tenants behind a hub", { timeout: 120_000 }, () => {
-  test("a router without networks can join the hub, but not another tenant", async () => {
+  test("a router without networks can join the hub with a filter, but not another tenant", async () => {
     for (const [name, n] of Object.entries(NUMBERS))
       await icNbctl(`create Transit_Switch name=ts-${name} other_config:subnet=169.254.${n}.0/24`);
     await icNbctl("set Transit_Switch ts-hub external_ids:ovn-ic-shared=true");
     for (const [zone, name] of ROUTERS) await attach(zone, name, name);
     await attach(2, "red", "hub");
-    expect(await run("attach az2/blue ts-hub --dry-run")).toMatchObject({ status: 2 });
+    await nbctl(2, "set Logical_Router_Port red-ts-hub options:ic-route-filter-learn=10.1.3.0/24");
+    expect((await run("attach az2/blue ts-hub --dry-run")).stderr).toContain(JOIN);
+    expect(await run("attach az2/blue ts-hub --learn 10.1.3.0/24 --dry-run")).toMatchObject({ status: 2 });
+    await nbctl(2, "remove Logical_Router_Port red-ts-hub options ic-route-filter-learn");
     await attach(2, "blue", "hub");
     expect((await run("attach az1/red ts-blue --dry-run")).stderr).toContain(JOIN);
   });

@@ -114,6 +114,22 @@ const unbindGateway = (name: Name): DatabaseEdit<"sb"> => ({
 
 const drain = (name: Name, undo = false) => edit(name, (txn) => setZoneDrained(txn, undo));
 
+const setZoneOption = (name: Name, key: string, value: string) =>
+  edit(name, (txn) => {
+    for (const { _uuid } of txn.rows("NB_Global")) txn.setKey("NB_Global", _uuid, "options", key, value);
+  });
+
+const attachEmpty = (name: Name, options: Options = {}, owner?: string) =>
+  attach(name, options, owner).slice(1);
+
+const addSwitch = (name: string): DatabaseEdit<"icNb"> => ({
+  database: "icNb",
+  zone: null,
+  fill: (txn) => void txn.insert("Transit_Switch", { name }),
+});
+
+const attachPrivate = (name: Name, ls: string) => connect(name, ls, `169.254.1.${ROUTERS[name][1]}/24`);
+
 const requirePath = (from: string, to: string): DatabaseEdit<"icNb"> => ({
   database: "icNb",
   zone: null,
@@ -164,6 +180,12 @@ const SUMMARY = [
 const RED_BLUE = "az1/blue/az1/red";
 const RED_GREEN = "az1/red/az2/green";
 const TAGS = [attach("red", tagged("a")), attach("blue", tagged("b")), attach("green", tagged("c"))];
+/** Red and green have private switches. Only red has a network, and is attached to the hub. */
+const PRIVATE = [
+  [addSwitch("ts-red"), addSwitch("ts-green")],
+  [...SERVICE, ...RED, attachPrivate("red", "ts-red"), attachPrivate("green", "ts-green")],
+];
+const GREEN_SILENT = setZoneOption("green", "ic-route-adv", "false");
 
 test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
   [
@@ -281,6 +303,78 @@ test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
     [setOptions("red")],
     { joins: [RED_GREEN], pairs: [] },
   ],
+  [
+    "attaching an empty router to the hub without a filter",
+    PRIVATE,
+    [attachEmpty("green")],
+    { joins: ["ts-green/ts-red"] },
+  ],
+  [
+    "attaching an empty router with a filter that admits a tenant",
+    PRIVATE,
+    [attachEmpty("green", { [FILTER]: "10.11.0.0/16" })],
+    { joins: ["ts-green/ts-red"] },
+  ],
+  [
+    "attaching an empty router with a filter for the service",
+    PRIVATE,
+    [attachEmpty("green", ONLY_SERVICE)],
+    { joins: [] },
+  ],
+  [
+    "attaching an empty router next to a tenant without a filter",
+    [...PRIVATE, setOptions("red")],
+    [attachEmpty("green", ONLY_SERVICE)],
+    { joins: ["ts-green/ts-red"] },
+  ],
+  [
+    "attaching a tenant's next empty router to its own switch",
+    PRIVATE,
+    [attachPrivate("gray", "ts-red")],
+    { joins: [] },
+  ],
+  [
+    "removing a filter while the other zone does not advertise",
+    [RED, GREEN, GREEN_SILENT],
+    [setOptions("red")],
+    { joins: [RED_GREEN] },
+  ],
+  [
+    "removing a filter while the zone does not learn",
+    [RED, GREEN, setZoneOption("red", "ic-route-learn", "false")],
+    [setOptions("red")],
+    { joins: [RED_GREEN] },
+  ],
+  [
+    "removing a deny list while the other zone does not advertise",
+    [attach("red", { "ic-route-deny-learn": "10.33.0.0/24" }, "red"), GREEN, GREEN_SILENT],
+    [setOptions("red")],
+    { joins: [RED_GREEN] },
+  ],
+  [
+    "removing a filter while the other router is empty",
+    [RED, attachEmpty("green", ONLY_SERVICE, "green")],
+    [setOptions("red")],
+    { joins: [RED_GREEN] },
+  ],
+  [
+    "removing a filter while an empty router may advertise one range",
+    [RED, attachEmpty("green", { ...ONLY_SERVICE, "ic-route-filter-adv": "10.33.0.0/16" }, "green")],
+    [setOptions("red")],
+    { joins: [RED_GREEN] },
+  ],
+  [
+    "adding a service to a filter while the other router is empty",
+    [RED, attachEmpty("green", ONLY_SERVICE, "green")],
+    [setOptions("red", { [FILTER]: "10.98.0.0/15" })],
+    { joins: [] },
+  ],
+  [
+    "allowing the tag of an empty router",
+    [attach("red", tagged("a")), attach("blue", tagged("b")), attachEmpty("green", tagged("c"))],
+    [setOptions("red", tagged("a", "a,c"))],
+    { joins: ["tag=a/tag=c"] },
+  ],
   ["a drain", [SERVICE, RED, BLUE, GREEN], [drain("red")], { joins: [], pairs: [] }],
   [
     "an undrain",
@@ -375,6 +469,12 @@ test.each<[string, Step[], Step, string[]]>([
     "allowing the peer's tag",
     [attach("service", tagged("d"))],
     setOptions("red", tagged("a", "a,c")),
+    ["tag=a/tag=c"],
+  ],
+  [
+    "allowing the peer's tag for an empty router",
+    [attach("service", tagged("d")), attachEmpty("gray", tagged("a"))],
+    setOptions("gray", tagged("a", "a,c")),
     ["tag=a/tag=c"],
   ],
   ["attaching a router of the peer's tenant", [], attach("gray", tagged("c")), []],

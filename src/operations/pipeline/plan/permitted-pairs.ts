@@ -1,0 +1,73 @@
+/** Finds the routers that a change permits to exchange routes, even if they have no networks or advertise none yet. */
+
+import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
+import type { RouterPair } from "#analysis/reachability/router-pairs";
+import { memoizeByIdentity } from "#core/model/index";
+import type { Prefix } from "#core/net/prefix";
+import { PRIVATE_NETWORKS } from "#core/net/prefix";
+import { parsePrefixList } from "#core/net/prefix-list";
+import { DENY_LEARN_OPTION, FILTER_ADVERTISE_OPTION, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
+import { getDenyListOption, listAdvertisablePrefixes, passesPrefixRules } from "#core/sync/reconcilers/index";
+import { resolveRegisteredPort } from "#deployment/resolved-ports";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findTagTenants, learnsTag } from "#deployment/tag-tenants";
+import { isHub } from "#deployment/tenant-transits";
+
+type RoutePort = NonNullable<ReturnType<typeof resolvePort>>;
+
+/** Lists the pairs in which the filters and tag rules start to let `from` learn routes of `to` on a transit switch. */
+export function listPermittedPairs(before: DeploymentState, after: DeploymentState, transit: string) {
+  const ports = after.ic.icSbIndexes.portBySwitch.find(transit).flatMap(({ logical_port: name }) => {
+    const [old, now] = [before, after].map((state) => resolvePort(state, transit, name));
+    // A new port on a private switch is a link, which is judged regardless of its filters.
+    return now && (old || isHub(after, transit)) ? { old, now } : [];
+  });
+  const changed = ports.filter(({ old, now }) => old?.filters !== now.filters);
+  return ports.flatMap((a) =>
+    (changed.includes(a) ? ports : changed).flatMap((b): RouterPair | [] => {
+      const [from, to, own] = [a.now.id, b.now.id, listPrefixes(b.now)];
+      const isOpened = (prefixes: readonly Prefix[]) =>
+        permits(a.now, b.now, prefixes) && !permits(a.old, b.old, [...own, ...prefixes]);
+      // The private ranges stand for future networks. A narrower allow list is taken to select a service.
+      if (a === b || ![own, PRIVATE_NETWORKS].some(isOpened)) return [];
+      const findBarrier = () => (a.old && b.old ? "filter" : "other");
+      return { from, to, networks: [], isDelivered: false, wasDelivered: false, findBarrier };
+    }),
+  );
+}
+
+/** Resolves a router's port on a transit switch. `local` is undefined if its zone was not read. */
+function resolvePort(deployment: DeploymentState, transitSwitch: string, name: string) {
+  const binding = deployment.ic.icSbIndexes.portByName.get(name);
+  if (binding?.transit_switch !== transitSwitch) return undefined;
+  const { zone, routerId: uuid, router, routerPort } = resolveRegisteredPort(deployment, binding);
+  if (zone === undefined || uuid === null) return undefined;
+  const view = deployment.loadedZones.get(zone.name)?.view;
+  const port = router && routerPort && { binding, transitSwitch, router, routerPort };
+  const local = view && port && { view, port };
+  const namesakes = view?.nb.Logical_Router.index("name").find(router?.name) ?? [];
+  const label = router ? `${zone.name}/${uniqueNameOrUuid(router, namesakes)}` : zone.name;
+  const findPeerTag = () => findTagTenants(deployment, transitSwitch)?.ports.get(name)?.tag;
+  const tag = (local ? ROUTE_TAG_OPTION.get(routerPort) : findPeerTag()) || undefined;
+  const id = { kind: "router", zone: zone.name, uuid, label } as const;
+  const denied = view && [getDenyListOption(view), DENY_LEARN_OPTION].map((option) => option.get(view));
+  const options = [router, routerPort].map((row) => [...(row?.options ?? [])]);
+  return { id, local, tag, filters: JSON.stringify([denied, options]) };
+}
+
+/** Lists the prefixes of a port's router, and the entries of its allow lists, which announce future networks. */
+const listPrefixes = memoizeByIdentity(({ local }: RoutePort) => {
+  if (local === undefined) return [];
+  const { router, routerPort } = local.port;
+  const allowed = [router, routerPort].map((row) => FILTER_ADVERTISE_OPTION.get(row) ?? "");
+  return parsePrefixList([...listAdvertisablePrefixes(local.view, router), ...allowed].join()).prefixes;
+});
+
+/** Checks whether `from` may learn one of the prefixes from `to`. The filters of a peer are not visible. */
+function permits(from: RoutePort | undefined, to: RoutePort | undefined, prefixes: readonly Prefix[]) {
+  const learner = from?.local;
+  if (!learner || !to || !learnsTag(learner.port.routerPort, to.tag)) return false;
+  return prefixes
+    .filter((prefix) => passesPrefixRules("learn", { ...learner, prefix }))
+    .some((prefix) => !to.local || passesPrefixRules("adv", { ...to.local, prefix }));
+}
