@@ -1,6 +1,6 @@
 /** The chassis in a zone's SB, and the ports that they have claimed. */
 
-import { IS_INTERCONN_KEY, ROUTER_CHASSIS_OPTION } from "../schema/keys/index.ts";
+import { IS_INTERCONN_KEY, IS_REMOTE_KEY, ROUTER_CHASSIS_OPTION } from "../schema/keys/index.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 import type { Chassis, PortBinding } from "../schema/sb.ts";
 import { formatRedirectPortName } from "./gateway-ports.ts";
@@ -15,6 +15,11 @@ export const NOT_REGISTERED = "is not registered in IC-SB";
  */
 export function isIcGateway(chassis: Chassis): boolean {
   return IS_INTERCONN_KEY.get(chassis);
+}
+
+/** Checks whether a chassis represents a remote gateway. `is-interconn` takes precedence over `is-remote`. */
+export function isRemoteChassis(chassis: Pick<Chassis, "other_config">): boolean {
+  return IS_REMOTE_KEY.get(chassis) && !IS_INTERCONN_KEY.get(chassis);
 }
 
 /** Returns a zone's own interconnection gateways, sorted by name. */

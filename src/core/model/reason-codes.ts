@@ -86,6 +86,7 @@ export const REASON_CODES = {
   "ic-nb-recreated": "IC-NB was recreated; the zone keeps its transit switches, routers and ports.",
   "ic-cluster-split":
     "The remotes of an IC database belong to different clusters; the zone ignores some of them.",
+  "nb-sb-mismatch": "NB and SB belong to different zones; the controller holds no lock and writes nothing.",
   "no-zone-name": "NB_Global.name is empty; the zone's IC-SB rows are no longer updated.",
   "former-zone-owns-rows": "The zone's gateways or ports are still registered under its former name.",
   "row-reassigned": "Another client reassigned a row of this zone to another zone.",

@@ -1,3 +1,4 @@
+import { hasOnlyForeignDatapaths } from "#core/model/foreign-sb";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { listTranslatedDatapaths } from "./northd-progress.ts";
@@ -15,10 +16,10 @@ interface DatabaseMismatch {
 export function detectDatabaseMismatches({ zones }: DeploymentState): DatabaseMismatch[] {
   const read = [...zones.values()].filter(isLoaded);
   return read.flatMap((zone): DatabaseMismatch[] => {
+    if (!hasOnlyForeignDatapaths(zone.view)) return [];
     const made = listTranslatedDatapaths(zone.view);
     const isMadeOf = ({ view: { nb } }: LoadedZone) =>
       [...made].some((uuid) => nb.Logical_Switch.get(uuid) ?? nb.Logical_Router.get(uuid));
-    if (made.size === 0 || isMadeOf(zone)) return [];
     const owner = read.find(isMadeOf)?.name ?? null;
     // Do not report a mismatch for an empty NB unless the SB belongs to another zone. The NB may have just
     // been emptied, and ovn-northd may not have cleaned up the SB yet.

@@ -1,4 +1,5 @@
 import { onAbort } from "ovsdb-client-ts/internal";
+import { describeForeignSb, hasOnlyForeignDatapaths } from "#core/model/foreign-sb";
 import type { DatabaseName, Diagnostic, TableKey, ZoneSources } from "#core/model/index";
 import {
   changesMisownedRows,
@@ -93,6 +94,7 @@ export class Controller {
   /** The current RBAC problems, which were already passed to `onRbacError`. */
   #rbacErrors: readonly string[] = [];
   #lostRbac: readonly string[] = [];
+  #foreignSb: Diagnostic | null = null;
   #tickScheduled = false;
   #timer: NodeJS.Timeout | null = null;
   #northboundWaitOver = false;
@@ -137,6 +139,9 @@ export class Controller {
         locks: this.#locks,
         getState: () => this.state,
         isUsable: (name) => this.#isUsable(name),
+        getForeignSb: () => this.#foreignSb,
+        isSbChecked: () =>
+          sb.replica.complete && (icSb.replica.complete || !hasOnlyForeignDatapaths(this.view)),
         wake: () => this.#scheduleTick(),
       },
       options,
@@ -214,9 +219,10 @@ export class Controller {
 
   /**
    * The reason why an active controller has suspended all writes, for example because an IC database was
-   * recreated. Null if writes are not suspended.
+   * recreated, or why a standby refuses its NB and SB. Null if writes are not suspended.
    */
   get blockedReason(): Diagnostic | null {
+    if (this.#foreignSb !== null) return this.#foreignSb;
     return this.state === "active" ? (describeNameMismatch(this.view) ?? describeOrphans(this.view)) : null;
   }
 
@@ -421,7 +427,26 @@ export class Controller {
   }
 
   #requestLocks(): void {
-    if (this.#options.readOnly !== true && !this.#isStopped) this.#locks.request();
+    if (this.#options.readOnly !== true && !this.#isStopped && this.#foreignSb === null)
+      this.#locks.request();
+  }
+
+  /**
+   * Releases the locks while SB belongs to another zone. The first lock request cannot wait for this check, because
+   * a controller must handle gateway failover without NB, and report an unreachable IC-SB.
+   */
+  #checkSb(): void {
+    const previous = this.#foreignSb;
+    this.#foreignSb = describeForeignSb(this.view, this.#options.remotes);
+    if (previous === null && this.#foreignSb !== null) {
+      this.#options.warn?.(this.#foreignSb);
+      this.#locks.release();
+    } else if (previous !== null && this.#foreignSb === null) {
+      // The identity was derived from the databases of two zones.
+      this.view.resetIdentity();
+      this.#conditions.invalidateAll();
+      this.#requestLocks();
+    }
   }
 
   #watchDatabase<D extends DatabaseName>(name: D): void {
@@ -491,6 +516,7 @@ export class Controller {
 
   /** @param previous the state that was last reported, if the caller has already changed the phase */
   #refreshState(previous?: ControllerState): void {
+    this.#checkSb();
     const complete = this.#areRowsComplete() && this.#requestRows();
     this.#updateIcLock();
     const before = previous ?? this.state;
@@ -572,6 +598,7 @@ export class Controller {
   }
 
   #failoverRole(): FailoverRole {
+    if (this.#foreignSb !== null) return "off";
     if (this.#isStopped || !this.#isUsable("sb") || !this.#isUsable("icSb")) return "off";
     return this.#locks.ownsZone ? "active" : "standby";
   }

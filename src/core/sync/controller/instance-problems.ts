@@ -1,5 +1,5 @@
 /** Decides whether an instance can work. The response in IC-SB, the published status and `/readyz` depend on it. */
-import type { DatabaseName } from "#core/model/index";
+import type { DatabaseName, Diagnostic } from "#core/model/index";
 import { DATABASE_LABELS, DATABASE_NAMES, describeOrphans } from "#core/model/index";
 import { describeNameMismatch } from "../plan/name-mismatch.ts";
 import { describeUnnamedZone } from "../reconcilers/index.ts";
@@ -32,6 +32,8 @@ export interface InstanceState {
   readonly certificates: ReadonlyMap<DatabaseName, CertificateFile>;
   /** Checks whether the replica is complete and contains the expected database. */
   isUsable(database: DatabaseName): boolean;
+  /** Returns why SB belongs to another zone than NB, or null. */
+  getForeignSb(): Diagnostic | null;
 }
 
 /** The reason that a paused instance reports. */
@@ -43,6 +45,8 @@ export const PAUSED_PROBLEM = "paused";
  */
 export function findInstanceProblems(instance: InstanceState): InstanceProblem[] {
   if (instance.state === "paused") return [{ key: "paused", kind: "blocked", text: PAUSED_PROBLEM }];
+  const foreign = instance.getForeignSb();
+  if (foreign !== null) return [{ key: foreign.reason, kind: "blocked", text: foreign.text }];
   const problems = DATABASE_NAMES.flatMap((name) => findDatabaseProblem(instance, name) ?? []);
   if (problems.length > 0) return problems;
   if (instance.state === "connecting") return [{ key: "rows", kind: "loading", text: "loading rows" }];

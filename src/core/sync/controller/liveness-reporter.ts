@@ -36,9 +36,12 @@ const BLOCKED_CHECKS_UNTIL_PUBLISHED = 2;
 const MAX_REASON_LENGTH = 1000;
 
 /** The services that a {@link LivenessReporter} needs from its controller. */
-export interface LivenessHost extends Pick<InstanceState, "connections" | "scheduler" | "isUsable"> {
+export interface LivenessHost
+  extends Pick<InstanceState, "connections" | "scheduler" | "isUsable" | "getForeignSb"> {
   readonly locks: ControllerLocks;
   getState(): InstanceState["state"];
+  /** Checks whether enough rows have arrived to detect the SB of another zone. */
+  isSbChecked(): boolean;
   /** Requests a call to {@link LivenessReporter.update}. */
   wake(): void;
 }
@@ -180,7 +183,7 @@ export class LivenessReporter {
   #updateSbResponders(): void {
     const { held } = this.#host.locks.zoneLock;
     this.#sbResponder.setLocks(held ? SB_CHALLENGE_LOCKS : null);
-    const isWaiting = !held && this.#host.getState() !== "paused";
+    const isWaiting = !held && this.#host.getState() !== "paused" && this.#host.getForeignSb() === null;
     this.#standbyResponder.setLocks(isWaiting ? STANDBY_CHALLENGE_LOCKS : null);
   }
 
@@ -225,6 +228,8 @@ export class LivenessReporter {
       return tracked.publishedText ?? [];
     });
     const reason = joinReasons(reasons);
+    // The lock may be that of another zone. Only a lasting outage is published before that is decided.
+    if (reason === null && !this.#host.isSbChecked()) return null;
     this.#publisher.publish(
       {
         // The previous reason stays until the instance can work, or until a new problem has lasted.

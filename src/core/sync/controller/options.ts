@@ -11,7 +11,8 @@ import type {
 } from "../plan/index.ts";
 
 /**
- * The state of a controller. Gateway failover is handled in every state except `paused`.
+ * The state of a controller. Gateway failover is handled in every state except `paused`, unless NB and SB belong to
+ * different zones.
  *
  * - `connecting`: a database is disconnected, or its replica lacks required rows.
  * - `standby`: the replicas are complete, and this controller does not hold the zone lock.

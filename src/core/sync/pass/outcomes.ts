@@ -20,11 +20,11 @@ export function createErrorOutcome(code: ErrorCode, message: string): SyncOutcom
 
 /** Returns the outcome of a pass whose controller is a standby, has no pending work, or cannot make progress. */
 export function decideOutcome(controller: Controller): SyncOutcome {
-  if (controller.state === "standby")
-    return {
-      status: "standby",
-      message: "another controller is active for this zone",
-    };
+  const { state, blockedReason } = controller;
+  if (state === "standby")
+    return blockedReason === null
+      ? { status: "standby", message: "another controller is active for this zone" }
+      : createErrorOutcome("invalid-config", blockedReason.text);
   const excluded = checkZoneParticipation(controller);
   if (excluded !== null) return excluded;
   if (!controller.settled)

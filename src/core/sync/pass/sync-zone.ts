@@ -4,6 +4,7 @@ import type { Log, LogLevel, LogModule } from "ovsdb-client-ts";
 import { requireValidControllerRemotes } from "#core/connection/remotes";
 import { DATABASE_OPTION_NAMES, EndpointResolver } from "#core/connection/resolve-endpoints";
 import { requireValidTimeout } from "#core/connection/timeouts";
+import { FOREIGN_SB_REASON } from "#core/model/foreign-sb";
 import type { Diagnostic } from "#core/model/index";
 import { IC_NB_RESET_REASON } from "#core/model/index";
 import { isTimeoutReason } from "#core/util/abort-reason";
@@ -39,6 +40,8 @@ export const DEFAULT_SYNC_TIMEOUT_MS = 60_000;
 /** The delay before unresponsive servers are reported. It allows for a healthy server one second away. */
 export const CONNECT_WARNING_DELAY_MS = 8000;
 const PROGRESS_INTERVAL_MS = 200;
+/** The reasons of the notes that the message of the outcome repeats. */
+const OUTCOME_REASONS: readonly string[] = [FORMER_ZONE_REASON, IC_NB_RESET_REASON, FOREIGN_SB_REASON];
 
 /** Options of `simulateZone`. The callbacks must not throw. */
 export interface SimulateZoneOptions extends ZoneOptions {
@@ -82,8 +85,8 @@ const OPTION_NAMES: OptionNames<SyncZoneOptions> = {
  *
  * @param signal ends the pass early, in the same way as the timeout
  * @returns the changes, and the status `in-sync`, `standby` or `not-converged`
- * @throws SyncError if a database did not respond (`unreachable`), if the zone cannot converge, or if the
- * controller that holds the lock is frozen (`failed`)
+ * @throws SyncError if a database did not respond (`unreachable`), if NB and SB belong to different zones
+ * (`invalid-config`), if the zone cannot converge, or if the controller that holds the lock is frozen (`failed`)
  * @throws ProblemError if the options or the config file do not lead to the databases of one zone, or if the NB of
  * a zone that is selected by name cannot be read (`unreachable`)
  * @see ovn-icctl-sync(8)
@@ -186,6 +189,7 @@ class SyncPass {
     const controller = await this.#startController({ rules: SIMULATION_RULES, readOnly: true });
     return this.#run(controller, async (signal) => {
       await controller.waitUntil(() => controller.state !== "connecting" && controller.caughtUp, signal);
+      if (controller.blockedReason !== null) return decideOutcome(controller);
       const simulation = await simulate(controller.sources, SIMULATION_RULES.reconcilers, this.#planning);
       const { rows, problems, unfinished, view } = simulation;
       this.#dryRun = { ...simulation, impact: computeZoneImpact(controller.view, view) };
@@ -288,9 +292,7 @@ class SyncPass {
   #recordNote(note: Diagnostic): void {
     const isKnown = this.#notes.has(note.text);
     this.#notes.set(note.text, note);
-    // The message of the outcome reports a renamed zone and a reset of IC-NB.
-    if (!isKnown && note.reason !== FORMER_ZONE_REASON && note.reason !== IC_NB_RESET_REASON)
-      this.#warn(note.text);
+    if (!isKnown && !OUTCOME_REASONS.includes(note.reason)) this.#warn(note.text);
   }
 
   #describeProgress(controller: Controller): string {

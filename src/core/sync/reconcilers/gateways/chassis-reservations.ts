@@ -8,6 +8,7 @@
  * reservation lasts until another local chassis takes over one of its addresses, or an administrator removes the
  * key or disables strict mode.
  */
+import { isRemoteChassis } from "#core/model/chassis";
 import type { DecidingRow, RowChange, ZoneView } from "#core/model/index";
 import {
   addressKey,
@@ -24,7 +25,7 @@ import type { Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
 import { groupByKeys } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
-import { findLocalChassisByAddress, getGatewayIndexes, isRemoteChassis } from "./tables.ts";
+import { findLocalChassisByAddress, getGatewayIndexes } from "./tables.ts";
 
 /** A reservation's key is this prefix and the chassis name. Its value is a comma-separated list of addresses. */
 const KEY_PREFIX = "interconn-chassis-";

@@ -1,4 +1,5 @@
 /** Validation of gateway tunnel addresses, and the gateway quota. */
+import { isRemoteChassis } from "#core/model/chassis";
 import type { Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
   addressKey,
@@ -23,7 +24,7 @@ import { Quota } from "../shared/quota.ts";
 import type { Rejection } from "../shared/rejection.ts";
 import { warnInvalidFilterEntries } from "../shared/rejection.ts";
 import { describeReservation, listAddressReservations } from "./chassis-reservations.ts";
-import { findLocalChassisByAddress, getGatewayIndexes, isRemoteChassis } from "./tables.ts";
+import { findLocalChassisByAddress, getGatewayIndexes } from "./tables.ts";
 
 export const GATEWAY_QUOTA = new Quota<Gateway>({
   resource: "gateways",

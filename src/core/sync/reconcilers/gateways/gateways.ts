@@ -2,6 +2,7 @@
  * Registers local chassis as IC-SB gateways if they have `is-interconn` set. Also creates an SB chassis with
  * `is-remote` set for each gateway in another zone. Work keys are chassis or gateway names.
  */
+import { isRemoteChassis } from "#core/model/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { icGatewayRef, isOptionChanged, oldAndNewRows } from "#core/model/index";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
@@ -29,7 +30,7 @@ import {
   GATEWAY_QUOTA,
   isTunnelEndpointFree,
 } from "./gateway-guards.ts";
-import { findLocalChassisByAddress, getGatewayIndexes, isRemoteChassis } from "./tables.ts";
+import { findLocalChassisByAddress, getGatewayIndexes } from "./tables.ts";
 
 type AnyEncap = Pick<IcEncap | Encap, "type" | "ip" | "options">;
 

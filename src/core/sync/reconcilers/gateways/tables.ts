@@ -1,7 +1,7 @@
 /** Indexes and row predicates of the gateway reconcilers. */
+import { isRemoteChassis } from "#core/model/chassis";
 import type { ZoneView } from "#core/model/index";
 import { addressKey, defineIndexes, joinKey } from "#core/model/index";
-import { IS_INTERCONN_KEY, IS_REMOTE_KEY } from "#core/schema/keys/index";
 import type { Chassis } from "#core/schema/sb";
 
 /** Returns the indexes that are used only by the code in this directory. */
@@ -12,11 +12,6 @@ export const getGatewayIndexes = defineIndexes(({ sb, icSb, unfilteredIcSb }) =>
   /** Includes the rows that only misowned gateways refer to. */
   unfilteredEncapByEndpoint: unfilteredIcSb.Encap.indexBy("endpoint", (row) => joinKey(row.type, row.ip)),
 }));
-
-/** Checks whether a chassis represents a remote gateway. `is-interconn` takes precedence over `is-remote`. */
-export function isRemoteChassis(chassis: Pick<Chassis, "other_config">): boolean {
-  return IS_REMOTE_KEY.get(chassis) && !IS_INTERCONN_KEY.get(chassis);
-}
 
 /** Returns a local chassis that has the tunnel address, in any notation and with any encapsulation type. */
 export function findLocalChassisByAddress(view: ZoneView, ip: string): Chassis | undefined {

@@ -8,7 +8,7 @@
  */
 
 import type { Uuid } from "ovsdb-client-ts";
-import { findRedirectBinding } from "#core/model/chassis";
+import { findRedirectBinding, isRemoteChassis } from "#core/model/chassis";
 import type { ZoneView } from "#core/model/index";
 import {
   findRouterIdByDatapath,
@@ -28,7 +28,6 @@ import type { Chassis, PortBinding } from "#core/schema/sb";
 import type { FailoverReconciler } from "#core/sync/plan/index";
 import { updateRow } from "#core/sync/plan/index";
 import { gatewayReconciler } from "../gateways/gateways.ts";
-import { isRemoteChassis } from "../gateways/tables.ts";
 import { getPortIndexes, PORT_ENCAPS_FEATURE } from "./tables.ts";
 
 /**
