@@ -1,4 +1,4 @@
-// Tests whether the holder of the zone lock is running. `src/core/model/liveness-protocol.ts` describes the protocol.
+// Tests whether the holder of the zone lock is working. `src/core/model/liveness-protocol.ts` describes the protocol.
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { Session } from "ovsdb-client-ts";
@@ -8,7 +8,12 @@ import { LeaderError } from "#core/connection/leader-error";
 import { Challenge, isLockHeld } from "#core/connection/lock-probes";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import { ZONE_LOCK } from "#core/model/index";
-import { SB_CHALLENGE_LOCKS, STANDBY_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import {
+  CURRENT_PROBLEM_LOCK,
+  readControllerStatus,
+  SB_CHALLENGE_LOCKS,
+  STANDBY_CHALLENGE_LOCKS,
+} from "#core/model/liveness-protocol";
 import type { Controller } from "../controller/index.ts";
 
 /** The longest wait for a response. A busy controller responds between two time slices of its work. */
@@ -19,10 +24,10 @@ const POLL_INTERVAL_MS = 50;
  * Pauses a standby, and challenges the controller that holds the zone lock. Writes nothing.
  *
  * @param limits the timeout of the pass, in milliseconds, and the signal that cancels the challenge
- * @returns a message if the challenge gets no response; null if it does, or if the holder cannot be challenged
+ * @returns a message if the holder does not respond, or has recorded that it cannot work; otherwise null
  * @throws `signal.reason` if the signal is aborted.
  */
-export async function describeFrozenHolder(
+export async function describeHolderFault(
   standby: Controller,
   { timeout, signal }: ProbeLimits,
 ): Promise<string | null> {
@@ -31,15 +36,26 @@ export async function describeFrozenHolder(
   const limits = { timeout: Math.min(getResponseTimeout(timeout), MAX_RESPONSE_TIMEOUT_MS), signal };
   try {
     const silent = await findSilentInstance(standby.connections.sb.client.session, limits);
-    if (silent === null) return null;
+    if (silent === null) return await describeRecordedProblem(standby, limits);
     const seconds = Math.round(limits.timeout / 100) / 10;
     return `${silent} has not responded for ${seconds} seconds: it is frozen or overloaded; restart that process`;
   } catch (error) {
     signal?.throwIfAborted();
-    // A fault of SB proves nothing about the holder.
+    // A fault of NB or SB proves nothing about the holder.
     if (error instanceof OvsdbError || error instanceof LeaderError) return null;
     throw error;
   }
+}
+
+/** Returns a message with the problem that the holder has published in NB, or null if it has none. */
+async function describeRecordedProblem(standby: Controller, limits: ProbeLimits): Promise<string | null> {
+  const { nb, sb } = standby.connections;
+  if (!(await isLockHeld(sb.client.session, CURRENT_PROBLEM_LOCK, limits))) return null;
+  await nb.client.sync(limits);
+  const { problem } = readControllerStatus(standby.view.nb.NB_Global.first());
+  return problem === null
+    ? null
+    : `the controller that holds the zone lock is not working: ${problem}; correct or stop that process`;
 }
 
 /** Returns the subject of a message about the instance that ignores a challenge, or null. */

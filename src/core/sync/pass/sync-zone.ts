@@ -23,7 +23,7 @@ import { CONTROLLER_RULES, FORMER_ZONE_REASON, SIMULATION_RULES } from "../recon
 import type { Simulation } from "../simulation/index.ts";
 import { simulate } from "../simulation/index.ts";
 import { checkDatabases } from "./check-databases.ts";
-import { describeFrozenHolder } from "./lock-holder.ts";
+import { describeHolderFault } from "./lock-holder.ts";
 import type { SyncOutcome } from "./outcomes.ts";
 import {
   checkZoneParticipation,
@@ -86,7 +86,8 @@ const OPTION_NAMES: OptionNames<SyncZoneOptions> = {
  * @param signal ends the pass early, in the same way as the timeout
  * @returns the changes, and the status `in-sync`, `standby` or `not-converged`
  * @throws SyncError if a database did not respond (`unreachable`), if NB and SB belong to different zones
- * (`invalid-config`), if the zone cannot converge, or if the controller that holds the lock is frozen (`failed`)
+ * (`invalid-config`), if the zone cannot converge, or if the controller that holds the lock is frozen or has
+ * recorded that it cannot work (`failed`)
  * @throws ProblemError if the options or the config file do not lead to the databases of one zone, or if the NB of
  * a zone that is selected by name cannot be read (`unreachable`)
  * @see ovn-icctl-sync(8)
@@ -180,8 +181,8 @@ class SyncPass {
       if (outcome.status === "in-sync") await controller.recordCronRun(signal);
       if (outcome.status !== "standby") return outcome;
       // The deadline of the pass does not apply, because a challenge that is cut short proves nothing.
-      const frozen = await describeFrozenHolder(controller, { timeout: this.#timeout, signal: this.#signal });
-      return frozen === null ? outcome : createErrorOutcome("failed", frozen);
+      const fault = await describeHolderFault(controller, { timeout: this.#timeout, signal: this.#signal });
+      return fault === null ? outcome : createErrorOutcome("failed", fault);
     });
   }
 

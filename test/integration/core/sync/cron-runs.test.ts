@@ -1,6 +1,6 @@
 // Tests the record of a cron job's runs, and a run that finds the zone lock taken.
 import type { ChildProcess } from "node:child_process";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { SB_CHALLENGE_LOCKS, STANDBY_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
 import { availabilityZoneReconciler } from "#core/sync/reconcilers/availability-zone/availability-zone";
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
@@ -11,7 +11,7 @@ import { parseJsonOutput } from "#test/harness/json-output";
 import { runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-command";
 import { waitUntil } from "#test/harness/wait";
 import { createTestController, startTwoSyncedZones } from "#test/harness/zones/zones";
-import { startInstance, startZone } from "./liveness-instance.ts";
+import { getRemotes, startInstance, startZone } from "./liveness-instance.ts";
 
 const setGlobal = (sandbox: Sandbox, setting: string) =>
   sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", setting], "az1");
@@ -32,8 +32,8 @@ async function startInBackground(sandbox: Sandbox, args: string[], lock: string)
   return child;
 }
 
-/** A run with these options holds the zone lock until it is killed. */
-const ENDLESS_RUN = ["--cron=60", "--timeout=0", "--ic-nb-db=unix:/nonexistent"];
+/** A run with these options holds the zone lock until it is killed, and records no problem. */
+const ENDLESS_RUN = ["--timeout=0", "--ic-nb-db=unix:/nonexistent"];
 
 test.each([
   ["23.03.1", "300", 0],
@@ -99,6 +99,26 @@ test.each([
   },
   60_000,
 );
+
+test("--quiet prints the problem that the lock holder has recorded, but not that of an earlier holder", async () => {
+  const sandbox = await startZone();
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const remotes = { ...getRemotes(sandbox), icSb: "unix:/nonexistent" };
+  const holder = await startInstance(sandbox, { remotes });
+  await holder.runChecks(8);
+  expect(await runSyncCommand(sandbox, "--cron=60", "--quiet")).toEqual({
+    status: 1,
+    stdout: "",
+    stderr: expect.stringContaining("is not working: cannot connect to IC-SB: unix:/nonexistent"),
+  });
+
+  await holder.controller.close();
+  const successor = await startInstance(sandbox, { mode: "once" });
+  await successor.waitUntilSettled();
+  expect(successor.readStatus().problem).not.toBeNull();
+  expect(await runSyncCommand(sandbox, "--quiet")).toEqual({ status: 3, stdout: "", stderr: "" });
+});
 
 test("--quiet reports a standby that was granted the lock while it was frozen", async () => {
   const sandbox = await startZone();
