@@ -151,6 +151,18 @@ export function describeHeldRows(
   };
 }
 
+/**
+ * Explains which rows the zone deletes because the grace period has ended.
+ *
+ * @param rows the display names of the rows
+ */
+export function describeExpiredRows(view: ZoneView, rows: readonly string[]): Diagnostic {
+  const text =
+    `the grace period of IC-SB has ended: deleting ${formatCountedNoun(rows.length, "row")} that the other zones ` +
+    `have not registered again: ${formatNameList(rows.toSorted())}; check the controllers of those zones`;
+  return { reason: "ic-sb-grace-ended", text, subject: nbGlobalRef(view) };
+}
+
 /** @param interval the seconds between two runs; null if the zone has recorded no job or no valid interval */
 function getJobPeriodSeconds(interval: number | null, cause: IcSbGracePeriod["cause"]): number {
   const twoIntervals = interval === null ? DEFAULT_JOB_PERIOD_SECONDS : Math.ceil(2 * interval);

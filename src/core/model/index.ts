@@ -73,6 +73,7 @@ export {
 } from "./ic-database-reset.ts";
 export type { IcSbGracePeriod } from "./ic-sb-grace-period.ts";
 export {
+  describeExpiredRows,
   describeHeldRows,
   findIcSbGracePeriod,
   findPeerGraceSeconds,

@@ -83,6 +83,7 @@ export const REASON_CODES = {
   "zone-renamed": "Another client renamed this zone's IC-SB row.",
   "ic-sb-recreated":
     "IC-SB was recreated or may have been restored, and other zones may not have registered again.",
+  "ic-sb-grace-ended": "The grace period has ended; the zone deletes the rows that IC-SB still lacks.",
   "ic-nb-recreated": "IC-NB was recreated; the zone keeps its transit switches, routers and ports.",
   "ic-cluster-split":
     "The remotes of an IC database belong to different clusters; the zone ignores some of them.",

@@ -5,7 +5,13 @@
  * A held work item is not in the work queue, so the scheduler settles and a single run does not wait.
  */
 import type { DatabaseName, Diagnostic, IcSbGracePeriod } from "#core/model/index";
-import { describeHeldRows, describeOrphans, findIcSbGracePeriod, formatGracePeriod } from "#core/model/index";
+import {
+  describeExpiredRows,
+  describeHeldRows,
+  describeOrphans,
+  findIcSbGracePeriod,
+  formatGracePeriod,
+} from "#core/model/index";
 import type { ControllerView, IcSbResetState } from "../plan/controller-view.ts";
 import { listRowsToHold } from "../plan/held-rows.ts";
 import type { PlannedOperation, Reconciler, WorkItem } from "../plan/index.ts";
@@ -15,6 +21,8 @@ export class DatabaseResetGuard {
   readonly #warn: (diagnostic: Diagnostic) => void;
   /** The names of the held rows, by reconciler and work key. No inner map is empty. */
   readonly #held = new Map<Reconciler, Map<string, string[]>>();
+  /** The names of the rows that are deleted because the period has ended, until they are reported. */
+  readonly #expired = new Set<string>();
   #isBlocked = false;
   /** The grace period. Its start is also kept in monotonic time, so that a clock step does not move its end. */
   #period: (IcSbGracePeriod & { readonly monotonicStart: number }) | null = null;
@@ -76,8 +84,9 @@ export class DatabaseResetGuard {
     database: DatabaseName,
     operations: readonly PlannedOperation[],
   ): boolean {
-    const rows = this.#isHolding ? listRowsToHold(database, operations) : [];
-    if (rows.length === 0) return false;
+    const rows = this.#period === null ? [] : listRowsToHold(database, operations);
+    if (!this.#isHolding) for (const row of rows) this.#expired.add(row);
+    if (!this.#isHolding || rows.length === 0) return false;
     const items = this.#held.get(reconciler) ?? new Map<string, string[]>();
     items.set(key, [...(items.get(key) ?? []), ...rows]);
     this.#held.set(reconciler, items);
@@ -107,8 +116,10 @@ export class DatabaseResetGuard {
     return released;
   }
 
-  /** Warns about the held rows once for each period. Call it when the other work is done. */
-  reportHeldRows(): void {
+  /** Warns about the held rows once for each period, and about their deletion. Call it when the other work is done. */
+  reportRows(): void {
+    if (this.#expired.size > 0) this.#warn(describeExpiredRows(this.#view, [...this.#expired]));
+    this.#expired.clear();
     const { holdsRows, record } = this.state;
     if (this.#period === null || !holdsRows || record === this.#reported) return;
     this.#reported = record;

@@ -280,7 +280,7 @@ export class Scheduler {
       if (released.length > 0) this.#enumerator.add(released, MAX_ITEMS_PER_TICK);
       this.#publishResetState();
       const transactions = this.#planRounds(now);
-      if (this.settled || this.stuck) this.#resetGuard.reportHeldRows();
+      if (this.settled || this.stuck) this.#resetGuard.reportRows();
       return transactions;
     });
   }

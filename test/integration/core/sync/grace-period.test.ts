@@ -24,6 +24,20 @@ it("sync keeps the rows that a recreated IC-SB lacks, and ends the period when t
   expect(JSON.stringify(externalIds)).not.toContain("interconn-sb-grace");
 });
 
+it("sync --quiet names the rows that it deletes at the end of the grace period, once", async () => {
+  const testbed = await CronTestbed.start();
+  const { sandbox } = testbed;
+  await resetDatabase(sandbox, "sb", false);
+  // The command uses the system clock, so the period must start in the past.
+  testbed.advanceClock(-3600);
+  await testbed.run("az1");
+  const run = () => runSyncCommand(sandbox, "--cron=60", "--quiet");
+  const stderr = expect.stringMatching(/^.*grace period of IC-SB has ended: deleting 3 rows .*Chassis gw2, .*\n$/);
+  expect(await run()).toEqual({ status: 0, stdout: "", stderr });
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
+  expect(await run()).toEqual({ status: 0, stdout: "", stderr: "" });
+});
+
 it("a job keeps a route that a restored IC-SB lacks for two intervals, and a dry run agrees", async () => {
   const testbed = await CronTestbed.start();
   const { sandbox } = testbed;
