@@ -226,7 +226,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
 
   #addReplica(replica: ReplicaLink): void {
     if (this.#closeError !== null) {
-      replica.end(this.#closeError);
+      replica.end(this.#closeError, !this.session.isClosedByCaller);
       return;
     }
     this.#replicas.add(replica);
@@ -392,7 +392,10 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     };
     this.#readyListeners.add(() => this.#relayReader?.relays.update());
     client.#readyListeners.add(() => this.#relayReader?.relays.update());
-    void this.session.closed.then(() => client.close());
+    void this.session.closed.then(() => {
+      client.#onSessionClosed(this.session);
+      return client.close();
+    });
   }
 
   #setReplicationEnabled(enabled: boolean): void {
@@ -554,12 +557,12 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     });
   }
 
-  #onSessionClosed(): void {
+  /** @param session the session whose end closes the replicas; a relay reader ends with its owner */
+  #onSessionClosed(session = this.session): void {
     if (this.#closeError !== null) return;
-    this.#closeError =
-      this.session.lastError ?? new ConnectionError(`database ${this.database}: the client is closed`);
+    this.#closeError = session.lastError ?? new ConnectionError(`database ${this.database}: the client is closed`);
     this.#ready = false;
-    for (const replica of [...this.#replicas]) replica.end(this.#closeError);
+    for (const replica of [...this.#replicas]) replica.end(this.#closeError, !session.isClosedByCaller);
     this.#replicas.clear();
   }
 }

@@ -15,7 +15,7 @@ import { requireValidRemotes } from "./remotes.ts";
 import type { DatabaseOptions } from "./resolve-endpoints.ts";
 import { DATABASE_OPTION_NAMES, EndpointResolver } from "./resolve-endpoints.ts";
 import { listRemotes } from "./server-connection.ts";
-import { DEFAULT_TIMEOUT_MS, requireValidTimeout } from "./timeouts.ts";
+import { DEFAULT_TIMEOUT_MS, RECONNECT_BACKOFF, requireValidTimeout } from "./timeouts.ts";
 import { requireSelectedZone } from "./zone-name.ts";
 
 /** Options of `connect`. */
@@ -40,7 +40,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Interconnec
   requireKnownOptions("options", options, OPTION_NAMES);
   const client = new InterconnectClient(options);
   try {
-    await Promise.all(IC_DATABASES.map((database) => client.getOvsdbClient(database)));
+    await Promise.all(IC_DATABASES.map((database) => client.connectTo(database)));
     return client;
   } catch (error) {
     await client.close();
@@ -61,6 +61,8 @@ export class InterconnectClient {
   readonly #timeout: number;
   /** The databases in use. They are not resolved again, because a local server removes its socket when it stops. */
   readonly #endpoints = new Map<DatabaseName, DatabaseEndpoint>();
+  /** The results of `getOvsdbClient`. The other methods do not use them, so that they fail at once in an outage. */
+  readonly #reconnectingClients = new Map<DatabaseName, OvsdbClient>();
 
   /** @internal */
   constructor(options: ConnectOptions) {
@@ -68,7 +70,7 @@ export class InterconnectClient {
     requireValidTimeout(timeout);
     this.#resolver = new EndpointResolver(options);
     this.#timeout = timeout;
-    this.#pool = new ConnectionPool({ timeout, maxMessageSize });
+    this.#pool = new ConnectionPool({ timeout, maxMessageSize, backoff: RECONNECT_BACKOFF });
   }
 
   /**
@@ -130,11 +132,27 @@ export class InterconnectClient {
 
   /**
    * Returns a connected, typed client of `ovsdb-client-ts`, for replicas and other transactions. It throws that
-   * package's errors and does not reconnect, so call this method again after an outage. Do not close it.
+   * package's errors. It reconnects after an outage: its replicas then catch up, and its requests wait until their
+   * own `timeout`. `replica.onStateChange` reports the outage. Do not close the client.
    *
    * @example const replica = (await ic.getOvsdbClient("icNb")).replica({ Transit_Switch: {} });
    */
   getOvsdbClient<D extends DatabaseName>(database: D): Promise<OvsdbClient<Schemas[D]>> {
+    return this.#use(database, "connect to", async (_, endpoint) => {
+      let client = this.#reconnectingClients.get(database);
+      if (client === undefined || client.session.state === "closed") {
+        const servers = this.#pool.getServers(database, endpoint);
+        client = this.#pool.createClient(servers, SCHEMAS[database], { retry: true });
+        this.#reconnectingClients.set(database, client);
+      }
+      await client.ready({ timeout: this.#timeout });
+      // The cast is safe because the client was created from this database's schema.
+      return client as unknown as OvsdbClient<Schemas[D]>;
+    });
+  }
+
+  /** @internal Returns the connected client that the table methods use. It does not reconnect. */
+  connectTo<D extends DatabaseName>(database: D): Promise<OvsdbClient<Schemas[D]>> {
     return this.#use(database, "connect to", async (client) => client);
   }
 
@@ -179,7 +197,7 @@ export class InterconnectClient {
   async #use<D extends DatabaseName, R>(
     database: D,
     verb: string,
-    work: (client: OvsdbClient<Schemas[D]>) => Promise<R>,
+    work: (client: OvsdbClient<Schemas[D]>, endpoint: DatabaseEndpoint) => Promise<R>,
   ): Promise<R> {
     const pool = this.#pool;
     try {
@@ -190,7 +208,7 @@ export class InterconnectClient {
       const client = pool.open(database, endpoint, hasSeveral ? {} : { probeInterval: this.#timeout });
       await client.session.whenCommandsStarted();
       await client.ready({ timeout: this.#timeout });
-      return await work(client);
+      return await work(client, endpoint);
     } catch (error) {
       const wrapped = wrapClientError(error, `cannot ${verb} ${DATABASE_LABELS[database]}`);
       const isInterrupted = wrapped instanceof ProblemError && wrapped.code === "unreachable";

@@ -62,6 +62,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
   #schema: DatabaseSchema | null = null;
   #complete = false;
   #loadedOnce = false;
+  #hasFailed = false;
   #closeError: OvsdbError | null = null;
 
   /**
@@ -258,9 +259,9 @@ export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
 
   /**
    * Iterates over batches of row changes, starting at the first call of `next`. The iteration ends when the
-   * replica is closed.
+   * caller closes the replica or its client.
    *
-   * @throws `signal.reason`.
+   * @throws `signal.reason`; the error that has ended replication, such as a lost connection with `retry: false`.
    * @example for await (const changes of replica.changes({ signal })) console.log(changes.length);
    */
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<ChangeSet<M>, void, void> {
@@ -309,7 +310,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
     if (this.#closeError !== null) return;
     this.#monitor.cancel();
     this.#host.detach(this);
-    this.end(new ConnectionError(`the replica of database ${this.#host.database} is closed`));
+    this.end(new ConnectionError(`the replica of database ${this.#host.database} is closed`), false);
   }
 
   /** Closes the replica when a `using` declaration goes out of scope. */
@@ -330,7 +331,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
       // Without a client schema, an invalid condition cannot be detected until the server's schema arrives
       // here.
       this.#host.detach(this);
-      this.end(error instanceof OvsdbError ? error : new SchemaError(String(error), { cause: error }));
+      this.end(error instanceof OvsdbError ? error : new SchemaError(String(error), { cause: error }), true);
       return;
     }
     this.#monitor.up(connection, schema, resume);
@@ -359,7 +360,13 @@ export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
   }
 
   /** @internal */
-  end(error: OvsdbError): void {
+  get hasFailed(): boolean {
+    return this.#hasFailed;
+  }
+
+  /** @internal */
+  end(error: OvsdbError, hasFailed: boolean): void {
+    this.#hasFailed = hasFailed;
     this.#closeError = error;
     this.#conditions.rejectAll(error);
     this.#complete = false;

@@ -101,5 +101,5 @@ export interface ReplicaLink {
   suspend(): void;
   notification(method: string, params: readonly JsonValue[]): void;
   /** Ends replication permanently. */
-  end(error: OvsdbError): void;
+  end(error: OvsdbError, hasFailed: boolean): void;
 }

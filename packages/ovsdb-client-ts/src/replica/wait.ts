@@ -8,6 +8,8 @@ export interface ObservableReplica<C> {
   readonly complete: boolean;
   /** The error that ended replication, or null. */
   readonly ended: OvsdbError | null;
+  /** Whether replication has ended without a call of `close`. */
+  readonly hasFailed: boolean;
   /** Database and server name, for messages. */
   readonly source: string;
   subscribe(listener: (changes: C) => void): () => void;
@@ -82,6 +84,7 @@ export async function* iterateBatches<C>(
       signal?.throwIfAborted();
       const next = queue.shift();
       if (next !== undefined) yield next;
+      else if (replica.hasFailed) throw replica.ended;
       else if (replica.ended !== null) return;
       else await waitFor<void>({ signal }, { listen: onWake });
     }

@@ -76,6 +76,7 @@ export class Session {
   readonly #minIndexes = new Map<string, number | bigint>();
   #state: SessionState = "void";
   #lastError: OvsdbError | null = null;
+  #isClosedByCaller = false;
   #connection: Connection | null = null;
   #statusMonitor: ServerStatusMonitor | null = null;
   /** The database's most recent status; null if the server has no `_Server` database. */
@@ -298,8 +299,14 @@ export class Session {
     return () => this.#statusListeners.delete(listener);
   }
 
+  /** @internal Whether `close` has ended the session, and not a failure. */
+  get isClosedByCaller(): boolean {
+    return this.#isClosedByCaller;
+  }
+
   /** Closes the session and its connection. */
   close(): Promise<void> {
+    this.#isClosedByCaller ||= this.#state !== "closed";
     return this.#jsonrpc.close(new ConnectionError("session is closed", { remote: this.remote }));
   }
 

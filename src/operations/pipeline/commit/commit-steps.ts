@@ -134,7 +134,8 @@ async function waitForPrerequisite<D extends DatabaseName>(
   try {
     for await (const _ of target.replica.changes({ signal })) if (await isMet()) return;
   } catch (error) {
-    if (!signal.aborted) throw error;
+    // After a lost connection, the commit reports the database.
+    if (!signal.aborted && error !== target.replica.ended) throw error;
   }
   if (prerequisiteError !== undefined) throw new PreconditionError(prerequisiteError, { code: "timeout" });
 }

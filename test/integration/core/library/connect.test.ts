@@ -1,7 +1,8 @@
 import { dirname, join } from "node:path";
+import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
 import { startProxy } from "#client/test/fixtures/proxy";
-import { connect, createController, simulateZone, syncZone } from "#core/index";
+import { connect, createController, SCHEMAS, simulateZone, syncZone } from "#core/index";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
@@ -69,6 +70,32 @@ test("calls fail during an outage, succeed after it, and fail after close", asyn
   await expect(ic.select("icNb", "Transit_Switch")).rejects.toMatchObject({ code: "closed" });
 });
 
+test("a replica reports a row that is added after its server restarts, and its iterator ends at close", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await using ic = await connect({ environment: sandbox.env });
+  const replica = await (await ic.getOvsdbClient("icNb")).replica({ Transit_Switch: {} }).synced();
+  const batches = replica.changes();
+  const first = batches.next();
+  const server = sandbox.processes.get("ic-nb");
+  await server?.stop();
+  await waitUntil(() => !replica.complete, "the replica reports the outage");
+  await expect(ic.getOvsdbClient("icNb")).rejects.toMatchObject({ code: "unreachable" });
+  await server?.start();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  expect((await first).value).toMatchObject([{ new: { name: "ts1" } }]);
+  await ic.close();
+  expect(await batches.next()).toEqual({ done: true, value: undefined });
+});
+
+test("the iterator of a replica throws when a client that does not reconnect loses its server", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await using client = await OvsdbClient.connect({ remotes: sandbox.icNb, schema: SCHEMAS.icNb, retry: false });
+  const replica = await client.replica({ Transit_Switch: {} }).synced();
+  const failure = expect(replica.changes().next()).rejects.toBeInstanceOf(ConnectionError);
+  await sandbox.processes.get("ic-nb")?.stop();
+  await failure;
+});
+
 test("a local server that has removed its socket is unreachable, not misconfigured", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const directory = dirname(sandbox.icNb.replace("unix:", ""));
@@ -95,7 +122,7 @@ test("a half-open connection times out, and a later call replaces it", async () 
     remotes: { icNb: proxy.remote },
     timeout: 3000,
   });
-  const { session } = await ic.getOvsdbClient("icNb");
+  const { session } = await ic.connectTo("icNb");
   proxy.stall();
   await expect(ic.addTransitSwitch("ts1")).rejects.toMatchObject({
     code: "timeout",
