@@ -560,7 +560,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   /** @param session the session whose end closes the replicas; a relay reader ends with its owner */
   #onSessionClosed(session = this.session): void {
     if (this.#closeError !== null) return;
-    this.#closeError = session.lastError ?? new ConnectionError(`database ${this.database}: the client is closed`);
+    this.#closeError =
+      session.lastError ?? new ConnectionError(`database ${this.database}: the client is closed`);
     this.#ready = false;
     for (const replica of [...this.#replicas]) replica.end(this.#closeError, !session.isClosedByCaller);
     this.#replicas.clear();

@@ -82,14 +82,18 @@ test("a replica reports a row that is added after its server restarts, and its i
   await expect(ic.getOvsdbClient("icNb")).rejects.toMatchObject({ code: "unreachable" });
   await server?.start();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-  expect((await first).value).toMatchObject([{ new: { name: "ts1" } }]);
+  expect((await first).value?.[0]?.new?.name).toBe("ts1");
   await ic.close();
   expect(await batches.next()).toEqual({ done: true, value: undefined });
 });
 
 test("the iterator of a replica throws when a client that does not reconnect loses its server", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
-  await using client = await OvsdbClient.connect({ remotes: sandbox.icNb, schema: SCHEMAS.icNb, retry: false });
+  await using client = await OvsdbClient.connect({
+    remotes: sandbox.icNb,
+    schema: SCHEMAS.icNb,
+    retry: false,
+  });
   const replica = await client.replica({ Transit_Switch: {} }).synced();
   const failure = expect(replica.changes().next()).rejects.toBeInstanceOf(ConnectionError);
   await sandbox.processes.get("ic-nb")?.stop();

@@ -130,7 +130,7 @@ const MATCHING_PAIRS: Record<string, (sandbox: Sandbox) => Promise<unknown>> = {
 };
 
 test.each(Object.entries(MATCHING_PAIRS))(
-  "a controller with %s and a stopped ovn-northd becomes active",
+  "without ovn-northd, a controller with %s becomes active",
   async (_, prepare) => {
     const sandbox = await startWithoutNorthd();
     await prepare(sandbox);

@@ -32,7 +32,9 @@ it("sync --quiet names the rows that it deletes at the end of the grace period, 
   testbed.advanceClock(-3600);
   await testbed.run("az1");
   const run = () => runSyncCommand(sandbox, "--cron=60", "--quiet");
-  const stderr = expect.stringMatching(/^.*grace period of IC-SB has ended: deleting 3 rows .*Chassis gw2, .*\n$/);
+  const stderr = expect.stringMatching(
+    /^.*grace period of IC-SB has ended: deleting 3 rows .*Chassis gw2, .*\n$/,
+  );
   expect(await run()).toEqual({ status: 0, stdout: "", stderr });
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
   expect(await run()).toEqual({ status: 0, stdout: "", stderr: "" });
