@@ -294,7 +294,8 @@ function requireAcceptablePlan(
   }
   const [code, otherCode] = new Set(errors.map(({ errorCode }) => errorCode ?? "refused"));
   if (code === undefined) return;
-  throw new RefusalError(`refused because of ${formatCountedNoun(errors.length, "error")}`, {
+  const first = `${errors.length === 1 ? ":" : ", the first of which is:"} ${errors[0]?.text}`;
+  throw new RefusalError(`refused because of ${formatCountedNoun(errors.length, "error")}${first}`, {
     code: otherCode === undefined ? code : "refused",
     hints,
   });

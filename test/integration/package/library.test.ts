@@ -84,6 +84,7 @@ test("a refused plan throws a ChangeError, and invalid arguments throw a Problem
   await expect(refusal).rejects.toBeInstanceOf(library.ChangeError);
   await expect(refusal).rejects.toMatchObject({
     code: "invalid-argument",
+    message: expect.stringMatching(/^refused because of 1 error: .*01:00:00:00:00:01/),
     result: { status: "refused", steps: [{ written: false }] },
   });
   for (const [change, message] of [
