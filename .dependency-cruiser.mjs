@@ -73,6 +73,7 @@ export default {
     allow("src/deployment/", "src/(core|deployment)/", CLIENT_API),
     allow("src/analysis/", "src/(core|deployment|analysis)/", CLIENT_API),
     allow("src/operations/", "src/(core|deployment|analysis|operations)/", CLIENT_API),
+    allow("src/operations/manifest/parse-manifest\\.ts$", "json-schema/", packages("ajv")),
     allow("src/ping/", "src/(core|deployment|ping)/", CLIENT_API),
 
     allow("src/platform/", "src/(platform|core/util)/", packages("koffi")),
@@ -95,9 +96,8 @@ export default {
     allow(
       "src/commands/",
       "src/(core|daemon|platform|sandbox)/",
-      "json-schema/",
       CLIENT_API,
-      packages("ajv", "chalk", "cli-table3", "commander", "@hpcc-js", "prom-client", "yaml"),
+      packages("chalk", "cli-table3", "commander", "@hpcc-js", "prom-client", "yaml"),
       packages("marked", "string-width", "wrap-ansi"),
     ),
 

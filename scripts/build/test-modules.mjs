@@ -25,7 +25,9 @@ const SPECIFIER_PATTERN = /(^(?:import|export|\}).* from "|^import "|\bimport\("
 function redirectImport(specifier) {
   if (specifier.startsWith("ovsdb-client-ts"))
     return `${specifier.replace("ovsdb-client-ts", "#client/src")}/index`;
-  return specifier.endsWith(".json") ? `../../${specifier}` : specifier.replace(/\.ts$/, ".js");
+  return specifier.endsWith(".json")
+    ? join(root, specifier.replace("ovn-ic-tools/", ""))
+    : specifier.replace(/\.ts$/, ".js");
 }
 
 /** Lists the source files that have changed since a time in milliseconds, or that have no compiled module. */

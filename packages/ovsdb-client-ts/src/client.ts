@@ -18,6 +18,7 @@ import type {
   ReplicaOptions,
   TableRequests,
 } from "./replica/types.ts";
+import { REPLICA_OPTIONS, TABLE_REQUESTS } from "./replica/types.ts";
 import type { Uuid } from "./schema/atom.ts";
 import type { ColumnName, PartialRow, TableName } from "./schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "./schema/schema.ts";
@@ -25,12 +26,14 @@ import { parseConstantSchema, parseSchema } from "./schema/schema.ts";
 import type { Lock } from "./session/locks.ts";
 import { Session } from "./session/session.ts";
 import type { Log, SessionOptions, SessionParticipant } from "./session/types.ts";
+import { is, requireArguments } from "./support/arguments.ts";
 import { monotonicNow } from "./support/clock.ts";
 import type { OvsdbError } from "./support/errors.ts";
-import { asOvsdbError, ConnectionError, ProtocolError, SchemaError, UsageError } from "./support/errors.ts";
+import { asOvsdbError, ConnectionError, ProtocolError, SchemaError } from "./support/errors.ts";
 import type { WaitOptions } from "./support/wait.ts";
-import { waitFor, withRemainingTimeout } from "./support/wait.ts";
+import { WAIT_OPTIONS, waitFor, withRemainingTimeout } from "./support/wait.ts";
 import { formatRemote, parseRemotes } from "./transport/remote.ts";
+import { TLS_OPTIONS } from "./transport/tls.ts";
 import { commit } from "./txn/commit.ts";
 import { buildSelectOperation, parseRowUuid, parseSelectReply } from "./txn/select.ts";
 import { Transaction } from "./txn/transaction.ts";
@@ -60,12 +63,54 @@ export type ClientOptions<S extends OvsSchema> = Omit<SessionOptions, "database"
     | { readonly schema?: undefined; readonly database: string }
   );
 
+const REMOTES = is.matching<string | readonly string[]>("a string or an array of strings", (value) =>
+  [value].flat().every((remote) => typeof remote === "string"),
+);
+
+/** `ClientOptions` as one object type instead of a union. */
+type AnyOptions = Omit<ClientOptions<OvsSchema>, never>;
+
+const CLIENT_OPTIONS = is.object<AnyOptions>({
+  remotes: is.required(REMOTES),
+  readFrom: REMOTES,
+  relayRetryInterval: is.number,
+  schema: is.data,
+  database: is.string,
+  leaderOnly: is.boolean,
+  allowRelays: is.boolean,
+  allowDisconnected: is.boolean,
+  shuffle: is.boolean,
+  clusterId: is.string,
+  checkServer: is.function,
+  probeInterval: is.number,
+  backoff: is.object({ min: is.required(is.number), max: is.required(is.number), jitter: is.number }),
+  attemptDelay: is.number,
+  connectTimeout: is.number,
+  tls: TLS_OPTIONS,
+  commands: is.record(is.strings),
+  retry: is.boolean,
+  log: is.function,
+  maxMessageSize: is.number,
+  maxNodes: is.number,
+});
+
+const CONNECT_OPTIONS = is.object<AnyOptions & WaitOptions>({
+  ...CLIENT_OPTIONS.shape,
+  ...WAIT_OPTIONS.shape,
+});
+
 export interface SelectOptions<C extends string, Selected extends C = C> extends WaitOptions {
   /** Conditions on the rows. A row is selected only if it satisfies every condition. */
   readonly where?: readonly Condition<C>[];
   /** Columns to read. Other columns are omitted from the row type, and have default values at run time. */
   readonly columns?: readonly Selected[];
 }
+
+const SELECT_OPTIONS = is.object<SelectOptions<string>>({
+  ...WAIT_OPTIONS.shape,
+  where: is.array(is.list),
+  columns: is.strings,
+});
 
 /**
  * A client for one database on a server or cluster.
@@ -106,6 +151,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   #closeError: OvsdbError | null = null;
 
   constructor(options: ClientOptions<S>) {
+    requireArguments(arguments, { options: is.required(CLIENT_OPTIONS) });
     this.#clientSchema = options.schema === undefined ? null : parseConstantSchema(options.schema);
     this.#log = options.log ?? (() => undefined);
     this.database = options.database ?? this.#clientSchema?.name ?? "";
@@ -126,10 +172,12 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   static async connect<S extends OvsSchema = OvsSchema>(
     options: ClientOptions<S> & WaitOptions,
   ): Promise<OvsdbClient<S>> {
-    const client = new OvsdbClient<S>(options);
+    requireArguments(arguments, { options: is.required(CONNECT_OPTIONS) });
+    const { signal, timeout, ...rest } = options;
+    const client = new OvsdbClient<S>(rest);
     client.start();
     try {
-      await client.ready(options);
+      await client.ready({ signal, timeout });
     } catch (error) {
       await client.close();
       throw error;
@@ -159,6 +207,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * @example await client.ready({ timeout: 5000 });
    */
   async ready(options: WaitOptions = {}): Promise<void> {
+    requireArguments(arguments, { options: WAIT_OPTIONS });
     await this.#waitForConnection(options);
   }
 
@@ -213,6 +262,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   /** Starts replicating tables whose requests are not known at compile time. The row types have all columns. */
   replica(tables: TableRequests<S>, options?: ReplicaOptions): Replica<S>;
   replica<M extends OvsSchema>(tables: TableRequests<S>, options: ReplicaOptions = {}): Replica<S, M> {
+    requireArguments(arguments, { tables: TABLE_REQUESTS, options: REPLICA_OPTIONS });
     const client = this.#relayReader?.client ?? this;
     const replica = new Replica<S, M>(
       client.#createReplicaHost(this.#diagnostics),
@@ -288,6 +338,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * @example const txn = client.transaction(); txn.insert("Transit_Switch", { name: "ts1" }); await txn.commit();
    */
   transaction(): Transaction<S> {
+    requireArguments(arguments, {});
     const link = this.#createTransactionLink();
     const trackInserts = () => ({ end: () => undefined, rowsBefore: () => new Set<Uuid>() });
     return new Transaction<S>({
@@ -313,8 +364,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     table: T,
     options: SelectOptions<ColumnName<S, T>, C> = {},
   ): Promise<PartialRow<S, T, C>[]> {
-    // Conditions in place of the options would be ignored, so every row would match.
-    if (Array.isArray(options)) throw new UsageError("cannot select rows: pass the conditions as { where }");
+    requireArguments(arguments, { table: is.name, options: SELECT_OPTIONS });
     return this.#readWithRetry(options, async (connection, remaining) => {
       const server = this.serverSchema.tables.get(table);
       if (server === undefined) return [];

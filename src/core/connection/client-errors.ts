@@ -14,6 +14,7 @@ import { ProblemError } from "../util/problem.ts";
 /** Returns the code of an expected failure. */
 export function getErrorCode(error: ProblemError | OvsdbError): ErrorCode {
   if (error instanceof ProblemError) return error.code;
+  if (error.code === "invalid-argument") return error.code;
   if (error instanceof TimeoutError) return "timeout";
   if (error instanceof UnknownOutcomeError) return "outcome-unknown";
   if (error instanceof TransactionConflictError) return "conflict";

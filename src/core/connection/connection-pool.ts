@@ -153,7 +153,7 @@ export class ConnectionPool {
     { retry = false, probeInterval }: DataClientOptions = {},
   ): OvsdbClient {
     const hasSeveral = servers.connections.length > 1;
-    const options = this.#getSessionOptions(servers.endpoint);
+    const { timeout: _timeout, ...options } = this.#getSessionOptions(servers.endpoint);
     const client = new OvsdbClient({
       ...options,
       schema,

@@ -3,9 +3,8 @@
 import type { ColumnName, Condition, OvsdbClient, Transaction } from "ovsdb-client-ts";
 import type { DatabaseName, IcNb, RowOf, Schemas, TableOf } from "../model/databases.ts";
 import { DATABASE_LABELS, DATABASE_NAMES, IC_DATABASES, SCHEMAS } from "../model/databases.ts";
+import { is, requireArguments } from "../util/arguments.ts";
 import { createUnknownNameError } from "../util/known-names.ts";
-import type { OptionNames } from "../util/known-options.ts";
-import { requireKnownOptions } from "../util/known-options.ts";
 import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
 import { wrapClientError } from "./client-errors.ts";
@@ -13,7 +12,7 @@ import { ConnectionPool } from "./connection-pool.ts";
 import type { DatabaseEndpoint } from "./endpoints.ts";
 import { requireValidRemotes } from "./remotes.ts";
 import type { DatabaseOptions } from "./resolve-endpoints.ts";
-import { DATABASE_OPTION_NAMES, EndpointResolver } from "./resolve-endpoints.ts";
+import { DATABASE_OPTIONS, EndpointResolver } from "./resolve-endpoints.ts";
 import { listRemotes } from "./server-connection.ts";
 import { DEFAULT_TIMEOUT_MS, RECONNECT_BACKOFF, requireValidTimeout } from "./timeouts.ts";
 import { requireSelectedZone } from "./zone-name.ts";
@@ -24,7 +23,7 @@ export interface ConnectOptions extends DatabaseOptions {
   readonly timeout?: number;
 }
 
-const OPTION_NAMES: OptionNames<ConnectOptions> = { ...DATABASE_OPTION_NAMES, timeout: true };
+const CONNECT_OPTIONS = is.object<ConnectOptions>({ ...DATABASE_OPTIONS.shape, timeout: is.number });
 
 /**
  * Connects to the IC databases. The databases and the TLS settings are found in the same way as by `ovn-icctl`.
@@ -37,7 +36,7 @@ const OPTION_NAMES: OptionNames<ConnectOptions> = { ...DATABASE_OPTION_NAMES, ti
  * await ic.addTransitSwitch("ts1");
  */
 export async function connect(options: ConnectOptions = {}): Promise<InterconnectClient> {
-  requireKnownOptions("options", options, OPTION_NAMES);
+  requireArguments(arguments, { options: CONNECT_OPTIONS });
   const client = new InterconnectClient(options);
   try {
     await Promise.all(IC_DATABASES.map((database) => client.connectTo(database)));
@@ -79,18 +78,15 @@ export class InterconnectClient {
    * @param where conditions that each row must satisfy (RFC 7047 §5.1). Default: all rows.
    * @example const routes = await ic.select("icSb", "Route", [["transit_switch", "==", "ts1"]]);
    */
-  select<D extends DatabaseName, T extends TableOf<D>>(
+  async select<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
     table: T,
     where: readonly Condition<ColumnName<Schemas[D], T>>[] = [],
   ): Promise<RowOf<D, T>[]> {
+    requireArguments(arguments, { database: is.name, table: is.name, where: is.array(is.list) });
     return this.#use(database, "read", async (client) => {
       if (!Object.hasOwn(SCHEMAS[database].tables, table))
         throw createUnknownNameError("table", table, Object.keys(SCHEMAS[database].tables));
-      if (!isArrayOfArrays(where))
-        throw new ProblemError("invalid conditions: expected an array of [column, function, value]", {
-          code: "invalid-argument",
-        });
       return client.select(table, { where, timeout: this.#timeout });
     });
   }
@@ -102,7 +98,11 @@ export class InterconnectClient {
    * @throws ProblemError with the code `already-exists`, or `outcome-unknown` if the reply was lost
    * @example await ic.addTransitSwitch("ts1", { mayExist: true });
    */
-  addTransitSwitch(name: string, options: { readonly mayExist?: boolean } = {}): Promise<void> {
+  async addTransitSwitch(name: string, options: { readonly mayExist?: boolean } = {}): Promise<void> {
+    requireArguments(arguments, {
+      name: is.name,
+      options: is.object<typeof options>({ mayExist: is.boolean }),
+    });
     return this.#editTransitSwitch(name, (txn, existing) => {
       if (existing === undefined) txn.insert("Transit_Switch", { name });
       else if (options.mayExist !== true)
@@ -120,7 +120,11 @@ export class InterconnectClient {
    * @throws ProblemError with the code `unknown-transit-switch`, or `outcome-unknown` if the reply was lost
    * @example await ic.deleteTransitSwitch("ts1", { ifExists: true });
    */
-  deleteTransitSwitch(name: string, options: { readonly ifExists?: boolean } = {}): Promise<void> {
+  async deleteTransitSwitch(name: string, options: { readonly ifExists?: boolean } = {}): Promise<void> {
+    requireArguments(arguments, {
+      name: is.name,
+      options: is.object<typeof options>({ ifExists: is.boolean }),
+    });
     return this.#editTransitSwitch(name, (txn, existing) => {
       if (existing !== undefined) txn.delete("Transit_Switch", existing._uuid);
       else if (options.ifExists !== true)
@@ -173,10 +177,8 @@ export class InterconnectClient {
       existing: Pick<RowOf<"icNb", "Transit_Switch">, "_uuid"> | undefined,
     ) => void,
   ): Promise<void> {
-    if (typeof name !== "string" || name === "")
-      throw new ProblemError("the name of a transit switch must be a non-empty string", {
-        code: "invalid-argument",
-      });
+    if (name === "")
+      throw new ProblemError("the name of a transit switch must not be empty", { code: "invalid-argument" });
     await this.#use("icNb", "change", async (client) => {
       const limits = { timeout: this.#timeout };
       const where = [["name", "==", name]] as const;
@@ -228,8 +230,4 @@ export class InterconnectClient {
     this.#endpoints.set(database, endpoint);
     return endpoint;
   }
-}
-
-function isArrayOfArrays(value: unknown): boolean {
-  return Array.isArray(value) && value.every(Array.isArray);
 }

@@ -4,13 +4,13 @@
 import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
+import { TLS_OPTIONS } from "ovsdb-client-ts/internal";
 import type { IcDatabaseName } from "../model/databases.ts";
 import { DATABASE_LABELS, DATABASE_NAMES } from "../model/databases.ts";
+import { is } from "../util/arguments.ts";
 import type { DatabaseName, Environment } from "../util/default-remotes.ts";
 import { getDefaultRemote, getDefaultSocket, REMOTE_VARIABLES } from "../util/default-remotes.ts";
 import { createUnknownNameError } from "../util/known-names.ts";
-import type { OptionNames } from "../util/known-options.ts";
-import { requireKnownOptions } from "../util/known-options.ts";
 import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
 import type { DeploymentConfig } from "./config-file.ts";
@@ -46,15 +46,22 @@ export interface DatabaseOptions {
   readonly addedZones?: readonly (ZoneEndpoints & { readonly name: string })[];
 }
 
-export const DATABASE_OPTION_NAMES: OptionNames<DatabaseOptions> = {
-  config: true,
-  zone: true,
-  remotes: true,
-  tls: true,
-  environment: true,
-  maxMessageSize: true,
-  addedZones: true,
-};
+export const DATABASE_REMOTES = is.object<Partial<Record<DatabaseName, string>>>({
+  nb: is.string,
+  sb: is.string,
+  icNb: is.string,
+  icSb: is.string,
+});
+
+export const DATABASE_OPTIONS = is.object<DatabaseOptions>({
+  config: is.string,
+  zone: is.string,
+  remotes: DATABASE_REMOTES,
+  tls: TLS_OPTIONS,
+  environment: is.data,
+  maxMessageSize: is.number,
+  addedZones: is.internal,
+});
 
 /** The four databases of a zone's controller, which uses the same TLS settings for all of them. */
 export interface ControllerEndpoints {
@@ -84,7 +91,6 @@ export class EndpointResolver {
 
   constructor(options: DatabaseOptions) {
     const { config, zone, remotes = {}, environment = process.env, addedZones = [] } = options;
-    requireKnownOptions("remotes", remotes, { nb: true, sb: true, icNb: true, icSb: true });
     const isComplete = (config ?? zone) === undefined && DATABASE_NAMES.every((name) => remotes[name]);
     this.#options = options;
     this.#environment = environment;

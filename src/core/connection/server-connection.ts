@@ -147,8 +147,14 @@ export class ServerConnection {
   async #connect(): Promise<OvsdbClient> {
     if (this.#isClosed) throw new ConnectionError(`${this.remote}: the connection is closed`);
     const schema: OvsSchema = PROBE_SCHEMAS[this.#database];
+    const {
+      timeout: _timeout,
+      identifiedModels: _models,
+      leavesFollower: _leaves,
+      ...options
+    } = this.#options;
     const client = new OvsdbClient({
-      ...this.#options,
+      ...options,
       remotes: this.remote,
       schema,
       leaderOnly: false,

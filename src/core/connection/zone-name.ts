@@ -17,7 +17,8 @@ export async function readZoneName(nb: DatabaseEndpoint, limits: PoolLimits): Pr
     const client = await servers.findClient(isConnected, limits);
     limits.signal?.throwIfAborted();
     if (client === null) return new Error(servers.describeFailure());
-    const [global] = await client.select("NB_Global", { columns: ["name"], ...limits });
+    const { signal, timeout } = limits;
+    const [global] = await client.select("NB_Global", { columns: ["name"], signal, timeout });
     return String(global?.["name"] ?? "");
   } catch (error) {
     if (error instanceof OvsdbError) return error;

@@ -1,8 +1,10 @@
 /** The public function that runs the built-in reconcilers. The reconcilers themselves are not part of the public API. */
 import { requireValidControllerRemotes } from "#core/connection/remotes";
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
+import { requireArguments } from "#core/util/arguments";
 import type { ControllerOptions } from "./controller/index.ts";
 import { Controller } from "./controller/index.ts";
+import { CONTROLLER_OPTIONS } from "./controller/options.ts";
 import { CONTROLLER_RULES } from "./reconcilers/index.ts";
 
 /**
@@ -17,6 +19,7 @@ import { CONTROLLER_RULES } from "./reconcilers/index.ts";
  * controller.start();
  */
 export function createController(options: ControllerOptions = {}): Controller {
+  requireArguments(arguments, { options: CONTROLLER_OPTIONS });
   const endpoints = new EndpointResolver(options).resolveController();
   const config = { ...options, ...endpoints, rules: CONTROLLER_RULES };
   requireValidControllerRemotes(config);

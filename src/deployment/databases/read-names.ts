@@ -47,6 +47,7 @@ export async function readRegisteredZones(
   icSb: OvsdbClient<Schemas["icSb"]>,
   limits: { readonly timeout: number; readonly signal: AbortSignal },
 ): Promise<string[]> {
-  const zones = await icSb.select("Availability_Zone", { columns: ["name"], ...limits });
+  const { timeout, signal } = limits;
+  const zones = await icSb.select("Availability_Zone", { columns: ["name"], timeout, signal });
   return zones.map(({ name }) => name).sort();
 }

@@ -9,6 +9,7 @@ import { getResponseTimeout } from "#core/connection/timeouts";
 import { assessCronJob } from "#core/model/cron-job";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
+import { is, requireArguments } from "#core/util/arguments";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { LeaderClient } from "./leader-client.ts";
@@ -43,6 +44,20 @@ export interface LivenessOptions extends ConnectionLimits, ControllerDemands {
   readonly signal?: AbortSignal | undefined;
 }
 
+const LIVENESS_OPTIONS = is.object<LivenessOptions>({
+  timeout: is.required(is.number),
+  maxMessageSize: is.number,
+  pool: is.internal,
+  increment: is.boolean,
+  zones: is.strings,
+  controllers: is.strings,
+  gateways: is.strings,
+  signal: is.signal,
+  awaitsBacklog: is.boolean,
+  awaitedGateways: is.strings,
+  allowsCronPeers: is.boolean,
+});
+
 function describeSkippedController(): Pick<ZoneLiveness, "activeController" | "controller"> {
   return {
     activeController: null,
@@ -65,6 +80,7 @@ export async function probeLiveness(
   targets: DeploymentEndpoints,
   options: LivenessOptions,
 ): Promise<DeploymentLiveness> {
+  requireArguments(arguments, { targets: is.required(is.data), options: is.required(LIVENESS_OPTIONS) });
   const { icNb, icSb, zones } = targets;
   requireValidRemotes([
     icNb.remotes,
@@ -101,7 +117,7 @@ async function probeDeployment(
     // Read the clock first, so that a slow reply does not make a cron job overdue.
     const now = Date.now();
     const rows = await readFromLeader(limits, () =>
-      nb.run((client) => client.select("NB_Global", { columns: ["name", "external_ids"], ...limits })),
+      nb.run((client) => client.select("NB_Global", { columns: ["name", "external_ids"], ...nb.limits })),
     );
     const [global] = rows instanceof LeaderError ? [] : rows;
     return { zone: global?.name || label, configIndex, nb, sb, cronJob: assessCronJob(global, now) };
@@ -138,7 +154,7 @@ async function probeDeployment(
   );
   const probeUnconfigured = async () => {
     const rows = await readFromLeader(limits, () =>
-      icSb.run((client) => client.select("Availability_Zone", { columns: ["name"], ...limits })),
+      icSb.run((client) => client.select("Availability_Zone", { columns: ["name"], ...icSb.limits })),
     );
     const known = new Set((await Promise.all(configured)).map(({ zone }) => zone));
     const names =
@@ -161,7 +177,10 @@ async function requestIcCfg(
 ): Promise<SequenceRequest | LeaderError | null> {
   const readAcknowledgements = () =>
     icSb.run((client) =>
-      Promise.all([client.select("IC_SB_Global", limits), client.select("Availability_Zone", limits)]),
+      Promise.all([
+        client.select("IC_SB_Global", icSb.limits),
+        client.select("Availability_Zone", icSb.limits),
+      ]),
     );
   const rows = increment ? await readFromLeader(limits, readAcknowledgements) : [];
   if (rows instanceof LeaderError) return rows;

@@ -4,6 +4,7 @@ import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
 import { memoizeByIdentity, SCHEMAS, ZoneView } from "#core/model/index";
+import { is } from "#core/util/arguments";
 import { ProblemError } from "#core/util/problem";
 import { reportProgress } from "#core/util/progress";
 import type { Steps } from "#core/util/steps";
@@ -387,3 +388,9 @@ export function isLoaded(zone: ZoneState | undefined): zone is LoadedZone {
 export function findView(zone: ZoneState | undefined): ZoneView | undefined {
   return isLoaded(zone) ? zone.view : undefined;
 }
+
+export const DEPLOYMENT_STATE = is.matching<DeploymentState>(
+  "a DeploymentState",
+  (value) => value instanceof DeploymentState,
+);
+export const DEPLOYMENT = is.required(DEPLOYMENT_STATE);

@@ -1,12 +1,14 @@
 import { PreconditionError } from "#core/model/database-edit";
 import { MAX_GATEWAY_PRIORITY } from "#core/model/gateways";
 import { parsePrefix } from "#core/net/prefix";
+import { is, requireArguments } from "#core/util/arguments";
 import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
-import { applyChange } from "../pipeline/index.ts";
+import { applyChange, CHANGE_OPTIONS, SESSION } from "../pipeline/index.ts";
 import { requireName, resolveAttachmentContext } from "./attachment-context.ts";
 import { planTransitRouterAttach } from "./plan-transit-router.ts";
 import { planSwitchAttach } from "./plan-transit-switch.ts";
 import type { AttachRouterSpec, RouterChangeResult } from "./router-spec.ts";
+import { ATTACH_SPEC } from "./router-spec.ts";
 import { isTransitRouter } from "./transit-router-ports.ts";
 
 /**
@@ -22,6 +24,7 @@ export async function attachRouter(
   spec: AttachRouterSpec,
   options: ChangeOptions = {},
 ): Promise<RouterChangeResult> {
+  requireArguments(arguments, { session: SESSION, spec: is.required(ATTACH_SPEC), options: CHANGE_OPTIONS });
   requireValidSettings(spec);
   const context = await resolveAttachmentContext(session, spec);
   const plan = isTransitRouter(context, spec.transit) ? planTransitRouterAttach : planSwitchAttach;

@@ -54,9 +54,9 @@ export async function resolveAttachmentContext(
   };
 }
 
-/** @throws PreconditionError if the name is empty, or if a JavaScript caller has omitted it */
-export function requireName(subject: string, name: unknown): void {
-  if (typeof name !== "string" || name === "")
+/** @throws PreconditionError if the name is empty */
+export function requireName(subject: string, name: string): void {
+  if (name === "")
     throw new PreconditionError(`the name of the ${subject} must not be empty`, { code: "invalid-argument" });
 }
 

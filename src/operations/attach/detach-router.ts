@@ -1,9 +1,10 @@
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
+import { is, requireArguments } from "#core/util/arguments";
 import type { Hint } from "#core/util/problem";
 import { describeDeniedReservations, isReservationDenied } from "../ipam/denied-reservations.ts";
 import type { ChangeOptions, ChangeRequest, ChangeSession } from "../pipeline/index.ts";
-import { applyChange } from "../pipeline/index.ts";
+import { applyChange, CHANGE_OPTIONS, SESSION } from "../pipeline/index.ts";
 import { removeAttachment } from "./attach.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
 import {
@@ -16,6 +17,7 @@ import { findFormerZone, planLeftoverRemoval } from "./deleted-router.ts";
 import { isMissingSwitch, planMissingSwitchDetach } from "./deleted-switch.ts";
 import { getDefaultTransitRouterPortName } from "./port-names.ts";
 import type { RouterChangeResult, RouterLink } from "./router-spec.ts";
+import { ROUTER_LINK } from "./router-spec.ts";
 import { disconnectRouter, disconnectSwitch, removeTransitRouterPort } from "./transit-router.ts";
 import {
   isLogicalRouter,
@@ -40,6 +42,7 @@ export async function detachRouter(
   link: RouterLink,
   options: ChangeOptions = {},
 ): Promise<RouterChangeResult> {
+  requireArguments(arguments, { session: SESSION, link: is.required(ROUTER_LINK), options: CHANGE_OPTIONS });
   const context = await resolveAttachmentContext(session, link, () => findFormerZone(session, link));
   const scopes = [{ zone: context.zone, transit: link.transit }];
   const detachments = [{ zone: context.zone, transit: link.transit, router: context.router }];

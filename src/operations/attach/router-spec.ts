@@ -1,5 +1,6 @@
 /** The arguments and the result of `attachRouter` and `detachRouter`. */
 import type { GatewayPriority } from "#core/model/index";
+import { is } from "#core/util/arguments";
 import type { ChangeResult } from "../pipeline/index.ts";
 
 /** A router, and the transit switch or transit router that it is or will be attached to. */
@@ -13,6 +14,13 @@ export interface RouterLink {
   /** The router port's name. Selects one port if the router has several. Default for a new port: `lrp-ROUTER-TRANSIT`. */
   readonly routerPort?: string | undefined;
 }
+
+export const ROUTER_LINK = is.object<RouterLink>({
+  zone: is.string,
+  router: is.name,
+  transit: is.name,
+  routerPort: is.string,
+});
 
 /** The desired attachment of a router. An existing attachment keeps every setting that is omitted. */
 export interface AttachRouterSpec extends RouterLink {
@@ -45,6 +53,21 @@ export interface AttachRouterSpec extends RouterLink {
    */
   readonly awaitsRoutes?: boolean | undefined;
 }
+
+export const ATTACH_SPEC = is.object<AttachRouterSpec>({
+  ...ROUTER_LINK.shape,
+  switchPort: is.string,
+  addresses: is.strings,
+  mac: is.string,
+  gateways: is.array(is.object<GatewayPriority>({ chassis: is.name, priority: is.required(is.number) })),
+  advertise: is.strings,
+  learn: is.strings,
+  aggregate: is.strings,
+  tag: is.nullable(is.string),
+  learnTags: is.strings,
+  routes: is.boolean,
+  awaitsRoutes: is.internal,
+});
 
 /** The outcome of attaching or detaching a router. */
 export interface RouterChangeResult extends ChangeResult {

@@ -4,6 +4,7 @@ import { isIcGateway, listGatewayChassis } from "#core/model/chassis";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
 import { IS_REMOTE_KEY } from "#core/schema/keys/index";
+import { is, requireArguments } from "#core/util/arguments";
 import { findClosestMatch } from "#core/util/nearest";
 import { ProblemError } from "#core/util/problem";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
@@ -19,10 +20,12 @@ import type {
 import {
   applyChange,
   applyUndo,
+  CHANGE_OPTIONS,
   ChangeError,
   getZoneWaiver,
   listPortBindings,
   listWaivedZones,
+  SESSION,
 } from "../pipeline/index.ts";
 import {
   describePendingDrain,
@@ -54,6 +57,7 @@ export async function drainGateway(
   name: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  requireArguments(arguments, { session: SESSION, name: is.name, options: CHANGE_OPTIONS });
   const buildRequest = (): ChangeRequest => {
     const { zone, chassis } = resolveGateway(session, name, true);
     return {
@@ -105,6 +109,7 @@ export async function undrainGateway(
   name: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  requireArguments(arguments, { session: SESSION, name: is.name, options: CHANGE_OPTIONS });
   const gateway = findLocalGateway(session, name);
   const undo = () => {
     const outage = gateway && describeOutage(session, gateway.zone);

@@ -6,6 +6,7 @@ import { PreconditionError } from "#core/model/database-edit";
 import { formatReservationKey } from "#core/model/index";
 import { clearHostBits, compareAddresses, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
+import { is, requireArguments } from "#core/util/arguments";
 import { formatCreationHint } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import type {
@@ -15,7 +16,7 @@ import type {
   IcTableSelection,
   OpenDatabase,
 } from "../pipeline/index.ts";
-import { applyChange } from "../pipeline/index.ts";
+import { applyChange, CHANGE_OPTIONS, SESSION } from "../pipeline/index.ts";
 import type { AddressAllocation } from "./address-pool.ts";
 import { AddressPool, deriveMac } from "./address-pool.ts";
 
@@ -64,6 +65,8 @@ export interface ReservationSpec {
   readonly owner?: string | undefined;
 }
 
+const RESERVATION_SPEC = is.object<ReservationSpec>({ transitSwitch: is.name, owner: is.string });
+
 /** The outcome of `reserveAddresses`. */
 export interface ReservationResult extends ChangeResult {
   /** One address in each subnet of the transit switch, in CIDR notation. */
@@ -80,9 +83,15 @@ export interface ReservationResult extends ChangeResult {
  */
 export async function reserveAddresses(
   session: ChangeSession,
-  { transitSwitch, owner = createUniqueOwner() }: ReservationSpec,
+  spec: ReservationSpec,
   options: ChangeOptions = {},
 ): Promise<ReservationResult> {
+  requireArguments(arguments, {
+    session: SESSION,
+    spec: is.required(RESERVATION_SPEC),
+    options: CHANGE_OPTIONS,
+  });
+  const { transitSwitch, owner = createUniqueOwner() } = spec;
   let addresses: string[] = [];
   const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
     const { ts, pool } = requireAddressPool(session, transitSwitch);
@@ -132,6 +141,7 @@ export function listAllocations(
   session: ChangeSession,
   transitSwitch: string,
 ): { readonly networks: readonly string[]; readonly allocations: readonly AddressAllocation[] } {
+  requireArguments(arguments, { session: SESSION, transitSwitch: is.name });
   const { pool } = requireAddressPool(session, transitSwitch);
   const allocations = [...pool.allocations].sort((a, b) => {
     const [left, right] = [parsePrefix(a.address), parsePrefix(b.address)];
@@ -147,11 +157,14 @@ export function listAllocations(
  * @throws ProblemError if the switch is unknown, or if the allocation belongs to Incus
  * @example await releaseAddresses(session, { transitSwitch: "ts1", addressOrOwner: "vpc7" });
  */
-export function releaseAddresses(
+export async function releaseAddresses(
   session: ChangeSession,
-  { transitSwitch, addressOrOwner }: { readonly transitSwitch: string; readonly addressOrOwner: string },
+  spec: { readonly transitSwitch: string; readonly addressOrOwner: string },
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  const rule = is.object<typeof spec>({ transitSwitch: is.name, addressOrOwner: is.name });
+  requireArguments(arguments, { session: SESSION, spec: is.required(rule), options: CHANGE_OPTIONS });
+  const { transitSwitch, addressOrOwner } = spec;
   const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
     const { ts, pool } = requireAddressPool(session, transitSwitch);
     const matches = pool.allocations.filter(

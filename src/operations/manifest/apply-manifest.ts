@@ -1,4 +1,5 @@
 import { suggestGateways } from "#core/model/gateways";
+import { is, requireArguments } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
 import { createUnknownNameError } from "#core/util/known-names";
 import { compareNatural } from "#core/util/natural-order";
@@ -18,7 +19,7 @@ import type {
   ChangeSession,
   Detachment,
 } from "../pipeline/index.ts";
-import { applyChange, listZoneScopes } from "../pipeline/index.ts";
+import { applyChange, CHANGE_OPTIONS, listZoneScopes, SESSION } from "../pipeline/index.ts";
 import { findSharedGroupErrors, findUnownedObjects, planAdoption } from "./adoption.ts";
 import { allocateAddresses } from "./allocate-addresses.ts";
 import { planIcApply, planIcPrune } from "./apply-ic.ts";
@@ -55,6 +56,15 @@ export interface ApplyManifestOptions extends ChangeOptions {
   readonly locate?: ((manifest: string, ...path: string[]) => string) | undefined;
 }
 
+const APPLY_OPTIONS = is.object<ApplyManifestOptions>({
+  ...CHANGE_OPTIONS.shape,
+  zones: is.strings,
+  prune: is.boolean,
+  adopt: is.boolean,
+  reportOtherOwners: is.boolean,
+  locate: is.function,
+});
+
 /** The outcome of `applyManifest`. */
 export interface ApplyManifestResult extends ChangeResult {
   /** The names of the other manifests that `reportOtherOwners` has found, sorted. Empty without that option. */
@@ -62,12 +72,12 @@ export interface ApplyManifestResult extends ChangeResult {
 }
 
 /**
- * Makes the databases match one or more manifests in a single change, like `ovn-icctl apply`. A manifest's shape is
- * not checked; validate untrusted input against `json-schema/interconnection.json` first. A dry run also warns about
- * route options that no manifest lists.
+ * Makes the databases match one or more manifests in a single change, like `ovn-icctl apply`. A dry run also warns
+ * about route options that no manifest lists.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the manifest names an unknown zone, router or transit switch, or a zone cannot be read
+ * @throws ProblemError if a manifest violates `json-schema/interconnection.json`
  * @throws ProblemError if two manifests have the same name or claim the same port
  * @example await applyManifest(session, { version: 1, transit_switches: { ts1: {} } });
  */
@@ -76,7 +86,11 @@ export async function applyManifest(
   manifest: Manifest | readonly Manifest[],
   options: ApplyManifestOptions = {},
 ): Promise<ApplyManifestResult> {
-  const manifests = [manifest].flat();
+  requireArguments(arguments, { session: SESSION, manifest: is.required(is.json), options: APPLY_OPTIONS });
+  const { parseManifest } = await import("./parse-manifest.ts");
+  const manifests = [manifest]
+    .flat()
+    .map((content, i) => parseManifest(content, () => `invalid manifest ${i + 1}`));
   try {
     requireDistinctNames(manifests);
     let otherOwners: string[] = [];

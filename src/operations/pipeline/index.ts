@@ -18,10 +18,10 @@ export type {
   PreparedPlan,
   Verification,
 } from "./plan/run-types.ts";
-export { ChangeError } from "./plan/run-types.ts";
+export { CHANGE_OPTIONS, ChangeError } from "./plan/run-types.ts";
 export { getZoneWaiver, isWaived, listWaivedZones } from "./plan/waivers.ts";
 export type { IcTableSelection, OpenDatabase } from "./session/session.ts";
-export { ChangeSession } from "./session/session.ts";
+export { ChangeSession, SESSION } from "./session/session.ts";
 export { summarizeForwarding } from "./simulate/deployment-forwarding.ts";
 export { isDefaultValue } from "./simulate/describe-edit.ts";
 export { SimulatedDeployment } from "./simulate/simulated-deployment.ts";

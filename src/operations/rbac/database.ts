@@ -14,6 +14,7 @@ import { SCHEMAS } from "#core/model/index";
 import type { PermissionRow } from "#core/model/rbac/index";
 import { OWNER_COLUMN, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
+import { is } from "#core/util/arguments";
 import { toPrintable } from "#core/util/printable";
 import { getErrorHints, ProblemError } from "#core/util/problem";
 import { requireSchema } from "./schema-file.ts";
@@ -23,6 +24,8 @@ export interface RbacConnection extends ConnectionLimits {
   /** The remotes of the IC databases must be unrestricted, unless only the status is read. */
   readonly endpoints: DeploymentEndpoints;
 }
+
+export const RBAC_CONNECTION = is.required(is.matching("a session", (value) => "endpoints" in Object(value)));
 
 /** A row of the Connection table. */
 export interface Listener {

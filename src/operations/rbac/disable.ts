@@ -4,12 +4,15 @@
 import type { JsonObject } from "ovsdb-client-ts";
 import { reduceSchema } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION } from "#core/schema/keys/index";
+import { requireArguments } from "#core/util/arguments";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { Problem } from "#core/util/problem";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "../pipeline/index.ts";
+import { CHANGE_OPTIONS } from "../pipeline/index.ts";
 import type { RbacPlan, RbacStep } from "./change.ts";
 import { applyRbacChange } from "./change.ts";
 import type { IcDatabase, Listener, RbacConnection, RbacState } from "./database.ts";
+import { RBAC_CONNECTION } from "./database.ts";
 import { isStock } from "./drift.ts";
 import { readZoneAccess } from "./zones.ts";
 
@@ -34,10 +37,11 @@ export function disableRbac(
   connection: RbacConnection,
   options?: ChangeOptions<RbacPlan>,
 ): Promise<ChangeResult<RbacPlan>>;
-export function disableRbac(
+export async function disableRbac(
   connection: RbacConnection,
   options: ChangeOptions<RbacPlan> = {},
 ): Promise<ChangeResult<RbacPlan>> {
+  requireArguments(arguments, { session: RBAC_CONNECTION, options: CHANGE_OPTIONS });
   const { force = false, timeout = connection.timeout } = options;
   const waitMs = force ? 0 : Math.min(timeout, MAX_CLIENT_WAIT_MS);
   const plan = async (states: readonly RbacState[]) => ({

@@ -4,13 +4,15 @@
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import { extendSchema, listPermissionRows, OWNER_COLUMN, ZONE_ROLE } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
+import { is, requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "../pipeline/index.ts";
+import { CHANGE_OPTIONS } from "../pipeline/index.ts";
 import type { RbacPlan, RbacStep, RbacSteps } from "./change.ts";
 import { applyRbacChange } from "./change.ts";
 import type { IcDatabase, Listener, RbacConnection, RbacState, UnownedRow } from "./database.ts";
-import { decodeMap } from "./database.ts";
+import { decodeMap, RBAC_CONNECTION } from "./database.ts";
 import { buildListenerRemoval } from "./disable.ts";
 import { hasCorrectRole, hasLostRole, isExtended } from "./drift.ts";
 import {
@@ -46,6 +48,13 @@ export interface EnableRbacSpec {
   readonly schemas: SchemaStore;
 }
 
+const CALLBACK = is.required(is.function);
+const ENABLE_SPEC = is.object<EnableRbacSpec>({
+  icNbListen: is.name,
+  icSbListen: is.name,
+  schemas: is.required(is.object<SchemaStore>({ locate: CALLBACK, read: CALLBACK, write: CALLBACK })),
+});
+
 /** Checks for `pssl:PORT[:IP]`. Other listeners cannot identify a zone, because they have no certificates. */
 export function isRestrictableTarget(target: string): boolean {
   const listener = parseListener(target);
@@ -73,9 +82,15 @@ export function enableRbac(
 ): Promise<ChangeResult<RbacPlan>>;
 export async function enableRbac(
   connection: RbacConnection,
-  { icNbListen, icSbListen, schemas }: EnableRbacSpec,
+  spec: EnableRbacSpec,
   options: ChangeOptions<RbacPlan> = {},
 ): Promise<ChangeResult<RbacPlan>> {
+  requireArguments(arguments, {
+    session: RBAC_CONNECTION,
+    spec: is.required(ENABLE_SPEC),
+    options: CHANGE_OPTIONS,
+  });
+  const { icNbListen, icSbListen, schemas } = spec;
   const invalid = [icNbListen, icSbListen].find((target) => !isRestrictableTarget(target));
   if (invalid !== undefined)
     throw new ProblemError(`invalid listener "${invalid}": expected pssl:PORT[:IP]`, {

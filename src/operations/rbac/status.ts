@@ -1,10 +1,11 @@
+import { requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { DeploymentLiveness } from "#deployment/liveness/liveness";
 import { describeZoneComponent } from "#deployment/liveness/zone-components";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import type { ChangeSession } from "../pipeline/index.ts";
 import type { RbacConnection, RbacState } from "./database.ts";
-import { readRbacStates } from "./database.ts";
+import { RBAC_CONNECTION, readRbacStates } from "./database.ts";
 import type { RbacVerdict } from "./drift.ts";
 import { assessDatabase, isRestricted } from "./drift.ts";
 import type { ZoneAccess } from "./zones.ts";
@@ -30,6 +31,7 @@ export function readRbacStatus(session: ChangeSession): Promise<RbacStatus>;
 /** @internal RBAC uses no replicas, so the command opens no session. */
 export function readRbacStatus(connection: RbacConnection): Promise<RbacStatus>;
 export async function readRbacStatus(connection: RbacConnection): Promise<RbacStatus> {
+  requireArguments(arguments, { session: RBAC_CONNECTION });
   const [nb, sb] = await readRbacStates(connection);
   const sbVerdict = assessDatabase(sb).verdict;
   // Without the RBAC tables no zone is restricted, whatever its controller last reported.
@@ -38,9 +40,10 @@ export async function readRbacStatus(connection: RbacConnection): Promise<RbacSt
       [nb, sb],
       sb.zones.map((name) => ({ name, connection: "unrestricted" })),
     );
+  const { endpoints, pool, timeout, maxMessageSize } = connection;
   const [reports, liveness] = await Promise.all([
     readZoneAccess(sb.zones, connection),
-    probeLiveness(connection.endpoints, connection),
+    probeLiveness(endpoints, { pool, timeout, maxMessageSize }),
   ]);
   connection.pool?.closedSignal.throwIfAborted();
   return applyLiveness(buildStatus([nb, sb], reports), liveness);

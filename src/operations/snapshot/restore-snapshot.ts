@@ -8,17 +8,18 @@ import { wrapClientError } from "#core/connection/client-errors";
 import type { CompleteEdit, DatabaseEdit } from "#core/model/database-edit";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS, IC_DATABASES, SCHEMAS } from "#core/model/index";
+import { is, requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
-import { DeploymentState } from "#deployment/state/deployment-state";
+import { DEPLOYMENT, DeploymentState } from "#deployment/state/deployment-state";
 import { SnapshotError } from "#deployment/state/dump-codec";
 import { hasRedactedValues } from "#deployment/state/redact";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
-import { applyChange, listZoneScopes } from "../pipeline/index.ts";
+import { applyChange, CHANGE_OPTIONS, listZoneScopes, SESSION } from "../pipeline/index.ts";
 import { IcDatabase } from "../rbac/database.ts";
 import { verifyListener } from "../rbac/probe-listener.ts";
 import type { RestoreSource } from "./restore.ts";
@@ -46,6 +47,8 @@ export interface RestoreSpec {
   readonly except?: readonly string[] | undefined;
 }
 
+const RESTORE_SPEC = is.object<RestoreSpec>({ name: is.string, only: is.strings, except: is.strings });
+
 /** A snapshot that `prepareRestore` has validated and decoded. */
 export interface PreparedRestore {
   readonly snapshot: DeploymentState;
@@ -54,6 +57,12 @@ export interface PreparedRestore {
   readonly saved: Readonly<Record<IcDatabaseName, SavedDatabase>>;
 }
 
+const PREPARED_RESTORE = is.object<PreparedRestore>({
+  snapshot: DEPLOYMENT,
+  spec: is.required(RESTORE_SPEC),
+  saved: is.required(is.data),
+});
+
 /**
  * Checks that a snapshot can be restored, without connecting to a database.
  *
@@ -61,6 +70,7 @@ export interface PreparedRestore {
  * @example const restore = prepareRestore((await readSnapshot(bytes)).dumps, { except: ["az3"] });
  */
 export function prepareRestore(dumps: DeploymentDumps, spec: RestoreSpec = {}): PreparedRestore {
+  requireArguments(arguments, { dumps: is.required(is.data), spec: RESTORE_SPEC });
   if (IC_DATABASES.some((database) => hasRedactedValues(dumps[database])))
     throw new SnapshotError(`${spec.name ?? "the snapshot"} is a support bundle with redacted values`, {
       hints: ["restore a file from `ovn-icctl snapshot save`"],
@@ -93,6 +103,11 @@ export async function restoreSnapshot(
   restore: PreparedRestore,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  requireArguments(arguments, {
+    session: SESSION,
+    restore: is.required(PREPARED_RESTORE),
+    options: CHANGE_OPTIONS,
+  });
   const clients: OvsdbClient<OvsSchema>[] = [];
   try {
     const targets = {

@@ -68,9 +68,9 @@ export class ZoneReadiness implements ZoneResults {
   }
 
   get #limits(): PoolLimits {
-    const { pool, timeout } = this.#options;
+    const { pool, timeout, signal } = this.#options;
     const limit = pool.allowForDistance(MAX_PROBE_TIMEOUT_MS);
-    return { ...this.#options, timeout: Math.min(Math.max(timeout, MIN_PROBE_TIMEOUT_MS), limit) };
+    return { pool, signal, timeout: Math.min(Math.max(timeout, MIN_PROBE_TIMEOUT_MS), limit) };
   }
 
   getResult(zone: string): WaitResult | null {

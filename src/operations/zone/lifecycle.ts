@@ -7,6 +7,7 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { isDrainReverted } from "#core/model/index";
 import { ADVERTISE_OPTION, DRAINED_OPTION, isTrue } from "#core/schema/keys/index";
 import type { NBGlobal } from "#core/schema/nb";
+import { is, requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
@@ -16,7 +17,14 @@ import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
-import { applyChange, getZoneWaiver, listTransitScopes, listZoneScopes } from "../pipeline/index.ts";
+import {
+  applyChange,
+  CHANGE_OPTIONS,
+  getZoneWaiver,
+  listTransitScopes,
+  listZoneScopes,
+  SESSION,
+} from "../pipeline/index.ts";
 import { setZoneDrained } from "../pipeline/simulate/zone-drain.ts";
 import { createControllerCheck, isZoneDown } from "./controller-check.ts";
 import {
@@ -55,6 +63,7 @@ export async function drainZone(
   zone: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  requireArguments(arguments, { session: SESSION, zone: is.name, options: CHANGE_OPTIONS });
   const state = session.deployment().zones.get(zone);
   if (state?.row !== undefined && !isLoaded(state)) {
     const waiver = getZoneWaiver(zone);
@@ -137,6 +146,7 @@ export async function undrainZone(
   zone: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  requireArguments(arguments, { session: SESSION, zone: is.name, options: CHANGE_OPTIONS });
   const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => setZoneDrained(txn, true) };
   const buildRequest = (): ChangeRequest => {
     const global = findNbGlobal(session.deployment(), zone);
@@ -189,6 +199,7 @@ export async function decommissionZone(
   zone: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  requireArguments(arguments, { session: SESSION, zone: is.name, options: CHANGE_OPTIONS });
   const edit: DatabaseEdit<"icSb"> = {
     database: "icSb",
     zone: null,
@@ -266,6 +277,7 @@ export async function renameZone(
   next: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  requireArguments(arguments, { session: SESSION, name: is.name, next: is.name, options: CHANGE_OPTIONS });
   if (next === "")
     throw new ProblemError("the new zone name must not be empty", { code: "invalid-argument" });
   const buildRequest = (): ChangeRequest => {
@@ -342,6 +354,7 @@ export async function adoptZone(
   name: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  requireArguments(arguments, { session: SESSION, former: is.name, name: is.name, options: CHANGE_OPTIONS });
   const edit: DatabaseEdit<"icSb"> = {
     database: "icSb",
     zone: null,

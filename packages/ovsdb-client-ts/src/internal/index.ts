@@ -20,9 +20,12 @@ export {
 export { parseConstantSchema } from "../schema/schema.ts";
 export { Session } from "../session/session.ts";
 export { onAbort } from "../support/abort.ts";
+export type { RequiredRule, Rule, Rules, Shape } from "../support/arguments.ts";
+export { findArgumentError, is } from "../support/arguments.ts";
 export { formatDuration } from "../support/clock.ts";
+export { findClosestMatch } from "../support/nearest.ts";
 export { waitFor } from "../support/wait.ts";
 export { fetchPeerCertificates } from "../transport/connect.ts";
 export { formatRemote, type PassiveRemote, parseRemotes } from "../transport/remote.ts";
-export { checkCredentials } from "../transport/tls.ts";
+export { checkCredentials, TLS_OPTIONS } from "../transport/tls.ts";
 export { normalizeDatum } from "../wire/datum.ts";

@@ -1,5 +1,6 @@
 import type { Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
+import { is, requireArguments } from "../support/arguments.ts";
 import { SchemaError } from "../support/errors.ts";
 import { callListener } from "../support/listeners.ts";
 import type { AnyChange } from "./changes.ts";
@@ -25,6 +26,12 @@ export interface RowHandlers<R> {
   readonly delete?: (row: R) => void;
 }
 
+const ROW_HANDLERS = is.object<RowHandlers<AnyRow>>({
+  insert: is.function,
+  update: is.function,
+  delete: is.function,
+});
+
 /** Selects the changes to report. */
 export interface RowFilter<R, C extends string> {
   /** If set, an update is reported only when one of these columns has changed. */
@@ -40,6 +47,12 @@ export interface RowFilter<R, C extends string> {
    */
   readonly references?: readonly C[];
 }
+
+const ROW_FILTER = is.object<RowFilter<AnyRow, string>>({
+  columns: is.strings,
+  where: is.function,
+  references: is.strings,
+});
 
 /** A replica table with change events and ordered indexes. */
 export interface LiveTable<R extends { readonly _uuid: Uuid } = AnyRow, C extends string = string>
@@ -97,6 +110,7 @@ export class LiveTableStore extends TableStore implements LiveTable {
   }
 
   on(handlers: RowHandlers<AnyRow>, filter: RowFilter<AnyRow, string> = {}): () => void {
+    requireArguments(arguments, { handlers: is.required(ROW_HANDLERS), filter: ROW_FILTER });
     return this.#subscribe((changes) => {
       const notified = new Set<Uuid>();
       for (const change of changes) {

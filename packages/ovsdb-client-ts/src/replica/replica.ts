@@ -12,9 +12,11 @@ import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Datum, Uuid } from "../schema/atom.ts";
 import type { ColumnName, Row, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
+import { is, requireArguments } from "../support/arguments.ts";
 import { ConnectionError, OvsdbError, SchemaError } from "../support/errors.ts";
 import { notifyListeners } from "../support/listeners.ts";
 import type { WaitOptions } from "../support/wait.ts";
+import { WAIT_OPTIONS } from "../support/wait.ts";
 import type { AnyChange, ChangeSet } from "./changes.ts";
 import { createChangeSet } from "./changes.ts";
 import type { Where } from "./conditions.ts";
@@ -234,6 +236,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
    * @example await replica.when((r) => r.table("Transit_Switch").index(["name"]).get("ts1"), { timeout: 5000 });
    */
   when<R>(predicate: (replica: this) => R | Falsy, options: WaitOptions = {}): Promise<R> {
+    requireArguments(arguments, { predicate: is.required(is.function), options: WAIT_OPTIONS });
     return waitForPredicate(this, () => predicate(this), options);
   }
 
@@ -242,6 +245,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
    * @example replica.subscribe((changes) => { for (const c of changes) if (c.table === "Route") console.log(c.old, c.new); });
    */
   subscribe(listener: (changes: ChangeSet<M>) => void): () => void {
+    requireArguments(arguments, { listener: is.required(is.function) });
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
@@ -253,6 +257,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
    * @example replica.onStateChange((complete) => console.log(complete ? "up to date" : "disconnected"));
    */
   onStateChange(listener: (complete: boolean) => void): () => void {
+    requireArguments(arguments, { listener: is.required(is.function) });
     this.#stateListeners.add(listener);
     return () => this.#stateListeners.delete(listener);
   }
@@ -265,6 +270,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
    * @example for await (const changes of replica.changes({ signal })) console.log(changes.length);
    */
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<ChangeSet<M>, void, void> {
+    requireArguments(arguments, { options: is.object<typeof options>({ signal: is.signal }) });
     return iterateBatches<ChangeSet<M>>(this, options.signal);
   }
 

@@ -2,6 +2,7 @@ import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { ColumnName, PartialSchema, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
+import { is } from "../support/arguments.ts";
 import type { OvsdbError } from "../support/errors.ts";
 import type { ChangeSet } from "./changes.ts";
 import type { Where } from "./conditions.ts";
@@ -18,6 +19,19 @@ export interface TableRequest<C extends string = string> {
    */
   readonly conditionColumns?: readonly (C | "_uuid")[];
 }
+
+export const TABLE_REQUESTS = is.required(
+  is.record(
+    is.object<TableRequest>({
+      columns: is.strings,
+      where: is.matching(
+        "conditions or a boolean",
+        (value) => Array.isArray(value) || typeof value === "boolean",
+      ),
+      conditionColumns: is.strings,
+    }),
+  ),
+);
 
 /** Tables to replicate. */
 export type TableRequests<S extends OvsSchema> = {
@@ -64,6 +78,12 @@ export interface ReplicaOptions {
    */
   readonly onReload?: (reload: ReloadRequest) => void;
 }
+
+export const REPLICA_OPTIONS = is.object<ReplicaOptions>({
+  monitorMethod: is.oneOf("monitor_cond_since", "monitor_cond", "monitor"),
+  readOnly: is.boolean,
+  onReload: is.function,
+});
 
 /** The functions that the client provides to a replica. */
 export interface ReplicaHost {

@@ -191,8 +191,8 @@ export class TransactionError extends OvsdbError implements ServerError {
 export class UsageError extends OvsdbError {
   override readonly name: string = "UsageError";
 
-  constructor(message: string) {
-    super("usage", message);
+  constructor(message: string, code: "usage" | "invalid-argument" = "usage") {
+    super(code, message);
   }
 }
 

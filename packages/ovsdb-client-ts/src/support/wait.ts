@@ -1,4 +1,5 @@
 import { onAbort } from "./abort.ts";
+import { is } from "./arguments.ts";
 import { formatDuration, monotonicNow, startTimer } from "./clock.ts";
 import { TimeoutError } from "./errors.ts";
 
@@ -8,6 +9,8 @@ export interface WaitOptions {
   /** Timeout in milliseconds. 0 or undefined waits indefinitely. */
   readonly timeout?: number;
 }
+
+export const WAIT_OPTIONS = is.object<WaitOptions>({ signal: is.signal, timeout: is.number });
 
 /**
  * Returns the options with the elapsed time subtracted from `timeout`. The resulting timeout is at least 1

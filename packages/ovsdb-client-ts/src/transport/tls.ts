@@ -12,6 +12,7 @@ import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import type { PeerCertificate, SecureContextOptions } from "node:tls";
 import { checkServerIdentity, DEFAULT_CIPHERS } from "node:tls";
+import { is } from "../support/arguments.ts";
 import { ConnectionError } from "../support/errors.ts";
 import { findCaFileToBootstrap } from "./bootstrap-ca.ts";
 import { describeSocketError } from "./socket-errors.ts";
@@ -43,6 +44,18 @@ export interface TlsOptions {
    */
   checkName?: boolean;
 }
+
+export const TLS_OPTIONS = is.object<TlsOptions>({
+  privateKey: is.string,
+  certificate: is.string,
+  caCert: is.string,
+  bootstrapCaCert: is.string,
+  protocols: is.string,
+  ciphers: is.string,
+  ciphersuites: is.string,
+  serverName: is.string,
+  checkName: is.boolean,
+});
 
 type ProtocolVersion = "TLSv1" | "TLSv1.1" | "TLSv1.2" | "TLSv1.3";
 

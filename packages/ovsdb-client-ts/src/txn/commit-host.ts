@@ -1,8 +1,10 @@
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";
+import { is } from "../support/arguments.ts";
 import type { OvsdbError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
+import { WAIT_OPTIONS } from "../support/wait.ts";
 import type { PendingRow } from "./pending-row.ts";
 import type { RequiredRow } from "./required-rows.ts";
 
@@ -88,3 +90,5 @@ export interface CommitOptions {
   /** Makes the server execute the transaction and then roll it back (`abort`, RFC 7047 §5.2.8). */
   readonly dryRun?: boolean;
 }
+
+export const COMMIT_OPTIONS = is.object<CommitOptions>({ ...WAIT_OPTIONS.shape, dryRun: is.boolean });

@@ -1,6 +1,7 @@
 /** Builds and commits a transaction, and builds it again after a conflict. Implements `Replica.transact`. */
 
 import type { OvsSchema } from "../schema/schema.ts";
+import { is } from "../support/arguments.ts";
 import { monotonicNow } from "../support/clock.ts";
 import {
   LockNotHeldError,
@@ -9,7 +10,7 @@ import {
   UsageError,
 } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
-import { withRemainingTimeout } from "../support/wait.ts";
+import { WAIT_OPTIONS, withRemainingTimeout } from "../support/wait.ts";
 import type { CommitResult } from "./commit.ts";
 import type { Transaction } from "./transaction.ts";
 
@@ -32,6 +33,8 @@ export interface TransactOptions {
    */
   readonly maxAttempts?: number;
 }
+
+export const TRANSACT_OPTIONS = is.object<TransactOptions>({ ...WAIT_OPTIONS.shape, maxAttempts: is.number });
 
 /**
  * The result of `Replica.transact`. `value` is the return value of the last call of the builder. `status` is

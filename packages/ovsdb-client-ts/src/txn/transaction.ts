@@ -23,6 +23,7 @@ import type {
   Update,
 } from "../schema/infer.ts";
 import type { OvsSchema } from "../schema/schema.ts";
+import { requireArguments } from "../support/arguments.ts";
 import { SchemaError, UsageError } from "../support/errors.ts";
 import type { ArithmeticMutator } from "../wire/arithmetic.ts";
 import type { Condition } from "../wire/condition.ts";
@@ -30,6 +31,7 @@ import type { EncodeUuid } from "../wire/datum.ts";
 import { encodeUuid } from "../wire/datum.ts";
 import type { CommitResult } from "./commit.ts";
 import type { CommitOptions, TransactionPayload } from "./commit-host.ts";
+import { COMMIT_OPTIONS } from "./commit-host.ts";
 import type { Mutator } from "./mutation.ts";
 import { mutate, removeKeys, setKey } from "./mutation.ts";
 import { PendingIndex } from "./pending-index.ts";
@@ -456,6 +458,7 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
    *     if (result.status === "error") throw result.error;
    */
   commit(options: CommitOptions = {}): Promise<CommitResult> {
+    requireArguments(arguments, { options: COMMIT_OPTIONS });
     this.#checkOpen();
     const rows = this.#writtenRows();
     this.#open = false;

@@ -5,6 +5,7 @@ import type { TableStore } from "../replica/table.ts";
 import type { ReplicaHost, ReplicaOptions, TableRequests } from "../replica/types.ts";
 import type { Uuid } from "../schema/atom.ts";
 import type { OvsSchema } from "../schema/schema.ts";
+import { is, requireArguments } from "../support/arguments.ts";
 import { monotonicNow } from "../support/clock.ts";
 import { ConnectionError, SchemaError, UsageError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
@@ -13,7 +14,7 @@ import type { CommitResult } from "./commit.ts";
 import { commit } from "./commit.ts";
 import type { CommitHost, CommitOptions, InsertTracker, TransactionPayload } from "./commit-host.ts";
 import type { TransactHost, TransactOptions, TransactResult } from "./transact.ts";
-import { transact } from "./transact.ts";
+import { TRANSACT_OPTIONS, transact } from "./transact.ts";
 import type { TransactionHost } from "./transaction.ts";
 import { Transaction } from "./transaction.ts";
 
@@ -48,6 +49,11 @@ export interface TransactionOptions {
    */
   readonly allowMissingReferences?: boolean;
 }
+
+const TRANSACTION_OPTIONS = is.object<TransactionOptions>({
+  closeReplica: is.boolean,
+  allowMissingReferences: is.boolean,
+});
 
 /**
  * A live in-memory cache of selected tables, with transactions.
@@ -86,10 +92,11 @@ export class Replica<S extends OvsSchema = OvsSchema, M extends OvsSchema = S> e
    * @example
    *   const { value: uuid } = await replica.transact((txn) => txn.insert("Transit_Switch", { name: "ts1" }));
    */
-  transact<R>(
+  async transact<R>(
     build: (txn: Transaction<S, M>) => R,
     options: TransactOptions = {},
   ): Promise<TransactResult<R>> {
+    requireArguments(arguments, { build: is.required(is.function), options: TRANSACT_OPTIONS });
     const host: TransactHost<S, M> = {
       database: this.database,
       ready: async (wait) => {
@@ -125,6 +132,7 @@ export class Replica<S extends OvsSchema = OvsSchema, M extends OvsSchema = S> e
    *   const result = await txn.commit();
    */
   transaction({ closeReplica = false, allowMissingReferences }: TransactionOptions = {}): Transaction<S, M> {
+    requireArguments(arguments, { options: TRANSACTION_OPTIONS });
     if (this.#readOnly) throw new UsageError(`the replica of database ${this.database} is read-only`);
     const { database, table, rowSchema, ended, committed } = this.#link;
     const host: CommitHost = {
@@ -134,7 +142,7 @@ export class Replica<S extends OvsSchema = OvsSchema, M extends OvsSchema = S> e
       isSyncing: () => !this.complete && this.#link.connection() !== null,
       read: async (options, request) => {
         const startedAt = monotonicNow();
-        await this.synced(options);
+        await this.synced({ signal: options.signal, timeout: options.timeout });
         return this.#link.read(withRemainingTimeout(options, startedAt), request);
       },
       trackInserts: () => this.#trackInserts(),

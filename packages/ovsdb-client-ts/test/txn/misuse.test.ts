@@ -81,7 +81,7 @@ describe("a column that is not monitored", () => {
     // @ts-expect-error
     client.replica({ Cage: {}, Keepr: {} }).close();
     // @ts-expect-error
-    client.replica({ Cage: { where: true, colums: ["label"] } }).close();
+    expect(() => client.replica({ Cage: { where: true, colums: ["label"] } })).toThrow('"columns"?');
   });
 });
 
@@ -191,7 +191,9 @@ describe("when", () => {
 
 test("select rejects conditions in place of its options", async () => {
   // @ts-expect-error
-  await expect(client.select("Cage", [["label", "==", "none"]])).rejects.toMatchObject({ code: "usage" });
+  await expect(client.select("Cage", [["label", "==", "none"]])).rejects.toMatchObject({
+    code: "invalid-argument",
+  });
 });
 
 test("a key cannot be added to the map that all empty columns share", async () => {

@@ -69,12 +69,16 @@ export class DatabaseConnection<S extends OvsSchema> {
     tables: TableRequests<S>,
     syncLockTables: readonly string[],
   ) {
-    const { maxMessageSize = MAX_MESSAGE_BYTES } = options;
+    const { maxMessageSize = MAX_MESSAGE_BYTES, readFrom, log, tls, commands, retry } = options;
     this.client = new OvsdbClient<S>({
       remotes,
       schema,
       backoff: RECONNECT_BACKOFF,
-      ...options,
+      readFrom,
+      log,
+      tls,
+      commands,
+      retry,
       ...options.session,
       maxMessageSize,
     });

@@ -14,6 +14,7 @@ import {
   SEQUENCE_NUMBERS_FEATURE,
 } from "#core/model/index";
 import { isTimeoutReason } from "#core/util/abort-reason";
+import { requireArguments } from "#core/util/arguments";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { ControllerView, IcSbAccess } from "../plan/controller-view.ts";
@@ -272,6 +273,7 @@ export class Controller {
 
   /** Starts connecting and requests the locks. Connection errors go to `log`; they are not thrown. */
   start(): void {
+    requireArguments(arguments, {});
     this.#requestLocks();
     for (const name of DATABASE_NAMES) this.connections[name].client.start();
     if (this.#options.readOnly !== true) {

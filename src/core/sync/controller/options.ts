@@ -1,7 +1,9 @@
 /** Types for the controller's options and state. */
 import type { Log, RemoteCommands, SessionOptions } from "ovsdb-client-ts";
 import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
+import { DATABASE_OPTIONS, DATABASE_REMOTES } from "#core/connection/resolve-endpoints";
 import type { DatabaseName, Diagnostic } from "#core/model/index";
+import { is } from "#core/util/arguments";
 import type {
   CommitOutcome,
   ControllerRules,
@@ -28,6 +30,12 @@ export interface ZoneOptions extends DatabaseOptions {
   /** Receives the log messages of the four OVSDB clients. */
   readonly log?: Log;
 }
+
+export const ZONE_OPTIONS = is.object<ZoneOptions>({
+  ...DATABASE_OPTIONS.shape,
+  readFrom: DATABASE_REMOTES,
+  log: is.function,
+});
 
 /** The connections of a controller, after its databases have been found. */
 export interface ControllerConnectOptions
@@ -100,6 +108,27 @@ export interface ControllerOptions extends ZoneOptions {
   /** Called once when NB starts to reject the controller's status. The write is retried. */
   readonly onStatusError?: (text: string) => void;
 }
+
+export const CONTROLLER_OPTIONS = is.object<ControllerOptions>({
+  ...ZONE_OPTIONS.shape,
+  retry: is.boolean,
+  readOnly: is.boolean,
+  observers: is.internal,
+  warn: is.function,
+  explain: is.function,
+  finding: is.function,
+  onProblem: is.function,
+  onCommitted: is.function,
+  onRejected: is.function,
+  onOutcome: is.function,
+  onPlanned: is.function,
+  onStateChange: is.function,
+  onLockChange: is.function,
+  onHandover: is.function,
+  onFeaturesDisabled: is.function,
+  onRbacError: is.function,
+  onStatusError: is.function,
+});
 
 /** The controller's options, together with the rules to apply. */
 export interface ControllerConfig

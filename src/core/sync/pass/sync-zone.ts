@@ -2,19 +2,19 @@
 
 import type { Log, LogLevel, LogModule } from "ovsdb-client-ts";
 import { requireValidControllerRemotes } from "#core/connection/remotes";
-import { DATABASE_OPTION_NAMES, EndpointResolver } from "#core/connection/resolve-endpoints";
+import { EndpointResolver } from "#core/connection/resolve-endpoints";
 import { requireValidTimeout } from "#core/connection/timeouts";
 import { FOREIGN_SB_REASON } from "#core/model/foreign-sb";
 import type { Diagnostic } from "#core/model/index";
 import { IC_NB_RESET_REASON } from "#core/model/index";
 import { isTimeoutReason } from "#core/util/abort-reason";
-import type { OptionNames } from "#core/util/known-options";
-import { requireKnownOptions } from "#core/util/known-options";
+import { is, requireArguments } from "#core/util/arguments";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { FindingTracker } from "../controller/finding-tracker.ts";
 import { Controller } from "../controller/index.ts";
 import type { ControllerConfig, ZoneOptions } from "../controller/options.ts";
+import { ZONE_OPTIONS } from "../controller/options.ts";
 import type { Impact } from "../impact/impact.ts";
 import { computeZoneImpact } from "../impact/impact.ts";
 import type { PlannedTransaction } from "../plan/index.ts";
@@ -53,6 +53,13 @@ export interface SimulateZoneOptions extends ZoneOptions {
   readonly onProgress?: ((text: string) => void) | undefined;
 }
 
+const SIMULATE_OPTIONS = is.object<SimulateZoneOptions>({
+  ...ZONE_OPTIONS.shape,
+  timeout: is.number,
+  onWarning: is.function,
+  onProgress: is.function,
+});
+
 /** Options of `syncZone`. */
 export interface SyncZoneOptions extends SimulateZoneOptions {
   /**
@@ -67,16 +74,11 @@ export interface SyncZoneOptions extends SimulateZoneOptions {
   readonly cronInterval?: number | undefined;
 }
 
-const OPTION_NAMES: OptionNames<SyncZoneOptions> = {
-  ...DATABASE_OPTION_NAMES,
-  readFrom: true,
-  log: true,
-  timeout: true,
-  onWarning: true,
-  onProgress: true,
-  mode: true,
-  cronInterval: true,
-};
+const SYNC_OPTIONS = is.object<SyncZoneOptions>({
+  ...SIMULATE_OPTIONS.shape,
+  mode: is.oneOf("once", "cron"),
+  cronInterval: is.number,
+});
 
 /**
  * Reconciles a zone with the IC databases until no changes remain, like `ovn-icctl sync`. This includes the changes
@@ -96,7 +98,7 @@ const OPTION_NAMES: OptionNames<SyncZoneOptions> = {
  * if (status === "not-converged") process.exitCode = 1;
  */
 export async function syncZone(options: SyncZoneOptions = {}, signal?: AbortSignal): Promise<SyncResult> {
-  requireKnownOptions("options", options, OPTION_NAMES);
+  requireArguments(arguments, { options: SYNC_OPTIONS, signal: is.signal });
   requireValidMode(options);
   return new SyncPass(options, signal).reconcile();
 }
@@ -114,7 +116,7 @@ export async function simulateZone(
   options: SimulateZoneOptions = {},
   signal?: AbortSignal,
 ): Promise<SyncResult> {
-  requireKnownOptions("options", options, OPTION_NAMES);
+  requireArguments(arguments, { options: SIMULATE_OPTIONS, signal: is.signal });
   const result = await new SyncPass({ ...options, mode: "once" }, signal).simulate();
   // The caller must not mistake an interrupted dry run for an empty plan.
   if (result.status === "not-converged") throw new SyncError(result, { code: "timeout" });
@@ -123,7 +125,6 @@ export async function simulateZone(
 
 function requireValidMode({ mode = "once", cronInterval }: SyncZoneOptions): void {
   const reject = (message: string) => new ProblemError(message, { code: "invalid-argument" });
-  if (mode !== "once" && mode !== "cron") throw reject(`invalid mode "${mode}": expected once or cron`);
   if (cronInterval === undefined) return;
   if (mode !== "cron") throw reject("cronInterval requires the mode cron");
   if (!Number.isFinite(cronInterval) || cronInterval < 0)

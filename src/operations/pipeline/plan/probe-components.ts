@@ -27,7 +27,7 @@ export type Probed<C extends Component = InvolvedComponent> = C & {
 export async function probeComponents<C extends LocatedComponent>(
   session: ChangeSession,
   components: readonly C[],
-  options: Pick<LivenessOptions, "timeout" | "increment" | "signal">,
+  { timeout, increment, signal }: Pick<LivenessOptions, "timeout" | "increment" | "signal">,
 ): Promise<Probed<C>[]> {
   if (components.length === 0) return [];
   const deployment = session.deployment();
@@ -37,7 +37,9 @@ export async function probeComponents<C extends LocatedComponent>(
     session.endpoints.zones[configIndex]?.name ?? "",
   ];
   const { zones, icSb } = await probeLiveness(session.endpoints, {
-    ...options,
+    timeout,
+    increment,
+    signal,
     pool: session.pool,
     zones: components.flatMap(listNames),
     controllers: components.filter(({ kind }) => kind === "controller").flatMap(listNames),

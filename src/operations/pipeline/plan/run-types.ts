@@ -4,6 +4,7 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import type { DatabaseName } from "#core/model/index";
 import type { Impact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
+import { is } from "#core/util/arguments";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { SimulatedEdit } from "../simulate/simulate-edit.ts";
@@ -154,6 +155,23 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
   /** Receives the progress, and can reject the plan. Default: none. */
   readonly reporter?: ChangeReporter<Plan> | undefined;
 }
+
+export const CHANGE_OPTIONS = is.object<ChangeOptions>({
+  force: is.boolean,
+  allow: is.strings,
+  dryRun: is.boolean,
+  expectedDigest: is.string,
+  timeout: is.number,
+  signal: is.signal,
+  reporter: is.object<ChangeReporter>({
+    onLock: is.function,
+    onPlan: is.function,
+    confirm: is.function,
+    onReplan: is.function,
+    onCommitted: is.function,
+    onVerifying: is.function,
+  }),
+});
 
 /** The outcome of a change. */
 export interface ChangeResult<Plan extends PreparedPlan = EditPlan> {

@@ -1,11 +1,11 @@
 import type { TlsOptions } from "ovsdb-client-ts";
+import { TLS_OPTIONS } from "ovsdb-client-ts/internal";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import { requireValidRemotes } from "#core/connection/remotes";
 import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
 import { DEFAULT_TIMEOUT_MS, requireValidTimeout } from "#core/connection/timeouts";
-import type { OptionNames } from "#core/util/known-options";
-import { requireKnownOptions } from "#core/util/known-options";
+import { is, requireArguments } from "#core/util/arguments";
 import { ProblemError } from "#core/util/problem";
 import { ChangeSession } from "./session.ts";
 
@@ -31,16 +31,20 @@ export interface SessionOptions
   readonly timeout?: number;
 }
 
-const OPTION_NAMES: OptionNames<SessionOptions> = {
-  config: true,
-  environment: true,
-  tls: true,
-  maxMessageSize: true,
-  icNb: true,
-  icSb: true,
-  zones: true,
-  timeout: true,
-};
+const SESSION_OPTIONS = is.object<SessionOptions>({
+  config: is.string,
+  environment: is.data,
+  tls: TLS_OPTIONS,
+  maxMessageSize: is.number,
+  icNb: is.string,
+  icSb: is.string,
+  zones: is.record(
+    is.required(
+      is.object<NonNullable<SessionOptions["zones"]>[string]>({ nb: is.name, sb: is.name, tls: TLS_OPTIONS }),
+    ),
+  ),
+  timeout: is.number,
+});
 
 /**
  * Connects to a deployment and loads its databases. The caller must close the session. The session reconnects
@@ -52,11 +56,10 @@ const OPTION_NAMES: OptionNames<SessionOptions> = {
  * await using explicit = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
  */
 export async function openSession(options: SessionOptions = {}): Promise<ChangeSession> {
-  requireKnownOptions("options", options, OPTION_NAMES);
+  requireArguments(arguments, { options: SESSION_OPTIONS });
   const { timeout = DEFAULT_TIMEOUT_MS, maxMessageSize } = options;
   requireValidTimeout(timeout);
-  // A property that is undefined by mistake must not select the configured deployment.
-  const isExplicit = ["icNb", "icSb", "zones"].some((name) => name in options);
+  const isExplicit = (options.icNb ?? options.icSb ?? options.zones) !== undefined;
   const endpoints = isExplicit ? toEndpoints(options) : new EndpointResolver(options).resolveDeployment();
   for (const { remotes, tls } of [endpoints.icNb, endpoints.icSb]) requireValidRemotes([remotes], tls);
   return ChangeSession.open(endpoints, { timeout, maxMessageSize });

@@ -12,6 +12,7 @@ import { requireMatchingLabel } from "#core/connection/zone-name";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { IC_DATABASES, SCHEMAS } from "#core/model/index";
+import { is, requireArguments } from "#core/util/arguments";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { findEndpoint } from "#deployment/databases/deployment-replicas";
@@ -141,6 +142,7 @@ export class ChangeSession {
    * analyses, and does not change afterwards. Unreachable databases are marked as such.
    */
   async read(): Promise<DeploymentState> {
+    requireArguments(arguments, {});
     this.#requireOpen();
     const dumps = await dumpDeployment(this.endpoints, { timeout: this.timeout, pool: this.pool });
     // If the session was closed meanwhile, healthy databases appear to be unreachable.
@@ -311,3 +313,5 @@ export class ChangeSession {
     return { replica, remote, table: (name) => rows.table(name), serverSchema: rows.serverSchema };
   }
 }
+
+export const SESSION = is.required(is.matching("a session", (value) => value instanceof ChangeSession));

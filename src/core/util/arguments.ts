@@ -1,0 +1,16 @@
+import { findArgumentError } from "ovsdb-client-ts/internal";
+import { toPrintable } from "./printable.ts";
+import { ProblemError } from "./problem.ts";
+
+export { is } from "ovsdb-client-ts/internal";
+
+/**
+ * Checks the arguments of a public function. Declare the rule for an options type next to that type.
+ *
+ * @throws ProblemError with the code `invalid-argument`
+ * @example requireArguments(arguments, { session: SESSION, zone: is.name, options: CHANGE_OPTIONS });
+ */
+export function requireArguments(...call: Parameters<typeof findArgumentError>): void {
+  const error = findArgumentError(...call);
+  if (error !== undefined) throw new ProblemError(toPrintable(error), { code: "invalid-argument" });
+}

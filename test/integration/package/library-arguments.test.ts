@@ -1,0 +1,155 @@
+// Calls the exports of the libraries with the mistakes of a JavaScript program.
+import { OvsdbClient } from "ovsdb-client-ts";
+import { expect, test } from "vitest";
+import * as core from "#core/index";
+import * as deployment from "#operations/index";
+import { startTestSandbox } from "#test/harness/zones/zones";
+
+/** An object, one of its methods, and valid arguments whose last element has options. */
+type Call = readonly [owner: object, name: string, ...values: unknown[]];
+
+/** The functions that only read. */
+const READ_ONLY = [
+  "analyzeReachability",
+  "compareReachability",
+  "computeStatus",
+  "describeProblem",
+  "describeRows",
+  "diagnoseDeployment",
+  "dumpDatabase",
+  "explainRoute",
+  "exportManifest",
+  "findRoutingDomain",
+  "formatHint",
+  "isDatabaseDump",
+  "listGateways",
+  "listRoutes",
+  "listRoutingDomains",
+  "readSnapshot",
+  "selectDomains",
+  "summarizeReachability",
+  "summarizeReachabilityChanges",
+  "traceTraffic",
+];
+
+const invoke = async ([owner, name, ...values]: Call) => Reflect.get(owner, name).apply(owner, values);
+
+/** Derives calls with a surplus argument, a missing `await`, a misspelled key and a wrong type from a valid call. */
+function listMistakes([owner, name, ...values]: Call): [Call, string][] {
+  const replace = (index: number, value: unknown): Call => [owner, name, ...values.with(index, value)];
+  const mistakes: [Call, string][] = [
+    [[owner, name, ...values, undefined, { dryRun: true }], "too many arguments"],
+    ...values.map((value, i): [Call, string] => [replace(i, Promise.resolve(value)), "await it first"]),
+  ];
+  const options = values.at(-1);
+  if (options?.constructor !== Object) return mistakes;
+  for (const [key, value] of Object.entries(options))
+    mistakes.push(
+      [replace(-1, { ...options, [`${key}x`]: value }), `did you mean "${key}"?`],
+      [replace(-1, { ...options, [key]: typeof value === "string" ? 1 : "false" }), `.${key}: expected`],
+    );
+  return mistakes;
+}
+
+test("a mistake in the arguments of a writing function throws invalid-argument and writes nothing", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const { env: environment } = sandbox;
+  const [icNb = "", icSb = ""] = [environment["OVN_IC_NB_DB"], environment["OVN_IC_SB_DB"]];
+  const { nb = "", sb = "" } = sandbox.azs.get("az1") ?? {};
+  const remotes = { icNb, icSb, nb, sb };
+  await using ic = await core.connect({ remotes });
+  await ic.addTransitSwitch("ts1");
+  await using session = await deployment.openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
+  await using controller = core.createController({ remotes });
+  const client = await ic.getOvsdbClient("icNb");
+  const replica = await client.replica({ Transit_Switch: {} }).synced();
+  const txn = replica.transaction();
+  txn.insert("Transit_Switch", { name: "ts2" });
+  const dumpAll = () =>
+    Promise.all(
+      core.DATABASE_NAMES.map(async (name) => {
+        const dump = await deployment.dumpDatabase(name, remotes[name], { complete: true });
+        return deployment.isDatabaseDump(dump) ? dump.tables : expect.unreachable(name);
+      }),
+    );
+  const before = await dumpAll();
+
+  const dumps = {
+    icNb: await deployment.dumpDatabase("icNb", icNb, { complete: true }),
+    icSb: await deployment.dumpDatabase("icSb", icSb, { complete: true }),
+    zones: [],
+  };
+  const link = { zone: "az1", router: "lr1", transit: "ts1" };
+  const callback = () => undefined;
+  const schemas = { locate: callback, read: callback, write: callback };
+  const write = (name: string, ...values: unknown[]): Call => [
+    deployment,
+    name,
+    session,
+    ...values,
+    { dryRun: false, timeout: 1000 },
+  ];
+  const calls: Call[] = [
+    [core, "connect", { remotes }],
+    [core, "createController", { remotes, readOnly: true }],
+    [core, "syncZone", { remotes, mode: "once" }],
+    [core, "simulateZone", { remotes }],
+    [controller, "start"],
+    [ic, "addTransitSwitch", "ts2", { mayExist: true }],
+    [ic, "deleteTransitSwitch", "ts1", { ifExists: true }],
+    [ic, "select", "icNb", "Transit_Switch", []],
+    write("adoptZone", "az0", "az1"),
+    write("attachRouter", link),
+    write("decommissionZone", "az1"),
+    write("detachRouter", link),
+    write("disableRbac"),
+    write("drainGateway", "gw1"),
+    write("drainZone", "az1"),
+    write("enableRbac", { icNbListen: "pssl:0", icSbListen: "pssl:0", schemas }),
+    write("releaseAddresses", { transitSwitch: "ts1", addressOrOwner: "vpc7" }),
+    write("renameZone", "az1", "az2"),
+    write("reserveAddresses", { transitSwitch: "ts1" }),
+    write("restoreSnapshot", deployment.prepareRestore(dumps)),
+    write("undrainGateway", "gw1"),
+    write("undrainZone", "az1"),
+    [deployment, "applyManifest", session, { version: 1, transit_switches: { ts2: {} } }, { prune: false }],
+    [deployment, "openSession", { icNb, icSb }],
+    [deployment, "prepareRestore", dumps, { except: [] }],
+    [deployment, "probeLiveness", session.endpoints, { timeout: 1000, increment: true }],
+    [deployment, "readRbacStatus", session],
+    [deployment, "listAllocations", session, "ts1"],
+    [OvsdbClient, "connect", { remotes: icNb, database: "OVN_IC_Northbound", timeout: 1000 }],
+    [client, "select", "Transit_Switch", { where: [] }],
+    [client, "replica", { Transit_Switch: {} }, { readOnly: true }],
+    [replica, "transact", callback, { maxAttempts: 1 }],
+    [replica, "subscribe", callback],
+    [replica.table("Transit_Switch"), "on", { insert: callback }],
+    [txn, "commit", { dryRun: true }],
+  ];
+  const functions = Object.keys({ ...core, ...deployment }).filter((name) => /^[a-z]/.test(name));
+  const tested = calls.flatMap(([owner, name]) => (owner === core || owner === deployment ? name : []));
+  expect([...tested, ...READ_ONLY].sort()).toEqual(functions.sort());
+
+  const mistakes: [Call, string][] = [
+    ...calls.flatMap(listMistakes),
+    [write("attachRouter", { ...link, advertize: [] }), 'did you mean "advertise"?'],
+    [write("detachRouter", { ...link, dryRun: true }), 'invalid link: unknown property "dryRun"'],
+    [write("drainZone", undefined), "missing zone"],
+    [[deployment, "drainZone", session, "az1", { reporter: { confirn: callback } }], '"confirm"?'],
+    [write("applyManifest", { version: 1, transit_switchs: {} }), 'did you mean "transit_switches"?'],
+    [write("applyManifest", { version: 1, transit_switches: new Map() }), "expected an object, got map"],
+  ];
+  for (const [call, message] of mistakes) {
+    const error = await invoke(call).catch((thrown: unknown) => thrown);
+    const expected = { code: "invalid-argument", message: expect.stringContaining(message) };
+    expect.soft(error, call[1]).toMatchObject(expected);
+  }
+  expect(await dumpAll()).toEqual(before);
+});
+
+test("an undefined option is absent, even if its name is unknown", async () => {
+  const { env: environment } = await startTestSandbox({ azs: ["az1"], northd: false });
+  const options = { environment, icNb: undefined, timeout: undefined, unknown: undefined };
+  await using session = await deployment.openSession(options);
+  expect((await session.read()).isAvailable("icNb")).toBe(true);
+});
