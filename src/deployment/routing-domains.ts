@@ -6,10 +6,12 @@
  * another domain. `logical-links.ts` defines the links.
  */
 import { joinKey, memoizeByIdentity } from "#core/model/index";
+import { requireArguments } from "#core/util/arguments";
 import { compareNatural } from "#core/util/natural-order";
 import type { LinkNode } from "./logical-links.ts";
 import { LogicalLinks } from "./logical-links.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
+import { DEPLOYMENT } from "./state/deployment-state.ts";
 
 /** A logical router, a transit switch or a transit router. */
 export type RoutingDomainMember =
@@ -88,6 +90,7 @@ export function findRoutingDomain(
  * @example const tenants = listRoutingDomains(deployment).filter((domain) => domain.transitSwitches.length > 0);
  */
 export function listRoutingDomains(deployment: DeploymentState): RoutingDomain[] {
+  requireArguments(arguments, { deployment: DEPLOYMENT });
   return [...getAllDomains(deployment)];
 }
 

@@ -1,5 +1,6 @@
 import type { CronJob } from "#core/model/cron-job";
 import { IC_DATABASES, memoizeByIdentity } from "#core/model/index";
+import { is } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
 import { reportProgress } from "#core/util/progress";
 import { SEVERITIES } from "#core/util/severity";
@@ -10,6 +11,7 @@ import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import {
+  DEPLOYMENT_STATE,
   DeploymentState,
   isLoaded,
   isPeer,
@@ -135,6 +137,8 @@ export interface BaselineOptions {
    */
   readonly baseline?: DeploymentState | undefined;
 }
+
+export const BASELINE_OPTIONS = is.object<BaselineOptions>({ baseline: DEPLOYMENT_STATE });
 
 export interface InspectOptions extends BaselineOptions {
   readonly verbose?: boolean;

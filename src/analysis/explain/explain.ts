@@ -16,6 +16,7 @@ import { parseAddress } from "#core/net/prefix";
 import { getDryRunView } from "#core/sync/plan/controller-view";
 import type { HeldRoute } from "#core/sync/reconcilers/index";
 import { listHeldRoutes } from "#core/sync/reconcilers/index";
+import { is, requireArguments } from "#core/util/arguments";
 import { getOrCreate } from "#core/util/maps";
 import { detectController } from "#deployment/controller-release";
 import type { DomainRows } from "#deployment/domain-rows";
@@ -33,6 +34,7 @@ import { findRoutingDomain } from "#deployment/routing-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState, UnavailableDatabase, ZoneState } from "#deployment/state/deployment-state";
 import {
+  DEPLOYMENT,
   isLoaded,
   listPeerZones,
   listUnavailableDatabases,
@@ -91,6 +93,16 @@ export interface RouteQuery {
   /** @internal A port that is expected to be in the network. Its routing domain is considered as well. */
   readonly owner?: RowRef | null;
 }
+
+const SELECTOR = is.object<RouterSelector>({ zone: is.name, router: is.required(is.nullable(is.string)) });
+const ROUTE_QUERY = is.object<RouteQuery>({
+  text: is.name,
+  from: is.required(is.nullable(SELECTOR)),
+  to: is.required(is.nullable(SELECTOR)),
+  over: is.string,
+  owner: is.nullable(is.data),
+});
+const PREFIXES = is.matching("a Set", (value) => value instanceof Set);
 
 /** The propagation of a route from one source row over one transit switch. */
 export interface RoutePath extends AdvertiseResult {
@@ -154,6 +166,11 @@ export function explainRoute(
   query: RouteQuery,
   allPrefixes?: ReadonlySet<string>,
 ): RouteExplanation {
+  requireArguments(arguments, {
+    deployment: DEPLOYMENT,
+    query: is.required(ROUTE_QUERY),
+    allPrefixes: PREFIXES,
+  });
   const deployment = omitIgnoredOptions(rawDeployment);
   const named = listQueryDomains(deployment, query);
   const selected = named.length > 0 ? named : (getTenantSelection(deployment)?.domains ?? []);

@@ -1,6 +1,7 @@
 import type { DecidingRow } from "#core/model/index";
+import { requireArguments } from "#core/util/arguments";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { withMemoization } from "#deployment/state/deployment-state";
+import { DEPLOYMENT, withMemoization } from "#deployment/state/deployment-state";
 import type { AdvertiseResult } from "./advertise-results.ts";
 import { omitIgnoredOptions } from "./ignored-options.ts";
 import type { LearnResult } from "./learn-results.ts";
@@ -46,6 +47,7 @@ export interface ListedRoute {
  * @example const filtered = listRoutes(deployment).filter(({ state }) => state === "filtered");
  */
 export function listRoutes(rawDeployment: DeploymentState): ListedRoute[] {
+  requireArguments(arguments, { deployment: DEPLOYMENT });
   const deployment = omitIgnoredOptions(rawDeployment);
   return withMemoization(deployment, () => {
     const routes: ListedRoute[] = [];

@@ -1,11 +1,12 @@
 /** Computes which networks can reach each other across zones, and how two states differ. */
 
 import { joinKey } from "#core/model/index";
+import { requireArguments } from "#core/util/arguments";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { listPeerZones } from "#deployment/state/deployment-state";
+import { DEPLOYMENT, listPeerZones } from "#deployment/state/deployment-state";
 import { restrictBackendLosses } from "./backends.ts";
 import type { DomainState } from "./domains.ts";
 import { findGatewayMove } from "./gateway-moves.ts";
@@ -36,6 +37,7 @@ import { listRoutedPairs } from "./router-pairs.ts";
  * const broken = analyzeReachability(deployment).groups.filter(({ verdict }) => verdict === "broken");
  */
 export function analyzeReachability(deployment: DeploymentState): Reachability {
+  requireArguments(arguments, { deployment: DEPLOYMENT });
   return runSteps(analyzeReachabilityInSteps(deployment));
 }
 
@@ -87,6 +89,7 @@ export function buildReachability(
  * const lost = compareReachability(yesterday, today).filter(({ effect }) => effect === "lost");
  */
 export function compareReachability(before: DeploymentState, after: DeploymentState): ReachabilityChange[] {
+  requireArguments(arguments, { before: DEPLOYMENT, after: DEPLOYMENT });
   const pairs = probePairs([before.withOptionalIc(), after.withOptionalIc()]);
   return pairs.flatMap(({ paths }) => paths.flatMap(comparePaths));
 }

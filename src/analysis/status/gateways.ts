@@ -18,6 +18,7 @@ import { hasGatewayChassis } from "#core/model/index";
 import type { FaultZone } from "#core/model/router-link-faults";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
+import { requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { reportProgress } from "#core/util/progress";
 import type { Severity } from "#core/util/severity";
@@ -37,6 +38,7 @@ import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import {
+  DEPLOYMENT,
   findView,
   isLoaded,
   listPeerZones,
@@ -112,6 +114,7 @@ type PortVerdict = Pick<ListedTransitPort, "state" | "text">;
  * @example for (const { name, active, state } of listGateways(deployment).ports) console.log(name, active, state);
  */
 export function listGateways(deployment: DeploymentState): GatewayList {
+  requireArguments(arguments, { deployment: DEPLOYMENT });
   return runSteps(listGatewaysInSteps(deployment));
 }
 

@@ -7,6 +7,7 @@ import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import type { FaultId } from "#core/model/faults";
 import { isFaultOfKind } from "#core/model/faults";
 import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
+import { requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
@@ -21,7 +22,7 @@ import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
+import { DEPLOYMENT, getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
 import type { TagTenant } from "#deployment/tag-tenants";
 import { formatTenant, listTagTenants, listTenantPorts } from "#deployment/tag-tenants";
 import { hasTenants } from "#deployment/tenant-transits";
@@ -44,6 +45,7 @@ import {
   listFixesWithTrace,
   runChecks,
 } from "../doctor/index.ts";
+import { BASELINE_OPTIONS } from "../doctor/run-checks.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import type { AttributedProblem } from "./attribution.ts";
@@ -151,11 +153,9 @@ export interface DeploymentStatus {
  * findings are muted.
  * @example for (const { zone, state } of computeStatus(deployment).zones) console.log(zone, state);
  */
-export function computeStatus(
-  deployment: DeploymentState,
-  { baseline }: BaselineOptions = {},
-): DeploymentStatus {
-  return deriveStatus(deployment, runChecks(deployment, DOCTOR_CHECKS, { baseline }));
+export function computeStatus(deployment: DeploymentState, options: BaselineOptions = {}): DeploymentStatus {
+  requireArguments(arguments, { deployment: DEPLOYMENT, options: BASELINE_OPTIONS });
+  return deriveStatus(deployment, runChecks(deployment, DOCTOR_CHECKS, options));
 }
 
 /**

@@ -1,4 +1,5 @@
 import { parseAddress } from "#core/net/prefix";
+import { is, requireArguments } from "#core/util/arguments";
 import { splitCommandError } from "#core/util/command-errors";
 import { groupByKeys } from "#core/util/group-by";
 import { requireKnownNames } from "#core/util/known-names";
@@ -6,7 +7,7 @@ import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { DEPLOYMENT, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { includesTenant, listRowTenantDomains, listRowTenantPorts } from "#deployment/tenant-domains";
 import type { TraceService } from "../routing/packet.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
@@ -25,16 +26,25 @@ export interface TraceQuery {
   readonly service?: TraceService | null;
 }
 
+const SERVICE = is.object<TraceService>({
+  protocol: is.required(is.oneOf("tcp", "udp")),
+  port: is.required(is.number),
+});
+const TRACE_QUERY = is.object<TraceQuery>({
+  source: is.name,
+  target: is.name,
+  service: is.nullable(SERVICE),
+});
+
 /**
  * Simulates a request and its reply across zones, like `ovn-icctl trace`. No packets are sent.
  *
  * @throws ProblemError if an endpoint is unknown or ambiguous, or if the endpoints have no common address family
  * @example const { verdict } = traceTraffic(deployment, { source: "az1/vm1", target: "10.0.2.5" });
  */
-export function traceTraffic(
-  state: DeploymentState,
-  { source, target, service = null }: TraceQuery,
-): TraceResult {
+export function traceTraffic(state: DeploymentState, query: TraceQuery): TraceResult {
+  requireArguments(arguments, { deployment: DEPLOYMENT, query: is.required(TRACE_QUERY) });
+  const { source, target, service = null } = query;
   const deployment = state.withOptionalIc();
   const [sources, targets] = [findTraceEndpoints(deployment, source), findTraceEndpoints(deployment, target)];
   // Several tenants can have the source address, in which case a unique target determines the domain.

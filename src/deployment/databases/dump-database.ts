@@ -9,7 +9,7 @@ import type {
   WaitOptions,
 } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbError, ProtocolError } from "ovsdb-client-ts";
-import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts/internal";
+import { isJsonObject, parseConstantSchema, TLS_OPTIONS } from "ovsdb-client-ts/internal";
 import { describeSplit, groupServers } from "#core/connection/cluster-split";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
@@ -17,9 +17,11 @@ import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
 import { requireValidRemotes } from "#core/connection/remotes";
 import { DEFAULT_TIMEOUT_MS, getResponseTimeout, requireValidTimeout } from "#core/connection/timeouts";
+import { DATABASE_NAMES } from "#core/model/databases";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model/rbac/index";
+import { is, requireArguments } from "#core/util/arguments";
 import { isMacBindingTable } from "../mac-bindings.ts";
 import { probeServers } from "../probes/probe-servers.ts";
 import type { DumpResult } from "../state/database-dump.ts";
@@ -49,6 +51,14 @@ export interface DumpOptions {
   readonly maxMessageSize?: number;
 }
 
+const DUMP_OPTIONS = is.object<DumpOptions>({
+  tls: TLS_OPTIONS,
+  timeout: is.number,
+  selection: is.data,
+  complete: is.boolean,
+  maxMessageSize: is.number,
+});
+
 interface ServerDumpOptions extends PoolLimits, Pick<DumpOptions, "selection" | "complete"> {
   /** Reads only the schema and the status of the servers. */
   readonly omitsRows?: boolean;
@@ -71,8 +81,14 @@ const MAX_DUMP_ATTEMPTS = 3;
 export async function dumpDatabase(
   database: DatabaseName,
   remotes: string,
-  { tls = {}, timeout = DEFAULT_TIMEOUT_MS, ...options }: DumpOptions = {},
+  settings: DumpOptions = {},
 ): Promise<DumpResult> {
+  requireArguments(arguments, {
+    database: is.required(is.oneOf(...DATABASE_NAMES)),
+    remotes: is.name,
+    options: DUMP_OPTIONS,
+  });
+  const { tls = {}, timeout = DEFAULT_TIMEOUT_MS, ...options } = settings;
   requireValidRemotes([remotes]);
   requireValidTimeout(timeout);
   return withPool({ ...options, timeout }, (pool) =>

@@ -1,13 +1,15 @@
 /** Restricts a state to some routing domains. */
 
 import { MAX_PORTS_OPTION, MAX_ROUTES_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import { is, requireArguments } from "#core/util/arguments";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import type { RoutingDomain, RoutingDomainMember } from "../routing-domains.ts";
 import { findRoutingDomain } from "../routing-domains.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
-import { DeploymentState, isPeer, listUnavailableDatabases } from "../state/deployment-state.ts";
+import { DOMAIN_SELECTOR } from "../state/deployment-scope.ts";
+import { DEPLOYMENT, DeploymentState, isPeer, listUnavailableDatabases } from "../state/deployment-state.ts";
 import { listMemberTenantPorts, uniteTenants } from "../tenant-domains.ts";
 import { RowCollector } from "./row-collector.ts";
 import type { RequestedRowsSource } from "./scoped-database.ts";
@@ -38,6 +40,7 @@ export function exceedsSharedLimit(deployment: DeploymentState): boolean {
  * @example const status = computeStatus(selectDomains(await session.read(), { switches: ["ts-blue"] }));
  */
 export function selectDomains(deployment: DeploymentState, selector: DomainSelector): DeploymentState {
+  requireArguments(arguments, { deployment: DEPLOYMENT, selector: is.required(DOMAIN_SELECTOR) });
   const rows = new RowCollector(deployment, selector);
   const error = listSelectionErrors(deployment, selector, rows).find((one) => one !== null);
   if (error !== undefined) throw error;

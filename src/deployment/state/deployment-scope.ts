@@ -1,3 +1,5 @@
+import { is } from "#core/util/arguments";
+
 /** Describes which part of a deployment a state contains. */
 
 /** Selects the routing domains that contain any of the named objects. */
@@ -9,6 +11,12 @@ export interface DomainSelector {
   /** @internal Logical routers, switch ports or router ports, as `[ZONE/]NAME`. They need not exist. */
   readonly names?: readonly string[] | undefined;
 }
+
+export const DOMAIN_SELECTOR = is.object<DomainSelector>({
+  switches: is.strings,
+  routers: is.strings,
+  names: is.strings,
+});
 
 /** Marks a state that contains only some routing domains, and the rows that belong to no domain. */
 export interface DeploymentScope {

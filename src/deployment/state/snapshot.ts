@@ -13,6 +13,7 @@ import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { ProtocolError, stringifyJson } from "ovsdb-client-ts";
 import { Framer, isJsonObject } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "#core/model/index";
+import { is, requireArguments } from "#core/util/arguments";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { DeploymentDumps, ZoneDumps } from "./deployment-state.ts";
@@ -107,7 +108,11 @@ export interface Snapshot {
  * @throws SnapshotError if the file is invalid or too large.
  * @example const { dumps, timestamp } = await readSnapshot(await readFile(file));
  */
-export function readSnapshot(bytes: Buffer, maxBytes = MAX_SNAPSHOT_BYTES): Promise<Snapshot> {
+export async function readSnapshot(bytes: Buffer, maxBytes = MAX_SNAPSHOT_BYTES): Promise<Snapshot> {
+  requireArguments(arguments, {
+    bytes: is.required(is.matching("a Buffer", Buffer.isBuffer)),
+    maxBytes: is.number,
+  });
   return parseSnapshot(bytes, undefined, maxBytes);
 }
 

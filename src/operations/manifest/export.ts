@@ -3,13 +3,15 @@ import { listStoredAssertions } from "#core/model/assertions";
 import { hasGatewayChassis, isReservationKey } from "#core/model/index";
 import { isSharedTransit } from "#core/model/shared-transits";
 import type { TransitSwitch } from "#core/schema/ic-nb";
+import { is, requireArguments } from "#core/util/arguments";
 import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { listSelectedDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
+import { DOMAIN_SELECTOR } from "#deployment/state/deployment-scope";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import { UNNAMED_ZONE } from "#deployment/state/deployment-state";
+import { DEPLOYMENT, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import { isTransitSettingKey } from "./apply-ic.ts";
 import { listAttachedPorts, listGroupPriorities, listPriorities } from "./existing-ports.ts";
 import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
@@ -33,6 +35,7 @@ export function exportManifest(
   deployment: DeploymentState,
   selector: DomainSelector | null = null,
 ): Manifest {
+  requireArguments(arguments, { deployment: DEPLOYMENT, selector: is.nullable(DOMAIN_SELECTOR) });
   // Refuse to export if IC-NB is unavailable. The manifest would be incomplete, and `apply --prune` would
   // later delete everything that is missing from the manifest.
   if (!deployment.isAvailable("icNb"))

@@ -8,28 +8,15 @@ import { startTestSandbox } from "#test/harness/zones/zones";
 /** An object, one of its methods, and valid arguments whose last element has options. */
 type Call = readonly [owner: object, name: string, ...values: unknown[]];
 
-/** The functions that only read. */
-const READ_ONLY = [
-  "analyzeReachability",
-  "compareReachability",
-  "computeStatus",
+/** The functions that only format or query their argument, and take no options. */
+const WITHOUT_OPTIONS = [
   "describeProblem",
   "describeRows",
-  "diagnoseDeployment",
-  "dumpDatabase",
-  "explainRoute",
-  "exportManifest",
   "findRoutingDomain",
   "formatHint",
   "isDatabaseDump",
-  "listGateways",
-  "listRoutes",
-  "listRoutingDomains",
-  "readSnapshot",
-  "selectDomains",
   "summarizeReachability",
   "summarizeReachabilityChanges",
-  "traceTraffic",
 ];
 
 const invoke = async ([owner, name, ...values]: Call) => Reflect.get(owner, name).apply(owner, values);
@@ -51,7 +38,7 @@ function listMistakes([owner, name, ...values]: Call): [Call, string][] {
   return mistakes;
 }
 
-test("a mistake in the arguments of a writing function throws invalid-argument and writes nothing", async () => {
+test("a mistake in the arguments of any export throws invalid-argument and writes nothing", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const { env: environment } = sandbox;
   const [icNb = "", icSb = ""] = [environment["OVN_IC_NB_DB"], environment["OVN_IC_SB_DB"]];
@@ -61,6 +48,7 @@ test("a mistake in the arguments of a writing function throws invalid-argument a
   await ic.addTransitSwitch("ts1");
   await using session = await deployment.openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
   await using controller = core.createController({ remotes });
+  const state = await session.read();
   const client = await ic.getOvsdbClient("icNb");
   const replica = await client.replica({ Transit_Switch: {} }).synced();
   const txn = replica.transaction();
@@ -118,6 +106,19 @@ test("a mistake in the arguments of a writing function throws invalid-argument a
     [deployment, "probeLiveness", session.endpoints, { timeout: 1000, increment: true }],
     [deployment, "readRbacStatus", session],
     [deployment, "listAllocations", session, "ts1"],
+    [deployment, "dumpDatabase", "icNb", icNb, { complete: true }],
+    [deployment, "readSnapshot", Buffer.from("")],
+    [deployment, "analyzeReachability", state],
+    [deployment, "compareReachability", state, state],
+    [deployment, "computeStatus", state, { baseline: state }],
+    [deployment, "diagnoseDeployment", state, { baseline: state }],
+    [deployment, "explainRoute", state, { text: "10.0.0.0/8", from: null, to: null }],
+    [deployment, "exportManifest", state, { switches: ["ts1"] }],
+    [deployment, "listGateways", state],
+    [deployment, "listRoutes", state],
+    [deployment, "listRoutingDomains", state],
+    [deployment, "selectDomains", state, { switches: ["ts1"] }],
+    [deployment, "traceTraffic", state, { source: "10.0.1.1", target: "10.0.2.1" }],
     [OvsdbClient, "connect", { remotes: icNb, database: "OVN_IC_Northbound", timeout: 1000 }],
     [client, "select", "Transit_Switch", { where: [] }],
     [client, "replica", { Transit_Switch: {} }, { readOnly: true }],
@@ -128,7 +129,7 @@ test("a mistake in the arguments of a writing function throws invalid-argument a
   ];
   const functions = Object.keys({ ...core, ...deployment }).filter((name) => /^[a-z]/.test(name));
   const tested = calls.flatMap(([owner, name]) => (owner === core || owner === deployment ? name : []));
-  expect([...tested, ...READ_ONLY].sort()).toEqual(functions.sort());
+  expect([...tested, ...WITHOUT_OPTIONS].sort()).toEqual(functions.sort());
 
   const mistakes: [Call, string][] = [
     ...calls.flatMap(listMistakes),
