@@ -82,7 +82,7 @@ test("a replica reports a row that is added after its server restarts, and its i
   await expect(ic.getOvsdbClient("icNb")).rejects.toMatchObject({ code: "unreachable" });
   await server?.start();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-  expect((await first).value?.[0]?.new?.name).toBe("ts1");
+  expect((await first).value?.[0]?.new).toMatchObject({ name: "ts1" });
   await ic.close();
   expect(await batches.next()).toEqual({ done: true, value: undefined });
 });
