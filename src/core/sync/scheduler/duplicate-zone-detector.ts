@@ -84,7 +84,7 @@ export class DuplicateZoneDetector {
       `two deployments use the zone name ${name}: this deployment has ${describeGateways(ownGateways)}, the other has ` +
       `${describeGateways([...this.#gateways].map(([gateway, { ips }]) => [gateway, ips]))}. Their controllers delete each other's IC-SB rows, so both zones are unreachable. Check that ` +
       "each controller has the remotes of its own zone's NB and SB, then rename one zone " +
-      `(ovn-nbctl set NB_Global . name=NAME)`
+      `(ovn-nbctl set NB_Global . name=<NAME>)`
     );
   }
 }

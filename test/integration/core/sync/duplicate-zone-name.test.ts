@@ -112,6 +112,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     const told = az1.messages.find((text) => CONFLICT.test(text))?.match(CONFLICT) ?? [];
     expect(told.slice(1)).toEqual(["gw1", "10.255.0.1", "gw2", "10.255.0.2"]);
     expect(az2.messages.find((text) => CONFLICT.test(text))).toMatch(/this deployment has gateway gw2/);
+    expect(az2.messages.find((text) => CONFLICT.test(text))).toContain("name=<NAME>");
 
     await waitForPause(az1, 3000);
     expect(az1.checkReadiness()).toBe("another deployment also uses the zone name az1");

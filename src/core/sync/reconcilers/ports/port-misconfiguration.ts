@@ -33,7 +33,7 @@ export function reportPortMisconfiguration(
   const advice = {
     "no-southbound-port-binding": "check that ovn-northd is running",
     "gateway-router": null,
-    "no-gateway-chassis": `ovn-nbctl lrp-set-gateway-chassis ${decidedBy.name} CHASSIS`,
+    "no-gateway-chassis": `ovn-nbctl lrp-set-gateway-chassis ${decidedBy.name} <CHASSIS>`,
     "gateway-not-bound": "check that the chassis are running (ovn-sbctl show)",
     "gateway-not-interconn":
       "on that chassis, run ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true",
