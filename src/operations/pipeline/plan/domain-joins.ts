@@ -15,6 +15,7 @@ import { findConnectedRouterPort, findZoneByUuid } from "#deployment/resolved-po
 import type { RouterMember, RoutingDomain, RoutingDomainMember } from "#deployment/routing-domains";
 import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { withMemoization } from "#deployment/state/deployment-state";
 import type { TagTenants, TenantPort } from "#deployment/tag-tenants";
 import { findTagTenants, learnsTag, listAllowedTags, listTagTenants } from "#deployment/tag-tenants";
 import { isHub, listAttachedRouters, listNearestTransits, listTransits } from "#deployment/tenant-transits";
@@ -70,9 +71,12 @@ export function findDomainJoins(
   // A trace takes precedence, because it also recognizes a repair and a path that existed before.
   const getKey = ({ from, to }: RouterPair) => joinKey(from.zone, from.uuid, to.zone, to.uuid);
   const routedKeys = new Set(routed.map(getKey));
-  const permitted = [...after.ic.icNb.Transit_Switch]
-    .flatMap(({ name }) => listPermittedPairs(before, after, name))
-    .filter((pair) => isOpened(pair) && !routedKeys.has(getKey(pair)));
+  const listPermitted = () =>
+    [...after.ic.icNb.Transit_Switch]
+      .flatMap(({ name }) => listPermittedPairs(before, after, name))
+      .filter((pair) => isOpened(pair) && !routedKeys.has(getKey(pair)));
+  // Without memoization, a port's filters would be parsed again for every other port of its switch.
+  const permitted = withMemoization(before, () => withMemoization(after, listPermitted));
   const isIntended = (pair: RouterPair) => isIntendedPair(after, [pair.from, pair.to], () => pair.networks);
   const links = findLinkedTenants(before, after, routed)
     .map((domains) => describeLink(before, domains))
