@@ -42,6 +42,6 @@ export function describeForeignSb(
   const summary =
     `NB (${remotes.nb}) and SB (${remotes.sb}) belong to different zones: SB has none of the switches and ` +
     `routers of zone ${name}, and lists its gateway ${remote.name} as a remote chassis`;
-  const text = `${summary}; correct the remotes (--ovnnb-db, --ovnsb-db or the config file)`;
+  const text = `${summary}; correct the remote of NB or SB`;
   return { reason: FOREIGN_SB_REASON, text, summary, subject: nbGlobalRef(view) };
 }

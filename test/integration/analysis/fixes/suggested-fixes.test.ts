@@ -22,7 +22,9 @@ import { FixTestbed, listZoneViews } from "./fix-testbed.ts";
 /** Checks whether a command, as a test case expects it, changes a database and needs no value from the operator. */
 function isRunnable(command: string): boolean {
   const hasPlaceholder = /(?<![\w-])(?!NAT )[A-Z][A-Z_]+(?![\w-])/.test(command);
-  return /^\w+: ovn-(\S*[ns]bctl(?! list)|icctl(?! trace| route| gateway list)) /.test(command) && !hasPlaceholder;
+  return (
+    /^\w+: ovn-(\S*[ns]bctl(?! list)|icctl(?! trace| route| gateway list)) /.test(command) && !hasPlaceholder
+  );
 }
 
 /** The cases with a runnable command. The title is the code, and the position among the cases of that code. */
