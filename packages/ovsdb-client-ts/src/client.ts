@@ -291,6 +291,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * @example await client.sync(); // earlier commits by other clients are now visible
    */
   async sync(options: WaitOptions = {}): Promise<void> {
+    requireArguments(arguments, { options: WAIT_OPTIONS });
     // The server sends pending updates before it replies to a later request.
     if (this.#relayReader === null) await this.session.request("echo", [], options);
     else await this.#relayReader.relays.waitForCatchUp(options);
@@ -386,6 +387,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * @example await client.lock("ovn_ic").acquire();
    */
   lock(name: string): Lock {
+    requireArguments(arguments, { name: is.name });
     return this.session.lock(name);
   }
 

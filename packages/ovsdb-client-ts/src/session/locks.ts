@@ -19,10 +19,11 @@ import { checkObjectReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonObject } from "../jsonrpc/json.ts";
+import { requireArguments } from "../support/arguments.ts";
 import { asOvsdbError, ConnectionError, OvsdbError, ProtocolError } from "../support/errors.ts";
 import { notifyListeners } from "../support/listeners.ts";
 import type { WaitOptions } from "../support/wait.ts";
-import { waitFor } from "../support/wait.ts";
+import { WAIT_OPTIONS, waitFor } from "../support/wait.ts";
 
 /**
  * A named server lock. `Session.lock` returns the same object for the same name.
@@ -104,6 +105,7 @@ class SessionLock implements Lock {
   }
 
   acquire(options: WaitOptions = {}): Promise<void> {
+    requireArguments(arguments, { options: WAIT_OPTIONS });
     return waitFor<void>(options, {
       listen: (resolve, reject) => {
         this.request();

@@ -23,7 +23,7 @@ import type {
   Update,
 } from "../schema/infer.ts";
 import type { OvsSchema } from "../schema/schema.ts";
-import { requireArguments } from "../support/arguments.ts";
+import { is, requireArguments } from "../support/arguments.ts";
 import { SchemaError, UsageError } from "../support/errors.ts";
 import type { ArithmeticMutator } from "../wire/arithmetic.ts";
 import type { Condition } from "../wire/condition.ts";
@@ -52,6 +52,15 @@ export interface TransactionHost extends PendingRowHost {
   createUuid?(): Uuid;
   /** See `TransactionOptions.allowMissingReferences`. */
   readonly allowMissingReferences?: boolean;
+}
+
+const ROW = { table: is.name, uuid: is.name };
+const COLUMNS = is.required(is.data);
+const INSERT_OPTIONS = is.object<{ readonly uuid?: string }>({ uuid: is.string });
+
+/** Identifies the usual argument, so that a write applies the slower rules only to an unusual call. */
+function isObjectLiteral(value: object | undefined): boolean {
+  return value?.constructor === Object;
 }
 
 /**
@@ -103,6 +112,8 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
     columns: Insert<S, T>,
     options: { readonly uuid?: TableUuid<S, T> } = {},
   ): Uuid<T> {
+    if (arguments.length > 2 || !isObjectLiteral(columns))
+      requireArguments(arguments, { table: is.name, columns: COLUMNS, options: INSERT_OPTIONS });
     this.#checkOpen();
     const uuid = (options.uuid ?? this.#host.createUuid?.() ?? newUuid()) as Uuid<T>;
     if (!isUuid(uuid)) throw new SchemaError(`table ${table}: "${uuid}" is not a uuid`);
@@ -125,6 +136,8 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
    * @example txn.update("Gateway", gw1, { hostname: "host1" });
    */
   update<T extends TableName<M>>(table: T, uuid: TableUuid<S, T>, columns: Update<M, T>): void {
+    if (arguments.length > 3 || !isObjectLiteral(columns))
+      requireArguments(arguments, { ...ROW, columns: COLUMNS });
     this.#getPendingRow(table, uuid).overwrite(columns);
   }
 
@@ -200,6 +213,7 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
    * @example txn.delete("Transit_Switch", ts);
    */
   delete<T extends TableName<S>>(table: T, uuid: TableUuid<S, T>): void {
+    if (arguments.length > 2) requireArguments(arguments, ROW);
     const row = this.#getPendingRow(table, uuid);
     if (row.kind === "insert") {
       this.#rows.delete(uuid);
@@ -283,6 +297,7 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
     rows: readonly Insert<S, T>[],
     options: { readonly timeout?: number } = {},
   ): void {
+    requireArguments([options], { options: is.object<typeof options>({ timeout: is.number }) });
     this.#checkOpen();
     const { timeout = 0 } = options;
     this.#waits.push(buildWaitOperation(this.#host.table(table), { where, columns, until, rows, timeout }));
@@ -303,6 +318,11 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
     column: ColumnName<S, T>,
     options: { readonly force?: boolean } = {},
   ): void {
+    requireArguments(arguments, {
+      ...ROW,
+      column: is.name,
+      options: is.object<typeof options>({ force: is.boolean }),
+    });
     this.#checkOpen();
     if (!this.#host.table(table).columns.has(column))
       throw new SchemaError(`table ${table} on the server has no column ${column}`);
@@ -521,6 +541,7 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
   }
 
   #getPendingRow(table: string, uuid: Uuid): PendingRow {
+    if (typeof uuid !== "string") requireArguments([table, uuid], ROW);
     this.#checkOpen();
     const known = this.#findPendingRow(table, uuid);
     if (known?.kind === "delete")

@@ -22,6 +22,7 @@ import {
   ZERO_UUID,
 } from "../schema/atom.ts";
 import type { AtomicType, BaseType, ColumnSchema } from "../schema/schema.ts";
+import { is } from "../support/arguments.ts";
 import { ProtocolError, SchemaError } from "../support/errors.ts";
 
 const INT64_MIN = -(2n ** 63n);
@@ -325,6 +326,10 @@ function checkPairs(input: unknown, column: ColumnSchema): [Atom, Atom][] {
     pairs.push([checkAtom(k, key, column), checkAtom(v, value, column)]);
   if (input instanceof Map) input.forEach(add);
   else for (const [k, v] of Object.entries(input)) add(v, k);
+  // A promise has no properties, so it would clear the column.
+  const error =
+    pairs.length > 0 || input instanceof Map ? undefined : is.data(input, `column ${column.name}`);
+  if (error !== undefined) throw new SchemaError(error);
   return pairs;
 }
 

@@ -201,3 +201,35 @@ test("a key cannot be added to the map that all empty columns share", async () =
   // @ts-expect-error
   expect(() => replica.table("Cage").get(uuid)?.options.set("lock", "open")).toThrow("read-only");
 });
+
+describe("a mistake in the arguments", () => {
+  const promise = Promise.resolve({ label: "b" });
+  const call = (owner: object, name: string, ...values: unknown[]) =>
+    Reflect.get(owner, name).apply(owner, values);
+
+  test.each<[string, string, () => unknown[]]>([
+    ["insert", "await it first", () => [promise]],
+    ["insert", "missing columns", () => []],
+    ["insert", "expected an object, got null", () => [null]],
+    ["insert", 'did you mean "uuid"?', () => [{}, { uid: randomUUID() }]],
+    ["insert", "column options: expected an object, got promise", () => [{ options: promise }]],
+    ["update", "await it first", () => [cage, promise]],
+    ["update", "too many arguments", () => [cage, { label: "b" }, { dryRun: true }]],
+    ["update", "column options: expected an object, got promise", () => [cage, { options: promise }]],
+    ["delete", "missing uuid", () => []],
+    ["delete", "invalid uuid: expected a string", () => [{ _uuid: cage }]],
+    ["delete", "too many arguments", () => [cage, { dryRun: true }]],
+    ["increment", 'did you mean "force"?', () => [cage, "number", { forse: false }]],
+    ["waitFor", 'did you mean "timeout"?', () => [[], [], "==", [], { timeot: 1 }]],
+  ])("of %s throws and adds no operation: %s", (method, message, listValues) => {
+    const txn = replica.transaction();
+    expect(() => call(txn, method, "Cage", ...listValues())).toThrow(message);
+    expect(txn.operations()).toEqual([]);
+  });
+
+  test("of lock, acquire or sync throws", async () => {
+    expect(() => call(client, "lock")).toThrow("missing name");
+    expect(() => call(client.lock("a"), "acquire", { timeot: 1 })).toThrow('did you mean "timeout"?');
+    await expect(call(client, "sync", { timeot: 1 })).rejects.toThrow('did you mean "timeout"?');
+  });
+});
