@@ -46,6 +46,7 @@ export type { CommitOutcome } from "./sync/plan/work-item.ts";
 export type { HeldRoute } from "./sync/reconcilers/routes/held-routes.ts";
 export type { Environment } from "./util/default-remotes.ts";
 export type { ErrorCode } from "./util/error-code.ts";
+export { formatHint } from "./util/format-hint.ts";
 export type { Fix, Hint, OptionReference, Problem, ProblemErrorOptions } from "./util/problem.ts";
-export { formatHint, ProblemError } from "./util/problem.ts";
+export { ProblemError } from "./util/problem.ts";
 export type { Severity } from "./util/severity.ts";

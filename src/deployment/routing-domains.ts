@@ -6,7 +6,7 @@
  * another domain. `logical-links.ts` defines the links.
  */
 import { joinKey, memoizeByIdentity } from "#core/model/index";
-import { requireArguments } from "#core/util/arguments";
+import { is, requireArguments } from "#core/util/arguments";
 import { compareNatural } from "#core/util/natural-order";
 import type { LinkNode } from "./logical-links.ts";
 import { LogicalLinks } from "./logical-links.ts";
@@ -22,6 +22,8 @@ export type RoutingDomainMember =
       readonly uuid: string;
     }
   | { readonly kind: "transit-switch" | "transit-router"; readonly name: string };
+
+const FIND_PARAMETERS = { deployment: DEPLOYMENT, start: is.having("a RoutingDomainMember", "kind") };
 
 export type RouterMember = Extract<RoutingDomainMember, { kind: "router" }>;
 
@@ -76,6 +78,7 @@ export function findRoutingDomain(
   deployment: DeploymentState,
   start: RoutingDomainMember,
 ): RoutingDomain | null {
+  requireArguments([deployment, start], FIND_PARAMETERS);
   const { links, domains } = getCache(deployment);
   const known = domains.get(getNodeKey(start));
   if (known !== undefined) return known;

@@ -1,5 +1,7 @@
 /** Describes paths, their causes and their changes for the operator. The texts are not escaped. */
+
 import { joinKey } from "#core/model/index";
+import { is, requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
@@ -39,6 +41,7 @@ export interface ReachabilityChangeSummary {
 export function summarizeReachabilityChanges(
   all: readonly ReachabilityChange[],
 ): ReachabilityChangeSummary[] {
+  requireArguments([all], { changes: is.required(is.array(is.having("a ReachabilityChange", "effect"))) });
   const groups = groupByKeys(sortPathSets(all), (change) => [joinKey(change.effect, getReasonKey(change))]);
   return [...groups.values()]
     .flatMap((changes) => {

@@ -1,5 +1,7 @@
 /** Counts paths by verdict, by pair of zones and by cause. */
+
 import { joinKey } from "#core/model/index";
+import { is, requireArguments } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { PathCause, PathGroup, PathNetwork, PathSet, PathVerdict, Reachability } from "./paths.ts";
@@ -41,7 +43,11 @@ export interface ReachabilitySummary {
  * const { counts, causes } = summarizeReachability(analyzeReachability(deployment));
  * if (counts.broken > 0) console.log(causes[0]?.text);
  */
-export function summarizeReachability({ groups }: Pick<Reachability, "groups">): ReachabilitySummary {
+export function summarizeReachability(reachability: Pick<Reachability, "groups">): ReachabilitySummary {
+  requireArguments([reachability], {
+    reachability: is.having("the result of analyzeReachability", "groups"),
+  });
+  const { groups } = reachability;
   const sorted = sortPathSets(groups);
   const pairs = groupByKeys(sorted, (group) => [joinKey(...getZones(group))]);
   const zonePairs = [...pairs.values()].map((own) => {

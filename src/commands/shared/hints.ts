@@ -1,7 +1,9 @@
 /** Formats errors and hints for the command line. The library refers to options without naming their flags. */
+
+import { formatHint } from "#core/util/format-hint";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Hint, OptionReference, Problem } from "#core/util/problem";
-import { formatHint, getErrorHints } from "#core/util/problem";
+import { getErrorHints } from "#core/util/problem";
 
 const FLAGS: Readonly<Record<Exclude<OptionReference["option"], "configuredZones">, string>> = {
   addresses: "--address",

@@ -58,7 +58,7 @@ export const DATABASE_OPTIONS = is.object<DatabaseOptions>({
   zone: is.string,
   remotes: DATABASE_REMOTES,
   tls: TLS_OPTIONS,
-  environment: is.data,
+  environment: is.record(is.string),
   maxMessageSize: is.number,
   addedZones: is.internal,
 });

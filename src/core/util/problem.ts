@@ -1,6 +1,5 @@
 /** The problem and error types that carry advice for the operator. */
 import type { ErrorCode } from "./error-code.ts";
-import { formatCommandLine } from "./printable.ts";
 import type { Severity } from "./severity.ts";
 
 /** An option that a hint refers to. Each user interface has its own name for it. */
@@ -122,25 +121,4 @@ export class ProblemError extends Error {
 /** Returns the hints of a `ProblemError`, and no hints for any other thrown value. */
 export function getErrorHints(error: unknown): readonly Hint[] {
   return error instanceof ProblemError ? error.hints : [];
-}
-
-/**
- * Returns a hint as text, with its command quoted for a shell. The text is not escaped.
- *
- * @param formatOption returns the name of an option in the caller's interface. Default: its name in this library.
- * @example formatHint({ text: "undo it", argv: ["ovn-icctl", "detach", "a b"] }); // "undo it: ovn-icctl detach 'a b'"
- */
-export function formatHint(
-  hint: Hint,
-  formatOption: (reference: OptionReference) => string = formatLibraryOption,
-): string {
-  if (typeof hint === "string") return hint;
-  if ("parts" in hint)
-    return hint.parts.map((part) => (typeof part === "string" ? part : formatOption(part))).join("");
-  return hint.text === undefined ? formatCommandLine(hint) : `${hint.text}: ${formatCommandLine(hint)}`;
-}
-
-function formatLibraryOption({ option, values }: OptionReference): string {
-  if (option === "configuredZones") return "the configured zones";
-  return values === undefined ? `the ${option} option` : `${option}: ${JSON.stringify(values)}`;
 }

@@ -4,6 +4,7 @@ import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { ProbeReport, ServerState } from "#core/connection/server-status";
 import type { DatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
+import { is, requireArguments } from "#core/util/arguments";
 import type { DatabaseSelection } from "./table-selection.ts";
 import { applyRowSelection } from "./table-selection.ts";
 
@@ -47,7 +48,9 @@ export type DumpResult = DatabaseDump | UnreachableDatabase;
  * @example if (!isDatabaseDump(result)) console.error(result.reason);
  */
 export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDump {
-  return "tables" in dumpResult;
+  if ("tables" in Object(dumpResult)) return true;
+  requireArguments([dumpResult], { result: is.having("a DumpResult", "reason") });
+  return false;
 }
 
 /** Formats the database name, the remote and the error for display. */

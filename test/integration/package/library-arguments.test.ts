@@ -138,6 +138,8 @@ test("a mistake in the arguments of any export throws invalid-argument and write
     [write("drainZone", undefined), "missing zone"],
     [[deployment, "drainZone", session, "az1", { reporter: { confirn: callback } }], '"confirm"?'],
     [write("applyManifest", { version: 1, transit_switchs: {} }), 'did you mean "transit_switches"?'],
+    [[core, "connect", { environment: { OVN_IC_NB_DB: 6645 } }], "OVN_IC_NB_DB: expected a string"],
+    [[deployment, "openSession", { environment: { OVN_IC_NB_DB: 6645 } }], "OVN_IC_NB_DB: expected a string"],
     [write("applyManifest", { version: 1, transit_switches: new Map() }), "expected an object, got map"],
   ];
   for (const [call, message] of mistakes) {
@@ -146,6 +148,21 @@ test("a mistake in the arguments of any export throws invalid-argument and write
     expect.soft(error, call[1]).toMatchObject(expected);
   }
   expect(await dumpAll()).toEqual(before);
+});
+
+test.each(WITHOUT_OPTIONS)(
+  "%s rejects a missing argument, null, a promise and another object",
+  async (name) => {
+    for (const value of [undefined, null, Promise.resolve([]), {}, [{}]])
+      await expect(invoke([{ ...core, ...deployment }, name, value])).rejects.toMatchObject({
+        code: "invalid-argument",
+      });
+  },
+);
+
+test("formatHint is a valid callback of map in JavaScript", async () => {
+  const hints = [{ parts: ["pass ", { option: "force" }] }];
+  expect(await invoke([hints, "map", core.formatHint])).toEqual(["pass the force option"]);
 });
 
 test("an undefined option is absent, even if its name is unknown", async () => {

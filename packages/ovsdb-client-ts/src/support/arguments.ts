@@ -116,6 +116,9 @@ export const is = {
       value === null ? undefined : rule(value, path),
   /** An object whose contents are not checked, because they are not options. */
   data,
+  /** A required result of another function, which is recognized by one of its properties. */
+  having: (expected: string, ...keys: string[]) =>
+    required(matching<object>(expected, (value) => keys.some((key) => key in Object(value)))),
   /** An array whose elements are not checked. */
   list,
   /** A value without a nested promise or map, which a JSON schema would accept as an empty object. */

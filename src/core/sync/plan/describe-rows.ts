@@ -1,7 +1,9 @@
 /** Converts planned operations to per-row descriptions for display and JSON output. */
+
 import type { DatumInput } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
+import { is, requireArguments } from "#core/util/arguments";
 import type { ColumnValues, PlannedOperation, UpdateOperation } from "./operations.ts";
 import { getRowName } from "./operations.ts";
 import type { PlannedTransaction } from "./work-item.ts";
@@ -69,6 +71,9 @@ export interface RowCounts {
  * @example for (const { action, table } of describeRows([transaction])) console.log(action, table);
  */
 export function describeRows(transactions: readonly PlannedTransaction[]): RowDescription[] {
+  requireArguments([transactions], {
+    transactions: is.required(is.array(is.having("a transaction", "parts"))),
+  });
   return describeSimulatedRows(transactions, NO_NEW_ROWS);
 }
 

@@ -1,6 +1,8 @@
 /** Work items, the transactions that are planned for them, and the outcomes of those transactions. */
+
 import type { DatabaseName } from "#core/model/index";
 import { splitKey } from "#core/model/index";
+import { is, requireArguments } from "#core/util/arguments";
 import type { ControllerView } from "./controller-view.ts";
 import type { PlannedOperation } from "./operations.ts";
 import type { Reconciler } from "./reconciler.ts";
@@ -81,6 +83,7 @@ export function formatWorkItemName({ reconciler, key }: WorkItem, view: Controll
  * @example for (const problem of controller.status.problems) console.error(describeProblem(problem));
  */
 export function describeProblem(problem: WorkItemProblem): string {
+  requireArguments([problem], { problem: is.having("a problem of a controller", "item") });
   const { item, name, text } = problem;
   return [item.reconciler.name, name, text].filter((part) => part !== "").join(": ");
 }

@@ -33,7 +33,7 @@ export interface SessionOptions
 
 const SESSION_OPTIONS = is.object<SessionOptions>({
   config: is.string,
-  environment: is.data,
+  environment: is.record(is.string),
   tls: TLS_OPTIONS,
   maxMessageSize: is.number,
   icNb: is.string,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { formatHint } from "#core/util/format-hint";
 import type { Hint } from "#core/util/problem";
-import { formatHint } from "#core/util/problem";
 
 test.each<[string, Hint, string]>([
   ["a sentence", "choose another port", "choose another port"],
