@@ -1,7 +1,7 @@
 // Calls the exports of the libraries with the mistakes of a JavaScript program.
-import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
 import * as core from "#core/index";
+import * as ovsdb from "#core/ovsdb";
 import * as deployment from "#operations/index";
 import { startTestSandbox } from "#test/harness/zones/zones";
 
@@ -18,6 +18,9 @@ const WITHOUT_OPTIONS = [
   "summarizeReachability",
   "summarizeReachabilityChanges",
 ];
+
+/** The functions of the client that only convert or compare data, and take no options. */
+const CODECS = ["datumEquals", "decodeDatum", "encodeDatum", "isUuid", "parseJson", "stringifyJson"];
 
 const invoke = async ([owner, name, ...values]: Call) => Reflect.get(owner, name).apply(owner, values);
 
@@ -119,7 +122,7 @@ test("a mistake in the arguments of any export throws invalid-argument and write
     [deployment, "listRoutingDomains", state],
     [deployment, "selectDomains", state, { switches: ["ts1"] }],
     [deployment, "traceTraffic", state, { source: "10.0.1.1", target: "10.0.2.1" }],
-    [OvsdbClient, "connect", { remotes: icNb, database: "OVN_IC_Northbound", timeout: 1000 }],
+    [ovsdb.OvsdbClient, "connect", { remotes: icNb, database: "OVN_IC_Northbound", timeout: 1000 }],
     [client, "select", "Transit_Switch", { where: [] }],
     [client, "replica", { Transit_Switch: {} }, { readOnly: true }],
     [replica, "transact", callback, { maxAttempts: 1 }],
@@ -127,14 +130,15 @@ test("a mistake in the arguments of any export throws invalid-argument and write
     [replica.table("Transit_Switch"), "on", { insert: callback }],
     [txn, "commit", { dryRun: true }],
   ];
-  const functions = Object.keys({ ...core, ...deployment }).filter((name) => /^[a-z]/.test(name));
+  const functions = Object.keys({ ...core, ...deployment, ...ovsdb }).filter((name) => /^[a-z]/.test(name));
   const tested = calls.flatMap(([owner, name]) => (owner === core || owner === deployment ? name : []));
-  expect([...tested, ...WITHOUT_OPTIONS].sort()).toEqual(functions.sort());
+  expect([...tested, ...WITHOUT_OPTIONS, ...CODECS, "parseSchema"].sort()).toEqual(functions.sort());
 
   const mistakes: [Call, string][] = [
     ...calls.flatMap(listMistakes),
     [write("attachRouter", { ...link, advertize: [] }), 'did you mean "advertise"?'],
     [write("detachRouter", { ...link, dryRun: true }), 'invalid link: unknown property "dryRun"'],
+    [[ovsdb, "parseSchema", {}, { checkReference: true }], 'did you mean "checkReferences"?'],
     [write("drainZone", undefined), "missing zone"],
     [[deployment, "drainZone", session, "az1", { reporter: { confirn: callback } }], '"confirm"?'],
     [write("applyManifest", { version: 1, transit_switchs: {} }), 'did you mean "transit_switches"?'],

@@ -7,6 +7,7 @@
 
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
+import { is, requireArguments } from "../support/arguments.ts";
 import { SchemaError } from "../support/errors.ts";
 import type { Atom } from "./atom.ts";
 
@@ -131,6 +132,8 @@ export interface ParseSchemaOptions {
   readonly checkReferences?: boolean;
 }
 
+const PARSE_SCHEMA_OPTIONS = is.object<ParseSchemaOptions>({ checkReferences: is.boolean });
+
 /** RFC 7047 §3.1 `<id>`. */
 const ID_PATTERN = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
 const VERSION_PATTERN = /^[0-9]+\.[0-9]+\.[0-9]+$/;
@@ -145,6 +148,7 @@ const VERSION_PATTERN = /^[0-9]+\.[0-9]+\.[0-9]+$/;
  *   schema.tables.get("Transit_Switch")?.columns.get("name")?.kind; // "scalar"
  */
 export function parseSchema(json: unknown, options: ParseSchemaOptions = {}): DatabaseSchema {
+  requireArguments([options], { options: PARSE_SCHEMA_OPTIONS });
   if (!isObject(json)) throw new SchemaError("a database schema must be a JSON object");
   const { name, version = "0.0.0" } = json;
   if (typeof name !== "string" || !ID_PATTERN.test(name))

@@ -55,6 +55,7 @@ export interface TransactionHost extends PendingRowHost {
 }
 
 const ROW = { table: is.name, uuid: is.name };
+const CELL = { ...ROW, column: is.name };
 const COLUMNS = is.required(is.data);
 const INSERT_OPTIONS = is.object<{ readonly uuid?: string }>({ uuid: is.string });
 
@@ -172,6 +173,7 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
     value: Integer,
   ): void;
   mutate(table: TableName<S>, uuid: Uuid, column: string, mutator: Mutator, value: unknown): void {
+    if (arguments.length > 5) requireArguments(arguments, { ...CELL, mutator: is.name, value: is.json });
     mutate(this.#getPendingRow(table, uuid).write(column), mutator, value);
   }
 
@@ -188,6 +190,7 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
     key: MapKey<S, T, C>,
     value: MapValue<S, T, C>,
   ): void {
+    if (arguments.length > 5) requireArguments(arguments, { ...CELL, key: is.json, value: is.json });
     setKey(this.#getPendingRow(table, uuid).write(column), key, value);
   }
 
@@ -203,6 +206,7 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
     column: C,
     key: MapKey<S, T, C>,
   ): void {
+    if (arguments.length > 4) requireArguments(arguments, { ...CELL, key: is.json });
     removeKeys(this.#getPendingRow(table, uuid).write(column), [key]);
   }
 
@@ -318,11 +322,7 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
     column: ColumnName<S, T>,
     options: { readonly force?: boolean } = {},
   ): void {
-    requireArguments(arguments, {
-      ...ROW,
-      column: is.name,
-      options: is.object<typeof options>({ force: is.boolean }),
-    });
+    requireArguments(arguments, { ...CELL, options: is.object<typeof options>({ force: is.boolean }) });
     this.#checkOpen();
     if (!this.#host.table(table).columns.has(column))
       throw new SchemaError(`table ${table} on the server has no column ${column}`);

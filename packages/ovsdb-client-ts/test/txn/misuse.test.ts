@@ -219,6 +219,9 @@ describe("a mistake in the arguments", () => {
     ["delete", "missing uuid", () => []],
     ["delete", "invalid uuid: expected a string", () => [{ _uuid: cage }]],
     ["delete", "too many arguments", () => [cage, { dryRun: true }]],
+    ["mutate", "too many arguments", () => [cage, "number", "+=", 1, { dryRun: true }]],
+    ["setKey", "too many arguments", () => [cage, "options", "a", "b", { dryRun: true }]],
+    ["removeKey", "too many arguments", () => [cage, "options", "a", { dryRun: true }]],
     ["increment", 'did you mean "force"?', () => [cage, "number", { forse: false }]],
     ["waitFor", 'did you mean "timeout"?', () => [[], [], "==", [], { timeot: 1 }]],
   ])("of %s throws and adds no operation: %s", (method, message, listValues) => {
