@@ -23,8 +23,10 @@ import { isWaived, selectOverride } from "./plan/waivers.ts";
 const MAX_PLAN_ATTEMPTS = 10;
 
 /** A change that is not applied because it failed validation or differs from the expected plan. */
-class RefusalError extends ProblemError {
+export class RefusalError extends ProblemError {
   override readonly name = "RefusalError";
+  /** The message without the first error, for a caller that has already listed the errors of the plan. */
+  summary = this.message;
 }
 
 /** Plans, commits and verifies one kind of change. `applyChange` has the driver for changes to rows. */
@@ -295,8 +297,11 @@ function requireAcceptablePlan(
   const [code, otherCode] = new Set(errors.map(({ errorCode }) => errorCode ?? "refused"));
   if (code === undefined) return;
   const first = `${errors.length === 1 ? ":" : ", the first of which is:"} ${errors[0]?.text}`;
-  throw new RefusalError(`refused because of ${formatCountedNoun(errors.length, "error")}${first}`, {
+  const summary = `refused because of ${formatCountedNoun(errors.length, "error")}`;
+  const refusal = new RefusalError(summary + first, {
     code: otherCode === undefined ? code : "refused",
     hints,
   });
+  refusal.summary = summary;
+  throw refusal;
 }

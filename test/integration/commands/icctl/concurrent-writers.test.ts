@@ -21,7 +21,8 @@ async function openTwoZones() {
   }
   await zones.settled();
   const remotes = { icNb: env["OVN_IC_NB_DB"] ?? "", icSb: env["OVN_IC_SB_DB"] ?? "" };
-  const session = await library.openSession({ ...remotes, zones: Object.fromEntries(azs) });
+  const databases = Object.fromEntries([...azs].map(([name, { nb, sb }]) => [name, { nb, sb }]));
+  const session = await library.openSession({ ...remotes, zones: databases });
   onTestFinished(() => session.close());
   return { ...zones, remotes, session };
 }

@@ -5,6 +5,7 @@ import { CommandError, writeEscaped } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { EXIT_STATUS, print, printError, printJson } from "#commands/shared/output";
 import { ProblemError } from "#core/util/problem";
+import { RefusalError } from "#operations/pipeline/execute-change";
 import type { ChangeOptions, ChangeResult, ChangeSession, Verification } from "#operations/pipeline/index";
 import { ChangeError } from "#operations/pipeline/index";
 import { checkOverwrite, writeFileAtomically } from "../files.ts";
@@ -126,9 +127,10 @@ function createOutdatedPlanError(file: string | undefined): ProblemError {
 }
 
 /** Returns an error that also states which databases were modified. */
-function describeFailure({ message, hints }: ProblemError, result: ChangeResult): CommandError {
+function describeFailure({ message, hints, cause }: ProblemError, result: ChangeResult): CommandError {
+  const text = cause instanceof RefusalError ? cause.summary : message;
   const isStarted = result.steps.some(({ written }) => written !== false);
-  return new CommandError(`${message}\n${formatWrittenDatabases(result)}`, {
+  return new CommandError(`${text}\n${formatWrittenDatabases(result)}`, {
     hints: isStarted ? [...hints, "run the command again to apply the remaining changes"] : hints,
   });
 }
