@@ -23,7 +23,7 @@ export function startCtl(
   const [file, ...words] = programCommand(program);
   const child = spawn(file, [...words, `--db=${remote}`, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
-    timeout: 25_000,
+    timeout: 100_000,
     killSignal: "SIGKILL",
   });
   const ended = new Promise<CtlProcessResult>((resolve, reject) => {

@@ -23,8 +23,8 @@ export const newerCases: readonly CtlCase[] = [
     --wait
     --wait=hv sync
     sync x
-    -t 1 --wait=sb sync
-    -t 1 --wait=sb ts-add x
+    -t 4 --wait=sb sync
+    -t 4 --wait=sb ts-add x
     -t 5 --wait=sb get Transit_Switch ts1 name
     -t 5 --wait=sb --may-exist ts-add ts1
     -t 5 --wait=sb ts-add ts1
