@@ -46,6 +46,8 @@ const TOO_SLOW = [
   "test/unit/analysis/reachability/gateway-moves.test.ts",
   "test/unit/analysis/reachability/meshes.test.ts",
   "test/unit/analysis/reachability/traffic-classes.test.ts",
+  "test/unit/analysis/repeated-rows.test.ts",
+  "test/unit/deployment/scope/interconnection.test.ts",
   "test/unit/deployment/scope/select-domains.test.ts",
 ];
 

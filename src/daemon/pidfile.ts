@@ -151,7 +151,6 @@ function tryIgnoringErrno(expected: string, act: () => void): boolean {
   }
 }
 
-/** Returns whether `path` and `descriptor` refer to the same file. */
 function isSameFile(descriptor: number, path: string): boolean {
   const there = lstatSync(path, { throwIfNoEntry: false });
   const open = fstatSync(descriptor);

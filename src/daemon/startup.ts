@@ -71,7 +71,6 @@ function listRunDirectoryHints(directory: string): string[] {
   }
 }
 
-/** Creates the `exit` command. */
 export function createExitCommand(exit: () => void): UnixctlCommand {
   return {
     name: "exit",

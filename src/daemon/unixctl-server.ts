@@ -7,8 +7,9 @@
  */
 import { existsSync, lstatSync, unlinkSync } from "node:fs";
 import type { Server, Socket } from "node:net";
-import { connect, createServer } from "node:net";
+import { createServer } from "node:net";
 import { dirname } from "node:path";
+import { canConnect } from "#core/util/unix-socket";
 import { JsonStreamParser } from "./json-stream-parser.ts";
 import { strerror } from "./unixctl-client.ts";
 
@@ -268,14 +269,4 @@ async function removeStaleSocket(path: string): Promise<boolean> {
   // Another process may have replaced the socket in the meantime.
   if (lstatSync(path, { throwIfNoEntry: false })?.ino === before.ino) unlinkSync(path);
   return true;
-}
-
-function canConnect(path: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ path }, () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once("error", () => resolve(false));
-  });
 }

@@ -37,10 +37,7 @@ export interface DomainRows {
 export function getDomainRows(deployment: DeploymentState, domains: readonly RoutingDomain[]): DomainRows {
   const [first, ...others] = new Set(domains);
   if (first === undefined || others.length > 0) return collectRows(deployment, [...new Set(domains)]);
-  const cache = getCache(deployment);
-  const rows = cache.get(first) ?? collectRows(deployment, [first]);
-  cache.set(first, rows);
-  return rows;
+  return getOrCreate(getCache(deployment), first, () => collectRows(deployment, [first]));
 }
 
 const getCache = memoizeByIdentity((_: DeploymentState) => new Map<RoutingDomain, DomainRows>());

@@ -127,6 +127,18 @@ export function hasMac({ view, port }: ZoneSwitchPort, mac: string): boolean {
   return listPortAddresses(port).includes(mac) || hostKey(findPeerRouterPort(view, port)?.mac ?? "") === mac;
 }
 
+/** Checks whether an address that no port has can be a NAT address or a VIP of a peer's router on a switch. */
+export function mayBePeerAddress(
+  deployment: DeploymentState,
+  view: ZoneView,
+  ls: LogicalSwitch,
+  address: Address,
+): boolean {
+  return (
+    !isLinkLocalNexthop(address) && listLinkPorts(view, ls).some((port) => isPeerRouterPort(deployment, port))
+  );
+}
+
 /** IC-SB has all addresses of a peer's router, except for NAT addresses and VIPs, which are rarely next hops. */
 function isPeerRouterPort(deployment: DeploymentState, { name }: LogicalSwitchPort): boolean {
   const binding = deployment.ic.icSbIndexes.portByName.get(name);

@@ -19,7 +19,7 @@ export function resolveRouterName(routers: Iterable<LogicalRouter>, name: string
       code: "invalid-argument",
       hints: [`use one of ${names.join(", ")}`],
     });
-  return names[0] ?? name;
+  return names[0] || name;
 }
 
 /** Adds the Neutron name, in parentheses, after each router or port name in a text. */

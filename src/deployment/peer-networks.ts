@@ -10,7 +10,7 @@ import {
   memoizePerPass,
   networkKey,
 } from "#core/model/index";
-import { listPolicyNexthops, resolveRouteNexthop, selectOutputPort } from "#core/model/next-hops";
+import { listPolicyHops, resolveRouteNexthop, selectOutputPort } from "#core/model/next-hops";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
@@ -84,17 +84,12 @@ export const listStaticTransitRoutes = memoizePerPass((view: ZoneView, router: L
 );
 
 /** Lists the reroute policies that match only a destination, as routes. Kube-OVN uses them instead of static routes. */
-function listPolicyRoutes({ nb }: ZoneView, { policies }: LogicalRouter) {
+function listPolicyRoutes(view: ZoneView, { policies }: LogicalRouter) {
   return policies.flatMap((uuid) => {
-    const row = nb.Logical_Router_Policy.get(uuid);
+    const row = view.nb.Logical_Router_Policy.get(uuid);
     const prefix = row && findPolicyDestination(row);
     if (row?.action !== "reroute" || prefix === undefined) return [];
-    return listPolicyNexthops(row).map((nexthop) => ({
-      ip_prefix: prefix,
-      nexthop,
-      output_port: null,
-      policy: null,
-    }));
+    return listPolicyHops(view, row).map((hop) => ({ ...hop, ip_prefix: prefix, policy: null }));
   });
 }
 

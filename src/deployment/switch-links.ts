@@ -76,6 +76,11 @@ export function findOriginalPort(
     : { view: owner, port: own };
 }
 
+/** Checks whether a port is a VM's, and was not created from a Transit_Switch_Port. */
+export function isUndeclaredVmPort(port: LogicalSwitchPort): boolean {
+  return port.type === "" && !TRANSIT_SWITCH_PORT_OPTION.has(port);
+}
+
 /**
  * Finds a VM port that has an address and that another zone has added to its copy of a linked transit switch. The
  * controllers do not register such a port in IC-SB, so only its own zone can reach it.
@@ -92,10 +97,7 @@ export function findUnregisteredVmPort(
     for (const { name: zone, view: other } of deployment.loadedZones.values()) {
       if (other === linked.view) continue;
       const port = findPortsByAddressKey(other, formatAddress(address)).find(
-        (one) =>
-          one.type === "" &&
-          !TRANSIT_SWITCH_PORT_OPTION.has(one) &&
-          TRANSIT_SWITCH_KEY.get(findPortSwitch(other, one)) === transit,
+        (one) => isUndeclaredVmPort(one) && TRANSIT_SWITCH_KEY.get(findPortSwitch(other, one)) === transit,
       );
       if (port !== undefined) return { zone, transit, port };
     }

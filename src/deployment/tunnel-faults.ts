@@ -69,6 +69,8 @@ function listCauses(problem: TunnelProblem, zones: readonly string[]): FaultId[]
   switch (problem.reason) {
     case "chassis-missing":
       return [createMissingGatewayId(problem.missing), ...lags];
+    case "address-unusable":
+      return [createMissingGatewayId(problem.chassis), ...lags];
     case "ends-differ":
       return lags;
     case "no-common-type":
@@ -91,8 +93,8 @@ function selectFaultyEnd(
   const named = reason === "chassis-missing" ? problem.missing : problem.chassis;
   // Transport zones are not copied between zones, so only the chassis that has them can find a difference.
   const isOneSided = reason === "no-common-transport-zone" && from.zone.name !== to.zone.name;
-  if (isOneSided || reason === "not-gateway" || reason === "chassis-missing" || reason === "ipsec-mismatch")
-    return named === from.chassis.name ? from : to;
+  const isNamed = ["not-gateway", "chassis-missing", "ipsec-mismatch", "address-unusable"].includes(reason);
+  if (isOneSided || isNamed) return named === from.chassis.name ? from : to;
   const rank = ({ chassis }: ChassisEnd) => {
     const settings = getTunnelSettings(view, chassis);
     return (

@@ -8,7 +8,7 @@
 import { isIcGateway } from "#core/model/chassis";
 import type { ZoneView } from "#core/model/index";
 import { addressKey, isLocalChassis, joinKey, memoizePerPass } from "#core/model/index";
-import { parseAddress } from "#core/net/prefix";
+import { isLoopback, isUnicast, parseAddress } from "#core/net/prefix";
 import type { Gateway } from "#core/schema/ic-sb";
 import { DEFAULT_ENCAP_OPTION, DESTINATION_PORT_OPTION } from "#core/schema/keys/index";
 import type { Chassis, Encap, PortBinding } from "#core/schema/sb";
@@ -83,6 +83,7 @@ export type TunnelProblem = {
         | "ipsec-mismatch";
     }
   | { readonly reason: "chassis-missing"; readonly zone: string; readonly missing: string }
+  | { readonly reason: "address-unusable"; readonly address: string }
   | { readonly reason: "port-mismatch"; readonly port: number; readonly peerPort: number }
   | { readonly reason: "key-too-large"; readonly datapathKey: number }
 );
@@ -151,6 +152,10 @@ const findTunnel = memoizePerPass((view: ZoneView, from: Chassis, to: Chassis): 
   );
   if (type === null) return unusable({ reason: "no-common-type", ...ends });
   if (!sharesTransportZone(from, to)) return unusable({ reason: "no-common-transport-zone", ...ends });
+  const [own, other] = [findUnusableAddress(near, far), findUnusableAddress(far, near)];
+  if (own !== undefined) return unusable({ reason: "address-unusable", ...ends, address: own });
+  if (other !== undefined)
+    return unusable({ reason: "address-unusable", chassis: to.name, peer: from.name, address: other });
   const ipsec = usesIpsec(view);
   const pairs = pairEncaps(type, near, far);
   const [first, ...others] = pairs
@@ -187,6 +192,8 @@ export function describeTunnelProblem(problem: TunnelProblem): string {
       return `${both} have no transport zone in common`;
     case "no-common-family":
       return `the tunnel addresses of ${both} have no address family in common`;
+    case "address-unusable":
+      return `other hosts cannot reach tunnel address ${problem.address} of chassis ${chassis}`;
     case "port-mismatch":
       return `${both} use different tunnel destination ports (${problem.port} and ${problem.peerPort})`;
     case "ends-differ":
@@ -206,6 +213,16 @@ export function describeTunnelProblem(problem: TunnelProblem): string {
  */
 export function selectEncapType(a: readonly string[], b: readonly string[]): string | null {
   return ENCAP_TYPES.find(({ type }) => a.includes(type) && b.includes(type))?.type ?? null;
+}
+
+/**
+ * Checks whether an address can be the end of tunnels. A loopback address works only in a lab on one host, where no
+ * peer has an ordinary address.
+ */
+export function isUsableTunnelAddress(ip: string, peers: readonly Pick<Encap, "ip">[]): boolean {
+  const address = parseAddress(ip);
+  if (address === null || !isLoopback(address)) return address !== null && isUnicast(address);
+  return !peers.flatMap((peer) => parseAddress(peer.ip) ?? []).some(isUnicast);
 }
 
 /**
@@ -267,6 +284,10 @@ function getEncapType(name: string) {
 
 function unusable(problem: TunnelProblem): TunnelResult {
   return { state: "unusable", problem };
+}
+
+function findUnusableAddress(own: readonly Encap[], peers: readonly Encap[]): string | undefined {
+  return own.some(({ ip }) => isUsableTunnelAddress(ip, peers)) ? undefined : own[0]?.ip;
 }
 
 function findTunnelByNames(zone: string, view: ZoneView, chassis: string, peer: string): TunnelResult {

@@ -1,11 +1,6 @@
 import { loadLibc } from "./bun-ffi.ts";
 import type { Syscalls } from "./system-calls.ts";
-
-const F_TLOCK = 2;
-const AF_UNIX = 1;
-const SOCK_DGRAM = 2;
-const MSG_DONTWAIT = 0x40;
-const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
+import { AF_UNIX, F_TLOCK, MSG_DONTWAIT, SO_SNDTIMEO, SOCK_DGRAM, SOL_SOCKET } from "./system-calls.ts";
 
 /** Loads the system calls through Bun's FFI, or returns null if that fails. */
 export async function loadBunSyscalls(

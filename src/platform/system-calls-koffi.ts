@@ -5,6 +5,7 @@
 import { endianness } from "node:os";
 import { IS_STANDALONE_EXECUTABLE } from "./self-exec.ts";
 import type { Syscalls } from "./system-calls.ts";
+import { AF_UNIX, F_TLOCK, MSG_DONTWAIT, SO_SNDTIMEO, SOCK_DGRAM, SOL_SOCKET } from "./system-calls.ts";
 
 /** Hint for messages about features that require koffi. */
 export const KOFFI_INSTALL_HINT = "install the koffi package alongside ovn-ic-tools (npm install koffi)";
@@ -16,17 +17,6 @@ export function loadSyscalls(): Promise<Syscalls | null> {
   loading ??= loadForRuntime();
   return loading;
 }
-
-const F_TLOCK = 2;
-const AF_UNIX = 1;
-const SOCK_DGRAM = 2;
-const MSG_DONTWAIT = 0x40;
-/**
- * These socket option constants are correct on all platforms for which koffi provides binaries. On other
- * platforms, an attempt to set the send timeout may fail. In that case, datagrams are sent without waiting
- * for the receiver.
- */
-const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
 
 async function loadForRuntime(): Promise<Syscalls | null> {
   if (IS_STANDALONE_EXECUTABLE)

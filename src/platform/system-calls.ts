@@ -11,3 +11,14 @@ export interface Syscalls {
    */
   sendDatagram(address: string, text: string, timeoutMs?: number): boolean;
 }
+
+export const F_TLOCK = 2;
+export const AF_UNIX = 1;
+export const SOCK_DGRAM = 2;
+export const MSG_DONTWAIT = 0x40;
+/**
+ * These socket option constants are correct on all platforms for which koffi provides binaries. On other
+ * platforms, an attempt to set the send timeout may fail. In that case, datagrams are sent without waiting
+ * for the receiver.
+ */
+export const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];

@@ -10,10 +10,9 @@
 import type { ChildProcess, ExecFileException } from "node:child_process";
 import { execFile, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
-import { connect } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { onAbort } from "ovsdb-client-ts/internal";
-import type { RecordedProcess } from "./directory.ts";
+import { canConnect } from "#core/util/unix-socket";
 import { recordProcess } from "./directory.ts";
 import { SandboxError } from "./error.ts";
 import { identifyProcess } from "./process-identity.ts";
@@ -103,7 +102,8 @@ export class SandboxProcess {
       child.once("error", end);
     });
     const identity = child.pid === undefined ? undefined : identifyProcess(child.pid);
-    if (identity !== undefined) this.#group.record({ name: this.name, role: this.role, ...identity });
+    if (identity !== undefined)
+      recordProcess(this.#group.dir, { name: this.name, role: this.role, ...identity });
     if (this.#group.keep) child.unref();
   }
 
@@ -195,10 +195,6 @@ export class ProcessGroup {
     if (!this.#open) throw new SandboxError("this sandbox has been stopped");
   }
 
-  record(process: RecordedProcess): void {
-    recordProcess(this.dir, process);
-  }
-
   /** Stops the clients, then the servers, and prevents further starts. */
   async stop(): Promise<void> {
     this.#open = false;
@@ -207,18 +203,6 @@ export class ProcessGroup {
       await Promise.all(some.map((process) => process.stop()));
     }
   }
-}
-
-function canConnect(path: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ path });
-    const answer = (value: boolean) => {
-      socket.destroy();
-      resolve(value);
-    };
-    socket.once("connect", () => answer(true));
-    socket.once("error", () => answer(false));
-  });
 }
 
 /**

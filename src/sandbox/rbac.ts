@@ -3,7 +3,7 @@
 import { createServer } from "node:net";
 import { join } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
-import { listPermissionRows, ZONE_ROLE } from "#core/model/rbac/index";
+import { buildRoleInsertion, ZONE_ROLE } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
 import type { RestrictedPorts, SandboxCredentials, SandboxZone } from "./directory.ts";
 import { getCredentials } from "./directory.ts";
@@ -79,16 +79,8 @@ export function formatTlsArgs({ privateKey, certificate, caCert }: SandboxCreden
  * @param globalTable IC_NB_Global or IC_SB_Global, which must already have its row
  */
 export function buildRbacOperations(schema: OvsSchema, globalTable: string, port: number): JsonObject[] {
-  const permissions = listPermissionRows(schema);
-  const references = permissions.map(({ table }) => [table, ["named-uuid", table]]);
   return [
-    ...permissions.map(({ authorization, update, ...row }) => ({
-      op: "insert",
-      table: "RBAC_Permission",
-      "uuid-name": row.table,
-      row: { ...row, authorization: ["set", [...authorization]], update: ["set", [...update]] },
-    })),
-    { op: "insert", table: "RBAC_Role", row: { name: ZONE_ROLE, permissions: ["map", references] } },
+    ...buildRoleInsertion(schema),
     {
       op: "insert",
       table: "Connection",

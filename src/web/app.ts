@@ -22,7 +22,7 @@ import {
   OVERVIEW_LOCATION,
   parseLocationHash,
 } from "./model/view-location.ts";
-import { h, icon } from "./util/dom.ts";
+import { h, icon, iconButton } from "./util/dom.ts";
 import { formatUtcDate } from "./util/format.ts";
 import { buildView } from "./views/registry.ts";
 import type { WebView } from "./views/view.ts";
@@ -38,7 +38,7 @@ export class WebApp {
   readonly #main = h("main", { id: "main" });
   readonly #footer = h("footer");
   readonly #eventLog = new EventLog();
-  readonly #saveButton = this.#createButton("save", "Save diagram as SVG", () => this.#saveDiagram());
+  readonly #saveButton = iconButton("save", "Save diagram as SVG", () => this.#saveDiagram());
   #topologyIndex: TopologyIndex | null = null;
   /** The most recent topology, as it was received. */
   #topology: Topology | null = null;
@@ -51,7 +51,7 @@ export class WebApp {
   /** @param isLive whether the page receives topology updates */
   constructor(root: HTMLElement, isLive: boolean) {
     this.#isLive = isLive;
-    const theme = this.#createButton("theme", "Toggle dark mode", () => {
+    const theme = iconButton("theme", "Toggle dark mode", () => {
       toggleTheme();
       this.#render();
     });
@@ -249,12 +249,6 @@ export class WebApp {
       ...(diagram === null ? [] : [toSection(diagram.element, () => diagram.toSvg())]),
       ...parts.flatMap((part) => (part instanceof Element ? [toSection(part)] : [])),
     ];
-  }
-
-  #createButton(name: "save" | "theme", title: string, onClick: () => void): HTMLElement {
-    const button = h("button", { type: "button", title }, icon(name, title));
-    button.addEventListener("click", onClick);
-    return button;
   }
 
   #saveDiagram(): void {

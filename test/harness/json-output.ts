@@ -36,16 +36,21 @@ export function parseJsonOutput(stdout: string): unknown {
   const output: unknown = JSON.parse(stdout);
   const command =
     typeof output === "object" && output !== null && "command" in output ? String(output.command) : "";
-  return validateOutput(command.replaceAll(" ", "-"), output);
+  return validateOutput(`${command.replaceAll(" ", "-")}.json`, output);
 }
 
 /** Parses and validates the JSON output of a subcommand that has failed without a result. */
 export function parseJsonError(stdout: string): unknown {
-  return validateOutput("error", JSON.parse(stdout));
+  return validateOutput("error.json", JSON.parse(stdout));
+}
+
+/** Validates a value against a definition, such as `doctor.json#/$defs/problem`, as `--json` would print it. */
+export function expectJsonDefinition(definition: string, value: unknown): void {
+  validateOutput(definition, JSON.parse(JSON.stringify(value)));
 }
 
 function validateOutput(schema: string, output: unknown): unknown {
-  const validate = ajv.getSchema(`${schema}.json`);
+  const validate = ajv.getSchema(schema);
   expect(validate, `a schema for ${schema}`).toBeDefined();
   validate?.(output);
   expect(validate?.errors ?? []).toEqual([]);

@@ -85,6 +85,7 @@ const CLIENT_OPTIONS = is.object<AnyOptions>({
   probeInterval: is.number,
   backoff: is.object({ min: is.required(is.number), max: is.required(is.number), jitter: is.number }),
   attemptDelay: is.number,
+  leaderDelay: is.number,
   connectTimeout: is.number,
   tls: TLS_OPTIONS,
   commands: is.record(is.strings),

@@ -5,10 +5,18 @@ import { getFaultId } from "#core/model/faults";
 import { joinKey } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/next-hops";
 import type { Address } from "#core/net/prefix";
-import { formatPrefix, isSameAddress, prefixContains } from "#core/net/prefix";
+import {
+  formatAddress,
+  formatPrefix,
+  isHostPrefix,
+  isSameAddress,
+  parsePrefix,
+  prefixContains,
+} from "#core/net/prefix";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { reportProgress } from "#core/util/progress";
+import { resolveNeighbor } from "#deployment/neighbors";
 import { describeCause } from "../reachability/descriptions.ts";
 import { EndGroup } from "../reachability/end-groups.ts";
 import { isDestinationTranslation } from "../reachability/filtered-paths.ts";
@@ -74,7 +82,7 @@ export function traceRequiredTraffic(
     (source, destination, probe, lookups) => {
       const checkEnd = (path: PacketPath, direction: "request" | "reply") =>
         direction === "request"
-          ? findOtherRouter(path, destination, serverRouters)
+          ? (findOtherRouter(path, destination, serverRouters) ?? findMissingHost(path, to, assertion))
           : findOtherRouter(path, source, clientRouters);
       const result = runProbe(from.domain.deployment, source, destination, probe, lookups, checkEnd);
       return judgeRequiredRequest(result);
@@ -113,6 +121,23 @@ function findOtherRouter(
     row: last.route?.row ?? last.row,
     text,
   };
+}
+
+/** A trace assumes a host at every address of a network, but an assertion about one address needs that host. */
+function findMissingHost(
+  { steps }: PacketPath,
+  { domain: { deployment } }: AssertedEnd,
+  { to_prefix }: Assertion,
+): Omit<PathCause, "trace"> | null {
+  const [host, hop] = [parsePrefix(to_prefix ?? ""), steps.findLast((step) => step.kind === "router")];
+  if (host === null || !isHostPrefix(host) || hop?.nexthop !== formatAddress(host)) return null;
+  const { zone, row } = steps.at(-1) ?? hop;
+  const view = deployment.loadedZones.get(zone)?.view;
+  const ls = view?.nb.Logical_Switch.get(row.uuid);
+  const state = view && ls && resolveNeighbor(deployment, view, ls, host).state;
+  const text = `no port on switch ${row.name} has address ${hop.nexthop}`;
+  if (state === "absent") return { verdict: "not-connected", cause: "no-neighbor", zone, row, text };
+  return state === "unlisted" ? { verdict: "unknown", cause: "neighbor-unknown", zone, row, text } : null;
 }
 
 function judgeRequiredRequest({ causes, works, usesPeer }: ProbeResult): AssertionOutcome {

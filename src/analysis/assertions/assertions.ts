@@ -3,7 +3,14 @@
 import type { Assertion } from "#core/model/assertions";
 import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/assertions";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { findRoutersByName, getNeutronRouterName, memoizeByIdentity, routerRef } from "#core/model/index";
+import {
+  findRoutersByName,
+  getNeutronRouterName,
+  memoizeByIdentity,
+  routerRef,
+  switchPortRef,
+} from "#core/model/index";
+import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
 import { formatAddress, isPrivate, parsePrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
@@ -13,8 +20,10 @@ import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, withMemoizationInSteps } from "#deployment/state/deployment-state";
+import { walkLinkedSwitches } from "#deployment/switch-links";
 import { findDomainRouter, getDomainState } from "../reachability/domains.ts";
 import { decodeAddress } from "../reachability/packets/encoding.ts";
+import { hasTransitPort } from "../trace/missed-routes.ts";
 import { isDefaultRouteBlock, selectAddresses } from "./asserted-networks.ts";
 import type { AssertedEnd } from "./asserted-traffic.ts";
 import { traceForbiddenTraffic, traceRequiredTraffic } from "./asserted-traffic.ts";
@@ -49,8 +58,10 @@ function* evaluateStoredAssertions(deployment: DeploymentState): Steps<Assertion
   for (const { _uuid: uuid, name, external_ids } of deployment.ic.icNb.Transit_Switch) {
     if (deployment.scope?.assertedTransits?.includes(name)) continue;
     for (const assertion of listStoredAssertions(external_ids).flatMap(({ assertions }) => assertions)) {
+      const outcome = evaluateAssertion(deployment, name, assertion);
+      const isIsolated = assertion.expect === "unreachable" && outcome.state === "satisfied";
       results.push({
-        ...evaluateAssertion(deployment, name, assertion),
+        ...((isIsolated && findMirror(deployment, assertion.to)) || outcome),
         assertion,
         transitSwitch: { database: "icNb", table: "Transit_Switch", uuid, name },
         zone: listAssertedZones(assertion).find((zone) => deployment.loadedZones.has(zone)) ?? null,
@@ -120,6 +131,29 @@ function evaluateAssertion(
   const isExact = (peers[0] === from ? assertion.from_prefix : assertion.to_prefix) !== undefined;
   const isCertain = isExact || outcomes.every(({ state }) => state === "violated");
   return isCertain && worst.state === "violated" ? worst : UNDECIDED;
+}
+
+/** Finds a mirror whose sink can be at or behind an end. Its copies need no route, and no trace shows them. */
+function findMirror(deployment: DeploymentState, end: string): AssertionOutcome | undefined {
+  const { zone } = splitEnd(end);
+  const [view, [router]] = [deployment.loadedZones.get(zone)?.view, findAssertedRouters(deployment, end)];
+  if (view === undefined || router === undefined) return undefined;
+  const getDomain = ({ _uuid: uuid }: LogicalRouter) =>
+    findRoutingDomain(deployment, { kind: "router", zone, uuid }) ?? uuid;
+  const isAtEnd = (one: LogicalRouter) =>
+    one === router || (!hasTransitPort(view, one) && getDomain(one) === getDomain(router));
+  for (const { name, type, sink } of view.nb.Mirror) {
+    const port = type === "lport" ? view.nbIndexes.switchPortByName.get(sink) : undefined;
+    const ls = port && findPortSwitch(view, port);
+    if (port === undefined || ls === undefined) continue;
+    const routers = [...walkLinkedSwitches(deployment, view, ls)]
+      .flatMap((linked) => (linked.view === view ? listSwitchPorts(view, linked.ls) : []))
+      .flatMap((one) => view.nbIndexes.routerByPort.find(findPeerRouterPort(view, one)?._uuid));
+    if (!routers.some(isAtEnd)) continue;
+    const reason = `mirror ${name} copies packets to port ${sink}`;
+    return { state: "unknown", reason, subject: { zone, row: switchPortRef(port) } };
+  }
+  return undefined;
 }
 
 function locateEnd(

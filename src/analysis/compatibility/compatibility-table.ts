@@ -4,7 +4,7 @@
  */
 
 import type { ZoneView } from "#core/model/index";
-import { IC_DATABASES, joinKey, listAttachedRouters, nbGlobalRef, switchRef } from "#core/model/index";
+import { joinKey, listAttachedRouters, nbGlobalRef, switchRef } from "#core/model/index";
 import {
   detectNorthdRelease,
   detectSchemaRelease,
@@ -21,7 +21,7 @@ import { lacksRouterId } from "#deployment/controller-release";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { removeKeyFix } from "../fixes/automatic-fixes.ts";
-import { convertSchemaFix, setOptionFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
+import { convertSchemaFixes, setOptionFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
 import type { CompatibilityContext, CompatibilityRule, Incompatibility } from "./incompatibility.ts";
 import type { ZoneRelease } from "./release-mix.ts";
 import { listLearnedSources } from "./release-mix.ts";
@@ -94,16 +94,14 @@ const checkIcSbSchema: CompatibilityRule = (zone, release, { deployment, mix, li
   // The acknowledgment of nb_ic_cfg is rejected like any other write.
   const { controller } = zone.liveness;
   const isUnresponsive = controller.state === "not-working" && controller.cause === "unresponsive";
-  // The installed schemas would remove the tables and columns of RBAC.
-  const convertible = deployment.ic.hasRbac ? [] : IC_DATABASES;
   const effect = rejectsAll
     ? "cannot publish routes, ports or gateway failovers"
     : "cannot add a transit port, and publishes no routes or gateway failovers after it has tried to";
   return {
     harm: rejected.length > 0 || (rejectsAll && isUnresponsive) ? "confirmed" : "expected",
     text: `${describeZone(zone, release)} ${effect}, because ${describeIcSchema(deployment)} has no column nb_ic_uuid`,
-    hint: `convert the IC databases to the schemas of OVN 26.03 or later, or ${RUN_OWN_CONTROLLER} in ${zone.name}`,
-    fix: convertible.map((name) => convertSchemaFix(null, name, deployment.dumps[name].remote)),
+    hint: `convert the IC databases to the schemas of OVN 26.03 or later ("Convert the schemas" in docs/upgrades.md), or ${RUN_OWN_CONTROLLER} in ${zone.name}`,
+    fix: convertSchemaFixes(null, [deployment.dumps.icNb, deployment.dumps.icSb]),
     uses: rejected.map(({ table, name }) => joinKey(table, name)),
   };
 };

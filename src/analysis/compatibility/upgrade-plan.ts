@@ -5,6 +5,7 @@ import { detectSchemaRelease, getRelease } from "#core/model/releases";
 import { compareNatural } from "#core/util/natural-order";
 import type { Problem } from "#core/util/problem";
 import { supportsOption } from "#deployment/controller-release";
+import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
 import { listIgnoredOptions, omitIgnoredOptions } from "../explain/index.ts";
@@ -33,7 +34,16 @@ export interface UpgradePlan {
   readonly blocked: readonly UpgradeStep[];
   /** The reasons why the evaluation is incomplete. */
   readonly unknown: readonly string[];
+  /** The procedures that the steps need in order to be safe. */
+  readonly precautions: readonly string[];
 }
+
+/** The first OVN release after Open vSwitch 3.2, which changed the format of the Raft log. */
+const RELEASE_WITH_OVS_3_2 = "23.09";
+
+const CLUSTER_PRECAUTION =
+  "if a cluster runs Open vSwitch 3.1 or earlier (see ovsdb-server --version), upgrade its servers as described " +
+  'under "Upgrading from version 3.1 and earlier to 3.2 and later" in ovsdb(7); ovn-ctl does not do so by itself';
 
 /**
  * Plans the upgrade of a deployment to an OVN version, such as `25.03.2`. Each zone keeps its kind of controller.
@@ -68,7 +78,17 @@ export function planUpgrade(rawDeployment: DeploymentState, target: string): Upg
     for (const retried of blocked.splice(0)) queue.push(retried.zone);
   }
   const verdict = unknown.length > 0 ? "unknown" : "safe";
-  return { target, verdict: blocked.length > 0 ? "unsafe" : verdict, steps, blocked, unknown };
+  const isUpgrade = steps.length + blocked.length > 0;
+  const precautions = isUpgrade ? listPrecautions(rawDeployment, target) : [];
+  return { target, verdict: blocked.length > 0 ? "unsafe" : verdict, steps, blocked, unknown, precautions };
+}
+
+/** A server does not report its version, and a relay does not report the service model of its source. */
+function listPrecautions({ dumps }: DeploymentState, target: string): string[] {
+  const mayHaveCluster = [dumps.icNb, dumps.icSb, ...dumps.zones.flatMap(({ nb, sb }) => [nb, sb])].some(
+    (dump) => !isDatabaseDump(dump) || dump.server?.model !== "standalone",
+  );
+  return mayHaveCluster && getRelease(target) >= RELEASE_WITH_OVS_3_2 ? [CLUSTER_PRECAUTION] : [];
 }
 
 /** Lists the IC databases (as null) and the zones that may be older than the target, in the preferred order. */

@@ -90,7 +90,9 @@ export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDi
   const { before, after, paths } = change;
   const diagnose = (state: DeploymentState) => {
     const { problems } = runChecks(state, DOCTOR_CHECKS, { withoutPaths: paths === null });
-    return problems.filter((problem) => problem.severity !== "info" || needsConfirmation(problem));
+    return problems.filter(
+      (problem) => problem.severity !== "info" || needsConfirmation(problem) || isAddressConflict(problem),
+    );
   };
   const diagnoseEarlier = memoizeByIdentity((state: DeploymentState) =>
     state === before ? diagnose(state) : findRowProblems(state),
@@ -118,7 +120,7 @@ export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDi
     ...groupByCause(after, byVerdict.get(verdict) ?? []).map((problem) => ({
       ...problem,
       text: describeWithPaths(problem),
-      hints: [...(compared.hints.get(problem.id) ?? []), ...listRepairHints(problem)],
+      hints: [...(compared.hints.get(problem.id) ?? problem.hints ?? []), ...listRepairHints(problem)],
     })),
     ...compared.others.filter((problem) => problem.severity === severity),
   ];
@@ -188,6 +190,7 @@ function createJudge(
     const isHarmful =
       problem.severity === "error" ||
       isInvalidInput(problem) ||
+      isAddressConflict(problem) ||
       check.validation === "local-harm" ||
       (check.validation === "lost-paths" && losesPaths);
     return isHarmful ? "refuse" : "warn";
@@ -209,6 +212,10 @@ function assignBrokenPaths(broken: readonly NewlyBrokenPaths[], problems: readon
 
 function isInvalidInput({ code }: DoctorProblem): boolean {
   return getCheck(code).validation === "invalid-input";
+}
+
+function isAddressConflict({ code }: DoctorProblem): boolean {
+  return getCheck(code).validation === "address-conflict";
 }
 
 function describeWithPaths({ text, paths }: DoctorProblem): string {

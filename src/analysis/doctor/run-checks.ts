@@ -2,6 +2,7 @@ import type { CronJob } from "#core/model/cron-job";
 import { IC_DATABASES, memoizeByIdentity } from "#core/model/index";
 import { is } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import { reportProgress } from "#core/util/progress";
 import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
@@ -187,16 +188,12 @@ export function* inspectInSteps(
   const skip = ({ code }: DoctorCheck, zone: string | null, reason: string, failed: boolean) => {
     if (!selected.has(code)) return;
     const key = `${zone ?? ""}\n${reason}`;
-    const known = skipped.get(key) ?? { zone, reason, failed, checks: [] };
-    skipped.set(key, known);
+    const known = getOrCreate(skipped, key, () => ({ zone, reason, failed, checks: [] }));
     if (!known.checks.includes(code)) known.checks.push(code);
   };
   const planned = new Map<ZoneState, ZoneDryRun>();
-  const getZonePlan = (zone: LoadedZone) => {
-    const known = planned.get(zone) ?? putOverdueFirst(zone.name, dryRuns.get(zone), overdue);
-    planned.set(zone, known);
-    return known;
-  };
+  const getZonePlan = (zone: LoadedZone) =>
+    getOrCreate(planned, zone, () => putOverdueFirst(zone.name, dryRuns.get(zone), overdue));
   // Skip zones that have the same name. Otherwise, each zone's checks would report the other zone's rows as
   // stale.
   const shared = new Set(
@@ -381,7 +378,6 @@ function listUnknownLosses({ zones }: DeploymentState, { unknown }: BaselineComp
   return [...new Map(gaps.map((gap) => [JSON.stringify([gap.zone, gap.transit]), gap])).values()];
 }
 
-/** Returns the check that reports a violation of an assertion. */
 function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
   return assertion.expect === "reachable" ? registry.requiredPathMissing : registry.forbiddenPathOpen;
 }

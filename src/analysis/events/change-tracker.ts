@@ -9,6 +9,7 @@
  * row.
  */
 import type { Uuid } from "ovsdb-client-ts";
+import { getOrCreate } from "#core/util/maps";
 import type { ChangedRowIds, DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView } from "#deployment/state/deployment-state";
@@ -53,9 +54,8 @@ export class ChangeTracker {
   markChanged({ database, zone }: DatabaseId, touched: ChangedRowIds): void {
     for (const [table, uuids] of touched) {
       const key = tableKey({ database, table }, zone);
-      const all = this.#dirtyRows.get(key) ?? new Set();
+      const all = getOrCreate(this.#dirtyRows, key, () => new Set<Uuid>());
       for (const uuid of uuids) all.add(uuid);
-      this.#dirtyRows.set(key, all);
     }
   }
 
@@ -79,8 +79,7 @@ export class ChangeTracker {
     const [before, now]: [Resource[], Resource[]] = [[], []];
     for (const { rows, zone, index } of findResourceTables(kind, deployment)) {
       const key = tableKey(kind, index);
-      const known = this.#resourcesByRow.get(key) ?? new Map<Uuid, readonly Resource[]>();
-      this.#resourcesByRow.set(key, known);
+      const known = getOrCreate(this.#resourcesByRow, key, () => new Map<Uuid, readonly Resource[]>());
       const everything = all ? [...known.keys(), ...[...rows].map(({ _uuid }) => _uuid)] : [];
       for (const uuid of new Set([...everything, ...this.#findChangedRows(kind, key, index, deployment)])) {
         const row = rows.get(uuid);

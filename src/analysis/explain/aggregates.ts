@@ -9,13 +9,8 @@ import {
   networkKey,
   parseAggregates,
 } from "#core/model/index";
-import {
-  compareAddresses,
-  formatPrefix,
-  formatSupernet,
-  parsePrefix,
-  prefixContains,
-} from "#core/net/prefix";
+import { formatPrefix, formatSupernet, parsePrefix, prefixContains } from "#core/net/prefix";
+import { compareNetworks } from "#core/net/prefix-ranges";
 import type { Route } from "#core/schema/ic-sb";
 import { AGGREGATE_OPTION, ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
@@ -196,6 +191,6 @@ function listSuppressedNetworks({ loadedZones }: DeploymentState, result: Advert
   );
   return [...new Set(texts.map(({ text }) => networkKey(text)))]
     .flatMap((text) => parsePrefix(text) ?? [])
-    .sort((a, b) => compareAddresses(a, b) || a.length - b.length)
+    .sort(compareNetworks)
     .map(formatPrefix);
 }

@@ -17,6 +17,7 @@ import { getDryRunView } from "#core/sync/plan/controller-view";
 import type { HeldRoute } from "#core/sync/reconcilers/index";
 import { listHeldRoutes } from "#core/sync/reconcilers/index";
 import { is, requireArguments } from "#core/util/arguments";
+import { selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { detectController } from "#deployment/controller-release";
 import type { DomainRows } from "#deployment/domain-rows";
@@ -410,19 +411,12 @@ function buildAggregatePaths(
 
 const LEARN_STATE_ORDER: readonly LearnState[] = ["learned", "unknown", "rejected", "not-reached"];
 
-/** Returns the best result for each router. */
 function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
-  const best = new Map<string, LearnResult>();
-  for (const learnResult of paths.flatMap(({ learnResults }) => learnResults)) {
-    const key = joinKey(learnResult.zone, learnResult.router ?? "");
-    const known = best.get(key);
-    if (
-      known === undefined ||
-      LEARN_STATE_ORDER.indexOf(learnResult.state) < LEARN_STATE_ORDER.indexOf(known.state)
-    )
-      best.set(key, learnResult);
-  }
-  return [...best.values()];
+  return selectDistinct(
+    paths.flatMap(({ learnResults }) => learnResults),
+    ({ zone, router }) => joinKey(zone, router ?? ""),
+    ({ state }) => LEARN_STATE_ORDER.indexOf(state),
+  );
 }
 
 type RouterState = Pick<LearnResult, "zone" | "router" | "state" | "learned">;

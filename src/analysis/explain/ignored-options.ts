@@ -10,17 +10,21 @@ import { detectController, supportsOption } from "#deployment/controller-release
 import type { DeploymentRows, LoadedZone } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 
-/** Lists the options that are set in a zone but are known to be unsupported by the zone's controller. */
-export function listIgnoredOptions(zone: LoadedZone): OptionRef[] {
-  const controller = detectController(zone);
-  if (controller.kind !== "ovn") return [];
-  const { view } = zone;
+/** @internal Lists the rows of a zone that can have interconnection options. */
+export function listOptionRows({ view }: LoadedZone) {
   const { nb } = view;
   return [
     { subject: nbGlobalRef(view), options: view.options },
     ...[...nb.Logical_Router].map((row) => ({ subject: routerRef(row), options: row.options })),
     ...[...nb.Logical_Router_Port].map((row) => ({ subject: routerPortRef(row), options: row.options })),
-  ].flatMap(({ subject, options }) =>
+  ];
+}
+
+/** Lists the options that are set in a zone but are known to be unsupported by the zone's controller. */
+export function listIgnoredOptions(zone: LoadedZone): OptionRef[] {
+  const controller = detectController(zone);
+  if (controller.kind !== "ovn") return [];
+  return listOptionRows(zone).flatMap(({ subject, options }) =>
     [...options]
       .filter(([option]) => supportsOption(controller, option, subject.table) === false)
       .map(([option, value]) => ({ ...subject, option, value })),

@@ -4,7 +4,9 @@ import type { RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByStaticRoute,
   getLearnedRouteSource,
+  groupByKeys,
   listAttachedRouters,
+  memoizePerPass,
   networkKey,
   routerRef,
   STATIC_ROUTES_BY_NETWORK,
@@ -150,6 +152,10 @@ function isAdvertisedBy(view: ZoneView, router: LogicalRouter, route: Route): bo
   );
 }
 
+const groupBySource = memoizePerPass((view: ZoneView, router: LogicalRouter, network: string) =>
+  groupByKeys(STATIC_ROUTES_BY_NETWORK.find(view, router, network), (row) => [getLearnedRouteSource(row)]),
+);
+
 function evaluateLearningAtRouter(
   zone: LoadedZone,
   router: LogicalRouter,
@@ -157,9 +163,7 @@ function evaluateLearningAtRouter(
   written: boolean,
 ): LearnResult[] {
   const { view } = zone;
-  const row = STATIC_ROUTES_BY_NETWORK.find(view, router, networkKey(route.ip_prefix)).find(
-    (one) => getLearnedRouteSource(one) === route._uuid,
-  );
+  const [row] = groupBySource(view, router, networkKey(route.ip_prefix)).get(route._uuid) ?? [];
   const learned: RowRef | null = row === undefined ? null : staticRouteRef(row);
   const isIgnored = lacksRouterId(route) && hasControllerBehavior(zone, "skips-routes-without-router-id");
   const missing = isIgnored ? "router-id-missing" : "not-learned-yet";

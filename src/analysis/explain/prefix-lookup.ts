@@ -6,6 +6,7 @@ import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import { listAdvertisablePrefixes } from "#core/sync/reconcilers/index";
+import { getOrCreate } from "#core/util/maps";
 import type { DomainRows } from "#deployment/domain-rows";
 import { selectBestRoute } from "../routing/best-route.ts";
 
@@ -68,13 +69,8 @@ const networkCache = new WeakMap<DomainRows, readonly Prefix[]>();
  * @param written the prefixes of all routes, if `domain` contains only some of the routes
  */
 export function createLazyNetworks(domain: DomainRows, written?: ReadonlySet<string>): LazyNetworks {
-  return () => {
-    const before = networkCache.get(domain);
-    if (before !== undefined) return before;
-    const found = collectNetworks(domain, written ?? listRoutePrefixes(domain));
-    networkCache.set(domain, found);
-    return found;
-  };
+  return () =>
+    getOrCreate(networkCache, domain, () => collectNetworks(domain, written ?? listRoutePrefixes(domain)));
 }
 
 /** Yields the destinations of all routes. */
@@ -87,8 +83,8 @@ export function* listRoutePrefixes(domain: DomainRows): Generator<string, void, 
 function collectNetworks(domain: DomainRows, written: Iterable<string>): Prefix[] {
   const texts = new Set(written);
   for (const { view, router } of domain.listRouters())
-    for (const text of listAdvertisablePrefixes(view, router))
-      if (!isSourcePrefix(view, router, text)) texts.add(text);
+    for (const network of new Set([...listAdvertisablePrefixes(view, router)].map(networkKey)))
+      if (!isSourcePrefix(view, router, network)) texts.add(network);
   const networks = new Set([...texts].map(networkKey));
   return [...networks].flatMap((text) => {
     const prefix = parsePrefix(text);
@@ -99,8 +95,7 @@ function collectNetworks(domain: DomainRows, written: Iterable<string>): Prefix[
 /**
  * Checks whether a router uses a prefix only in src-ip routes. In that case, the prefix is not a destination.
  */
-function isSourcePrefix(view: ZoneView, router: LogicalRouter, text: string): boolean {
-  const network = networkKey(text);
+function isSourcePrefix(view: ZoneView, router: LogicalRouter, network: string): boolean {
   return (
     STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(({ policy }) => policy === "src-ip") &&
     selectBestRoute(view, router, network).candidates.length === 0

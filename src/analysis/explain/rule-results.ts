@@ -61,7 +61,8 @@ export function buildRuleResults(
     if (rejection === null) return internRuleResult(rule, isReached ? "passed" : "not-reached");
     const state = isReached ? "rejected" : "not-reached";
     isReached = false;
-    const { decidedBy } = rejection;
+    const tag = rejection.reason === "tag" && { routeTag: route.tag ?? null };
+    const decidedBy = rejection.decidedBy && { ...rejection.decidedBy, ...tag };
     const reason = refineReason(zone, rejection);
     const fix = reason === "option-unsupported" ? null : suggestRouteFix(zone.view, rejection, route);
     const moreSpecific =

@@ -5,7 +5,7 @@ import { formatAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DomainRows } from "#deployment/domain-rows";
 import { findReceivingPort } from "#deployment/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { lookupRoutes } from "../routing/route-lookup.ts";
+import { indexChoices, lookupRoutes } from "../routing/route-lookup.ts";
 import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "../routing/transit-routes.ts";
 import type { RouterSelector } from "./learn-results.ts";
 import { matchesSelector } from "./learn-results.ts";
@@ -44,9 +44,9 @@ export function listStaticPaths(
   return routers.flatMap(({ zone, view, router }) =>
     [...listTransitRoutes(view, router, "static")].flatMap(({ route, prefix }): StaticPath[] => {
       if (!prefixContains(prefix, asked)) return [];
-      const choice = listProbeAddresses(asked)
-        .flatMap((address) => lookupRoutes(view, router, buildProbePacket(address), route.route_table))
-        .find((one) => one.route?.row.uuid === route._uuid);
+      const [choice] = listProbeAddresses(asked)
+        .map((address) => lookupRoutes(view, router, buildProbePacket(address), route.route_table))
+        .flatMap((choices) => indexChoices(choices).get(route._uuid) ?? []);
       const peer = choice && findReceivingPort(deployment, view, choice);
       if (choice?.route == null || peer === undefined) return [];
       if (prefix.length < asked.length && !owners.has(peer.zone?.name ?? "")) return [];

@@ -102,6 +102,13 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     text: "The addresses of a switch port lack the MAC of its router port.",
     fix: (zone, { name }) => [nbctlFix(zone.name, [nbCommand("lsp-set-addresses", [name, "router"])])],
   },
+  "multicast-mac": {
+    verdict: "broken",
+    subject: "by-row",
+    code: "IC0650",
+    text: "A router port has a multicast MAC address, and OVN drops the packets from such an address.",
+    fix: null,
+  },
   "port-not-bound": {
     verdict: "broken",
     subject: "by-row",
@@ -227,7 +234,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     verdict: "broken",
     subject: "interconnection",
     code: "IC0650",
-    text: "Two chassis have no encapsulation type, address family, destination port or transport zone in common, or an end of their tunnel is missing.",
+    text: "Two chassis have no encapsulation type, address family, destination port or transport zone in common, or an end of their tunnel is missing or has an unusable address.",
     fix: (zone, { table, name }) => (table === "Chassis" ? [showChassisSettingsFix(zone, name)] : []),
   },
   "vxlan-key-range": {

@@ -104,7 +104,6 @@ export function useRouterAddressesFix(zone: string, { _uuid, name }: LogicalSwit
   });
 }
 
-/** Assigns the first gateway chassis to a router port. */
 export function assignFirstGatewayFix(
   zone: string,
   router: LogicalRouter,
@@ -146,25 +145,19 @@ export function deleteRouteFix(
   });
 }
 
-/** Deletes a switch, unless its ports have changed. */
-export function deleteSwitchFix(zone: string, row: LogicalSwitch): Fix {
-  return buildNbFix(zone, nbCommand("ls-del", [row._uuid], ["--if-exists"]), (txn) => {
-    const now = txn.get("Logical_Switch", row._uuid);
+/** Deletes a switch or a router, unless its ports have changed. */
+export function deleteSwitchOrRouterFix(
+  zone: string,
+  table: "Logical_Switch" | "Logical_Router",
+  row: LogicalSwitch | LogicalRouter,
+): Fix {
+  const command = table === "Logical_Switch" ? "ls-del" : "lr-del";
+  return buildNbFix(zone, nbCommand(command, [row._uuid], ["--if-exists"]), (txn) => {
+    const now = txn.get(table, row._uuid);
     if (now === undefined) return;
     requireUnchanged(hasSameColumns(row, now, ["ports"]));
-    txn.verify("Logical_Switch", row._uuid, ["ports"]);
-    txn.delete("Logical_Switch", row._uuid);
-  });
-}
-
-/** Deletes a router, unless its ports have changed. */
-export function deleteRouterFix(zone: string, row: LogicalRouter): Fix {
-  return buildNbFix(zone, nbCommand("lr-del", [row._uuid], ["--if-exists"]), (txn) => {
-    const now = txn.get("Logical_Router", row._uuid);
-    if (now === undefined) return;
-    requireUnchanged(hasSameColumns(row, now, ["ports"]));
-    txn.verify("Logical_Router", row._uuid, ["ports"]);
-    txn.delete("Logical_Router", row._uuid);
+    txn.verify(table, row._uuid, ["ports"]);
+    txn.delete(table, row._uuid);
   });
 }
 

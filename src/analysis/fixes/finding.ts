@@ -38,11 +38,8 @@ export interface BrokenPaths {
 /** A name or value, a row, or rows in any order. A row stands for its natural key. */
 export type KeyPart = string | RowRef | readonly RowRef[];
 
-/**
- * A problem as a check reports it. The check supplies the code and the default severity, and its help page takes the
- * place of hints.
- */
-export interface Finding extends Omit<Problem, "code" | "hints"> {
+/** A problem as a check reports it, without its code. The hints are for write commands; `doctor` has help pages. */
+export interface Finding extends Omit<Problem, "code"> {
   /** Overrides the subject of the check. */
   readonly subject?: FindingSubject;
   /** Why this warning degrades the state, if the check's other warnings are advice. */

@@ -5,6 +5,7 @@
  */
 
 import { isUuid } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { DatabaseName, RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByStaticRoute,
@@ -31,6 +32,8 @@ import type { Chassis, ServiceMonitor } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { detectController, hasControllerBehavior, supportsOption } from "#deployment/controller-release";
+import type { DumpResult } from "#deployment/state/database-dump";
+import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import type { NbWrite } from "./nb-writes.ts";
 import { changeElement, formatNbctlArgv, nbCommand, setColumn, setKey } from "./nb-writes.ts";
@@ -92,10 +95,24 @@ export function chassisSettingFix(
   return { zone, argv, host: hostname || name || "the gateway", ...options };
 }
 
+/**
+ * Builds an `ovn-ctl` command that starts or restarts a daemon. If systemd manages the daemon, the new process lacks
+ * the unit's options, and the unit's stop command can end it. The names of the units differ between systems.
+ */
+export function ovnCtlFix(
+  zone: string | null,
+  host: string,
+  args: readonly string[],
+  condition?: string,
+): Fix {
+  const argv = ["/usr/share/ovn/scripts/ovn-ctl", ...args];
+  const fix = { zone, argv, host, ...(condition !== undefined && { condition }) };
+  return addCondition(fix, "the daemon has no systemd unit (with a unit, use systemctl restart)");
+}
+
 /** Builds a command that starts ovn-controller on a chassis. */
 export function startChassisFix(zone: string, { name, hostname }: Pick<Chassis, "name" | "hostname">): Fix {
-  const argv = ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"];
-  return { zone, argv, host: hostname || name, condition: "ovn-controller is stopped" };
+  return ovnCtlFix(zone, hostname || name, ["start_controller"], "ovn-controller is stopped");
 }
 
 /** Returns the name and hostname of a chassis. The hostname is empty if the zone's SB has no such chassis. */
@@ -109,10 +126,13 @@ export function showChassisSettingsFix(zone: LoadedZone, name: string): Fix {
   return { ...show, host: getChassisHost(zone, name).hostname || name };
 }
 
+/** The program that edits each database. */
+export const CTL_PROGRAMS = { nb: "ovn-nbctl", sb: "ovn-sbctl", icNb: "ovn-ic-nbctl", icSb: "ovn-ic-sbctl" };
+
 /** Builds a command that shows a row. */
 export function showRowFix(zone: string | null, row: RowRef): Fix {
   const { database, table, uuid, name } = row;
-  const program = { nb: "ovn-nbctl", sb: "ovn-sbctl", icNb: "ovn-ic-nbctl", icSb: "ovn-ic-sbctl" }[database];
+  const program = CTL_PROGRAMS[database];
   if (table === "NB_Global") return inspectionFix(zone, program, "list", table, ".");
   // `show` prints the ports, but no options.
   if ((table === "Logical_Switch" || table === "Logical_Router") && !("option" in row))
@@ -162,8 +182,7 @@ const CONTROLLER_HOST = "the ovn-ic host";
  * process. The option `--ovn-manage-ovsdb=no` prevents `ovn-ctl` from stopping the zone's databases.
  */
 export function restartNorthdFix(zone: string): Fix {
-  const argv = ["/usr/share/ovn/scripts/ovn-ctl", "--ovn-manage-ovsdb=no", "restart_northd"];
-  return { zone, argv, host: NORTHD_HOST };
+  return ovnCtlFix(zone, NORTHD_HOST, ["--ovn-manage-ovsdb=no", "restart_northd"]);
 }
 
 /** Forces a full recompute in ovn-northd. */
@@ -176,8 +195,8 @@ export function recomputeNorthdFix(zone: string): Fix {
  * project's controller and the upstream OVN daemon.
  */
 export function restartControllerFix(zone: string): Fix {
-  const argv = ["/usr/share/ovn/scripts/ovn-ctl", "restart_ic"];
-  return { zone, argv, host: CONTROLLER_HOST };
+  const condition = "IC-NB is not empty (OVN's ovn-ic would delete the zone's transit switches)";
+  return ovnCtlFix(zone, CONTROLLER_HOST, ["restart_ic"], condition);
 }
 
 /** Builds a command that shows the state of a zone's controller. It has a timeout, because the controller may be frozen. */
@@ -219,14 +238,40 @@ const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
   icSb: "ovn-ic-sb.ovsschema",
 };
 
-/** Converts a database to the installed schema. `remote` is null if it is unknown. */
-export function convertSchemaFix(zone: string | null, database: DatabaseName, remote: string | null): Fix {
-  return {
-    zone,
-    argv: ["ovsdb-client", "convert", remote ?? "REMOTE", `/usr/share/ovn/${SCHEMA_FILES[database]}`],
-    ...(remote === null && { placeholders: ["REMOTE"] }),
-    condition: "a newer OVN release is installed on this host",
-  };
+/** Checks whether a stock schema could remove RBAC from a database. The stock SB schema has its own RBAC tables. */
+export function needsRbacSchema(dump: DumpResult): boolean {
+  if (dump.database === "nb" || dump.database === "sb") return false;
+  return !isDatabaseDump(dump) || parseConstantSchema(dump.schema).tables.has("RBAC_Role");
+}
+
+/** Builds an `ovsdb-client convert` command. That program does not read the TLS settings of the config file. */
+export function buildConversionCommand(remote: string, file: string): Pick<Fix, "argv" | "placeholders"> {
+  const tls = remote.startsWith("ssl:") ? ["-p", "KEY", "-c", "CERTIFICATE", "-C", "CA"] : [];
+  const argv = ["ovsdb-client", ...tls, "convert", remote, file];
+  const placeholders = argv.filter((word) => /^[A-Z_]+$/.test(word));
+  return { argv, ...(placeholders.length > 0 && { placeholders }) };
+}
+
+/** Converts databases to the installed schemas, and keeps RBAC. `zone` is null for the IC databases. */
+export function convertSchemaFixes(zone: string | null, dumps: readonly DumpResult[]): Fix[] {
+  const conversions = dumps.map((dump): Fix => {
+    const stock = `/usr/share/ovn/${SCHEMA_FILES[dump.database]}`;
+    const file = needsRbacSchema(dump) ? "RBAC_SCHEMA_FILE" : stock;
+    const condition = "a newer OVN release is installed on this host";
+    const fix = { zone, ...buildConversionCommand(dump.remote ?? "REMOTE", file), condition };
+    return file === stock
+      ? fix
+      : addCondition(fix, `${file} is the output of ovn-icctl rbac schema ${stock}`);
+  });
+  // The role has no permissions for the new tables yet.
+  return dumps.some(needsRbacSchema) ? [...conversions, enableRbacFix()] : conversions;
+}
+
+/** Builds the command that repairs the RBAC configuration and sets missing owners. */
+export function enableRbacFix(): Fix {
+  const options = ["--ic-nb-listen=NB_LISTENER", "--ic-sb-listen=SB_LISTENER", "--schema-dir=DIR"];
+  const placeholders = ["NB_LISTENER", "SB_LISTENER", "DIR"];
+  return { zone: null, argv: suggestArgv("rbac", "enable", ...options), placeholders };
 }
 
 /** Resumes route advertisement in a drained zone. */
@@ -282,17 +327,12 @@ function isPlainName(name: string): boolean {
  * Builds the command that removes a static route from its router. Returns an empty list if several routers
  * share the route.
  */
-export function removeRouteFixes(
-  zone: string,
-  view: ZoneView,
-  uuid: string,
-  options: Pick<Fix, "condition"> = {},
-): Fix[] {
+export function removeRouteFixes(zone: string, view: ZoneView, uuid: string): Fix[] {
   const [router, ...others] = findRoutersByStaticRoute(view, { _uuid: uuid });
   if (router === undefined || others.length > 0) return [];
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   const write = changeElement("remove", "Logical_Router", record, "static_routes", uuid);
-  return [{ ...nbctlFix(zone, [write]), ...options }];
+  return [nbctlFix(zone, [write])];
 }
 
 /**

@@ -20,12 +20,14 @@ import { listImpliedSwitchNames } from "#deployment/port-naming";
 
 /**
  * Returns the gateway ports that are connected to neither a switch nor a peer. Deleting a transit switch or its
- * switch port leaves such a port behind.
+ * switch port leaves such a port behind, and so does changing the switch port's type.
  */
 export function listDisconnectedGatewayPorts({ nb, nbIndexes }: ZoneView): LogicalRouterPort[] {
+  // The controller makes a port remote if its declared chassis is not local. Other checks report that.
+  const isConnected = ({ name }: LogicalRouterPort) =>
+    nbIndexes.switchPortByRouterPort.find(name).some(({ type }) => type === "router" || type === "remote");
   return [...nb.Logical_Router_Port].filter(
-    (port) =>
-      hasGatewayChassis(port) && port.peer === null && !nbIndexes.switchPortByRouterPort.has(port.name),
+    (port) => hasGatewayChassis(port) && port.peer === null && !isConnected(port),
   );
 }
 

@@ -3,7 +3,6 @@
 import type { DatabaseName } from "#core/model/index";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
-import type { Problem } from "#core/util/problem";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import type { Finding } from "./finding.ts";
 
@@ -28,7 +27,7 @@ export interface SimulatedChange {
 }
 
 /** A finding about a change. An error refuses the change, and a warning is listed in its plan. */
-export interface ChangeFinding extends Omit<Finding, "fix">, Pick<Problem, "hints"> {
+export interface ChangeFinding extends Omit<Finding, "fix"> {
   readonly severity: "error" | "warning";
 }
 

@@ -1,7 +1,7 @@
 /** The results of `status`, `doctor` and `gateway list` for a part of a deployment, in a form that can be merged. */
 
 import { joinKey } from "#core/model/index";
-import { groupByKeys } from "#core/util/group-by";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { findRoutingDomain } from "#deployment/routing-domains";
@@ -141,17 +141,8 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
   const merge = <T>(
     select: (part: HealthSummary) => readonly T[],
     getKey: (item: T) => string,
-    getRank: (item: T) => number = () => 0,
-  ): T[] => {
-    const worst = new Map<string, T>();
-    for (const part of parts)
-      for (const item of select(part)) {
-        const key = getKey(item);
-        const known = worst.get(key);
-        if (known === undefined || getRank(item) < getRank(known)) worst.set(key, item);
-      }
-    return [...worst.values()];
-  };
+    getRank?: (item: T) => number,
+  ): T[] => selectDistinct(parts.flatMap(select), getKey, getRank);
   const byState = ({ state }: Pick<ZoneStatus, "state">) => HEALTH_STATES.indexOf(state);
   const bySeverity = ({ severity }: DoctorProblem) => -SEVERITIES.indexOf(severity);
   const getId = ({ id }: DoctorProblem) => id;

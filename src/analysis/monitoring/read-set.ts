@@ -1,6 +1,7 @@
 /** Records the lookups of a computation, to determine later whether a changed row can affect its result. */
 import type { AnyRow, Index, IndexKey, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import type { RowSource } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentRows } from "#deployment/state/deployment-state";
 
@@ -46,15 +47,13 @@ export class ReadSet {
 
   #trackDatabase<S extends OvsSchema>(database: DatabaseId, source: RowSource<S>): RowSource<S> {
     const tables = new Map<string, ReplicaTable>();
-    const table = (name: string) => {
-      const known = tables.get(name);
-      if (known !== undefined) return known;
-      const reads = { isScanned: false, lookups: new Map() };
-      const tracked = trackTable((source as RowSource<OvsSchema>).table(name), reads);
-      this.#tables.set(getTableKey(database, name), reads);
-      tables.set(name, tracked);
-      return tracked;
-    };
+    const table = (name: string) =>
+      getOrCreate(tables, name, () => {
+        const reads = { isScanned: false, lookups: new Map() };
+        const tracked = trackTable((source as RowSource<OvsSchema>).table(name), reads);
+        this.#tables.set(getTableKey(database, name), reads);
+        return tracked;
+      });
     // The cast is safe because each tracked table returns the rows of `source`.
     return { serverSchema: source.serverSchema, table } as RowSource<S>;
   }
@@ -79,11 +78,8 @@ function trackTable(table: ReplicaTable, reads: TableReads): ReplicaTable {
     reads.isScanned = true;
     return result;
   };
-  const record = (name: string, getKeys: KeyFunction, key: unknown) => {
-    const known = reads.lookups.get(name);
-    if (known === undefined) reads.lookups.set(name, { getKeys, keys: new Set([key]) });
-    else known.keys.add(key);
-  };
+  const record = (name: string, getKeys: KeyFunction, key: unknown) =>
+    getOrCreate(reads.lookups, name, () => ({ getKeys, keys: new Set() })).keys.add(key);
   const trackIndex = (index: Index<AnyRow>, name: string, getKeys: KeyFunction): Index<AnyRow> => {
     // The first column of an index matches a superset of the rows.
     const use = ([key]: readonly IndexKey[]) => {

@@ -18,8 +18,8 @@ export interface SharedInputs {
 }
 
 const DAY_MS = 86_400_000;
+const DATAPATH_COUNT_STEP = 32;
 
-/** Describes the shared inputs of a state. */
 export function describeSharedInputs(deployment: DeploymentState, mutes: readonly Mute[]): SharedInputs {
   const databases = [...listDatabases(deployment)];
   const readable = databases.map(({ reading }) => isDatabaseDump(reading)).join();
@@ -50,5 +50,11 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
     from !== undefined && Date.parse(from) > observedAt,
     Math.floor((Date.parse(until) - observedAt) / DAY_MS),
   ]);
-  return { mutes, readable, key: JSON.stringify([readable, servers, components, certificates, mutes]) };
+  // Each new tenant would otherwise invalidate all results.
+  const omitted = deployment.dumps.omittedDatapaths?.map((count) => Math.floor(count / DATAPATH_COUNT_STEP));
+  return {
+    mutes,
+    readable,
+    key: JSON.stringify([readable, servers, components, certificates, mutes, omitted]),
+  };
 }

@@ -43,12 +43,12 @@ export function compareWithBaseline(
 }
 
 /** A path that is unknown in both states has not changed, and one that is known to work now is not lost. */
-function mayBeLost({ effect, before, after }: ReachabilityChange): boolean {
+function mayBeLost({ effect, before, after, removedCrossings }: ReachabilityChange): boolean {
   if (effect !== "unknown") return effect === "lost";
   const works = (verdict: PathVerdict | null) => verdict === "reachable" || verdict === "peer";
-  return (
-    before !== after && !works(after) && (works(before) || before === "partly-broken" || before === "unknown")
-  );
+  // A blocked path can also have had working traffic, which then had crossings.
+  const wasUsed = works(before) || before === "partly-broken" || removedCrossings.length > 0;
+  return before !== after && !works(after) && (wasUsed || before === "unknown");
 }
 
 /** A zone that is a peer now must be a peer in both states, or else its networks could not be matched. */

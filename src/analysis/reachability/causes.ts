@@ -1,11 +1,12 @@
 /** Decides whether an obstacle stops traffic by intent or because of a fault. */
 
 import { createFaultId, createLagId } from "#core/model/faults";
+import { listRouterPorts } from "#core/model/gateway-ports";
 import { isLearnedRoute, listOwnStaticRoutes, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { describeRejection } from "#core/sync/reconcilers/index";
-import { findPortByAddress, listPeerNetworks } from "#deployment/peer-networks";
+import { listPeerNetworks } from "#deployment/peer-networks";
 import type { RoutePath } from "../explain/explain.ts";
 import type { FailedRule, RouteExplanation } from "../explain/index.ts";
 import { listFailedRules, ROUTE_REJECTIONS } from "../explain/index.ts";
@@ -18,6 +19,7 @@ import { explainMissingRoute } from "../trace/missed-routes.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { TraceResult } from "../trace/trace.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
+import { isTransitAddress } from "./domains.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import { isOnlyAdvertised } from "./networks.ts";
 import type { PathCause } from "./paths.ts";
@@ -106,8 +108,7 @@ export function assessReplyObstacle(
         }
       : assessed;
   const isCausedBySnat =
-    obstacle.explanation?.prefix === null ||
-    (assessed.verdict === "not-connected" && routesToClient(obstacle, client));
+    isOnNoNetwork(obstacle) || (assessed.verdict === "not-connected" && routesToClient(obstacle, client));
   if (!isCausedBySnat) return assessed;
   const { zone, row } = snat;
   const text = `NAT rule ${row.name} translates the source of the request, and in ${obstacle.zone}, ${obstacle.text}`;
@@ -163,8 +164,7 @@ function classifyObstacle(
     case "discard-route":
       return classifyDiscard(obstacle, target);
     case "no-route":
-      // A rule translates to an address that no zone has a network for.
-      if (isTranslated && explanation?.prefix === null) return "broken";
+      if (isTranslated && isOnNoNetwork(obstacle)) return "broken";
       if (explanation !== undefined)
         return classifyMissingRoute(obstacle.zone, row?.uuid, explanation, target);
       // The row is the router only if it has the route in another table than the one that the port uses.
@@ -178,6 +178,12 @@ function classifyObstacle(
     default:
       return FAULT_CATALOG[cause].verdict;
   }
+}
+
+/** Checks whether no zone has a network for an address. A default route counts only if it is meant to be exchanged. */
+function isOnNoNetwork({ explanation }: TraceObstacle): boolean {
+  if (!explanation?.prefix?.endsWith("/0")) return explanation?.prefix === null;
+  return getVerdict(selectClassification(listRouteRejections(explanation.paths))) === "not-connected";
 }
 
 /** The discard route of an aggregate matches only because a more specific route is missing. */
@@ -214,34 +220,34 @@ function classifyMissingRoute(
   return ignored.length > 0 && getVerdict(found) !== "broken" ? "broken" : found;
 }
 
-/** Checks whether a static route to a transit port would be the best route for a network, if it were installed. */
-function hasIgnoredCoveringRoute(
-  { deployment, domain }: DomainState,
-  { view, router }: DomainRouter,
-  text: string,
-): boolean {
+/**
+ * Checks whether a static route toward other zones would be the best route for a network, if it were installed. Its
+ * next hop must be a transit port, unless the router has none and therefore depends on its static routes.
+ */
+function hasIgnoredCoveringRoute(domain: DomainState, { view, router }: DomainRouter, text: string): boolean {
   const network = parsePrefix(text);
   if (network === null) return false;
   const [best] = lookupCoveringRoutes(view, router, network, "");
-  const bestLength = parsePrefix(best?.route?.network ?? "")?.length ?? 0;
+  const bestLength = parsePrefix(best?.route?.network ?? "")?.length ?? -1;
+  const isAttached = listRouterPorts(view, router).some((port) => isOnTransitSwitch(view, port));
   return listOwnStaticRoutes(view, router)
     .filter(({ policy, route_table: table }) => policy !== "src-ip" && table === "")
     .filter(({ ip_prefix }) => {
       const prefix = parsePrefix(ip_prefix);
       return prefix !== null && prefix.length > bestLength && prefixContains(prefix, network);
     })
-    .some(({ nexthop }) =>
-      domain.transitSwitches.some((transit) => findPortByAddress(deployment, transit, nexthop, undefined)),
-    );
+    .some(({ nexthop }) => !isAttached || isTransitAddress(domain, nexthop));
 }
 
 function listRouteRejections(paths: readonly RoutePath[]): Classification[] {
   return paths.flatMap((path) => {
     const listRejections = ({ zone, checks }: Pick<RoutePath, "zone" | "checks">) =>
       listFailedRules(checks).map((rule) => ({ ...rule, zone, origin: path.zone }));
+    // The aggregate has its own path. A route that an earlier rule rejects does not contribute to it.
+    if (path.suppressedBy !== undefined) return [];
+    const advertising = listRejections(path).filter(({ reason }) => reason !== "aggregated");
     return (path.learnResults.length === 0 ? [[]] : path.learnResults.map(listRejections))
-      .map((learning) => [...listRejections(path), ...learning])
-      .filter((rules) => !rules.some(({ reason }) => reason === "aggregated"))
+      .map((learning) => [...advertising, ...learning])
       .map(
         (rules): Classification =>
           rules.find((rule) => getVerdict(rule) !== "broken") ?? rules[0] ?? "broken",

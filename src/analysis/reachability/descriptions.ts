@@ -5,6 +5,7 @@ import { is, requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
+import { formatNameList } from "#core/util/summarize-names";
 import type {
   CrossingEnd,
   PathCause,
@@ -17,8 +18,6 @@ import type {
 import { getCauseKey } from "./paths.ts";
 import { EFFECTS_BY_SEVERITY } from "./reachability.ts";
 import { countAllPaths, sortPathSets } from "./summary.ts";
-
-const MAX_LISTED_ITEMS = 3;
 
 /** The changes that have the same effect for the same reason. */
 export interface ReachabilityChangeSummary {
@@ -77,7 +76,7 @@ export function describeAllPaths({ sources, destinations }: PathSet): string {
   return [sources, destinations].map((end) => describeNetworks(end, (all) => all.join(", "))).join(" to ");
 }
 
-function describeNetworks(networks: readonly PathNetwork[], format = formatList): string {
+function describeNetworks(networks: readonly PathNetwork[], format = formatNameList): string {
   const { zone = "", router = null, switch: datapath = router } = networks[0] ?? {};
   const owner = datapath === null ? zone : `${zone}/${datapath}`;
   return `${owner} ${format(networks.map(({ prefix }) => prefix))}`;
@@ -107,7 +106,7 @@ function describeEffect(first: ReachabilityChange, changes: readonly Reachabilit
       const links = listDistinct(
         changes.flatMap(({ removedCrossings }) => removedCrossings.map(describeLink)),
       );
-      return `lost redundancy: traffic no longer uses ${formatList(links)}`;
+      return `lost redundancy: traffic no longer uses ${formatNameList(links)}`;
     }
   }
 }
@@ -123,9 +122,9 @@ function describeMove({ removedCrossings, addedCrossings }: ReachabilityChange):
   const [old, now] = [listEnds(removedCrossings), listEnds(addedCrossings)];
   const [removed, added] = [old.filter((end) => !now.includes(end)), now.filter((end) => !old.includes(end))];
   if (old.length === 0)
-    return `moved: traffic also uses ${formatList(listDistinct(addedCrossings.map(describeLink)))}`;
+    return `moved: traffic also uses ${formatNameList(listDistinct(addedCrossings.map(describeLink)))}`;
   if (removed.length === 0 && added.length === 0) return "moved to other ports of the same gateways";
-  return `moved from ${formatList(removed.length > 0 ? removed : old)} to ${formatList(added.length > 0 ? added : now)}`;
+  return `moved from ${formatNameList(removed.length > 0 ? removed : old)} to ${formatNameList(added.length > 0 ? added : now)}`;
 }
 
 /** Returns the same text for both directions. */
@@ -139,9 +138,4 @@ function describeEnd({ zone, port, gateway }: CrossingEnd): string {
 
 function listDistinct(texts: readonly string[]): string[] {
   return [...new Set(texts)].sort(compareNatural);
-}
-
-function formatList(items: readonly string[]): string {
-  const more = items.length - MAX_LISTED_ITEMS;
-  return `${items.slice(0, MAX_LISTED_ITEMS).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }

@@ -4,6 +4,7 @@ import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domain-rows";
 import { getDomainRows, hasTransit } from "#deployment/domain-rows";
+import { findPortByAddress } from "#deployment/peer-networks";
 import type { RoutingDomain } from "#deployment/routing-domains";
 import { listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -108,4 +109,9 @@ function identifyRouter(
   );
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router.index("name").find(router.name));
   return { zone, view, router, record, key: isKept ? router._uuid : record };
+}
+
+/** Checks whether a port on one of the domain's transit switches has an address. */
+export function isTransitAddress({ deployment, domain }: DomainState, address: string): boolean {
+  return domain.transitSwitches.some((one) => findPortByAddress(deployment, one, address, undefined));
 }

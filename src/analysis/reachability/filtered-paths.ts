@@ -33,14 +33,7 @@ export function findBlockingFilter(
   // A translated packet does not need a route to the network.
   if (path.steps.slice(0, path.steps.indexOf(step)).some(isDestinationTranslation)) return null;
   const { zone, row, route } = step;
-  const { paths } = explainMissingRoute(
-    target.domain.deployment,
-    zone,
-    row.name,
-    target.key,
-    findTenantRow(target),
-  );
-  const filter = findRouteFilter(paths.filter((offer) => isRouteToNetwork(offer, target)));
+  const filter = findNetworkFilter(zone, row.name, target);
   if (filter === null) return null;
   // A prefix filter or a drain can select another zone's copy of a default route or VIP. Tags separate tenants.
   const usesCopy =
@@ -48,6 +41,13 @@ export function findBlockingFilter(
   if (usesCopy && filter.reason !== "tag") return null;
   const text = `router ${row.name} sends the packet elsewhere with route ${route.network}; ${describeRouteRejection(filter)}`;
   return { verdict: "blocked", cause: "no-route", zone, row: filter.decidedBy ?? row, text };
+}
+
+/** Returns the filter that keeps the route to a network from a router, or null if no filter does. */
+export function findNetworkFilter(zone: string, router: string, target: LocatedNetwork) {
+  const { deployment } = target.domain;
+  const { paths } = explainMissingRoute(deployment, zone, router, target.key, findTenantRow(target));
+  return findRouteFilter(paths.filter((offer) => isRouteToNetwork(offer, target)));
 }
 
 /** Returns a row of a network's tenant, so that the explanation includes that tenant if tags define tenants. */

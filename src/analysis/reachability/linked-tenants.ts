@@ -1,7 +1,7 @@
 /** Divides a switch's tenants by tag into groups between which no router sends packets. */
 
 import { joinKey, listOwnStaticRoutes, listRouterPorts } from "#core/model/index";
-import { listPolicyNexthops, selectOutputPort } from "#core/model/next-hops";
+import { listPolicyHops, selectOutputPort } from "#core/model/next-hops";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { findPortByAddress } from "#deployment/peer-networks";
@@ -79,9 +79,8 @@ function listNexthopLinks(
   { view, router }: DomainRouter,
   port: TenantPort,
 ): TagTenant[][] {
-  const rerouted = view.nb.Logical_Router_Policy.follow(router.policies)
-    .flatMap(listPolicyNexthops)
-    .map((nexthop) => ({ nexthop, output_port: null }));
+  const policies = view.nb.Logical_Router_Policy.follow(router.policies);
+  const rerouted = policies.flatMap((policy) => listPolicyHops(view, policy));
   return [...listOwnStaticRoutes(view, router), ...rerouted]
     .filter((route) => selectOutputPort(listRouterPorts(view, router), route) === port.routerPort)
     .map(({ nexthop }) => {

@@ -3,8 +3,9 @@
  * their paths would otherwise disappear instead of breaking.
  */
 
+import { describeUnusableChassis } from "#core/model/chassis";
 import type { Fault } from "#core/model/faults";
-import { memoizeByIdentity, routerPortRef } from "#core/model/index";
+import { isLocalChassis, memoizeByIdentity, routerPortRef } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { ZoneRouter } from "#deployment/domain-rows";
 import { getDomainRows, hasTransit } from "#deployment/domain-rows";
@@ -33,23 +34,25 @@ export function listLostAttachments(deployment: DeploymentState, domain: Routing
   return [...new Map(all.map((one) => [one.networks ?? one.router, one])).values()];
 }
 
-/** @internal Returns a fault if a zone has registered a declared port whose chassis is no longer in any zone. */
-export function findLostChassisFault(
+/** @internal Returns a fault unless the chassis of a declared port is one gateway, whether or not the port is bound. */
+export function findDeclaredChassisFault(
   { ic, loadedZones }: DeploymentState,
   { name, kind, transit, zone, declaration }: ResolvedTransitPort,
 ): Fault | null {
-  if (declaration === undefined || !isLoaded(zone)) return null;
+  if (declaration === undefined) return null;
   const { chassis, _uuid: uuid } = declaration;
   // Every zone has its own copy of a transit switch port without a chassis.
   if (chassis === "" && kind === "Transit_Switch_Port") return null;
   if (ic.icSbIndexes.gatewayByName.has(chassis)) return null;
-  if ([...loadedZones.values()].some(({ view }) => view.sbIndexes.chassisByName.has(chassis))) return null;
-  const why = chassis === "" ? "no chassis is set" : `no registered zone has chassis ${chassis}`;
+  const home = [...loadedZones.values()].find(({ view }) => isLocalChassis(view, chassis));
+  // Other checks report a gateway that its zone has yet to register.
+  if (home !== undefined && describeUnusableChassis(home.view, chassis) === null) return null;
+  const why = home ? `chassis ${chassis} is not a gateway` : `no zone has a gateway named ${chassis}`;
   return {
     cause: "port-not-bound",
-    zone: zone.name,
+    zone: (home ?? zone)?.name ?? null,
     row: { database: "icNb", table: kind, uuid, name },
-    text: `port ${name} on ${transit} has lost its chassis: ${why}`,
+    text: `port ${name} on ${transit} has no gateway: ${chassis === "" ? "no chassis is set" : why}`,
   };
 }
 
@@ -77,9 +80,11 @@ function listWithoutSwitchPort(deployment: DeploymentState, zone: LoadedZone): L
 /** The controller deletes such a port of a transit router, and makes such a port of a transit switch remote. */
 function listWithoutChassis(deployment: DeploymentState, port: ResolvedTransitPort): LostAttachment[] {
   const { name, transit, zone, declaration } = port;
-  const fault = findLostChassisFault(deployment, port);
+  const fault = findDeclaredChassisFault(deployment, port);
   if (fault === null || declaration === undefined || !isLoaded(zone)) return [];
   const { view } = zone;
+  // A port on a hypervisor remains, so its paths can be traced.
+  if (view.sbIndexes.chassisByName.has(declaration.chassis)) return [];
   const peer =
     "peer" in declaration
       ? view.nbIndexes.routerPortByName.get(declaration.peer)

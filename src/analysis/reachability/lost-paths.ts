@@ -143,8 +143,13 @@ function hasNetwork(view: ZoneView, network: PathNetwork): boolean {
   return listEndRouters(view, network).some(
     (router) =>
       getEdgeNetworks(view, router).has(network.prefix) ||
-      groupServiceAddresses({ view, router }).has(network.prefix),
+      groupServiceAddresses({ view, router }).get(network.prefix)?.some(acceptsRequests),
   );
+}
+
+/** An SNAT rule only translates replies to its address. */
+function acceptsRequests({ protocol }: { readonly protocol: string | null }): boolean {
+  return protocol !== null;
 }
 
 /** Checks whether a network that its router no longer leads to has kept its VMs or its static route. */

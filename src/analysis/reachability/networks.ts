@@ -26,6 +26,7 @@ import {
   parseAddress,
   parseNetwork,
   prefixContains,
+  prefixesOverlap,
 } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
@@ -47,6 +48,7 @@ import { findIntendedPort, getEdgeNetworks } from "../trace/network-endpoints.ts
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import { AddressSpace } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
+import { listIgnoredDestinations } from "./ignored-routes.ts";
 import type { TenantState } from "./linked-tenants.ts";
 import { groupLinkedTenants } from "./linked-tenants.ts";
 import { encodeAddress } from "./packets/encoding.ts";
@@ -171,10 +173,10 @@ export function isSource({ kind, peer, prefix }: NetworkState): boolean {
 }
 
 export function describeAttachment(network: NetworkState): string {
-  const { owner, kind, key, peer } = network;
+  const { owner, kind, key, peer, fault } = network;
   if (peer !== undefined) return peer.ports.map((port) => port.logical_port).join();
-  // The ports of two services differ.
-  if (kind === "service") return key;
+  // The ports of two services differ, and so do the faults of two ignored routes.
+  if (kind === "service" || (kind === "routed" && fault !== undefined)) return key;
   const port = owner && getEdgeNetworks(owner.view, owner.router).get(key)?.port;
   const traits = owner && port ? describePort(owner.view, port) : "";
   return kind === "routed" && isOnlyAdvertised(network) ? `advertised ${traits}` : traits;
@@ -259,9 +261,14 @@ function listNetworks(
     return leadsBack ? [] : [{ domain, zone, owner: null, peer, prefix, key, kind, services: [] }];
   });
   const byPrefix = groupByKeys([...own, ...internal, ...ofPeers], ({ key }) => [key]);
+  // A NAT address is not a host behind a default route.
+  const lengths = [...new Set([...own, ...ofPeers].flatMap(({ prefix }) => prefix.length || []))];
+  for (const { prefix } of translated)
+    if (!lengths.some((length) => byPrefix.has(formatSupernet(prefix, length))))
+      space.setRole(formatPrefix(prefix), "reserved");
   // A VIP without backends is not an endpoint, and neither is its router's host route to that VIP.
   const idle = groupByKeys(services, ({ isIdle, key }) => (isIdle ? [key] : []));
-  return [...own, ...internal]
+  return [...own, ...internal, ...listIgnoredNetworks(domain, [...own, ...services])]
     .filter(({ owner, key }) => !idle.get(key)?.some((service) => service.owner === owner))
     .filter((network) => isConnected(network) || isOffered(network))
     .concat(ofPeers, listUnreadNetworks(domain))
@@ -312,6 +319,16 @@ export function listOwnNetworks(domain: DomainState, owner: DomainRouter): Netwo
     kind: kind === "connected" && isExternalPort(view, port) ? "external" : kind,
     services: [],
   }));
+}
+
+/** An ignored route that overlaps a known network is a diversion or a summary. A zone that was not read may have one. */
+function listIgnoredNetworks(domain: DomainState, known: readonly NetworkState[]): NetworkState[] {
+  if (domain.domain.unreadZones.length > 0) return [];
+  return domain.routers.flatMap((owner) =>
+    listIgnoredDestinations(domain, owner)
+      .filter((one) => !known.some(({ prefix }) => prefix.length > 0 && prefixesOverlap(prefix, one.prefix)))
+      .map((one) => ({ ...one, domain, zone: owner.zone, owner, kind: "routed", services: [] })),
+  );
 }
 
 function listLostNetworks(domain: DomainState): NetworkState[] {

@@ -26,6 +26,7 @@ import {
   isOnTransitSwitchCached,
   listHostChassis,
 } from "../trace/network-endpoints.ts";
+import { listQosMarks } from "../trace/qos-marks.ts";
 import { hasStrandedHosts } from "./stranded-hosts.ts";
 
 /** Returns a text that is equal for such ports of one router. */
@@ -80,6 +81,7 @@ function describeSwitch(view: ZoneView, ls: LogicalSwitch, port: LogicalRouterPo
       name: null,
       ports: others.map(({ name }) => name),
       acls: [...new Set(acls)].sort(),
+      qos_rules: listQosMarks(view, ls).length > 0 ? ls._uuid : null,
     },
     link && {
       ...omitIrrelevantSettings("Logical_Switch_Port", link, [ROUTER_PORT_OPTION.name]),

@@ -2,6 +2,7 @@
 
 import { joinKey } from "#core/model/index";
 import { requireArguments } from "#core/util/arguments";
+import { selectDistinct } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/routing-domains";
@@ -295,12 +296,8 @@ function getVerdict(results: readonly ProbeResult[]): PathVerdict {
 
 /** Lists the distinct causes, the most severe first. */
 function listCauses(results: readonly ProbeResult[]): PathCause[] {
-  const distinct = new Map<string, PathCause>();
-  for (const cause of results.flatMap(({ causes }) => causes)) {
-    const key = getCauseKey(cause);
-    if (!distinct.has(key)) distinct.set(key, cause);
-  }
-  return [...distinct.values()].sort(
+  const all = results.flatMap(({ causes }) => causes);
+  return selectDistinct(all, getCauseKey).sort(
     (a, b) => PATH_VERDICTS.indexOf(a.verdict) - PATH_VERDICTS.indexOf(b.verdict),
   );
 }

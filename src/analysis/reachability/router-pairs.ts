@@ -5,9 +5,9 @@ import { groupByKeys } from "#core/util/group-by";
 import { listAttachedRouters } from "#deployment/tenant-transits";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
 import { explainMissingRoute } from "../trace/missed-routes.ts";
-import { findRouteFilter, hasRouteFault } from "./causes.ts";
+import { hasRouteFault } from "./causes.ts";
 import type { EndGroup, PathRouter } from "./end-groups.ts";
-import { findTenantRow, isRouteToNetwork } from "./filtered-paths.ts";
+import { findNetworkFilter } from "./filtered-paths.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import type { ProbedPair } from "./pair-results.ts";
 import type { PathNetwork } from "./paths.ts";
@@ -89,16 +89,9 @@ function wasFiltered({ old, probes }: ComparedRequests): boolean {
 function isFiltered({ from, to }: Probe, state: number): boolean {
   const target = to.states[state];
   if (target === undefined) return false;
-  return listLearners(from.states[state]).some(({ zone, router }) => {
-    const { paths } = explainMissingRoute(
-      target.domain.deployment,
-      zone,
-      router.name,
-      target.key,
-      findTenantRow(target),
-    );
-    return findRouteFilter(paths.filter((path) => isRouteToNetwork(path, target))) !== null;
-  });
+  return listLearners(from.states[state]).some(
+    ({ zone, router }) => findNetworkFilter(zone, router.name, target) !== null,
+  );
 }
 
 /** Checks whether a request follows a less specific route, such as a hub's default route, that a fault had withdrawn. */

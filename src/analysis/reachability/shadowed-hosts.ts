@@ -37,7 +37,7 @@ export function listShadowedHosts(
   const nesting = findNestingPrefixes([...byNetwork.keys()]);
   if (nesting.size === 0) return [];
   return routers
-    .flatMap((router) => listVmAddresses(router, nesting))
+    .flatMap((router) => listRouterVms(router, nesting))
     .flatMap((vm) => {
       const shadow = space.findPrefix(vm.address);
       const shadowing = shadow === vm.network ? undefined : byNetwork.get(shadow);
@@ -63,7 +63,7 @@ function findNestingPrefixes(keys: readonly string[]): Set<string> {
   return new Set(keys.filter((key) => supernets.has(key)));
 }
 
-function listVmAddresses({ zone, view, router }: DomainRouter, networks: ReadonlySet<string>) {
+function listRouterVms({ zone, view, router }: DomainRouter, networks: ReadonlySet<string>) {
   return [...getEdgeNetworks(view, router)].flatMap(([network, { kind, prefix, port }]) => {
     const ls = kind === "connected" && networks.has(network) ? findAttachedSwitch(view, port) : undefined;
     const vms = ls === undefined ? [] : listSwitchPorts(view, ls).filter(({ type }) => type === "");

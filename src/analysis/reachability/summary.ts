@@ -3,6 +3,7 @@
 import { joinKey } from "#core/model/index";
 import { is, requireArguments } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import type { PathCause, PathGroup, PathNetwork, PathSet, PathVerdict, Reachability } from "./paths.ts";
 import { compareNetworks, countPaths, getCauseKey, PATH_VERDICTS } from "./paths.ts";
@@ -66,11 +67,8 @@ export function countAllPaths(sets: readonly PathSet[]): number {
 export function sortPathSets<T extends PathSet>(sets: readonly T[]): T[] {
   // Many sets share a list of networks.
   const lists = new Map<readonly PathNetwork[], readonly PathNetwork[]>();
-  const sortList = (list: readonly PathNetwork[]) => {
-    const sorted = lists.get(list) ?? list.toSorted(compareNetworks);
-    lists.set(list, sorted);
-    return sorted;
-  };
+  const sortList = (list: readonly PathNetwork[]) =>
+    getOrCreate(lists, list, () => list.toSorted(compareNetworks));
   return sets
     .map((set) => ({ ...set, sources: sortList(set.sources), destinations: sortList(set.destinations) }))
     .sort(comparePathSets);
@@ -85,7 +83,6 @@ function comparePathSets(a: PathSet, b: PathSet): number {
   return 0;
 }
 
-/** Returns the zones of a set. */
 function getZones(set: PathSet | undefined): [from: string, to: string] {
   return [set?.sources[0]?.zone ?? "", set?.destinations[0]?.zone ?? ""];
 }
@@ -109,10 +106,8 @@ function groupByCause(groups: readonly PathGroup[]): CausePaths[] {
   const found = new Map<string, { cause: PathCause; paths: PathSet[] }>();
   for (const { sources, destinations, causes } of groups)
     for (const cause of causes.filter(({ verdict }) => verdict === causes[0]?.verdict)) {
-      const key = getCauseKey(cause);
-      const entry = found.get(key) ?? { cause, paths: [] };
+      const entry = getOrCreate(found, getCauseKey(cause), () => ({ cause, paths: [] }));
       entry.paths.push({ sources, destinations });
-      found.set(key, entry);
     }
   return [...found.values()]
     .map(({ cause, paths }) => ({ ...cause, pathCount: countAllPaths(paths), paths }))

@@ -21,6 +21,7 @@ import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
 import { ORIGIN_OPTION, OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
+import { omitRouteCopies } from "./row-copies.ts";
 
 /** One of a router's routes to a prefix. */
 export interface CompetingRoute {
@@ -56,7 +57,7 @@ interface RankedRoute extends Omit<CompetingRoute, "best" | "tie"> {
 }
 
 /**
- * Lists a router's routes to a network and determines which of them ovn-northd selects.
+ * Lists a router's routes to a network and determines which of them ovn-northd selects. Equal routes count once.
  * @param table the route table to search; defaults to all tables
  */
 export function selectBestRoute(
@@ -71,20 +72,29 @@ export function selectBestRoute(
     ...rankStaticRoutes(view, router, network),
     ...rankDynamicRoutes(view, router, network),
   ].filter(({ routeTable }) => table === undefined || routeTable === null || routeTable === table);
-  const sharesRouteTable = (a: RankedRoute, b: RankedRoute) =>
-    a.routeTable === null || b.routeTable === null || a.routeTable === b.routeTable;
+  if (all.length === 0) return { northd, candidates: [] };
   const installed = all.filter(isInstalled);
-  const best = installed.filter(
-    (route) => !installed.some((other) => other.rank > route.rank && sharesRouteTable(other, route)),
+  const topRanks = summarizeByTable(installed, (competing) =>
+    competing.reduce((top, { rank }) => Math.max(top, rank), 0),
+  );
+  const best = new Set(installed.filter(({ rank, routeTable }) => rank === topRanks.get(routeTable)));
+  const ties = summarizeByTable([...best], (tied): CompetingRoute["tie"] =>
+    tied.length < 2 ? null : tied.every(({ supportsEcmp }) => supportsEcmp) ? "ecmp" : "unspecified",
   );
   const candidates = all.map((route): CompetingRoute => {
     const { kind, row, nexthop, port, routeTable } = route;
-    const tied = best.includes(route) ? best.filter((other) => sharesRouteTable(other, route)) : [];
-    const tie =
-      tied.length < 2 ? null : tied.every(({ supportsEcmp }) => supportsEcmp) ? "ecmp" : "unspecified";
-    return { kind, row, nexthop, port, routeTable, best: tied.length > 0, tie };
+    const tie = best.has(route) ? (ties.get(routeTable) ?? null) : null;
+    return { kind, row, nexthop, port, routeTable, best: best.has(route), tie };
   });
   return { northd, candidates };
+}
+
+/** Summarizes the routes that compete in each route table. */
+function summarizeByTable<T>(routes: readonly RankedRoute[], summarize: (competing: RankedRoute[]) => T) {
+  const listCompeting = (table: string | null) =>
+    routes.filter(({ routeTable }) => table === null || routeTable === null || routeTable === table);
+  const tables = new Set(routes.map(({ routeTable }) => routeTable));
+  return new Map([...tables].map((table) => [table, summarize(listCompeting(table))]));
 }
 
 /** Whether ovn-northd installs a flow for the route. */
@@ -114,7 +124,10 @@ const [RANK_CONNECTED, RANK_STATIC, RANK_DYNAMIC] = [6, 4, 2];
 const [RANK_OVERRIDING_STATIC, RANK_OVERRIDING_CONNECTED] = [10, 8];
 
 function rankStaticRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {
-  return findStaticRoutes(view, router, network).map((route) => {
+  const routes = STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(
+    ({ policy }) => policy !== "src-ip",
+  );
+  return omitRouteCopies(routes).map((route) => {
     const rank = getOriginRank(view, route);
     return {
       kind: isLearnedRoute(route) ? "learned" : "static",
@@ -127,14 +140,6 @@ function rankStaticRoutes(view: ZoneView, router: LogicalRouter, network: string
       supportsEcmp: !hasConnectedOrigin(view, route) || !hasBehavior(view, "no-ecmp-for-connected-origin"),
     };
   });
-}
-
-function findStaticRoutes(
-  view: ZoneView,
-  router: LogicalRouter,
-  network: string,
-): LogicalRouterStaticRoute[] {
-  return STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter((route) => route.policy !== "src-ip");
 }
 
 /** Returns the rank that ovn-northd gives to a static route. The route with the highest rank is preferred. */

@@ -12,7 +12,7 @@ import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
 import type { ForwardingChoice } from "./route-lookup.ts";
 import { lookupRoutes } from "./route-lookup.ts";
-import type { PolicyRule, RouterDecision } from "./router-decision.ts";
+import type { PolicyDecision, PolicyRule } from "./router-decision.ts";
 import {
   decideForwarding,
   evaluatePolicies,
@@ -73,8 +73,7 @@ export function findDiversions(
       const diversion = evaluateFlow(view, router, source, destination, members[0].prefix);
       if (diversion === null) continue;
       const key = `${diversion.row.uuid} ${diversion.effect}`;
-      const known = found.get(key) ?? { ...diversion, routes: new Set() };
-      found.set(key, known);
+      const known = getOrCreate(found, key, () => ({ ...diversion, routes: new Set() }));
       for (const member of members) known.routes.add(member);
     }
   }
@@ -204,8 +203,8 @@ function evaluateFlow(
 function findRelevantBlocker(
   view: ZoneView,
   router: LogicalRouter,
-  { matched, blocker }: RouterDecision,
-): RouterDecision["blocker"] {
+  { matched, blocker }: PolicyDecision,
+): PolicyDecision["blocker"] {
   if (blocker === null) return null;
   const { rule } = blocker;
   if (rule.parsed.error !== null || (rule.action === "drop" && rule !== matched)) return null;

@@ -28,7 +28,7 @@ type Tristate = boolean | null;
 
 /**
  * Evaluates an expression. One that OVN rejects is never true. It is unknown for the packets that it is meant to match,
- * so that a mistake in a rule does not count as a deliberate drop or as proof of delivery.
+ * so that a trace can name the rule.
  * @example evaluateMatch("ip4.dst == 10.0.0.0/8 && tcp", context)
  */
 export function evaluateMatch(match: string | ParsedMatch, context: MatchContext): Tristate {

@@ -20,6 +20,8 @@ export interface MatchRule {
   readonly place: number;
   /** The row that defines the rule. */
   readonly row: DecidingRow;
+  /** Set if no release of OVN installs the rule. It decides no packet, and `parsed.error` has the reason. */
+  readonly isIgnored?: boolean;
 }
 
 export interface MatchRuleOutcome<R extends MatchRule> {
@@ -28,12 +30,17 @@ export interface MatchRuleOutcome<R extends MatchRule> {
   /** The rules that may take precedence over `matched`, but cannot be fully evaluated. */
   readonly uncertain: readonly R[];
   /** The rule that blocks, or may block, the packet. */
-  readonly blocker: {
-    readonly rule: R;
-    readonly certain: boolean;
-    /** The rules that make the result uncertain. */
-    readonly undecided?: readonly R[];
-  } | null;
+  readonly blocker: BlockingRule<R> | null;
+}
+
+/** A rule that stops a packet, or may stop it. */
+export interface BlockingRule<R extends MatchRule = MatchRule> {
+  readonly rule: R;
+  readonly certain: boolean;
+  /** The rules that make the result uncertain. */
+  readonly undecided?: readonly R[];
+  /** An ignored rule that may have been meant to exempt the packet from a drop. */
+  readonly ignored?: R | undefined;
 }
 
 const DROP_ACTIONS: readonly string[] = ["drop", "reject"];
@@ -59,13 +66,16 @@ export function evaluateMatchRules<R extends MatchRule>(
 ): MatchRuleOutcome<R> {
   const uncertain: R[] = [];
   let matched: R | null = null;
+  let ignored: R | undefined;
   for (const rule of listCandidateRules(rules, context)) {
     if (matched !== null && rule.place > matched.place) break;
     // A tie between rules with the same effect has a defined result.
     if (rule.effect === matched?.effect) continue;
     const truth = evaluateMatch(rule.parsed, context);
-    if (truth === true && matched === null) matched = rule;
-    else if (truth !== false) uncertain.push(rule);
+    if (truth === false) continue;
+    if (rule.isIgnored) ignored ??= isDropRule(rule) ? undefined : rule;
+    else if (truth === true && matched === null) matched = rule;
+    else uncertain.push(rule);
   }
   // A reroute is uncertain if an allow rule may take precedence over it.
   if (matched?.action === "reroute" && uncertain.some(isAllowRule))
@@ -73,10 +83,14 @@ export function evaluateMatchRules<R extends MatchRule>(
   if (matched === null || !isDropRule(matched))
     return { matched, uncertain, blocker: findPossibleBlocker(uncertain) };
   const undecided = uncertain.filter((rule) => !isDropRule(rule));
-  return { matched, uncertain, blocker: { rule: matched, certain: undecided.length === 0, undecided } };
+  return {
+    matched,
+    uncertain,
+    blocker: { rule: matched, certain: undecided.length === 0, undecided, ignored },
+  };
 }
 
-function findPossibleBlocker<R extends MatchRule>(uncertain: readonly R[]): MatchRuleOutcome<R>["blocker"] {
+function findPossibleBlocker<R extends MatchRule>(uncertain: readonly R[]): BlockingRule<R> | null {
   const rule = uncertain.find((one) => !isAllowRule(one));
   return rule === undefined ? null : { rule, certain: false };
 }

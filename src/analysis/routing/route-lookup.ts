@@ -5,6 +5,7 @@ import {
   listDynamicRoutes,
   listRouterPorts,
   listStaticRoutes,
+  memoizeByIdentity,
   memoizePerPass,
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
@@ -20,6 +21,7 @@ import type { CompetingRoute } from "./best-route.ts";
 import { selectBestRoute } from "./best-route.ts";
 import { isKubeOvnRouter } from "./kube-ovn-policies.ts";
 import type { TracePacket } from "./packet.ts";
+import { omitRouteCopies } from "./row-copies.ts";
 
 /** The route with which a router forwards a packet. */
 export interface ChosenRoute extends Pick<CompetingRoute, "kind" | "row" | "tie"> {
@@ -52,6 +54,11 @@ export function lookupRoutes(
   const isBySource = length >= 0 && length >= getMinSourceLength(view, router, destination, table);
   return isBySource ? lookupSource(length).sort(compareChoices) : byDestination.choices;
 }
+
+/** Indexes the result of `lookupRoutes` by the UUID of the route. */
+export const indexChoices = memoizeByIdentity(
+  (choices: readonly ForwardingChoice[]) => new Map(choices.map((one) => [one.route?.row.uuid, one])),
+);
 
 /** Returns the prefix length that a src-ip route needs to take precedence over the best route to a destination. */
 export function getMinSourceLength(
@@ -202,7 +209,7 @@ function lookupSourceRoutes(
 ): ForwardingChoice[] {
   const isInTable = (name: string) =>
     name === table || (name === "" && hasBehavior(view, "source-route-in-all-tables"));
-  const usable = STATIC_ROUTES_BY_NETWORK.find(view, router, network)
+  const usable = omitRouteCopies(STATIC_ROUTES_BY_NETWORK.find(view, router, network))
     .filter((route) => route.policy === "src-ip" && isInTable(route.route_table))
     .flatMap((route) => {
       const [port, nexthop] =

@@ -2,7 +2,7 @@
 
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/index";
-import { listPolicyNexthops, selectOutputPort } from "#core/model/next-hops";
+import { listPolicyHops, listPolicyNexthops, selectUsablePort } from "#core/model/next-hops";
 import { isSameAddress, parseNexthop } from "#core/net/prefix";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { PACKET_MARK_OPTION, ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
@@ -42,25 +42,19 @@ const VARYING_FIELDS = {
 };
 
 /** The effect of a router's policies on a packet. */
-interface PolicyDecision extends Omit<MatchRuleOutcome<PolicyRule>, "uncertain"> {
+export interface PolicyDecision extends Omit<MatchRuleOutcome<PolicyRule>, "uncertain"> {
   /** The router forwards the packet to these next hops unless `blocker` applies. */
   readonly choices: readonly ForwardingChoice[];
 }
 
-/** The result of `decideForwarding`. */
-export interface RouterDecision extends PolicyDecision {
-  /** The result of the route lookup, before policies. */
-  readonly routes: readonly ForwardingChoice[];
-}
-
 /** Looks up a packet's routes in the route table of the ingress port, and then applies the policies. */
-export function decideForwarding(view: ZoneView, router: LogicalRouter, input: RouterInput): RouterDecision {
+export function decideForwarding(view: ZoneView, router: LogicalRouter, input: RouterInput): PolicyDecision {
   const routes = lookupRoutes(view, router, input.packet, getRouteTable(input.inport));
   // If a packet has no route or matches a discard route, the route lookup drops the packet, so no policy
   // applies.
   return routes.some(({ port }) => port !== null)
-    ? { routes, ...evaluatePolicies(view, router, input, routes) }
-    : { routes, choices: routes, matched: null, blocker: null };
+    ? evaluatePolicies(view, router, input, routes)
+    : { choices: routes, matched: null, blocker: null };
 }
 
 /** Returns the name of the route table for packets that enter through a port. */
@@ -159,25 +153,23 @@ export const toPolicyRule = memoizeByIdentity((policy: LogicalRouterPolicy): Pol
   const row: RowRef = { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` };
   const settings = [
     listPolicyNexthops(policy),
+    policy.output_port,
     [...policy.options],
     listUnsupportedSettings(row.table, policy),
   ];
   return { ...compileRule(match, policy.action, settings), ...policy, place: -Number(priority), row };
 });
 
-/**
- * Lists the policy next hops that are on one of the router's networks. ovn-northd ignores a policy that has
- * no such next hop.
- */
+/** Lists the policy next hops that have an output port. ovn-northd ignores a policy that has no such next hop. */
 export function resolveRerouteNexthops(
   view: ZoneView,
   router: LogicalRouter,
   policy: LogicalRouterPolicy,
 ): ForwardingChoice[] {
   const ports = listRouterPorts(view, router);
-  return listPolicyNexthops(policy).flatMap((text) => {
-    const address = parseNexthop(text);
-    const port = selectOutputPort(ports, { nexthop: text, output_port: null });
+  return listPolicyHops(view, policy).flatMap((hop) => {
+    const address = parseNexthop(hop.nexthop);
+    const port = selectUsablePort(ports, hop);
     return address === null || port === undefined ? [] : [{ port, nexthop: address, route: null }];
   });
 }

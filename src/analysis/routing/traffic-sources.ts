@@ -4,6 +4,7 @@ import { findRedirectBinding } from "#core/model/chassis";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
 import { isOnRouterLink } from "#core/model/next-hops";
+import { findPortSwitch } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -111,12 +112,10 @@ function isUplink(view: ZoneView, { name }: LogicalRouterPort): boolean {
 }
 
 /** Lists the port addresses on the switch that is connected to a router port. The order is stable. */
-function listHostAddresses({ nb, nbIndexes }: ZoneView, { name }: LogicalRouterPort): Address[] {
-  const texts = nbIndexes.switchPortByRouterPort
+function listHostAddresses(view: ZoneView, { name }: LogicalRouterPort): Address[] {
+  const texts = view.nbIndexes.switchPortByRouterPort
     .find(name)
-    .flatMap(({ _uuid }) =>
-      nb.Logical_Switch_Port.follow(nb.Logical_Switch.index("ports").get(_uuid)?.ports ?? []),
-    )
+    .flatMap((port) => view.nb.Logical_Switch_Port.follow(findPortSwitch(view, port)?.ports ?? []))
     .filter(({ type }) => type === "")
     .flatMap(({ addresses, dynamic_addresses: dynamic }) => hostKeys([...addresses, dynamic ?? ""]));
   return texts.sort().flatMap((text) => parseAddress(text) ?? []);

@@ -8,7 +8,7 @@ import type { LogicalSwitch } from "#core/schema/nb";
 import { isPortableField, measureConstant } from "./match-fields.ts";
 import type { MatchTerm, ParsedMatch } from "./match-parser.ts";
 import { listTerms, UNKNOWN_TERM } from "./match-parser.ts";
-import type { MatchRule } from "./match-rules.ts";
+import type { BlockingRule, MatchRule } from "./match-rules.ts";
 import { resolveNamedSet } from "./packet.ts";
 
 /** Returns the reason why no chassis of a zone installs a rule with a match, or null. */
@@ -18,7 +18,8 @@ export function explainUninstalledMatch(view: ZoneView, { error, sets }: ParsedM
 }
 
 /**
- * Sets `parsed.error` if a rule is not installed on its switch or router.
+ * Sets `parsed.error` if a rule is not installed on its switch or router. A rule with an unusable set is ignored. A rule
+ * with an invalid match is only uncertain, because a later release may accept the match.
  * @param ls omitted for a rule of a router
  */
 export function markUninstalled<R extends MatchRule>(view: ZoneView, rule: R, ls?: LogicalSwitch): R {
@@ -30,7 +31,10 @@ export function markUninstalled<R extends MatchRule>(view: ZoneView, rule: R, ls
   const error =
     explainUninstalledMatch(view, parsed) ??
     (absent && `port group ${absent.name.slice(1)} has no port on ${ls?.name ?? "a router"}`);
-  return error === undefined ? rule : { ...rule, parsed: { ...parsed, error } };
+  if (error === undefined) return rule;
+  const marked = { ...rule, parsed: { ...parsed, error } };
+  // The description of a drop can name the rule, so its packets must not share a class with those of other rules.
+  return parsed.error === null ? { ...marked, isIgnored: true, effect: `ignored ${rule.match}` } : marked;
 }
 
 /** Returns a copy of a rule that is unknown for the packets that it matches, because OVN may not install it. */
@@ -65,9 +69,9 @@ function isValidTerm({ field, relation }: MatchTerm): boolean {
   );
 }
 
-/** Returns a suffix for the description of an uncertain drop. It is empty if all of the rules are installed. */
-export function describeUninstalled(blocker: MatchRule, undecided: readonly MatchRule[] = []): string {
-  const rule = [blocker, ...undecided].find(({ parsed }) => parsed.error !== null);
+/** Returns a suffix for the description of a drop. It is empty if all of the rules are installed. */
+export function describeUninstalled({ rule: blocker, undecided = [], ignored }: BlockingRule): string {
+  const rule = [blocker, ...undecided].find(({ parsed }) => parsed.error !== null) ?? ignored;
   if (rule === undefined) return "";
   const subject = rule === blocker ? "this rule" : `the ${rule.action} rule (${rule.match})`;
   return `; OVN does not install ${subject}, because ${rule.parsed.error}`;

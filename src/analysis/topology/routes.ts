@@ -3,6 +3,7 @@
 import { joinKey } from "#core/model/index";
 import { findAdvertisingPort } from "#core/model/next-hops";
 import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
+import { getOrCreate } from "#core/util/maps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
 import type { LearnResult, RuleResult } from "../explain/index.ts";
@@ -64,9 +65,7 @@ function groupLearnOutcomes(
     if (port === undefined) continue;
     const [state, ruleChain] = [getRouteState(learnResult), ruleChains.intern(learnResult.checks)];
     const key = `${state} ${ruleChain}`;
-    const known = outcomes.get(key);
-    if (known === undefined) outcomes.set(key, { state, ruleChain, ports: [port] });
-    else known.ports.push(port);
+    getOrCreate(outcomes, key, () => ({ state, ruleChain, ports: [] })).ports.push(port);
   }
   return [...outcomes.values()];
 }
@@ -77,15 +76,12 @@ class RuleChainTable {
   readonly #indexes = new Map<string, number>();
 
   intern(checks: readonly RuleResult[]): number {
-    const key = JSON.stringify(checks);
-    const known = this.#indexes.get(key);
-    if (known !== undefined) return known;
-    const index = this.all.length;
-    const [first] = listFailedRules(checks);
-    const next = first === undefined ? undefined : findNextFailedRule(checks, first)?.rule;
-    this.all.push({ checks, ...(next === undefined ? {} : { next }) });
-    this.#indexes.set(key, index);
-    return index;
+    return getOrCreate(this.#indexes, JSON.stringify(checks), () => {
+      const [first] = listFailedRules(checks);
+      const next = first === undefined ? undefined : findNextFailedRule(checks, first)?.rule;
+      this.all.push({ checks, ...(next === undefined ? {} : { next }) });
+      return this.all.length - 1;
+    });
   }
 }
 

@@ -2,6 +2,7 @@ import { listOtherGateways, resolvePortGateways } from "#core/model/gateways";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayDrainRecord } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
+import { getOrCreate } from "#core/util/maps";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { resolveRegisteredPort } from "#deployment/resolved-ports";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
@@ -21,10 +22,7 @@ export function buildTransits(deployment: DeploymentState, problemIndex: Problem
     const resolved = resolveRegisteredPort(deployment, binding);
     if (getTenantSelection(deployment)?.excludesPort(resolved.zone?.name ?? null, resolved.name)) continue;
     const key = transitKey(resolved.kind === "Transit_Router_Port" ? "router" : "switch", resolved.transit);
-    const port = buildPort(resolved, binding, problemIndex);
-    const known = ports.get(key);
-    if (known === undefined) ports.set(key, [port]);
-    else known.push(port);
+    getOrCreate(ports, key, () => []).push(buildPort(resolved, binding, problemIndex));
   }
   const views = [...deployment.loadedZones.values()].map(({ view }) => view);
   const make = (kind: TransitDatapath["kind"], name: string): TransitDatapath => {

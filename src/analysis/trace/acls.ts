@@ -69,11 +69,14 @@ const listLaterTiers = memoizePerPass((_view: ZoneView, rules: readonly AclRule[
   rules.filter(({ tier }) => tier > Number(passed)),
 );
 
+export function hasStatefulAcls(view: ZoneView, ls: LogicalSwitch): boolean {
+  return listSwitchAcls(view, ls).some(({ action }) => action === "allow-related");
+}
+
 /** Whether a switch tracks connections at its VM ports. */
 export const tracksConnections = memoizePerPass(
   (view: ZoneView, ls: LogicalSwitch): boolean =>
-    listSwitchAcls(view, ls).some(({ action }) => action === "allow-related") ||
-    listLoadBalancers(view, ls).length > 0,
+    hasStatefulAcls(view, ls) || listLoadBalancers(view, ls).length > 0,
 );
 
 /**

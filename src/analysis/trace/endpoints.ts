@@ -15,6 +15,7 @@ import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
+import { listLocalNames } from "#core/util/local-names";
 import type { PeerNetwork } from "#deployment/peer-networks";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
@@ -30,7 +31,7 @@ export interface TraceEndpoint {
   /** Set if the endpoint stands for any host on a network. */
   readonly target?: NetworkTarget;
   /** Set if the address is behind a peer. */
-  readonly peer?: Pick<PeerNetwork, "zone" | "ports">;
+  readonly peer?: Pick<PeerNetwork, "zone" | "ports" | "origin">;
   /** The zone that the user has named, if it was not read. */
   readonly unreadZone?: string | undefined;
   /** Set if a VM port stands for any VM on its switch and chassis, so that its own filters do not apply. */
@@ -49,12 +50,10 @@ export interface TraceEndpoint {
  */
 export function findTraceEndpoints(deployment: DeploymentState, text: string): TraceEndpoint[] {
   const zones = [...deployment.zones.values()];
-  const named = zones.filter(({ name }) => text.startsWith(`${name}/`));
-  const found = [
-    ...named.flatMap((zone) => findEndpointsInZone(zone, text.slice(zone.name.length + 1))),
-    ...zones.flatMap((zone) => findEndpointsInZone(zone, text)),
-  ];
-  const unread = named.find((zone) => !isLoaded(zone));
+  const found = zones.flatMap((zone) =>
+    listLocalNames(zone.name, text).flatMap((name) => findEndpointsInZone(zone, name)),
+  );
+  const unread = zones.find((zone) => !isLoaded(zone) && text.startsWith(`${zone.name}/`));
   const address = parseAddress(unread === undefined ? text : text.slice(unread.name.length + 1));
   return found.length > 0 || address === null
     ? found
@@ -81,8 +80,7 @@ function findEndpointsInZone(state: ZoneState, text: string): TraceEndpoint[] {
   if (scoped !== null) {
     const vm = findVmPorts(view, formatAddress(scoped)).find(({ name }) => name === scope);
     if (vm !== undefined) return [endpoint(switchPortRef(vm), [scoped])];
-    const byUuid = view.nb.Logical_Router.get(scope);
-    const routers = byUuid === undefined ? findRoutersByName(view.nb.Logical_Router, scope) : [byUuid];
+    const routers = findRoutersByName(view.nb.Logical_Router, scope);
     return routers.map((router) => createNetworkEndpoint(zone, view, router, scoped));
   }
   const routerPort = view.nbIndexes.routerPortByName.get(text);

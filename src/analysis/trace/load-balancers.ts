@@ -1,10 +1,11 @@
 /** Matches packets against load balancer VIPs and sends them to the backends. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
-import { listLoadBalancerUuids, loadBalancerRef, memoizePerPass } from "#core/model/index";
+import { listLoadBalancerUuids, loadBalancerRef, memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/next-hops";
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
-import { formatAddress, isSameAddress, parseAddress } from "#core/net/prefix";
+import { hostKey } from "#core/net/port-addresses";
+import { formatAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
 import { DISTRIBUTED_OPTION, STATELESS_NAT_OPTION } from "#core/schema/keys/index";
 import type { LoadBalancer, LogicalRouter, LogicalSwitch } from "#core/schema/nb";
@@ -14,6 +15,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findOriginalPort } from "#deployment/switch-links";
 import type { TraceService } from "../routing/packet.ts";
 import { getIpProtocol, IP_PROTOCOLS } from "../routing/packet.ts";
+import { groupEqualRows } from "../routing/row-copies.ts";
 import { bypassTranslation, commitConnection } from "./connections.ts";
 import type { LookupContext } from "./lookups.ts";
 import { recordLookup } from "./lookups.ts";
@@ -36,6 +38,7 @@ export interface LoadBalancerEndpoint {
   readonly loadBalancer: LoadBalancer;
   /** `ADDRESS` or `ADDRESS:PORT`. */
   readonly text: string;
+  readonly port: number | null;
 }
 
 type Owner = LogicalRouter | LogicalSwitch;
@@ -47,10 +50,13 @@ export const indexLoadBalancers = memoizePerPass((view: ZoneView, owner: Owner) 
 
 const buildIndex = memoizePerPass(({ nb }: ZoneView, uuids: string) => {
   const all = nb.Load_Balancer.follow(uuids.split(","));
+  const distinct = groupEqualRows(all, ({ vips }) => [...vips.keys()][0]).flatMap((one) => one.slice(0, 1));
   const index = (list: (loadBalancer: LoadBalancer) => string[]) =>
     groupByKeys(
-      all.flatMap((loadBalancer) =>
-        list(loadBalancer).map((text): LoadBalancerEndpoint => ({ loadBalancer, text })),
+      distinct.flatMap((loadBalancer) =>
+        list(loadBalancer).map(
+          (text): LoadBalancerEndpoint => ({ loadBalancer, text, port: parseVipPort(text) }),
+        ),
       ),
       ({ text }) => [parseVip(text)].flatMap((address) => (address === null ? [] : formatAddress(address))),
     );
@@ -72,10 +78,10 @@ function lookupEndpoints(
   if (index.size === 0) return [];
   recordLookup(trace, { kind: "load-balancers", owner });
   const candidates = index.get(formatAddress(kind === "vips" ? packet.destination : packet.source)) ?? [];
-  return candidates.filter(({ loadBalancer, text }) => {
-    const port = parseVipPort(text);
-    return port === null || (service?.port === port && service.protocol === (loadBalancer.protocol ?? "tcp"));
-  });
+  return candidates.filter(
+    ({ loadBalancer, port }) =>
+      port === null || (service?.port === port && service.protocol === (loadBalancer.protocol ?? "tcp")),
+  );
 }
 
 /**
@@ -84,7 +90,7 @@ function lookupEndpoints(
  */
 export function findMatchingVip(trace: LookupContext, owner: Owner): VipMatch | null {
   const all = trace.packet.isReply ? [] : lookupEndpoints(trace, owner, "vips", trace.packet.service);
-  const found = all.find(({ text }) => parseVipPort(text) !== null) ?? all.at(-1);
+  const found = all.find(({ port }) => port !== null) ?? all.at(-1);
   if (found === undefined) return null;
   const { loadBalancer, text: vip } = found;
   return {
@@ -151,9 +157,7 @@ export function checkOtherVips(before: TraceState, owner: Owner): TraceState {
   const selected = findMatchingVip(trace, owner);
   const mayBeSctp = (getIpProtocol(packet) ?? IP_PROTOCOLS.sctp) === IP_PROTOCOLS.sctp;
   const all = indexLoadBalancers(zone.view, owner).vips.get(formatAddress(packet.destination)) ?? [];
-  const sctp = all.find(
-    ({ loadBalancer, text }) => loadBalancer.protocol === "sctp" && parseVipPort(text) !== null,
-  );
+  const sctp = all.find(({ loadBalancer, port }) => loadBalancer.protocol === "sctp" && port !== null);
   if (mayBeSctp && sctp !== undefined) {
     const row = loadBalancerRef(sctp.loadBalancer);
     return reportUnsupported(trace, row, `trace does not simulate SCTP load balancer ${row.name}`);
@@ -244,23 +248,23 @@ function hasHealthCheck(
 function isBackendOnline({ sb }: ZoneView, loadBalancer: LoadBalancer, backend: string): boolean {
   const address = parseVip(backend);
   if (address === null) return false;
-  const isBackendAddress = (text: string) => {
-    const parsed = parseAddress(text.replace(/^\[(.*)\]$/, "$1"));
-    return parsed !== null && isSameAddress(parsed, address);
-  };
-  const [, mapping = ""] = [...loadBalancer.ip_port_mappings].find(([ip]) => isBackendAddress(ip)) ?? [];
-  const [logicalPort = ""] = mapping.split(":");
-  return sb.Service_Monitor.indexBy("logical port", (monitor) => monitor.logical_port)
-    .find(logicalPort)
+  const ip = formatAddress(address);
+  const [logicalPort = ""] = getPortMappings(loadBalancer).get(ip)?.[0]?.[1].split(":") ?? [];
+  return sb.Service_Monitor.indexBy("backend", (one) => `${one.logical_port} ${toIpKey(one.ip)} ${one.port}`)
+    .find(`${logicalPort} ${ip} ${parseVipPort(backend) ?? 0}`)
     .some(
-      ({ ip, port, protocol, status }) =>
-        isBackendAddress(ip) &&
-        Number(port) === (parseVipPort(backend) ?? 0) &&
-        (protocol ?? "tcp") === (loadBalancer.protocol ?? "tcp") &&
-        (status ?? "online") === "online",
+      ({ protocol, status }) =>
+        (protocol ?? "tcp") === (loadBalancer.protocol ?? "tcp") && (status ?? "online") === "online",
     );
 }
 
+const getPortMappings = memoizeByIdentity(({ ip_port_mappings }: LoadBalancer) =>
+  groupByKeys(ip_port_mappings, ([ip]) => [toIpKey(ip)]),
+);
+
+const toIpKey = (text: string) => hostKey(text.replace(/^\[(.*)\]$/, "$1"));
+
+/** Lists the distinct backends of a VIP. */
 export function splitBackends(text: string): string[] {
-  return text.split(",").map((backend) => backend.trim());
+  return [...new Set(text.split(",").map((backend) => backend.trim()))];
 }

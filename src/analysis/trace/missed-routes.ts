@@ -11,6 +11,7 @@ import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatAddress, isSameAddress, parsePrefix, toHostPrefix } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
+import { findDivertingOverlap } from "#deployment/network-overlaps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listRowTenantPorts } from "#deployment/tenant-domains";
 import type { RouteExplanation } from "../explain/index.ts";
@@ -37,8 +38,18 @@ export function addMissedRoute(
 ): TraceObstacle[] {
   const missed =
     trace.deliveredTo === null ? findMissedRoute(deployment, trace, to) : findReturnToPeer(trace, to);
-  if (missed === null) return [...trace.obstacles];
-  return [missed, ...trace.obstacles].sort((a, b) => a.after - b.after);
+  const obstacles = explainDeadEnds(deployment, trace);
+  return missed === null ? obstacles : [missed, ...obstacles].sort((a, b) => a.after - b.after);
+}
+
+/** Returns the obstacles of a trace. A dead end names the overlap that causes it. */
+function explainDeadEnds(deployment: DeploymentState, { steps, zone, obstacles }: TraceState) {
+  return obstacles.map((obstacle): TraceObstacle => {
+    const step = steps.findLast((one) => one.kind === "router");
+    if (step?.zone !== zone.name || !DEAD_END_CAUSES.includes(obstacle.cause)) return obstacle;
+    const found = findDivertingOverlap(deployment, zone.view, step, step.route?.kind === "connected");
+    return found ? { ...obstacle, text: `${obstacle.text}; ${found.text}`, causedBy: [found.id] } : obstacle;
+  });
 }
 
 /** Finds the route that sends a peer's packet for a configured zone to a peer again. The peer's handling is not visible. */
@@ -93,9 +104,10 @@ function findMissedRoute(
   const route = best?.route ?? step.route;
   if (route === null) return null;
   const index = steps.indexOf(step);
+  // A peer's route into a connected network of this zone can be a diversion, with no host behind it.
   const certain =
     target === null
-      ? isAddressed && to.peer !== undefined
+      ? isAddressed && to.peer !== undefined && (route.kind !== "connected" || to.peer.origin === "connected")
       : !isOnPhysicalNetwork(deployment, target, destination);
   const isExpected = !isForOtherTables(deployment, explanation, { view, router, table });
   const common = { zone, after: index + 1, certain, ...(isExpected && { explanation }) };

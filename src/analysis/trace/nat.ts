@@ -10,6 +10,7 @@ import { hasGatewayChassis, listRouterPorts, memoizePerPass, routerRef } from "#
 import { hasBehavior } from "#core/model/releases";
 import { isSameAddress } from "#core/net/prefix";
 import type { SettingScope } from "#core/schema/forwarding-settings";
+import { SNAT_ZONE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { skipsLoadBalancerReplies } from "../routing/forced-snat.ts";
 import { isColocated, locateGatewayPort } from "./chassis-dependencies.ts";
@@ -32,13 +33,14 @@ import {
   selectBackends,
 } from "./load-balancers.ts";
 import type { NatRule } from "./nat-rules.ts";
-import { lookupNatRules, selectNatRule } from "./nat-rules.ts";
+import { listNatRules, lookupNatRules, selectNatRule } from "./nat-rules.ts";
 import type { TraceState } from "./trace-state.ts";
 import { recirculate, updateTrace } from "./trace-state.ts";
 import {
   checkDatapathSettings,
   checkSettings,
   checkTranslationRelease,
+  reportUnsupported,
   requireBehavior,
 } from "./unsupported-settings.ts";
 
@@ -111,7 +113,8 @@ export function translateOnEgress(
     !before.packet.isReply && findConnection(before, dnatTable)?.row?.table === "Load_Balancer";
   // A forced SNAT follows routing and policies, so it cannot change a drop in this router.
   const checked = isBalanced ? checkForcedSnat(before, router, "gateway-router-vip") : before;
-  const restored = reverseDnat(checkBackendTraffic(checked, router), router, from, port);
+  const redirected = checkStatelessExemption(checked, router, port);
+  const restored = reverseDnat(checkBackendTraffic(redirected, router), router, from, port);
   const candidates = lookupNatRules(restored, router, port, "logical", "source").filter(
     ({ nat }) => nat.type !== "dnat",
   );
@@ -140,6 +143,19 @@ export function translateOnEgress(
   return recirculate(dependsOnRelease ? requireBehavior(trace, behavior, rule.row, text) : trace);
 }
 
+function checkStatelessExemption(trace: TraceState, router: LogicalRouter, port: LogicalRouterPort) {
+  const row = findStatelessExemption(trace.zone.view, router)?.row;
+  if (row === undefined || isGatewayRouter(router) || !hasGatewayChassis(port)) return trace;
+  const text = `port ${port.name} may drop the sources in exempted_ext_ips of stateless NAT rule ${row.name}`;
+  return requireBehavior(trace, "narrow-stateless-exemption", row, text);
+}
+
+const findStatelessExemption = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  listRouterPorts(view, router)
+    .flatMap((port) => listNatRules(view, router, port))
+    .find(({ isStateless, nat }) => isStateless && nat.exempted_ext_ips !== null),
+);
+
 /** Whether the packet's destination matches a NAT rule on a distributed gateway port. */
 export function hasNatAddress(
   trace: TraceState,
@@ -165,6 +181,11 @@ function reverseDnat(
   const isBackend = isFromBackend(trace, router);
   const row = findConnection(trace, table)?.row;
   if (row?.table === "Load_Balancer" && skipsLoadBalancerReplies(router)) return trace;
+  // The option moves the shared table, in which the reply is looked up, away from the table of the load balancers.
+  if (row?.table === "Load_Balancer" && SNAT_ZONE_OPTION.has(router) && isOldRelease(zone.view)) {
+    const text = `router ${router.name} may not translate the reply of load balancer ${row.name}, because it has options:${SNAT_ZONE_OPTION.name}`;
+    return applyConnection(reportUnsupported(trace, routerRef(router), text), table);
+  }
   const isDnatTarget = lookupNatRules(trace, router, port, "logical", "source").some(
     ({ nat, logical, isStateless }) =>
       nat.type !== "snat" && !isStateless && isSameAddress(logical, packet.source),

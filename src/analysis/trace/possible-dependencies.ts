@@ -26,6 +26,7 @@ import type {
   ColocationSubject,
   SettingsSubject,
 } from "./dependency-kinds.ts";
+import { listQosMarks } from "./qos-marks.ts";
 import { usesUserspaceDatapath } from "./trace-state.ts";
 
 /** The rows of a domain in one zone. */
@@ -78,7 +79,8 @@ const UNKNOWN_LOCATION: ChassisLocation = { chassis: null, binding: undefined };
 const SETTINGS_CONDITIONS: Record<SettingsSubject, ZoneCondition> = {
   peer: (_, { domain }) => !domain.complete,
   localnet: mayReachPhysicalNetwork,
-  "packet-mark": ({ zone: { view }, routers }) =>
+  "packet-mark": ({ zone: { view }, routers, switches }) =>
+    switches.some((ls) => listQosMarks(view, ls).length > 0) ||
     routers.some(({ policies }) => view.nb.Logical_Router_Policy.follow(policies).some(setsPacketMark)),
   "bridged-redirect": ({ gatewayPorts }) =>
     gatewayPorts.some((port) => REDIRECT_TYPE_OPTION.get(port) === "bridged"),

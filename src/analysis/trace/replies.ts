@@ -6,7 +6,7 @@ import type { TraceState } from "./trace-state.ts";
 import { addObstacle, listTranslationSteps } from "./trace-state.ts";
 
 /**
- * Records a problem if the addresses or the port of a delivered reply differ from what the client expects.
+ * Records a problem if the addresses or the port of a reply differ from what the client expects.
  * @param expected the client's original request, reversed
  * @param request the final state of the request
  */
@@ -15,32 +15,57 @@ export function checkReplyAddresses(
   expected: TracePacket,
   request: TraceState,
 ): TraceState {
-  if (reply.deliveredTo === null) return reply;
+  const isUnmatched = lacksConnection(reply, request);
+  if (reply.deliveredTo === null && !isUnmatched && !leavesOvnUntranslated(reply, request)) return reply;
   const { packet } = reply;
-  const isMisdirected = !isSameAddress(packet.destination, expected.destination);
+  const isMisdirected = !isUnmatched && !isSameAddress(packet.destination, expected.destination);
   if (!isMisdirected && formatSource(packet) === formatSource(expected)) return reply;
   const effect = isMisdirected
     ? `the reply goes to ${formatAddress(packet.destination)} instead of ${formatAddress(expected.destination)}`
     : `the reply arrives from ${formatSource(packet)} instead of ${formatSource(expected)}`;
-  const [requestOnly, replyOnly] = [findUnpairedStep(request, reply), findUnpairedStep(reply, request)];
-  const step = requestOnly ?? replyOnly;
-  if (step === undefined) return addObstacle(reply, { cause: "reply-mismatch", text: effect });
+  // The client's zone cannot reverse its translations if another zone has changed the source of the reply.
+  const ignoredZone = isUnmatched ? reply.zone.name : undefined;
+  const requestOnly = findUnpairedStep(request, reply, ignoredZone);
+  const step = requestOnly ?? findUnpairedStep(reply, request, ignoredZone);
+  if (step === undefined)
+    return isUnmatched ? reply : addObstacle(reply, { cause: "reply-mismatch", text: effect });
   const isTcpData = packet.service?.protocol === "tcp" && reply.canCreateConnection;
   const action =
     requestOnly !== undefined
       ? "translates the request but not the reply"
       : `translates the reply${isTcpData ? " after the TCP handshake" : ""}`;
   const text = `${step.kind === "nat" ? "NAT rule" : "load balancer"} ${step.row.name} ${action}, so ${effect}`;
-  return addObstacle(reply, { cause: "reply-mismatch", text, row: step.row, zone: step.zone });
+  const obstacles = isUnmatched ? reply.obstacles.slice(0, -1) : reply.obstacles;
+  return addObstacle(
+    { ...reply, obstacles },
+    { cause: "reply-mismatch", text, row: step.row, zone: step.zone },
+  );
+}
+
+/** Checks whether a reply to an SNAT address ends in the client's zone because it matches no connection. */
+function lacksConnection({ obstacles, zone }: TraceState, request: TraceState): boolean {
+  const last = obstacles.at(-1);
+  const isAtRouter = last?.cause === "not-translated" && last.row?.table === "Logical_Router";
+  return isAtRouter && zone.name === request.steps[0]?.zone;
+}
+
+/** Checks whether a reply leaves OVN in the client's zone, after the zone that had to reverse a translation. */
+function leavesOvnUntranslated(reply: TraceState, request: TraceState): boolean {
+  const zone = reply.zone.name;
+  if (reply.obstacles.at(-1)?.cause !== "leaves-ovn" || zone !== request.steps[0]?.zone) return false;
+  const step = findUnpairedStep(request, reply);
+  return step !== undefined && step.zone !== zone;
 }
 
 /**
  * Finds an address translation that occurs on only one of two paths. The translation can come from a NAT rule
  * or a load balancer.
  */
-function findUnpairedStep(trace: TraceState, other: TraceState): TraceStep | undefined {
+function findUnpairedStep(trace: TraceState, other: TraceState, ignoredZone?: string): TraceStep | undefined {
   const paired = listTranslationSteps(other).map(({ row }) => row.uuid);
-  return listTranslationSteps(trace).find(({ row }) => !paired.includes(row.uuid));
+  return listTranslationSteps(trace).find(
+    ({ row, zone }) => zone !== ignoredZone && !paired.includes(row.uuid),
+  );
 }
 
 function formatSource({ source, service }: TracePacket): string {

@@ -18,7 +18,7 @@ import {
 import { hasBehavior } from "#core/model/releases";
 import { findGatewayFault } from "#core/model/router-link-faults";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/switch-ports";
-import { hostKeys } from "#core/net/port-addresses";
+import { hostKeys, isMulticastMac } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isSameAddress, parseNexthop, parsePrefix, prefixContains } from "#core/net/prefix";
 import { GATEWAY_MTU_OPTION, REDIRECT_TYPE_OPTION, ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
@@ -43,7 +43,7 @@ import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIng
 import { applyPolicies } from "./router-policies.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addFaults, addObstacle, addSteps, endTrace, moveToChassis, updateTrace } from "./trace-state.ts";
-import { checkSettings, reportUnsupported } from "./unsupported-settings.ts";
+import { checkOutputPort, checkSettings, reportUnsupported } from "./unsupported-settings.ts";
 import { crossTransitRouter } from "./zone-crossing.ts";
 
 /** The number of routers that a packet can traverse with the usual TTL of 64. */
@@ -121,13 +121,18 @@ export function routePacket(
     if (bfdDown !== undefined) return endTrace(reportBfdDown(now, router, bfdDown));
     const explanation = explainMissingRoute(deployment, name, router.name, destination, now.addressee);
     const isInMainTable = table !== "" && lookupRoutes(view, router, packet, "").length > 0;
+    // A learned connected route applies to all route tables, but the aggregate that replaces it does not.
+    const isAggregated = explanation.paths.some(
+      ({ suppressedBy, source }) => suppressedBy !== undefined && source.table === "Logical_Router_Port",
+    );
+    // A table without any route is a mistake in the port's option, and not a decision about this destination.
+    const isIntended = hasRouteTable(view, router, table) && !isAggregated;
     if (isInMainTable || isForOtherTables(deployment, explanation, { view, router, table }))
       return endTrace(
         addObstacle(now, {
           cause: "no-route",
           text: `router ${router.name} has no route to ${destination} in route table ${table}, which port ${port?.name} uses`,
-          // A table without any route is a mistake in the port's option, and not a decision about this destination.
-          row: port === null || hasRouteTable(view, router, table) ? row : routerPortRef(port),
+          row: port === null || isIntended ? row : routerPortRef(port),
         }),
       );
     const text = `router ${router.name} has no route to ${destination}`;
@@ -145,7 +150,7 @@ function getVisitKey(
   port: LogicalRouterPort | null,
 ): string {
   const flow = `${formatAddress(packet.source)} ${formatAddress(packet.destination)} ${packet.service?.port}`;
-  return `${router._uuid} ${port?._uuid} ${flow} ${chassis?.name} ${mark?.policy.uuid}`;
+  return `${router._uuid} ${port?._uuid} ${flow} ${chassis?.name} ${mark?.rule.uuid}`;
 }
 
 /**
@@ -221,11 +226,13 @@ function forwardToNexthop(
       : `dropped by discard route ${taken?.network} on router ${router.name}`;
     return endTrace(addObstacle(trace, { cause: "discard-route", text, row: taken?.row ?? row }));
   }
-  const configured = taken && view.nb.Logical_Router_Static_Route.get(taken.row.uuid)?.nexthop;
-  if (isSameAddress(nexthop, trace.packet.destination) && (taken === null || parseNexthop(configured ?? "")))
+  const configured = taken && view.nb.Logical_Router_Static_Route.get(taken.row.uuid);
+  const hasNexthop = taken === null || parseNexthop(configured?.nexthop ?? "") !== null;
+  if (hasNexthop && isSameAddress(nexthop, trace.packet.destination))
     recordLookup(trace, { kind: "nexthop" });
+  const routed = hasNexthop && !configured?.output_port ? checkOutputPort(trace, router, nexthop) : trace;
   const mtu = Number(GATEWAY_MTU_OPTION.get(port)) || null;
-  const sent = addSteps(checkRouteSettings(trace, taken), {
+  const sent = addSteps(checkRouteSettings(routed, taken), {
     kind: "router",
     zone,
     row,
@@ -414,6 +421,8 @@ function checkRouterPort(trace: TraceState, router: LogicalRouter, port: Logical
   if (faults.length > 0) return addFaults(trace, ...faults);
   const { view } = trace.zone;
   const row = routerPortRef(port);
+  if (isMulticastMac(port.mac))
+    return addObstacle(trace, { cause: "multicast-mac", row, text: `port ${port.name} has a multicast MAC` });
   const checked = checkSettings(checkSettings(trace, routerRef(router), router), row, port);
   return port.options.size > 0 && isExternalPort(view, port)
     ? checkSettings(checked, row, port, "localnet")

@@ -5,6 +5,7 @@ import { memoizePerPass } from "#core/model/index";
 import { listPolicyNexthops } from "#core/model/next-hops";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
+import type { BlockingRule } from "../routing/match-rules.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import type { PolicyRule } from "../routing/router-decision.ts";
 import {
@@ -51,7 +52,7 @@ export function applyPolicies(
   );
   return blocker === null
     ? [applyPolicy(trace, router, port, matched, choices)]
-    : [{ trace: reportPolicy(trace, router, blocker.rule, blocker.certain, blocker.undecided), legs }];
+    : [{ trace: reportPolicy(trace, router, blocker), legs }];
 }
 
 /** Returns a branch for each way in which the policies can forward any packet of a set. */
@@ -70,7 +71,7 @@ function applyPossiblePolicies(
   const possible = [matched, ...uncertain];
   const forwarding = possible.filter((rule) => rule?.action !== "drop");
   if (matched !== null && forwarding.length === 0)
-    return [{ trace: reportPolicy(trace, router, matched, true), legs }];
+    return [{ trace: reportPolicy(trace, router, { rule: matched, certain: true }), legs }];
   const isAllowed = possible.every((rule) => rule === null || rule.action === "allow");
   return [...groupByKeys(forwarding, (rule) => [rule?.effect ?? ""]).values()].map(([rule = null]) => {
     if (rule?.action === "jump") {
@@ -79,7 +80,8 @@ function applyPossiblePolicies(
     }
     const condition =
       rule === matched ? (uncertain.find(({ action }) => action !== "allow") ?? uncertain[0]) : rule;
-    const checked = condition && !isAllowed ? reportPolicy(trace, router, condition, false) : trace;
+    const checked =
+      condition && !isAllowed ? reportPolicy(trace, router, { rule: condition, certain: false }) : trace;
     return applyPolicy(checked, router, port, rule, listPolicyChoices(view, router, rule, legs));
   });
 }
@@ -105,10 +107,10 @@ function applyPolicy(
 ): PolicyBranch {
   const { name: zone, view } = trace.zone;
   let { mark } = trace;
-  if (policy !== null && setsPacketMark(policy)) mark = { policy: policy.row, kind: "own" };
+  if (policy !== null && setsPacketMark(policy)) mark = { rule: policy.row, kind: "own" };
   const input = { inport: port, packet: trace.packet };
   const other = mark === null ? findMarkingPolicy(view, router, input, legs) : undefined;
-  if (other !== undefined) mark = { policy: other.row, kind: "other" };
+  if (other !== undefined) mark = { rule: other.row, kind: "other" };
   const marked = mark === trace.mark ? trace : updateTrace(trace, { mark });
   if (policy === null) return { trace: marked, legs };
   return { trace: addSteps(marked, { kind: "policy", zone, row: policy.row, action: policy.action }), legs };
@@ -121,13 +123,8 @@ const POLICY_VERBS: Readonly<Record<string, string>> = {
   reroute: "rerouted",
 };
 
-function reportPolicy(
-  trace: TraceState,
-  router: LogicalRouter,
-  rule: PolicyRule,
-  certain: boolean,
-  undecided?: readonly PolicyRule[],
-): TraceState {
-  const text = `${certain ? "" : "may be "}${POLICY_VERBS[rule.action]} by a policy on router ${router.name}: ${rule.match}${describeUninstalled(rule, undecided)}`;
+function reportPolicy(trace: TraceState, router: LogicalRouter, blocker: BlockingRule): TraceState {
+  const { rule, certain } = blocker;
+  const text = `${certain ? "" : "may be "}${POLICY_VERBS[rule.action]} by a policy on router ${router.name}: ${rule.match}${describeUninstalled(blocker)}`;
   return addObstacle(trace, { cause: "policy", text, row: rule.row, certain });
 }

@@ -22,7 +22,7 @@ import { formatAddress, isLinkLocalNexthop, isSameAddress } from "#core/net/pref
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Neighbor } from "#deployment/neighbors";
-import { resolveNeighbor } from "#deployment/neighbors";
+import { mayBePeerAddress, resolveNeighbor } from "#deployment/neighbors";
 import { findPortByAddress } from "#deployment/peer-networks";
 import { listMissingPortCauses } from "#deployment/port-copies";
 import { createDisabledFault } from "#deployment/port-faults";
@@ -54,6 +54,7 @@ import {
 } from "./load-balancers.ts";
 import { checkArpAcls, checkMacBinding, needsArp } from "./mac-bindings.ts";
 import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endpoints.ts";
+import { applyQosMarks } from "./qos-marks.ts";
 import type { TraceObstacle } from "./steps.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import {
@@ -70,6 +71,7 @@ import {
   checkDiscoverySettings,
   checkProxySettings,
   checkSettings,
+  checkSwitchLink,
   checkTranslationRelease,
   checkVirtualPort,
   reportUnsupported,
@@ -82,7 +84,8 @@ export function traverseSwitch(
   deployment: DeploymentState,
   { trace, ls, port, nexthop }: Extract<NextStage, { to: "switch" }>,
 ): NextStage[] {
-  const filtered = applyPortFilters(checkSwitchPort(trace, ls, port), ls, "from-lport", port);
+  const marked = applyQosMarks(checkSwitchPort(trace, ls, port), ls, "from-lport", port.name);
+  const filtered = applyPortFilters(marked, ls, "from-lport", port);
   const entered = port.type === "" ? checkOtherVips(filtered, ls) : filtered;
   const isTracked = port.type === "" && !isStateless(trace, ls, "from-lport", port);
   const vip = isTracked ? findMatchingVip(entered, ls) : null;
@@ -217,7 +220,7 @@ function deliverToNetwork(
   const host = receiver?.type === "" ? receiver : undefined;
   const isForwarder = host !== undefined && !isSameAddress(nexthop, packet.destination);
   const claimed = receiver === undefined ? before : checkVirtualPort(before, receiver);
-  const trace = isForwarder ? checkForwardingHost(claimed, ls, host) : claimed;
+  const trace = isForwarder ? checkForwardingHost(claimed, ls, host, isPlausible) : claimed;
   // ovn-trace(8) cannot deliver a packet to a host that has no port.
   const filtered = selectHostPorts(
     updateTrace(trace, { openSegment: null }),
@@ -244,11 +247,11 @@ const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
 );
 
 /** Checks the port of a VM that is a next hop. A whole network depends on it, unlike on other VM ports. */
-function checkForwardingHost(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
-  const checked = applyPortSecurity(checkSwitchPort(trace, ls, port), port, trace.packet.destination);
-  return findBoundChassis(trace.zone.view, port.name) === undefined
-    ? reportUnboundPort(checked, port)
-    : checked;
+function checkForwardingHost(trace: TraceState, ls: LogicalSwitch, vm: LogicalSwitchPort, isOnLink: boolean) {
+  const checked = applyPortSecurity(checkSwitchPort(trace, ls, vm), vm, trace.packet.destination);
+  if (findBoundChassis(trace.zone.view, vm.name) === undefined) return reportUnboundPort(checked, vm);
+  const text = `next hop ${vm.name} is outside the networks of the router port, so its VM may not answer the router`;
+  return isOnLink ? checked : reportUnsupported(checked, switchPortRef(vm), text);
 }
 
 /** Checks that the switch has a flow for the MAC of a router port. In another zone, the sender does this lookup. */
@@ -275,7 +278,9 @@ export function leaveSwitchPort(
   from?: LogicalSwitchPort,
 ): NextStage[] {
   const { view, name: zone } = trace.zone;
-  const left = applyPortFilters(checkSwitchPort(trace, ls, port), ls, "to-lport", port, from);
+  const filtered = applyPortFilters(checkSwitchPort(trace, ls, port), ls, "to-lport", port, from);
+  // The egress pipeline of a VM port runs after the last tunnel.
+  const left = port.type === "" ? filtered : applyQosMarks(filtered, ls, "to-lport", port.name);
   const routerPort = findPeerRouterPort(view, port);
   if (routerPort !== undefined) {
     const found =
@@ -399,7 +404,7 @@ function checkSwitchPort(trace: TraceState, ls: LogicalSwitch, port: LogicalSwit
   if (port.enabled !== false) {
     const checked = checkSettings(checkSettings(trace, switchRef(ls), ls), switchPortRef(port), port);
     return tracksConnections(trace.zone.view, ls)
-      ? checkDatapathSettings(checked, switchRef(ls), ls, "stateful-switch")
+      ? checkDatapathSettings(checkSwitchLink(checked, ls, port), switchRef(ls), ls, "stateful-switch")
       : checked;
   }
   return addFaults(trace, createDisabledFault(trace.zone, "port-disabled", switchPortRef(port)));
@@ -423,7 +428,7 @@ export function applyPortFilters(
     const { rule, certain, undecided } = blocker;
     const [exception] = packet.header === undefined || packet.isArp === true ? [] : (undecided ?? []);
     if (exception !== undefined) {
-      const text = `may be allowed by an ACL on ${ls.name}: ${exception.match}${describeUninstalled(exception)}`;
+      const text = `may be allowed by an ACL on ${ls.name}: ${exception.match}${describeUninstalled({ rule: exception, certain })}`;
       return addObstacle(secured, { cause: "acl", text, row: exception.row, certain: false });
     }
     const subject =
@@ -434,7 +439,7 @@ export function applyPortFilters(
         ? `${subject}${verb} by an ACL on ${ls.name}: ${rule.match}`
         : `${subject}${verb} by default_acl_drop in zone ${zone.name}: ` +
           `no ${side === "after-lb" ? "apply-after-lb " : ""}ACL on ${ls.name} allows it`;
-    const text = drop + describeUninstalled(rule, undecided);
+    const text = drop + describeUninstalled(blocker);
     const cause = packet.isArp === true ? "arp-dropped" : "acl";
     const stateless = cause === "acl" && certain ? explainDroppedReply(trace, ls, port, text) : null;
     return addObstacle(secured, { cause, text, row: rule.row, certain, ...stateless });
@@ -482,13 +487,18 @@ function reportUnknownNeighbor(
     const subject = findNexthopSubject(trace, ls, nexthop);
     // A port that another zone already has is only waiting for a controller.
     const isPending =
-      trace.packet.header !== undefined &&
-      (causedBy.some((id) => id !== createLagId(trace.zone.name)) ||
-        findPortByAddress(deployment, TRANSIT_SWITCH_KEY.get(ls) ?? "", formatAddress(nexthop), undefined) !==
-          undefined);
+      causedBy.some((id) => id !== createLagId(trace.zone.name)) ||
+      findPortByAddress(deployment, TRANSIT_SWITCH_KEY.get(ls) ?? "", formatAddress(nexthop), undefined) !==
+        undefined;
+    // A controller advertises only the address of a port, so a learned route never uses a NAT address.
+    const isLearned = trace.steps.findLast((step) => step.kind === "router")?.route?.kind === "learned";
+    if (!isPending && !isLearned && mayBePeerAddress(deployment, trace.zone.view, ls, nexthop)) {
+      const text = `${fact}, unless it is a NAT address or a VIP of a peer`;
+      return addObstacle(trace, { cause: "no-neighbor", certain: false, text, ...subject });
+    }
     return addObstacle(trace, {
       cause: "no-neighbor",
-      certain: !isPending,
+      certain: !isPending || trace.packet.header === undefined,
       text: fact,
       ...subject,
       ...(causedBy.length > 0 && { causedBy }),

@@ -56,12 +56,12 @@ export interface NetworkTarget {
   readonly hostChassis?: readonly (Chassis | null)[];
 }
 
-/** A policy that sets `pkt.mark`, and its relation to the traced packet. */
+/** A router policy or a QoS rule that sets `pkt.mark`, and its relation to the traced packet. */
 interface PacketMark {
-  readonly policy: RowRef;
+  readonly rule: RowRef;
   /**
-   * - `own`: the policy has marked this packet
-   * - `other`: the policy can mark other packets that take the same path, which has no effect on this packet yet
+   * - `own`: the rule has marked, or for QoS may have marked, this packet
+   * - `other`: the rule can mark other packets that take the same path, which has no effect on this packet yet
    * - `shared`: this packet may share a datapath flow with those packets (see `recirculate`)
    */
   readonly kind: "own" | "other" | "shared";
@@ -320,7 +320,7 @@ export function moveToChassis(
 
 /**
  * Records a pass through connection tracking. The datapath flow for the rest of the pipeline matches neither the
- * mark nor the fields that a policy has tested, so a cached drop of a marked packet also applies to unmarked packets.
+ * mark nor the fields that a rule has tested, so a cached drop of a marked packet also applies to unmarked packets.
  */
 export function recirculate(trace: TraceState): TraceState {
   const { mark } = trace;
@@ -337,11 +337,12 @@ function checkPacketMark(trace: TraceState, sender: Chassis): TraceState {
   const cleared = updateTrace(trace, { mark: null });
   if (mark.kind === "other" || !usesUserspaceDatapath(sender)) return cleared;
   const datapath = `the userspace datapath on chassis ${sender.name}`;
+  const setter = mark.rule.table === "QoS" ? "a QoS rule may set a mark" : "a policy sets pkt_mark";
   const text =
     mark.kind === "own"
-      ? `a policy sets pkt_mark, and ${datapath} drops the packet unless it has a tunnel route for that mark`
+      ? `${setter}, and ${datapath} drops the packet unless it has a tunnel route for that mark`
       : `a policy sets pkt_mark on other packets, and after NAT ${datapath} may drop this packet too, unless it has a tunnel route for that mark`;
-  return addObstacle(cleared, { cause: "no-tunnel", text, row: mark.policy, certain: false });
+  return addObstacle(cleared, { cause: "no-tunnel", text, row: mark.rule, certain: false });
 }
 
 /** Checks whether a chassis forwards packets in ovs-vswitchd, as with DPDK, instead of in the kernel. */

@@ -7,7 +7,12 @@ import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { DEPLOYMENT, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import {
+  DEPLOYMENT,
+  listPeerZones,
+  listUnavailableDatabases,
+  withMemoization,
+} from "#deployment/state/deployment-state";
 import { includesTenant, listRowTenantDomains, listRowTenantPorts } from "#deployment/tenant-domains";
 import type { TraceService } from "../routing/packet.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
@@ -52,11 +57,8 @@ export function traceTraffic(state: DeploymentState, query: TraceQuery): TraceRe
     sources.length > 1 && targets.length === 1 ? selectInDomainOf(deployment, sources, targets[0]) : [];
   const from = requireTraceEndpoint(deployment, source, near.length > 0 ? near : sources);
   const to = requireTraceEndpoint(deployment, target, resolveTarget(deployment, target, targets, from));
-  const found = tracePacket(
-    deployment,
-    locateInPeer(deployment, from, to),
-    locateInPeer(deployment, to, from),
-    service,
+  const found = withMemoization(deployment, () =>
+    tracePacket(deployment, locateInPeer(deployment, from, to), locateInPeer(deployment, to, from), service),
   );
   if (found === null)
     throw new ProblemError(

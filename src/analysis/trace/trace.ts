@@ -105,7 +105,8 @@ export function tracePacket(
   const deliveries = [...bySameReply.keys()];
   const forward = summarizeDirection(packet, buildPacketPaths(deployment, requests, from, to));
   const reply = reversePacket(packet);
-  const isGuess = requests.some((request) => request.isGuess);
+  // After SNAT, the real reply has another destination than the hypothetical one.
+  const isGuess = requests.some((one) => one.isGuess || !isSameAddress(one.packet.source, source));
   const traceBack = () =>
     deliveries.length === 0
       ? traceHypotheticalReply(deployment, from, to, { packet: reply, lookups, isGuess })
@@ -218,10 +219,13 @@ function traceReplies(
   expected: TracePacket,
   target: NetworkTarget | null,
 ): TraceState[] {
-  const { zone, deliveredTo: row, chassis, connections, isGuess, isAnyHost, requestPort } = request;
+  const { zone, deliveredTo: row, chassis, connections, isAnyHost, requestPort } = request;
+  const peer = findReceivingPeer(request);
+  // If the request has returned to the peer that sent it, the reply need not leave that peer.
+  const isGuess = request.isGuess || (peer !== null && peer.zone === request.steps[0]?.zone);
   const packet = reversePacket(request.packet);
   const send = (canCreateConnection: boolean) =>
-    traceFrom(deployment, row && { zone: zone.name, row: findReceivingPeer(request) ?? row }, {
+    traceFrom(deployment, row && { zone: zone.name, row: peer ?? row }, {
       packet,
       lookups: request.lookups,
       requestSteps: request.steps,
@@ -376,7 +380,7 @@ function buildPacketPaths(
   return trails.map((trace) => {
     const { steps, obstacles, deliveredTo } = trace;
     const isMismatch = obstacles.some(({ cause }) => cause === "reply-mismatch");
-    if (deliveredTo === null || isMismatch || isDeliveredTo(trace, to))
+    if (deliveredTo === null || isMismatch || isDeliveredTo(deployment, trace, to))
       return finish(trace, addMissedRoute(deployment, trace, to));
     const text = `delivered to ${deliveredTo.name} in zone ${trace.zone.name}, which has the same address as the destination`;
     const other = {
@@ -392,8 +396,17 @@ function buildPacketPaths(
 }
 
 /** Whether the packet reached the endpoint. Delivery to a router counts as delivery to any of its ports. */
-function isDeliveredTo({ zone, deliveredTo, packet }: TraceState, { at, target }: TraceEndpoint): boolean {
+function isDeliveredTo(
+  { loadedZones }: DeploymentState,
+  { zone, deliveredTo, packet, steps }: TraceState,
+  { at, target }: TraceEndpoint,
+): boolean {
   if (at === null || deliveredTo === null || deliveredTo.database === "icSb") return true;
+  // A router can use its own address as a VIP, but drops the packets that DNAT would translate.
+  const isBalanced =
+    target === undefined && !packet.isReply && steps.some(({ kind }) => kind === "load-balancer");
+  const owner = loadedZones.get(at.zone)?.view.nbIndexes.routerByPort.get(at.row.uuid)?._uuid ?? at.row.uuid;
+  if (isBalanced && steps.some(({ kind, row }) => kind === "router" && row.uuid === owner)) return true;
   // Another router of the zone can have a network with the same prefix.
   if (target?.network?.kind === "connected" && deliveredTo.table === "Logical_Switch_Port") {
     const members: readonly string[] = zone.view.nb.Logical_Switch.get(at.row.uuid)?.ports ?? [];
@@ -465,6 +478,7 @@ export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
     NAT: true,
     Address_Set: ["name"],
     ACL: true,
+    QoS: true,
     Load_Balancer_Health_Check: true,
     Port_Group: true,
   },

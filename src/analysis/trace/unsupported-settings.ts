@@ -3,19 +3,22 @@
 import { findBoundChassis } from "#core/model/chassis";
 import type { Fault, FaultKind } from "#core/model/faults";
 import type { DecidingRow, RowRef, ZoneView } from "#core/model/index";
-import { memoizePerPass, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
+import { memoizePerPass, nbGlobalRef, routerPortRef, switchPortRef, switchRef } from "#core/model/index";
 import { findStaticNeighbor } from "#core/model/next-hops";
 import type { NorthdBehavior } from "#core/model/releases";
 import { detectNorthdRelease, hasBehavior, isNewerThanTable } from "#core/model/releases";
 import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
 import type { Address } from "#core/net/prefix";
+import { prefixContains } from "#core/net/prefix";
 import type { SettingScope } from "#core/schema/forwarding-settings";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { LogicalRouter, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { listNetworkOverlaps } from "#deployment/network-overlaps";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { hasStatefulAcls } from "./acls.ts";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle } from "./trace-state.ts";
 
@@ -122,6 +125,22 @@ export function checkDiscoverySettings(
     TRANSIT_SWITCH_KEY.has(ls) &&
     hasBehavior(view, "limited-broadcast-stops-discovery");
   return isAffected ? checkSettings(checked, switchRef(ls), ls, "transit-discovery") : checked;
+}
+
+/** Checks a reply at a port of type `switch`. On 25.03.0, its loss depends on the protocol, direction and chassis. */
+export function checkSwitchLink(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  if (port.type !== "switch" || !trace.packet.isReply || !hasStatefulAcls(trace.zone.view, ls)) return trace;
+  const text = `stateful ACLs on ${ls.name} may drop the reply at port ${port.name} of type switch`;
+  return requireBehavior(trace, "untracked-switch-ports", switchRef(ls), text);
+}
+
+/** Checks a next hop that the networks of two links contain. The choice of ovn-northd is not always predictable. */
+export function checkOutputPort(trace: TraceState, router: LogicalRouter, nexthop: Address): TraceState {
+  const overlaps = listNetworkOverlaps(trace.zone.view, router);
+  const found = overlaps.find(({ inner }) => prefixContains(inner.prefix, nexthop));
+  if (found === undefined) return trace;
+  const text = `${found.text}, so the output port is not predictable`;
+  return requireBehavior(trace, "output-port-by-uuid", routerPortRef(found.transit.port), text);
 }
 
 /** Reports a virtual port that no VM has claimed. A VM may still claim it by answering the router's ARP request. */

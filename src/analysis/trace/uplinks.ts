@@ -46,6 +46,7 @@ export function checkBridgeMapping(
 /**
  * Checks a packet that a switch sends to another chassis. A chassis that is connected to the switch's physical
  * network uses that network instead of a tunnel, so the receiver must be connected too (observed in 23.03.1).
+ * The returned state is then already on the receiver.
  *
  * @param isRequired whether a tunnel cannot replace the physical network, as for a packet to a gateway port
  */
@@ -64,7 +65,8 @@ export function checkPhysicalCrossing(
   recordChassisSettings(trace, "localnet");
   if (sender._uuid === receiver._uuid) return trace;
   if (!isConnected(sender)) return isRequired ? checkBridgeMapping(trace, first) : trace;
-  return isConnected(receiver) ? trace : checkBridgeMapping(trace, first, receiver);
+  const checked = isConnected(receiver) ? trace : checkBridgeMapping(trace, first, receiver);
+  return updateTrace(checked, { chassis: receiver });
 }
 
 /**

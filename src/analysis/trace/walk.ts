@@ -7,7 +7,7 @@ import { findPortAddressFor, isOnPortNetwork } from "#core/model/next-hops";
 import type { PortFault } from "#core/model/router-link-faults";
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
 import type { Address } from "#core/net/prefix";
-import { parseNexthop } from "#core/net/prefix";
+import { formatAddress, isMulticast, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { resolveNeighbor } from "#deployment/neighbors";
 import { findIncompleteLinkFault } from "#deployment/port-faults";
@@ -49,6 +49,12 @@ export function walkPaths(
   trace: TraceState,
   origin: RowRef | PeerOrigin,
 ): TraceState[] {
+  const { destination, header } = trace.packet;
+  // A proof of isolation covers only unicast frames, whatever their IP address is.
+  if (header === undefined && isMulticast(destination)) {
+    const text = `trace does not simulate multicast, and ${formatAddress(destination)} is a group address`;
+    return [{ ...addObstacle(trace, { cause: "unsupported", text, certain: false }), isGuess: true }];
+  }
   const stages =
     "ports" in origin ? startFromPeer(deployment, trace, origin) : startWalk(deployment, trace, origin);
   return followStages(deployment, stages).map((last) => leaveZone(last.trace, getDeliveryPort(last.trace)));
@@ -60,7 +66,7 @@ function followStages(deployment: DeploymentState, first: readonly NextStage[]):
   const open = first.toReversed();
   for (let one = open.pop(); one !== undefined; one = open.pop()) {
     if (one.to === "end" || isIsolated(one.trace)) ended.push(one);
-    else if (ended.length === MAX_PATHS) {
+    else if (ended.length >= MAX_PATHS) {
       const text = `more than ${MAX_PATHS} paths: the rest were not traced`;
       const cut = updateTrace(one.trace, { openSegment: null });
       return [...ended, ...endTrace(addObstacle(cut, { cause: "too-many-paths", text, certain: false }))];

@@ -4,7 +4,6 @@ import { CONNECTION_METHODS_HELP } from "../shared/index.ts";
 import { PROGRAM_NAME } from "../shared/version.ts";
 import { DAEMON_OPTIONS } from "./options.ts";
 
-/** Formats the output of `--options`. */
 export function formatDaemonOptionList(): string {
   return DAEMON_OPTIONS.map(({ name, short, value }) => {
     const argument = { none: "", required: "ARG", optional: "[ARG]" }[value];

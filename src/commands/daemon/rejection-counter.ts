@@ -7,6 +7,7 @@ import type { ZoneView } from "#core/model/index";
 import type { ControllerOptions } from "#core/sync/controller/index";
 import type { PlanObserver, WorkItem } from "#core/sync/plan/index";
 import { countSkippedOffers } from "#core/sync/reconcilers/index";
+import { getOrCreate } from "#core/util/maps";
 
 export class RejectionCounter implements PlanObserver {
   /** Number of candidates that the planned work items reject, by reason. */
@@ -25,9 +26,7 @@ export class RejectionCounter implements PlanObserver {
     // While learning is disabled, the controller does not track advertised routes, so this count would be
     // incomplete and stale.
     if (reason === "learning-off") return;
-    const reasons = this.#reasonsByItem.get(this.#currentItem);
-    if (reasons === undefined) this.#reasonsByItem.set(this.#currentItem, [reason]);
-    else reasons.push(reason);
+    getOrCreate(this.#reasonsByItem, this.#currentItem, () => []).push(reason);
     this.#add(reason, 1);
   };
 

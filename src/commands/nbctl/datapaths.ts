@@ -3,7 +3,7 @@
 import type { CommandHandler, CommandHandlers, PrerequisiteContext } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
-import { findByNameOrUuid, notFoundError, requireTable } from "./row-lookup.ts";
+import { findRowToDelete, requireTable } from "./row-lookup.ts";
 
 const TABLES = { switch: "Transit_Switch", router: "Transit_Router" } as const;
 
@@ -31,15 +31,8 @@ function createDeleteHandler(kind: DatapathKind): CommandHandler {
   return {
     prerequisites: (context) => monitorNames(context, kind),
     run: (context) => {
-      const { args, options, txn } = context;
-      const [id = ""] = args;
-      const row = findByNameOrUuid(context, table, id);
-      if (row !== undefined) {
-        txn.verify(table, row._uuid, ["name"]);
-        txn.delete(table, row._uuid);
-      } else if (!options.has("if-exists")) {
-        throw notFoundError(kind, id);
-      }
+      const row = findRowToDelete(context, table, kind);
+      if (row !== undefined) context.txn.delete(table, row._uuid);
     },
   };
 }

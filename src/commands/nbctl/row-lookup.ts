@@ -3,7 +3,7 @@ import type { AnyRow, CommandContext, PrerequisiteContext } from "../ctl/command
 import { CommandError } from "../shared/index.ts";
 
 /** Finds a row by UUID, or else by name. */
-export function findByNameOrUuid({ txn }: CommandContext, table: string, id: string): AnyRow | undefined {
+function findByNameOrUuid({ txn }: CommandContext, table: string, id: string): AnyRow | undefined {
   const uuid = id.toLowerCase();
   const byUuid = isUuid(uuid) ? txn.get(table, uuid) : undefined;
   if (byUuid !== undefined) return byUuid;
@@ -12,7 +12,7 @@ export function findByNameOrUuid({ txn }: CommandContext, table: string, id: str
 }
 
 /** @param what the row type to use in the error message, such as "switch" or "router port". */
-export function notFoundError(what: string, id: string): CommandError {
+function notFoundError(what: string, id: string): CommandError {
   return new CommandError(`${id}: ${what} ${isUuid(id.toLowerCase()) ? "UUID" : "name"} not found`);
 }
 
@@ -25,6 +25,15 @@ export function requireByNameOrUuid(
 ): AnyRow {
   const row = findByNameOrUuid(context, table, id);
   if (row === undefined) throw notFoundError(what, id);
+  return row;
+}
+
+/** Finds the row that a command deletes, and verifies its name. A missing row is an error without `--if-exists`. */
+export function findRowToDelete(context: CommandContext, table: string, what: string): AnyRow | undefined {
+  const [id = ""] = context.args;
+  const row = findByNameOrUuid(context, table, id);
+  if (row !== undefined) context.txn.verify(table, row._uuid, ["name"]);
+  else if (!context.options.has("if-exists")) throw notFoundError(what, id);
   return row;
 }
 

@@ -9,7 +9,7 @@ import type {
 import { applySetting } from "../ctl/common-commands/database/index.ts";
 import { findTable, getColumnText, monitorTable } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
-import { findByNameOrUuid, notFoundError, requireByNameOrUuid, requireTable } from "./row-lookup.ts";
+import { findRowToDelete, requireByNameOrUuid, requireTable } from "./row-lookup.ts";
 
 const ROUTER = "Transit_Router";
 const PORT = "Transit_Router_Port";
@@ -44,14 +44,9 @@ const trpAdd: CommandHandler = {
 const trpDel: CommandHandler = {
   prerequisites: monitorPorts,
   run: (context) => {
-    const { args, options, txn } = context;
-    const [id = ""] = args;
-    const port = findByNameOrUuid(context, PORT, id);
-    if (port === undefined) {
-      if (options.has("if-exists")) return;
-      throw notFoundError("router port", id);
-    }
-    txn.verify(PORT, port._uuid, ["name"]);
+    const { txn } = context;
+    const port = findRowToDelete(context, PORT, "router port");
+    if (port === undefined) return;
     for (const router of [...txn.rows(ROUTER)]) {
       if (!Array.isArray(router.ports) || !router.ports.includes(port._uuid)) continue;
       txn.mutate(ROUTER, router._uuid, "ports", "delete", [port._uuid]);

@@ -10,7 +10,7 @@ import type {
 import { applySetting, monitorSettingColumns } from "../ctl/common-commands/database/index.ts";
 import { findTable, getColumnText, monitorTable } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
-import { findByNameOrUuid, notFoundError, requireByNameOrUuid, requireTable } from "./row-lookup.ts";
+import { findRowToDelete, requireByNameOrUuid, requireTable } from "./row-lookup.ts";
 
 const SWITCH = "Transit_Switch";
 const PORT = "Transit_Switch_Port";
@@ -59,14 +59,9 @@ const tspSetAddr: CommandHandler = {
 const tspDel: CommandHandler = {
   prerequisites: monitorPorts,
   run: (context) => {
-    const { args, options, txn } = context;
-    const [id = ""] = args;
-    const port = findByNameOrUuid(context, PORT, id);
-    if (port === undefined) {
-      if (options.has("if-exists")) return;
-      throw notFoundError("switch port", id);
-    }
-    txn.verify(PORT, port._uuid, ["name"]);
+    const { txn } = context;
+    const port = findRowToDelete(context, PORT, "switch port");
+    if (port === undefined) return;
     const owner = findParentSwitch(context, port);
     if (owner !== undefined) txn.mutate(SWITCH, owner._uuid, "ports", "delete", [port._uuid]);
     txn.delete(PORT, port._uuid);

@@ -7,7 +7,6 @@ export const PROGRAM_NAME = "ovn-ic";
  */
 export const COMPATIBLE_OVN_VERSION = "26.09.0";
 
-/** Formats the output of `--version`. */
 export function formatOvnIcVersion(program = PROGRAM_NAME): string {
   return `${program} ${__OVN_IC_TOOLS_VERSION__} (ovn-ic-tools), compatible with OVN ${COMPATIBLE_OVN_VERSION}\n`;
 }

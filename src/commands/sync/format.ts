@@ -108,7 +108,6 @@ function formatCounts({ inserted, updated, deleted }: RowCounts): string {
   return parts.flatMap(([n, word]) => (n === 0 ? [] : [`${n} ${word}`])).join(", ");
 }
 
-/** Prints a warning to stderr. */
 export function printSyncWarning(text: string): void {
   printError(`ovn-icctl sync: ${toPrintable(text)}\n`);
 }

@@ -1,7 +1,7 @@
 /**
  * Owns the connections of a command. Each server has a control connection for its status, locks and probes. Each
- * database has a data client on the server that responds first, for dumps, replicas and transactions. They are
- * separate, so that a probe never waits behind a large reply.
+ * database has a data client for dumps, replicas and transactions, on the server that responds first or on a nearby
+ * follower. They are separate, so that a probe never waits behind a large reply.
  */
 
 import type { OvsSchema, Session, SessionOptions, WaitOptions } from "ovsdb-client-ts";
@@ -44,7 +44,12 @@ interface DataClientOptions {
   readonly retry?: boolean;
   /** The inactivity probe interval in milliseconds. */
   readonly probeInterval?: number;
+  /** The servers to choose from. Default: all. */
+  readonly remotes?: readonly string[];
 }
+
+/** How much later than its leader a follower may respond, and still get the data client. */
+const LEADER_DELAY_MS = 100;
 
 type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;
 
@@ -150,7 +155,7 @@ export class ConnectionPool {
   createClient(
     servers: DatabaseServers,
     schema: OvsSchema,
-    { retry = false, probeInterval }: DataClientOptions = {},
+    { retry = false, probeInterval, remotes }: DataClientOptions = {},
   ): OvsdbClient {
     const hasSeveral = servers.connections.length > 1;
     const { timeout: _timeout, ...options } = this.#getSessionOptions(servers.endpoint);
@@ -158,7 +163,9 @@ export class ConnectionPool {
       ...options,
       schema,
       leaderOnly: false,
+      remotes: remotes ?? options.remotes,
       attemptDelay: 0,
+      leaderDelay: hasSeveral ? LEADER_DELAY_MS : 0,
       retry,
       backoff: this.#options.backoff,
       // A server answers no probe while it builds a large reply, and there is no other server to fail over to.

@@ -82,17 +82,25 @@ export class DatabaseServers {
     return this.#waitUntil(() => !this.#isQueued, limits);
   }
 
-  /** Waits briefly until the members have reached the highest log index among them, and returns it. */
-  async waitForLog(): Promise<number | null> {
+  /** Waits briefly until the members have reached the highest log index among them or `minIndex`, and returns it. */
+  async waitForLog(minIndex = 0): Promise<number | null> {
     const indexes = this.#isSplit ? [] : this.#members.flatMap(({ index }) => index ?? []);
     if (indexes.length === 0) return null;
-    const index = indexes.reduce((a, b) => Math.max(a, b));
+    const index = indexes.reduce((a, b) => Math.max(a, b), minIndex);
     const isCurrent = (state: ServerState) => state.connected && (state.index ?? 0) >= index;
     await this.#waitUntil(
       () => this.#members.every(isCurrent) || !this.#members.some(({ connected }) => connected),
       { timeout: this.allowForDistance(GRACE_PERIOD_MS) },
     );
     return index;
+  }
+
+  /** Returns the remotes of the connected followers that catch up with all members, and with a status seen elsewhere. */
+  async waitForFollowers(seen: DatabaseStatus | null): Promise<string[]> {
+    const index = (await this.waitForLog(Number(seen?.index ?? 0))) ?? Number.POSITIVE_INFINITY;
+    return this.servers.flatMap(({ remote, state }) =>
+      state?.connected && !state.leader && (state.index ?? 0) >= index ? remote : [],
+    );
   }
 
   /** Returns the client of the first server that responds and is suitable, or null. */

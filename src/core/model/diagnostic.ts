@@ -20,7 +20,17 @@ export interface RowRef {
 }
 
 /** The row that caused a decision and, optionally, the relevant option in that row. */
-export type DecidingRow = RowRef & { readonly option?: string; readonly value?: string };
+export type DecidingRow = RowRef & {
+  readonly option?: string;
+  readonly value?: string;
+  /** The tag of the advertising port, if the option is a tag rule; null if it has none. Either can be mistyped. */
+  readonly routeTag?: string | null;
+};
+
+/** Returns the clause that follows a tag rule in an explanation. It is empty for other options. */
+export function describeRouteTag({ routeTag: tag }: Pick<DecidingRow, "routeTag">): string {
+  return tag === undefined ? "" : `; the advertising port has ${tag === null ? "no tag" : `tag ${tag}`}`;
+}
 
 /** A message about a row that is invalid, suspicious or rejected by a rule. */
 export interface Diagnostic {

@@ -46,6 +46,7 @@ export type FaultKind =
   | "mac-mismatch"
   | "router-mac-missing"
   | "duplicate-mac"
+  | "multicast-mac"
   | "remote-port-missing"
   | "northd-not-working"
   | "gateway-not-working"
@@ -72,7 +73,7 @@ export interface Fault {
 }
 
 /** The identity of a fault. Two analyses have found the same fault only if these strings are equal. */
-export type FaultId = `${FaultKind | ReasonCode | "behind"} ${string}`;
+export type FaultId = `${FaultKind | ReasonCode | "behind" | "overlap"} ${string}`;
 
 /**
  * Builds the identity of a fault.
@@ -98,7 +99,7 @@ export function isFaultOfKind(id: FaultId, kind: FaultKind | "behind"): boolean 
   return id.startsWith(`${kind} `);
 }
 
-/** Builds the identity of the fault that a gateway is not registered in IC-SB, or is rejected by another zone. */
+/** Builds the identity of the fault that a gateway is not registered in IC-SB, or that other zones cannot use it. */
 export function createMissingGatewayId(gateway: string): FaultId {
   return createFaultId("gateway-unknown", null, gateway);
 }

@@ -33,6 +33,7 @@ export {
 } from "./datapaths.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
 export {
+  describeRouteTag,
   icGatewayRef,
   icPortRef,
   icRouteRef,
@@ -94,8 +95,8 @@ export {
 export {
   diffVips,
   findChangedLoadBalancers,
+  findChangedRouterLoadBalancers,
   findCoveredLoadBalancer,
-  findLoadBalancersOfChangedGroups,
   findRoutersByChangedGroup,
   findRoutersByLoadBalancer,
   listCoveringPrefixes,
@@ -177,6 +178,7 @@ export {
   isTransitPort,
   listAttachedRouters,
   listAttachedTransitSwitches,
+  listRouterTransitPorts,
   listTransitPorts,
   listTransitSwitchPorts,
   resolveOwnTransitPort,

@@ -5,6 +5,7 @@ import type { Prefix } from "../net/prefix.ts";
 import { formatSupernet } from "../net/prefix.ts";
 import { parseVip } from "../net/vips.ts";
 import type { LoadBalancer, LoadBalancerGroup, LogicalRouter } from "../schema/nb.ts";
+import { getOrCreate } from "../util/maps.ts";
 import { memoizeByIdentity, memoizePerPass } from "./memoize.ts";
 import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
 import { isColumnChanged, oldAndNewRows, symmetricDifference } from "./row-changes.ts";
@@ -107,9 +108,7 @@ const indexLoadBalancersByNetwork = memoizePerPass(
 
 function getVipNetworks(loadBalancer: LoadBalancer, length: number): ReadonlySet<string> {
   const byLength = getVipNetworkCache(loadBalancer);
-  const known = byLength.get(length) ?? new Set(computeVipNetworks(loadBalancer, length));
-  byLength.set(length, known);
-  return known;
+  return getOrCreate(byLength, length, () => new Set(computeVipNetworks(loadBalancer, length)));
 }
 
 function computeVipNetworks(loadBalancer: LoadBalancer, length: number): string[] {
@@ -135,27 +134,28 @@ export function findChangedLoadBalancers(
   batch: ChangeBatchContext,
 ): LoadBalancer[] {
   const uuids = symmetricDifference(change.old?.load_balancer, change.new?.load_balancer);
-  return uuids.flatMap(
-    (uuid) => view.nb.Load_Balancer.get(uuid) ?? batch.getOldRow("nb", "Load_Balancer", uuid) ?? [],
-  );
+  return resolveLoadBalancers(uuids, view, batch);
 }
 
-/** Returns the load balancers in every group that was added to or removed from a router. */
-export function findLoadBalancersOfChangedGroups(
+/** Returns the load balancers that were added to or removed from a router, directly or with a group. */
+export function findChangedRouterLoadBalancers(
   change: RowChange<LogicalRouter>,
   view: ZoneView,
   batch: ChangeBatchContext,
 ): LoadBalancer[] {
-  if (!isColumnChanged(change, "load_balancer_group")) return [];
+  const direct = findChangedLoadBalancers(change, view, batch);
+  if (!isColumnChanged(change, "load_balancer_group")) return direct;
   const uuids = symmetricDifference(change.old?.load_balancer_group, change.new?.load_balancer_group);
   const groups = uuids.flatMap(
     (uuid) =>
       view.nb.Load_Balancer_Group.get(uuid) ?? batch.getOldRow("nb", "Load_Balancer_Group", uuid) ?? [],
   );
-  return groups.flatMap((group) =>
-    group.load_balancer.flatMap(
-      (uuid) => view.nb.Load_Balancer.get(uuid) ?? batch.getOldRow("nb", "Load_Balancer", uuid) ?? [],
-    ),
+  return [...direct, ...groups.flatMap((group) => resolveLoadBalancers(group.load_balancer, view, batch))];
+}
+
+function resolveLoadBalancers(uuids: readonly Uuid[], view: ZoneView, batch: ChangeBatchContext) {
+  return uuids.flatMap(
+    (uuid) => view.nb.Load_Balancer.get(uuid) ?? batch.getOldRow("nb", "Load_Balancer", uuid) ?? [],
   );
 }
 

@@ -22,11 +22,11 @@ export function getNeutronPortName(port: Pick<LogicalSwitchPort, "external_ids">
  * Finds routers by name. An NB name takes precedence over a Neutron name. Neutron names are not unique, so
  * the caller must handle multiple results.
  */
-export function findRoutersByName<R extends Pick<LogicalRouter, "name" | "external_ids">>(
+export function findRoutersByName<R extends Pick<LogicalRouter, "_uuid" | "name" | "external_ids">>(
   routers: Iterable<R>,
   name: string,
 ): R[] {
   const all = [...routers];
-  const exact = all.filter((router) => router.name === name);
+  const exact = all.filter((router) => router.name === name || router._uuid === name);
   return exact.length > 0 ? exact : all.filter((router) => getNeutronRouterName(router) === name);
 }

@@ -65,7 +65,7 @@ export type Nexthop =
   /** The router has no output port for the next hop, so it sends nothing. */
   | { readonly kind: "no-output-port" };
 
-/** The columns of a static route that select its output port. A policy has no `output_port`. */
+/** The columns of a static route that select its output port. */
 export type NexthopColumns = Pick<LogicalRouterStaticRoute, "nexthop" | "output_port">;
 
 /** The next hop of a static route that drops packets. */
@@ -80,13 +80,20 @@ const getIndexes = defineIndexes(({ icSb }) => ({
   ),
 }));
 
-const getPortNetworks = memoizeByIdentity(({ networks }: LogicalRouterPort) =>
+export const getPortNetworks = memoizeByIdentity(({ networks }: LogicalRouterPort) =>
   networks.flatMap((text) => parsePrefix(text) ?? []),
 );
 
 /** Returns a policy's next hops. `nexthops` takes precedence over the deprecated `nexthop` (ovn-nb(5)). */
 export function listPolicyNexthops({ nexthop, nexthops }: LogicalRouterPolicy): readonly string[] {
   return nexthops.length > 0 || nexthop === null ? nexthops : [nexthop];
+}
+
+/** Lists a policy's next hops as those of routes. ovn-northd ignores an ECMP policy that has an `output_port`. */
+export function listPolicyHops({ nb }: ZoneView, policy: LogicalRouterPolicy): NexthopColumns[] {
+  const port = nb.Logical_Router_Port.follow(policy.output_port)?.name ?? null;
+  const hops = listPolicyNexthops(policy).map((nexthop) => ({ nexthop, output_port: port }));
+  return port !== null && hops.length > 1 ? [] : hops;
 }
 
 /**
@@ -99,7 +106,12 @@ export function findOutputPort(
   route: LogicalRouterStaticRoute,
 ): LogicalRouterPort | undefined {
   if (findDownBfdSession(view, route) !== undefined || hasUnsupportedFamily(view, route)) return undefined;
-  const port = selectOutputPort(listRouterPorts(view, router), route);
+  return selectUsablePort(listRouterPorts(view, router), route);
+}
+
+/** Like `selectOutputPort`, but the port must have an address of the next hop's family. */
+export function selectUsablePort(ports: readonly LogicalRouterPort[], route: NexthopColumns) {
+  const port = selectOutputPort(ports, route);
   if (port === undefined || parseNexthop(route.nexthop)?.family !== 4) return port;
   // The port needs a source address for ARP. For IPv6, every port has a link-local address.
   return getPortNetworks(port).some(({ family }) => family === 4) ? port : undefined;

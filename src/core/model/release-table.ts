@@ -38,6 +38,8 @@ export const NORTHD_BEHAVIORS = {
    * connections.
    */
   "nat-shares-connection-table": { until: ["23.06.0"], source: "lr_out_snat in 23.03.1; OVN's history" },
+  /** The `exempted_ext_ips` of a stateless NAT rule drop only packets to the rule's external address. */
+  "narrow-stateless-exemption": { since: ["25.03.0"], source: "lr_in_gw_redirect in 23.03.1 and 25.03.0" },
   /** A distributed router exempts the replies of inbound connections from SNAT (`lr_out_post_snat`). */
   "nat-tracks-inbound": { since: ["24.03.2", "24.09.0"], source: "commit 40136a2f2" },
   /** The exemption of inbound connections also covers `dnat_and_snat` rules. */
@@ -55,6 +57,10 @@ export const NORTHD_BEHAVIORS = {
   "ignores-router-port-acl": { until: ["24.03.0"], source: "commit 9a0f30756" },
   /** A gateway port with `options:enable_router_port_acl` has a conntrack zone, which makes its ACLs stateful. */
   "router-port-acl": { since: ["24.03.8", "25.03.3", "25.09.3", "26.03.0"], source: "commit 4ff608e91" },
+  /** Stateful ACLs do not track connections at ports of type `switch`, where replies would be invalid. */
+  "untracked-switch-ports": { since: ["25.09.3", "26.03.0"], source: "commit 2f2b263df; 25.03.0" },
+  /** If several ports contain a next hop, the one with the lowest UUID is used. Later, the names matter too. */
+  "output-port-by-uuid": { until: ["23.06.0"], source: "23.03.1; 25.03.0 and 26.03.1 differ" },
   /** A switch forwards to a router's MAC even if its port lacks that address. */
   "router-mac-without-address": { since: ["24.03.6", "24.09.0"], source: "commit 373c458e2" },
   /** A `src-ip` route without a route table applies to all route tables. */
@@ -100,6 +106,8 @@ export const CONTROLLER_BEHAVIORS = {
   "router-id-in-routes": { since: ["23.09.0"], source: "commit b1f8d7263" },
   /** A router with several ports on one transit switch advertises its routes through each port. */
   "advertises-on-every-port": { since: ["23.09.0"], source: "commit 918ba7b29" },
+  /** Several routers of a zone on one transit switch keep their advertised routes, instead of only the last one. */
+  "advertises-every-router": { since: ["23.09.0"], source: "commits 918ba7b29 and b1f8d7263; 23.03.1" },
   /** The controller acknowledges `nb_ic_cfg`. */
   "sequence-numbers": { since: ["24.03.0"], source: "ovn-ic-nb(5), IC_NB_Global" },
   /**

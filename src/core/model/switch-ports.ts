@@ -7,7 +7,6 @@ import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../sch
 import { memoizeByIdentity } from "./memoize.ts";
 import type { ZoneView } from "./zone-view.ts";
 
-/** Finds the logical switch that has a port. */
 export function findPortSwitch({ nb }: ZoneView, { _uuid }: LogicalSwitchPort): LogicalSwitch | undefined {
   return nb.Logical_Switch.index("ports").get(_uuid);
 }
@@ -55,7 +54,6 @@ export function findPortsByAddressKey({ nb }: ZoneView, key: string): readonly L
   return nb.Logical_Switch_Port.indexBy("address", listPortAddresses).find(key);
 }
 
-/** Lists the ports of a logical switch. */
 export function listSwitchPorts({ nb }: ZoneView, { ports }: LogicalSwitch): LogicalSwitchPort[] {
   return nb.Logical_Switch_Port.follow(ports);
 }

@@ -154,6 +154,11 @@ export function listAttachedTransitSwitches(view: ZoneView, router: Uuid): strin
   return [...new Set(bindings.map((binding) => binding.transit_switch))];
 }
 
+export function listRouterTransitPorts(view: ZoneView, router: LogicalRouter): TransitPort[] {
+  const switches = listAttachedTransitSwitches(view, router._uuid);
+  return switches.flatMap((name) => listTransitPorts(view, router, name));
+}
+
 /**
  * Returns the UUIDs of the local routers that have an IC-SB port on a transit switch. The result can include
  * routers that have already been deleted from NB.

@@ -17,6 +17,7 @@ import {
 } from "../schema/keys/index.ts";
 import { nb } from "../schema/nb.ts";
 import { sb } from "../schema/sb.ts";
+import { getOrCreate } from "../util/maps.ts";
 import type { CountedTables, ReadCounter, RowSource } from "./counted-tables.ts";
 import { createCountedTables } from "./counted-tables.ts";
 import type { DatabaseName, Schemas, TableOf } from "./databases.ts";
@@ -29,7 +30,10 @@ import { findUnmetRequirement } from "./schema-features.ts";
 import type { ZoneIdentity } from "./zone-identity.ts";
 import { NO_IDENTITY, resolveIdentity } from "./zone-identity.ts";
 
-export type ZoneSources = { readonly [D in DatabaseName]: RowSource<Schemas[D]> };
+export type ZoneSources = { readonly [D in DatabaseName]: RowSource<Schemas[D]> } & {
+  /** The number of switches and routers that a diagnosis has left out because they are not interconnected. */
+  readonly omittedDatapaths?: number | undefined;
+};
 
 /** An IC-SB row that names its zone. */
 export interface ZoneOwnedRow {
@@ -149,9 +153,7 @@ export class ZoneView {
     for (const { name } of this.sb.Chassis) {
       const gateway = this.icSbIndexes.gatewayByName.get(name);
       if (gateway === undefined || !this.isOwnGateway(gateway)) continue;
-      const known = names.get(gateway.availability_zone);
-      if (known === undefined) names.set(gateway.availability_zone, [name]);
-      else known.push(name);
+      getOrCreate(names, gateway.availability_zone, () => []).push(name);
     }
     return names;
   }

@@ -116,3 +116,8 @@ export function isAddressSetElement(text: string): boolean {
   const family = parseAddress(value)?.family;
   return family !== undefined && parseAddress(mask)?.family === family;
 }
+
+/** Checks whether a text is a MAC address with the group bit, which is not valid as a source (IEEE 802.3 §3.2.3). */
+export function isMulticastMac(text: string): boolean {
+  return /^.?[13579bdf](:\w\w?){5}$/i.test(text);
+}

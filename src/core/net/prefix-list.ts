@@ -1,6 +1,7 @@
 /** Prefix lists, as in the options ic-route-filter-adv and ic-route-deny-learn (ovn-nb(5)). */
 import type { Prefix } from "./prefix.ts";
 import { clearHostBits, compareAddresses, parseRoutePrefix, prefixContains } from "./prefix.ts";
+import { compareNetworks } from "./prefix-ranges.ts";
 
 export interface PrefixList {
   readonly prefixes: readonly Prefix[];
@@ -44,9 +45,7 @@ export function parsePrefixList(text: string | undefined): PrefixList {
 /** Returns the networks that no other prefix contains, sorted by address and without duplicates. */
 export function findOutermostPrefixes(prefixes: readonly Prefix[]): Prefix[] {
   const outermost: Prefix[] = [];
-  for (const network of prefixes
-    .map(clearHostBits)
-    .sort((a, b) => compareAddresses(a, b) || a.length - b.length)) {
+  for (const network of prefixes.map(clearHostBits).sort(compareNetworks)) {
     const last = outermost.at(-1);
     if (last === undefined || !prefixContains(last, network)) outermost.push(network);
   }

@@ -7,7 +7,7 @@ interface HasNetwork {
   readonly network: Prefix;
 }
 
-function compareNetworks(a: Prefix, b: Prefix): number {
+export function compareNetworks(a: Prefix, b: Prefix): number {
   return compareAddresses(a, b) || a.length - b.length;
 }
 

@@ -22,8 +22,8 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
       connections ssl`,
   },
   "nb.Logical_Switch": {
-    modelled: "name ports acls load_balancer load_balancer_group other_config",
-    irrelevant: "qos_rules dns_records copp external_ids",
+    modelled: "name ports acls qos_rules load_balancer load_balancer_group other_config",
+    irrelevant: "dns_records copp external_ids",
     unsupported: "forwarding_groups",
   },
   "nb.Logical_Switch_Port": {
@@ -44,6 +44,7 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
     irrelevant: "log severity meter label external_ids sample_new sample_est",
     unsupported: "network_function_group",
   },
+  "nb.QoS": { modelled: "direction match action", irrelevant: "priority bandwidth external_ids" },
   "nb.Logical_Router": {
     modelled: "name ports static_routes policies enabled nat load_balancer load_balancer_group options",
     irrelevant: "copp external_ids",
@@ -57,10 +58,10 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
     irrelevant: "external_ids selection_fields",
   },
   "nb.Logical_Router_Policy": {
-    modelled: "priority match action nexthop nexthops options chain",
+    modelled: "priority match action nexthop nexthops output_port options chain",
     // The `jump` action already makes the verdict unknown.
     irrelevant: "external_ids jump_chain",
-    unsupported: "bfd_sessions output_port",
+    unsupported: "bfd_sessions",
   },
   "nb.NAT": {
     modelled:
@@ -133,8 +134,8 @@ export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
   },
   ACL: { modelled: "apply-after-lb", irrelevant: "persist-established log-related" },
   Logical_Router: {
-    modelled: "chassis interconn-tr requested-tnl-key dynamic-routing* dynamic_neigh_routers",
-    irrelevant: `mcast_* always_learn_from_arp_request snat-ct-zone
+    modelled: "chassis interconn-tr requested-tnl-key dynamic-routing* dynamic_neigh_routers snat-ct-zone",
+    irrelevant: `mcast_* always_learn_from_arp_request
       mac_binding_age_threshold ct-zone-limit ic-* disable_garp_rarp`,
     unsupported: "dnat_force_snat_ip lb_force_snat_ip ct-commit-all",
   },

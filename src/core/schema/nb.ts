@@ -177,11 +177,21 @@ export const nb = {
       columns: {
         direction: { type: { key: { type: "string", enum: ["set", ["from-lport", "to-lport"]] } } },
         match: { type: "string" },
+        action: {
+          type: {
+            key: { type: "string", enum: ["set", ["dscp", "mark"]] },
+            value: { type: "integer", minInteger: 0, maxInteger: 4294967295 },
+            min: 0,
+            max: "unlimited",
+          },
+        },
       },
     },
     Mirror: {
       columns: {
         name: { type: "string" },
+        sink: { type: "string" },
+        type: { type: { key: { type: "string", enum: ["set", ["gre", "erspan", "local", "lport"]] } } },
       },
       isRoot: true,
       indexes: [["name"]],

@@ -19,3 +19,18 @@ export function putDistinctFirst<T>(items: readonly T[], getKind: (item: T) => s
   const groups = [...groupByKeys(items, (item) => [getKind(item)]).values()];
   return [...groups.flatMap((group) => group.slice(0, 1)), ...groups.flatMap((group) => group.slice(1))];
 }
+
+/** Keeps the item with the lowest rank for each key, in the order of the keys. The first item wins a tie. */
+export function selectDistinct<T>(
+  items: Iterable<T>,
+  getKey: (item: T) => string,
+  getRank: (item: T) => number = () => 0,
+): T[] {
+  const selected = new Map<string, T>();
+  for (const item of items) {
+    const key = getKey(item);
+    const known = selected.get(key);
+    if (known === undefined || getRank(item) < getRank(known)) selected.set(key, item);
+  }
+  return [...selected.values()];
+}

@@ -8,18 +8,16 @@ import { ProblemError } from "./problem.ts";
  * Validates names that the user has given.
  *
  * @param kind a noun for the error message, e.g. "zone"
- * @param zone the zone that was searched, for the error message
  * @throws ProblemError for the first unknown name. The error includes a suggestion.
  */
 export function requireKnownNames(
   kind: NamedObjectKind,
   requested: readonly string[] | undefined,
   known: Iterable<string>,
-  zone?: string,
 ): void {
   const names = [...known];
   const unknown = requested?.find((name) => !names.includes(name));
-  if (unknown !== undefined) throw createUnknownNameError(kind, unknown, names, zone);
+  if (unknown !== undefined) throw createUnknownNameError(kind, unknown, names);
 }
 
 const MAX_LISTED_NAMES = 10;
@@ -43,7 +41,6 @@ export function createUnknownNameError(
   kind: NamedObjectKind,
   name: string,
   known: readonly string[],
-  zone?: string,
 ): ProblemError {
   const closest = findClosestMatch(name, known);
   const listed = known.length > MAX_LISTED_NAMES ? [...known.slice(0, MAX_LISTED_NAMES), "..."] : known;
@@ -53,8 +50,7 @@ export function createUnknownNameError(
       : known.length > 0
         ? `expected one of ${listed.join(", ")}`
         : `no ${kind} was found`;
-  const location = zone === undefined ? "" : ` in zone ${toPrintable(zone)}`;
-  return new ProblemError(`unknown ${kind} "${toPrintable(name)}"${location}`, {
+  return new ProblemError(`unknown ${kind} "${toPrintable(name)}"`, {
     code: NOT_FOUND_CODES[kind],
     hints: [toPrintable(hint)],
   });

@@ -11,12 +11,8 @@ export function summarizeNames(noun: string, names: readonly string[], plural = 
   return [`${names.length === 1 ? noun : plural} ${formatNameList(names)}`];
 }
 
-/**
- * Formats a list such as "a, b, c and 2 more". The text is not escaped.
- *
- * @param total the full count, if `names` is incomplete
- */
-export function formatNameList(names: readonly string[], total = names.length): string {
-  const more = total > MAX_LISTED_NAMES ? ` and ${total - MAX_LISTED_NAMES} more` : "";
+/** Formats a list such as "a, b, c and 2 more". The text is not escaped. */
+export function formatNameList(names: readonly string[]): string {
+  const more = names.length > MAX_LISTED_NAMES ? ` and ${names.length - MAX_LISTED_NAMES} more` : "";
   return `${names.slice(0, MAX_LISTED_NAMES).join(", ")}${more}`;
 }

@@ -1,6 +1,7 @@
 /** Copies of live replicas that change only on request, so that a suspended analysis keeps a consistent state. */
 import type { Change, OvsSchema } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
+import { AnyChange } from "ovsdb-client-ts/internal";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";
@@ -14,11 +15,26 @@ import type { MonitoredDatabase, ReplicaReader } from "./deployment-replicas.ts"
  */
 export class BufferedRows implements ReplicaReader {
   readonly #copies = new Map<MonitoredDatabase, MemoryDatabase>();
+  readonly #sources = new Map<MonitoredDatabase, AnyRowSource>();
   #queue: (readonly [MonitoredDatabase, Change])[] = [];
 
   /** Queues a change of a replica for the next `flush`. */
   add(database: MonitoredDatabase, change: Change): void {
     this.#queue.push([database, change]);
+  }
+
+  /** Queues the changes since the previous call. From then on, the copies have these rows instead of a replica's. */
+  follow(database: MonitoredDatabase, rows: AnyRowSource): void {
+    const previous = this.#sources.get(database);
+    this.#sources.set(database, rows);
+    if (previous === undefined || previous === rows) return;
+    for (const name of Object.keys(SCHEMAS[database.database].tables)) {
+      const [before, after] = [getTable(previous, name), getTable(rows, name)];
+      for (const uuid of new Set([...before, ...after].map(({ _uuid }) => _uuid))) {
+        const [old, row] = [before.get(uuid) ?? null, after.get(uuid) ?? null];
+        if (old !== row) this.add(database, new AnyChange(name, uuid, old, row));
+      }
+    }
   }
 
   /** Makes `read` copy a replica again, because its schema may have changed. Earlier results of `read` stay valid. */
@@ -39,15 +55,19 @@ export class BufferedRows implements ReplicaReader {
 
   /** Returns the rows of a replica, which do not change until the next `flush`. Call it directly after `flush`. */
   read<D extends DatabaseName>(monitored: MonitoredDatabase): RowSource<Schemas[D]> {
-    const copy = getOrCreate(this.#copies, monitored, () => copyReplica(monitored));
+    const copy = getOrCreate(this.#copies, monitored, () =>
+      copyRows(monitored, this.#sources.get(monitored)),
+    );
     // The cast is safe because the copy was created from this database's schema.
     return copy as unknown as RowSource<Schemas[D]>;
   }
 }
 
-function copyReplica(monitored: MonitoredDatabase): MemoryDatabase {
+function copyRows(
+  monitored: MonitoredDatabase,
+  rows = monitored.rows(monitored.database) as AnyRowSource,
+): MemoryDatabase {
   const schema: OvsSchema = SCHEMAS[monitored.database];
-  const rows = monitored.rows(monitored.database) as AnyRowSource;
   const copy = new MemoryDatabase(schema, rows.serverSchema ?? undefined);
   for (const name of Object.keys(schema.tables)) copy.loadDecoded(name, getTable(rows, name));
   return copy;

@@ -26,7 +26,7 @@ import type { DatabaseId } from "../state/database-id.ts";
 import type { DeploymentDumps, DeploymentRows } from "../state/deployment-state.ts";
 import { createEmptyRowSource, DeploymentState } from "../state/deployment-state.ts";
 import type { DatabaseLookups, DeploymentLookups } from "../state/row-lookups.ts";
-import { toMonitorCondition } from "../state/row-lookups.ts";
+import { toClause } from "../state/row-lookups.ts";
 import type { DatabaseSelection, TableSelection } from "../state/table-selection.ts";
 import { catchUp } from "./catch-up.ts";
 import { BINDING_REQUESTS, followTransitBindings, waitForConditions } from "./transit-bindings.ts";
@@ -43,7 +43,6 @@ export function findEndpoint(
 }
 
 export interface DeploymentReplicasListener {
-  /** Called when a row is inserted, updated or deleted. */
   rowChanged(database: MonitoredDatabase, change: Change): void;
   /**
    * Called once when the initial contents of a database arrive. `rowChanged` is not called for the initial
@@ -178,6 +177,8 @@ export class MonitoredDatabase implements DatabaseId {
   status: DumpResult | undefined;
   #client: OvsdbClient | null = null;
   #replica: Replica | null = null;
+  #datapathIds: Replica | undefined;
+  readonly #countedTable: string;
   readonly #listener: DeploymentReplicasListener;
   readonly #selection: DatabaseSelection | undefined;
   #lookups: DatabaseLookups;
@@ -198,6 +199,7 @@ export class MonitoredDatabase implements DatabaseId {
   ) {
     this.database = where.database;
     this.zone = where.zone;
+    this.#countedTable = where.database === "nb" ? "Logical_Switch" : "Datapath_Binding";
     this.#listener = listener;
     this.#selection = selection;
     this.#lookups = lookups;
@@ -215,6 +217,9 @@ export class MonitoredDatabase implements DatabaseId {
       { ...requests[table], where: condition, conditionColumns: ["_uuid"] },
     ]);
     this.#client = client;
+    // The server answers in order, so this replica is complete when the main one is.
+    if (this.zone !== null && this.#countedTable in this.#lookups)
+      this.#datapathIds = client.replica({ [this.#countedTable]: { columns: [] } });
     const hasBindings =
       this.database === "sb" && (this.#selection === undefined || "MAC_Binding" in this.#selection);
     this.#replica = client.replica({
@@ -284,16 +289,22 @@ export class MonitoredDatabase implements DatabaseId {
     );
   }
 
+  /** The number of switches in an NB, or of datapaths in an SB, that is replicated in part. */
+  get datapathCount(): number {
+    return (this.#wasLoaded && this.#datapathIds?.table(this.#countedTable).size) || 0;
+  }
+
   /** Stops replicating. The connection stays open. */
   close(): void {
     this.#replica?.close();
+    this.#datapathIds?.close();
   }
 
   #buildConditions(): Record<string, Where> {
     return Object.fromEntries(
       this.#partialTables.map((table) => [
         table,
-        toMonitorCondition(this.database, table, this.#lookups[table]),
+        this.#lookups[table]?.map((lookup) => toClause(this.database, table, lookup)) ?? true,
       ]),
     );
   }

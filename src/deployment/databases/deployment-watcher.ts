@@ -1,10 +1,11 @@
 import type { Uuid } from "ovsdb-client-ts";
 import type { DeploymentClients } from "#core/connection/connection-pool";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
+import { getOrCreate } from "#core/util/maps";
 import type { ChangedRowIds } from "../state/database-id.ts";
 import type { DeploymentLookups } from "../state/row-lookups.ts";
 import type { TableSelection } from "../state/table-selection.ts";
-import type { MonitoredDatabase } from "./deployment-replicas.ts";
+import type { DeploymentReplicasListener, MonitoredDatabase } from "./deployment-replicas.ts";
 import { DeploymentReplicas } from "./deployment-replicas.ts";
 
 /** How long to wait after a change. Any further changes during this time are delivered in the same batch. */
@@ -41,17 +42,25 @@ export class DeploymentWatcher {
     selection?: TableSelection,
     listsRows = true,
     lookups?: DeploymentLookups,
+    listener?: DeploymentReplicasListener,
   ) {
     this.replicas = new DeploymentReplicas(
       clients,
       {
-        rowChanged: (database, { table, uuid }) =>
-          listsRows ? this.#markChanged(database, table, uuid) : this.invalidate(),
+        rowChanged: (database, change) => {
+          if (listsRows) this.#markChanged(database, change.table, change.uuid);
+          this.invalidate();
+          listener?.rowChanged(database, change);
+        },
         loaded: (database) => {
           this.#loaded.push(database);
           this.invalidate();
+          listener?.loaded(database);
         },
-        stateChanged: () => this.invalidate(),
+        stateChanged: (database) => {
+          this.invalidate();
+          listener?.stateChanged(database);
+        },
       },
       selection,
       lookups,
@@ -104,11 +113,7 @@ export class DeploymentWatcher {
   }
 
   #markChanged(database: MonitoredDatabase, table: string, uuid: Uuid): void {
-    const tables = this.#touched.get(database) ?? new Map<string, Set<Uuid>>();
-    this.#touched.set(database, tables);
-    const rows = tables.get(table) ?? new Set<Uuid>();
-    tables.set(table, rows);
-    rows.add(uuid);
-    this.invalidate();
+    const tables = getOrCreate(this.#touched, database, () => new Map<string, Set<Uuid>>());
+    getOrCreate(tables, table, () => new Set<Uuid>()).add(uuid);
   }
 }

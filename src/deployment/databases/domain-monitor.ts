@@ -5,10 +5,15 @@ import type { DatabaseName } from "#core/model/index";
 import type { ProblemError } from "#core/util/problem";
 import type { MissingLookup } from "../scope/scoped-database.ts";
 import { createRequestedRows, DOMAIN_TABLES } from "../scope/scoped-database.ts";
-import { buildScopedState, collectRows, hasSharedLimit } from "../scope/select-domains.ts";
+import type { ScopedZone } from "../scope/scoped-zone.ts";
+import { buildScopedState, collectRows, hasSharedLimit, selectAttached } from "../scope/select-domains.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
+import type { DeploymentReplicasListener } from "./deployment-replicas.ts";
 import { DeploymentWatcher } from "./deployment-watcher.ts";
+
+/** Each new port resends the conditions of all others. With more ports in a zone, that costs more than it saves. */
+const MAX_MONITORED_PORTS = 10_000;
 
 /** Rows to add to the replica of one database. `zone` is an index into the configured zones, or null. */
 interface RowRequest {
@@ -18,8 +23,14 @@ interface RowRequest {
 }
 
 interface DomainMonitorOptions extends PoolLimits {
-  /** Whether to replicate everything if the domains cannot be changed on their own. Otherwise, see `error`. */
-  readonly isForChange: boolean;
+  /**
+   * If the domains cannot be evaluated on their own, `change` replicates more, and the others set `error`.
+   * If the interconnection is large at the start, `monitor` replicates everything.
+   */
+  readonly purpose: "read" | "change" | "monitor";
+  /** See `widen`. */
+  readonly hasLargeZone?: boolean | undefined;
+  readonly listener?: DeploymentReplicasListener;
 }
 
 /** Sets the monitor conditions of a watcher to the rows of some routing domains. */
@@ -32,20 +43,26 @@ export class DomainMonitor {
   /** null once everything is replicated. */
   #selector: DomainSelector | null;
   /** The last state in which no row of the domains was missing, and the watcher's version at that time. */
-  #complete: { readonly state: DeploymentState; readonly version: number } | null = null;
+  #complete: { readonly state: DeploymentState; version: number } | null = null;
   /** Resolves when the running and queued changes of the conditions have ended. */
   #queue: Promise<void> = Promise.resolve();
   #queueLength = 0;
 
-  constructor(clients: DeploymentClients, selector: DomainSelector, options: DomainMonitorOptions) {
+  /** @param selector null to replicate everything */
+  constructor(clients: DeploymentClients, selector: DomainSelector | null, options: DomainMonitorOptions) {
     this.#selector = selector;
     this.#options = options;
     this.watcher = new DeploymentWatcher(
       clients,
       undefined,
       false,
-      (database, zone) => this.#requested(database, zone).lookups,
+      (database, zone) => (selector === null ? {} : this.#requested(database, zone).lookups),
+      options.listener,
     );
+  }
+
+  get isScoped(): boolean {
+    return this.#selector !== null;
   }
 
   /**
@@ -62,12 +79,19 @@ export class DomainMonitor {
     return this.#enqueue(() => []);
   }
 
-  /** Adds the domains of the ports with these names, if they exist. */
-  addNames(names: readonly string[]): Promise<void> {
+  /** Like `getState`, but waits for the rows that the domains have gained. */
+  async getCurrentState(): Promise<DeploymentState | null> {
+    if (this.#findMissingRows().length > 0) await this.update();
+    return this.getState();
+  }
+
+  /** Extends `DomainSelector.names` and `DomainSelector.routers`. */
+  addNames(names: readonly string[], routers: readonly string[] = []): Promise<void> {
     return this.#enqueue(() => {
       this.#selector &&= {
         ...this.#selector,
         names: [...new Set([...(this.#selector.names ?? []), ...names])],
+        routers: [...new Set([...(this.#selector.routers ?? []), ...routers])],
       };
       return [];
     });
@@ -78,9 +102,9 @@ export class DomainMonitor {
     return this.#enqueue(() => [requestTables("nb", zone, tables)]);
   }
 
-  /** Replicates everything from now on. */
-  addAll(): Promise<void> {
-    return this.#enqueue(() => this.#requestAll());
+  /** Replicates more from now on: first the interconnection if a zone is large, and then everything. */
+  widen(): Promise<void> {
+    return this.#enqueue(() => this.#widen());
   }
 
   #enqueue(listRequests: () => readonly RowRequest[]): Promise<void> {
@@ -95,6 +119,7 @@ export class DomainMonitor {
         await this.#request(missing);
       this.#queueLength--;
       this.watcher.invalidate();
+      if (this.#complete !== null) this.#complete.version = this.watcher.version;
     });
     return this.#queue;
   }
@@ -103,20 +128,33 @@ export class DomainMonitor {
   #findMissingRows(isForced = false): readonly RowRequest[] {
     const [selector, { version, replicas }] = [this.#selector, this.watcher];
     if (selector === null || (!isForced && this.#complete?.version === version)) return [];
-    const deployment = replicas.snapshot();
+    const { purpose } = this.#options;
+    for (const one of replicas.databases)
+      this.#requested(one.database, one.zone).datapathCount = one.datapathCount;
+    // Unlike a snapshot, the replicas keep their indexes from one search to the next.
+    const deployment = replicas.deployment();
     const { rows, missing, error } = collectRows(deployment, selector, this.#requested);
+    const isFirstOfMonitor = purpose === "monitor" && this.#complete === null;
+    if (isFirstOfMonitor && rows.zones.some(hasManySelectedPorts)) return this.#requestAll();
     if (missing.length > 0)
       return missing.map(({ source, zone }) => ({ database: source.name, zone, lookups: source.missing }));
     // A change can exceed a shared limit, and the error for an unknown name suggests the names of other domains.
-    if (
-      this.#options.isForChange &&
-      this.#complete === null &&
-      (error !== null || hasSharedLimit(deployment))
-    )
-      return this.#requestAll();
+    const isFirstOfChange = purpose === "change" && this.#complete === null && !selector.isInterconnection;
+    if (isFirstOfChange && (error !== null || hasSharedLimit(deployment))) return this.#widen();
     this.error = error;
-    this.#complete = { state: buildScopedState(deployment, selector, rows), version };
+    for (const { database, zone } of replicas.databases) this.#requested(database, zone).forgetUnused();
+    const state = buildScopedState(deployment, selector, rows, { shared: replicas.snapshot().rows });
+    this.#complete = { state, version };
+    // A router that is detached must not appear to be deleted.
+    const attached = selector.isInterconnection ? selectAttached(state).datapaths : [];
+    this.#selector = { ...selector, datapaths: [...new Set([...(selector.datapaths ?? []), ...attached])] };
     return [];
+  }
+
+  #widen(): readonly RowRequest[] {
+    if (!this.#options.hasLargeZone || this.#selector?.isInterconnection) return this.#requestAll();
+    this.#selector &&= { ...this.#selector, isInterconnection: true };
+    return this.#findMissingRows(true);
   }
 
   #requestAll(): RowRequest[] {
@@ -140,4 +178,8 @@ export class DomainMonitor {
 
 function requestTables(database: DatabaseName, zone: number | null, tables: readonly string[]): RowRequest {
   return { database, zone, lookups: tables.map((table) => ({ table, lookup: null })) };
+}
+
+function hasManySelectedPorts({ nb }: ScopedZone): boolean {
+  return nb.listSelectedIn("Logical_Switch").flatMap(({ ports }) => ports).length > MAX_MONITORED_PORTS;
 }

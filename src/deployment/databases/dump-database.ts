@@ -29,6 +29,8 @@ import { isDatabaseDump } from "../state/database-dump.ts";
 import type { IncrementalLoader } from "../state/incremental-loader.ts";
 import type { DatabaseSelection } from "../state/table-selection.ts";
 import { toRowSelection } from "../state/table-selection.ts";
+import type { Select } from "./read-tables.ts";
+import { readTables } from "./read-tables.ts";
 import { BINDING_REQUESTS, followTransitBindings, LINK_REQUESTS } from "./transit-bindings.ts";
 
 /** Options of `dumpDatabase`. */
@@ -70,9 +72,9 @@ interface ServerDumpOptions extends PoolLimits, Pick<DumpOptions, "selection" | 
 const MAX_DUMP_ATTEMPTS = 3;
 
 /**
- * Reads a database in one transaction. Of the MAC bindings in SB, only those of transit ports are read, separately.
- * Connection and server errors are returned as an `UnreachableDatabase`, not thrown. An IC database whose remotes
- * belong to different clusters is not read, and counts as unreachable.
+ * Reads one consistent state of a database. Large tables are read in parts, from an up-to-date follower if possible. Of
+ * the MAC bindings in SB, only those of transit ports are read, separately. Connection and server errors are returned as
+ * an `UnreachableDatabase`, not thrown, as is an IC database whose remotes belong to different clusters.
  *
  * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
  * @throws ProblemError if a remote or the timeout is invalid
@@ -134,13 +136,10 @@ async function fetchFromAnyServer(
     // The server may have closed an idle connection while this process was busy.
     const wasIdle = shared.connected;
     try {
-      if (connections.length > 1) {
-        await group.identify(limits);
-        await group.waitForLog();
-      }
-      return (
-        describeSplitDatabase(group) ?? (await fetchTables(database, (own ?? shared) as OvsdbClient, options))
-      );
+      if (connections.length > 1) await group.identify(limits);
+      const followers = connections.length > 1 ? await group.waitForFollowers(shared.session.status) : [];
+      const client = (own ?? shared) as OvsdbClient;
+      return describeSplitDatabase(group) ?? (await fetchTables(group, client, followers, options));
     } catch (error) {
       if (!(error instanceof OvsdbError)) throw error;
       const { hasQuorum, liveness } = assessDatabase(group.servers);
@@ -154,19 +153,23 @@ async function fetchFromAnyServer(
   }
 }
 
-/** @throws OvsdbError */
+/** Moves a large read to one of `followers`, unless the client is connected to one. @throws OvsdbError */
 async function fetchTables(
-  database: DatabaseName,
+  group: DatabaseServers,
   client: OvsdbClient,
+  followers: readonly string[],
   options: ServerDumpOptions,
 ): Promise<DumpResult> {
+  const { database } = group;
   const { pool, timeout, selection } = options;
   const description: OvsSchema = SCHEMAS[database];
   await client.session.whenCommandsStarted();
   await client.ready({ timeout });
-  const { session, serverSchemaJson: schema } = client;
+  const { session, serverSchemaJson } = client;
   const timestamp = new Date().toISOString();
-  if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
+  if (!isJsonObject(serverSchemaJson)) throw new ProtocolError("get_schema: the reply is not a schema");
+  // The loader identifies a dump by its schema object, and must not keep the rows of a failed attempt.
+  const schema = { ...serverSchemaJson };
   const served = parseConstantSchema(schema).tables;
   const source = options.complete === true ? (schema as JsonObject & OvsSchema) : description;
   const names = Object.keys(options.omitsRows ? {} : source.tables).filter(
@@ -176,29 +179,22 @@ async function fetchTables(
       (selection === undefined || Object.hasOwn(selection, name)),
   );
   const bindingTables = options.complete === true ? [] : names.filter(isMacBindingTable);
-  const selected = names.filter((name) => !bindingTables.includes(name));
-  const selects = selected.flatMap((name) =>
-    buildSelects(name, source, served.get(name)?.columns, selection?.[name]),
-  );
+  const selects = names
+    .filter((name) => !bindingTables.includes(name))
+    .flatMap((name) => buildSelects(name, source, served.get(name)?.columns, selection?.[name]));
   const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
-  const operations = readsRole ? [...selects, ...ZONE_ROLE_QUERY] : selects;
-  const removeReader = session.connection?.addPartialMessageReader(({ message: { result } }) => {
-    const arrived = selects.map(({ table }, i) => [table, findRows(result, i) ?? []]);
-    options.loader?.takeRows({ database, schema, tables: Object.fromEntries(arrived) });
-    return false;
-  });
-  const [bindings, reply] = await pool
-    .read(session, timeout, (limits) =>
-      Promise.all([
-        fetchTransitBindings(client, bindingTables, limits),
-        session.request("transact", [description.name, ...operations], limits),
-      ]),
-    )
-    .finally(removeReader);
+  const dump = { database, schema, tables: Object.fromEntries(names.map((name) => [name, []])) };
+  const onlyIfSmall = followers.length > 0 && !followers.includes(session.remote ?? "");
+  const [bindings, reply] = await Promise.all([
+    pool.read(session, timeout, (limits) => fetchTransitBindings(client, bindingTables, limits)),
+    readTables(session, { ...options, dump, selects, suffix: readsRole ? ZONE_ROLE_QUERY : [], onlyIfSmall }),
+  ]);
+  if (reply === undefined) {
+    const follower = pool.createClient(group, description, { remotes: followers });
+    return fetchTables(group, follower, [], options).finally(() => follower.close());
+  }
   const role = readsRole ? { hasZoneRole: isZoneRoleInstalled(reply) } : {};
-  const readTable = (name: string) =>
-    selects.flatMap(({ table }, i) => (table === name ? extractRows(reply, i, table) : []));
-  const tables = Object.fromEntries(names.map((name) => [name, bindings.get(name) ?? readTable(name)]));
+  const tables = { ...dump.tables, ...Object.fromEntries(bindings) };
   return { database, remote: session.remote ?? "", timestamp, schema, server: null, ...role, tables };
 }
 
@@ -221,17 +217,13 @@ async function fetchTransitBindings(
   }
 }
 
-interface SelectOperation extends JsonObject {
-  readonly table: string;
-}
-
 /** Builds one `select` per value, because the conditions of a `select` cannot express OR. */
 function buildSelects(
   table: string,
   schema: OvsSchema,
   has: ReadonlyMap<string, ColumnSchema> | undefined,
   wanted: DatabaseSelection[string] = true,
-): SelectOperation[] {
+): Select[] {
   const { columns, where, distinct } = toRowSelection(wanted);
   const described = Object.keys(schema.tables[table]?.columns ?? {});
   const known = described.filter((name) => has?.has(name) && (columns === true || columns.includes(name)));
@@ -247,17 +239,4 @@ function toSelectCondition(column: string, value: string, schema: ColumnSchema |
   const isUuid = column === "_uuid" || schema?.key.type === "uuid";
   // ovsdb-server finds a row without a table scan only for `_uuid ==`.
   return [column, schema?.kind === "set" ? "includes" : "==", isUuid ? ["uuid", value] : value];
-}
-
-function findRows(reply: JsonValue | undefined, index: number): readonly JsonValue[] | undefined {
-  const result = Array.isArray(reply) ? reply[index] : undefined;
-  return isJsonObject(result) && Array.isArray(result.rows) ? result.rows : undefined;
-}
-
-function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
-  const rows = findRows(reply, index);
-  if (rows !== undefined) return rows;
-  const result = Array.isArray(reply) ? reply[index] : undefined;
-  const details = isJsonObject(result) ? `: ${String(result.error)} ${String(result.details ?? "")}` : "";
-  throw new ProtocolError(`cannot read table ${table}${details}`);
 }

@@ -11,31 +11,11 @@ import type { DeploymentDumps } from "../state/deployment-state.ts";
 import { DeploymentState } from "../state/deployment-state.ts";
 import { findEndpoint } from "./deployment-replicas.ts";
 import { DomainMonitor } from "./domain-monitor.ts";
-import { dumpServers } from "./dump-database.ts";
 import type { DumpDeploymentOptions } from "./dump-deployment.ts";
 import { dumpDeployment, readWithLiveness } from "./dump-deployment.ts";
 
-/** With fewer transit switches and routers, reading everything at once is faster than searching for one domain. */
-const MIN_TRANSITS_TO_SCOPE = 16;
-
-/** Checks whether a deployment is large enough that a command about one routing domain should read only that domain. */
-export async function hasManyDomains(
-  endpoints: DeploymentEndpoints,
-  { pool, timeout }: PoolLimits,
-): Promise<boolean> {
-  pool.connect(endpoints);
-  const selection = { Transit_Switch: [], Transit_Router: [] };
-  // A silent IC-NB is reported by the read that follows, so most of the timeout is left to it.
-  const dump = await dumpServers(pool.getServers("icNb", endpoints.icNb), {
-    pool,
-    selection,
-    timeout: timeout / 6,
-  });
-  return isDatabaseDump(dump) && Object.values(dump.tables).flat().length >= MIN_TRANSITS_TO_SCOPE;
-}
-
 /**
- * Reads the selected routing domains. The result equals that of `selectDomains` on the whole deployment.
+ * Reads all tables of the selected routing domains. The result equals that of `selectDomains` on the whole deployment.
  *
  * @throws ProblemError in the same cases as `selectDomains`
  * @example const deployment = await readDomains(endpoints, { switches: ["ts-blue"] }, { timeout: 30_000 });
@@ -43,12 +23,13 @@ export async function hasManyDomains(
 export function readDomains(
   endpoints: DeploymentEndpoints,
   selector: DomainSelector,
-  options: Omit<DumpDeploymentOptions, "tables">,
+  options: DumpDeploymentOptions,
 ): Promise<DeploymentState> {
   return withPool(options, async (pool) => {
+    const settings = { ...options, pool, tables: undefined, liveness: "none" } as const;
     const [{ dumps, rows }, liveness] = await readWithLiveness(endpoints, { ...options, pool }, async () => {
-      const status = await dumpDeployment(endpoints, { ...options, pool, liveness: "none", omitsRows: true });
-      return replicateDomains(endpoints, selector, status, { ...options, pool });
+      const status = await dumpDeployment(endpoints, { ...settings, omitsRows: true });
+      return replicateDomains(endpoints, selector, status, settings);
     });
     return new DeploymentState({ ...dumps, liveness }, rows);
   });
@@ -74,7 +55,7 @@ async function replicateDomains(
       sb: open("sb", sb, i),
     })),
   };
-  const domains = new DomainMonitor(clients, selector, { pool, timeout, isForChange: false });
+  const domains = new DomainMonitor(clients, selector, { pool, timeout, purpose: "read" });
   const { replicas } = domains.watcher;
   for (const one of replicas.databases) {
     const { database, zone } = one;

@@ -13,8 +13,8 @@ export class LeaderClient<D extends DatabaseName> {
   /** The database's name in messages, such as `IC-SB`. */
   readonly label: string;
   readonly limits: ProbeLimits;
-  /** When a connection last replaced a lost one, on the clock of `performance.now`. */
-  reconnectedAt = Number.NEGATIVE_INFINITY;
+  /** When a connection was last lost or replaced, on the clock of `performance.now`. */
+  changedAt = Number.NEGATIVE_INFINITY;
   readonly #servers: DatabaseServers | null;
   readonly #fault: Promise<string | null> | null;
   #current: Promise<ControlClient<D>> | null = null;
@@ -52,10 +52,10 @@ export class LeaderClient<D extends DatabaseName> {
       return await work(client);
     } catch (error) {
       if (this.limits.signal?.aborted) throw new LeaderError(`${this.label}: the probe was cancelled`, false);
+      const isLost = client?.connected === false;
+      if (isLost) this.changedAt = performance.now();
       const failure =
-        error instanceof OvsdbError
-          ? new LeaderError(`${this.label}: ${error.message}`, client?.connected === false)
-          : error;
+        error instanceof OvsdbError ? new LeaderError(`${this.label}: ${error.message}`, isLost) : error;
       if (failure instanceof LeaderError && failure.isTransient && this.#current === current)
         this.#current = null;
       throw failure;
@@ -70,7 +70,7 @@ export class LeaderClient<D extends DatabaseName> {
     const isReconnect = this.#attempts++ > 0;
     const client = await servers.findClient(isLeader, this.limits);
     if (client !== null) {
-      if (isReconnect) this.reconnectedAt = performance.now();
+      if (isReconnect) this.changedAt = performance.now();
       // The cast is safe because the client was created from this database's probe schema.
       return client as unknown as ControlClient<D>;
     }

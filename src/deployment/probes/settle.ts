@@ -25,7 +25,7 @@ const MAX_POLL_INTERVAL_MS = 200;
  * @param databases the connections that `observe` uses
  */
 export async function settle(
-  databases: readonly Pick<LeaderClient<DatabaseName>, "label" | "reconnectedAt">[],
+  databases: readonly Pick<LeaderClient<DatabaseName>, "label" | "changedAt">[],
   { timeout, signal }: ProbeLimits,
   observe: () => Promise<LivenessObservation>,
 ): Promise<ComponentLiveness> {
@@ -36,7 +36,7 @@ export async function settle(
     const { liveness, isPending = false } = await observe().catch(observeLeaderError);
     if (!isPending) return liveness;
     if (signal?.aborted) return unknown("was not checked: the probe was cancelled", "run the command again");
-    const changed = databases.find(({ reconnectedAt }) => now < reconnectedAt + timeout);
+    const changed = databases.find(({ changedAt }) => now < changedAt + timeout);
     if (changed === undefined && now >= start + timeout) return liveness;
     if (changed !== undefined && now >= start + 2 * timeout)
       return unknown(

@@ -2,7 +2,7 @@
  * Finds the rows on which the analysis of some routing domains depends.
  *
  * The search follows every link that `logical-links.ts` defines, and also the relations by which a fault in one
- * domain can involve another: equal port names, equal tunnel keys, address reservations and next hops on an external
+ * domain can involve another: equal port names, equal tunnel keys, address reservations and addresses on an external
  * network. Each router and switch that is found brings its own domain, so the result consists of whole domains.
  *
  * Every step is a `RowLookup`. The search therefore also runs on partly read databases, and then reports the
@@ -12,6 +12,7 @@
 import type { AnyRow } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import { listStoredAssertions } from "#core/model/assertions";
+import { parsePortGroupSetName } from "#core/model/generated-address-sets";
 import type { DatabaseName, TableOf } from "#core/model/index";
 import { isLearnedRoute, joinKey, listReservations, SCHEMAS } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/next-hops";
@@ -33,21 +34,29 @@ import {
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { DatapathBinding } from "#core/schema/sb";
+import { listLocalNames } from "#core/util/local-names";
 import { listTransitRouterPorts, MAC_BINDING_TABLES } from "../mac-bindings.ts";
 import { listImpliedSwitchNames } from "../port-naming.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
+import { listAttachedRows, listExchangedSetNames, listTransitNames } from "./interconnection.ts";
 import type { RequestedRowsSource } from "./scoped-database.ts";
 import { isDomainTable, ScopedDatabase } from "./scoped-database.ts";
-
-/** The NB and SB of a configured zone. */
-export interface ScopedZone {
-  readonly name: string;
-  readonly nb: ScopedDatabase<"nb">;
-  readonly sb: ScopedDatabase<"sb">;
-}
+import type { ScopedZone } from "./scoped-zone.ts";
+import {
+  hasAllPorts,
+  hasNoRouter,
+  indexExternalNeighbors,
+  isDisconnected,
+  listExternalPorts,
+  listPorts,
+  listUnroutedSwitches,
+} from "./scoped-zone.ts";
 
 const UUID_PATTERN = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
+/** Matches the address sets and port groups in a match expression (ovn-sb(5), "Logical_Flow"). */
+const SET_PATTERN = /[$@][\w.]+/g;
 
 /** One search for the rows of the selected routing domains. */
 export class RowCollector {
@@ -66,6 +75,7 @@ export class RowCollector {
   readonly #steps = new Map<string, () => void>();
   /** The steps that read SB. They come last, so that its large tables are scanned as rarely as possible. */
   readonly #bindingSteps: (() => void)[] = [];
+  readonly #selector: DomainSelector;
 
   /** @param requested the rows that `deployment` contains; default: all */
   constructor(deployment: DeploymentState, selector: DomainSelector, requested?: RequestedRowsSource) {
@@ -79,9 +89,16 @@ export class RowCollector {
       nb: new ScopedDatabase("nb", nb, requested?.("nb", i)),
       sb: new ScopedDatabase("sb", sb, requested?.("sb", i)),
     }));
-    for (const name of selector.switches ?? []) this.#addTransit(name);
-    for (const text of [...(selector.routers ?? []), ...(selector.names ?? [])]) this.#addNamedRouters(text);
-    for (const text of selector.names ?? []) this.#addNamedPorts(text);
+    this.#selector = selector;
+    if (selector.isInterconnection) this.#addInterconnection(selector.datapaths ?? []);
+    for (const text of selector.switches ?? [])
+      for (const name of this.listSwitchNames(text)) this.#addTransit(name);
+    const { routers = [], endpoints = [] } = selector;
+    for (const text of [...routers, ...endpoints]) this.#addNamedRouters(text);
+    for (const text of endpoints) this.#addNamedPorts(text);
+    for (const name of selector.names ?? []) this.#addNamesakes(name);
+    for (const zone of this.zones)
+      for (const name of listExchangedSetNames(this.icSb, zone)) this.#addNamedSet(zone, `$${name}`);
     let finished = 0;
     // Iteration over a Map also visits the entries that are added meanwhile.
     for (const step of this.#steps.values()) {
@@ -115,17 +132,54 @@ export class RowCollector {
     });
   }
 
-  /** Lists the meanings of `[ZONE/]NAME`. A name can itself contain a slash. */
+  /** Lists the names that `[ZONE/]SWITCH` can stand for. Each zone's copy of a transit switch has the same name. */
+  listSwitchNames(text: string): string[] {
+    return [...new Set([text, ...this.#splitZone(text).map(([, name]) => name)])];
+  }
+
   #splitZone(text: string): (readonly [ScopedZone, string])[] {
-    return this.zones.flatMap((zone) => [
-      ...(text.startsWith(`${zone.name}/`) ? [[zone, text.slice(zone.name.length + 1)] as const] : []),
-      [zone, text] as const,
-    ]);
+    return this.zones.flatMap((zone) => listLocalNames(zone.name, text).map((name) => [zone, name] as const));
   }
 
   #enqueue(kind: string, name: string, step: () => void): void {
     const key = joinKey(kind, name);
     if (!this.#steps.has(key)) this.#steps.set(key, step);
+  }
+
+  #addInterconnection(datapaths: readonly string[]): void {
+    for (const name of listTransitNames(this.icNb, this.icSb)) this.#addTransit(name);
+    for (const zone of this.zones) {
+      const { routers, switches, monitors, bindings } = listAttachedRows(zone, datapaths);
+      for (const row of routers) this.#addRouter(zone, row);
+      for (const row of switches) this.#addSwitch(zone, row);
+      for (const row of monitors) this.#addBackend(row.logical_port);
+      for (const row of bindings) zone.sb.select("Port_Binding", row);
+    }
+    for (const row of this.icSb.listAll("Service_Monitor")) this.#addBackend(row.logical_port);
+  }
+
+  /** Adds the ports, switches and HA chassis groups with a name that a change uses, and the users of such a group. */
+  #addNamesakes(name: string): void {
+    this.#addPortName(name);
+    for (const zone of this.zones) {
+      for (const row of zone.nb.list("Logical_Switch", "name", name)) this.#addSwitch(zone, row);
+      for (const group of zone.nb.list("HA_Chassis_Group", "name", name)) {
+        this.#selectWithReferences(zone.nb, "HA_Chassis_Group", group);
+        for (const port of zone.nb.list("Logical_Router_Port", "ha_chassis_group", group._uuid))
+          this.#addRouterOf(zone, port);
+      }
+    }
+  }
+
+  /** Adds the rows that define `$ADDRESS_SET` or `@PORT_GROUP`. */
+  #addNamedSet({ nb, sb }: ScopedZone, text: string): void {
+    const name = text.slice(1);
+    const group = text.startsWith("@") ? name : parsePortGroupSetName(name);
+    for (const row of group === undefined ? [] : nb.list("Port_Group", "name", group))
+      this.#selectWithReferences(nb, "Port_Group", row);
+    if (text.startsWith("@")) return;
+    for (const row of nb.list("Address_Set", "name", name)) nb.select("Address_Set", row);
+    for (const row of sb.list("Address_Set", "name", name)) sb.select("Address_Set", row);
   }
 
   #addNamedRouters(text: string): void {
@@ -141,13 +195,9 @@ export class RowCollector {
   #addNamedPorts(text: string): void {
     for (const [zone, name] of this.#splitZone(text)) {
       this.#addPortName(name, [zone]);
-      for (const port of zone.nb.list(
-        "Logical_Switch_Port",
-        "external_ids",
-        name,
-        NEUTRON_PORT_NAME_KEY.name,
-      ))
-        this.#addSwitchOf(zone, port);
+      const ports = zone.nb.list("Logical_Switch_Port", "external_ids", name, NEUTRON_PORT_NAME_KEY.name);
+      // A server evaluates that lookup only once, so the ports must also be requested by name.
+      for (const port of ports) this.#addPortName(port.name, [zone]);
     }
   }
 
@@ -197,7 +247,7 @@ export class RowCollector {
    */
   #addDetachedRouters(zone: ScopedZone, name: string): void {
     const { nb } = zone;
-    const ports = nb.find("Logical_Router_Port", null) ?? [];
+    const ports = nb.listAll("Logical_Router_Port");
     const bindings = this.icSb.list("Port_Binding", "transit_switch", name);
     const peers = hostKeys(bindings.map(({ address }) => address)).flatMap((key) => parseAddress(key) ?? []);
     const inSubnet = ports.filter((port) => peers.some((peer) => isOnPortNetwork(port, peer)));
@@ -268,6 +318,9 @@ export class RowCollector {
       this.#selectWithReferences(nb, "Logical_Router", router);
       this.#addRouterId(router._uuid);
       this.#addBindings(zone, router, DATAPATH_ROUTER_KEY.name);
+      // A suggested command can refer to a router by name only if the name is unique.
+      if (this.#selector.isInterconnection && router.name !== "")
+        for (const other of nb.list("Logical_Router", "name", router.name)) this.#addRouter(zone, other);
       const transit = TRANSIT_ROUTER_OPTION.get(router);
       if (transit !== undefined) this.#addTransit(transit);
       for (const port of router.ports.flatMap((uuid) => nb.list("Logical_Router_Port", "_uuid", uuid))) {
@@ -278,7 +331,7 @@ export class RowCollector {
         for (const peer of peers) this.#addRouterOf(zone, peer);
         for (const link of nb.list("Logical_Switch_Port", "options", port.name, ROUTER_PORT_OPTION.name)) {
           this.#addSwitchOf(zone, link);
-          this.#addExternalNexthops(zone, router, port, link);
+          this.#addExternalNeighbors(zone, router, port, link);
         }
         if (isDisconnected(zone, port) && !REQUESTED_CHASSIS_OPTION.has(port))
           this.#addStrandedSwitches(zone, port);
@@ -286,20 +339,21 @@ export class RowCollector {
     });
   }
 
-  /** Adds the routers that are next hops of a router on an external network. */
-  #addExternalNexthops(
+  /** Adds the routers on an external network that have a router's next hop, one of its own addresses, or an endpoint. */
+  #addExternalNeighbors(
     zone: ScopedZone,
     router: LogicalRouter,
     port: LogicalRouterPort,
     link: LogicalSwitchPort,
   ) {
     const { nb } = zone;
-    const neighbors = nb
-      .list("Logical_Switch", "ports", link._uuid)
-      .flatMap((row) => listExternalPorts(zone, row) ?? [])
-      .flatMap((port) => ROUTER_PORT_OPTION.get(port) ?? []);
-    if (neighbors.length === 0) return;
-    const nexthops = [
+    const [network] = nb.list("Logical_Switch", "ports", link._uuid);
+    const neighbors = network && indexExternalNeighbors(zone)(network);
+    if (!neighbors?.size) return;
+    const addresses = [
+      ...port.networks,
+      ...(this.#selector.endpoints ?? []).map((text) => text.replace(/^[^/]+\//, "")),
+      ...router.nat.flatMap((uuid) => nb.list("NAT", "_uuid", uuid)).map((row) => row.external_ip),
       ...router.static_routes
         .flatMap((uuid) => nb.list("Logical_Router_Static_Route", "_uuid", uuid))
         .flatMap((route) => (isLearnedRoute(route) ? [] : route.nexthop)),
@@ -307,43 +361,30 @@ export class RowCollector {
         .flatMap((uuid) => nb.list("Logical_Router_Policy", "_uuid", uuid))
         .flatMap(({ nexthop, nexthops }) => [...nexthops, ...(nexthop === null ? [] : [nexthop])]),
     ];
-    for (const key of new Set(hostKeys(nexthops))) {
+    for (const key of new Set(hostKeys(addresses))) {
       const address = parseAddress(key);
       if (address === null || !isOnPortNetwork(port, address)) continue;
       const natRouterPorts = nb
         .list("NAT", "external_ip", key)
-        .flatMap(({ _uuid }) => nb.list("Logical_Router", "nat", _uuid))
+        .flatMap(({ _uuid }) => (router.nat.includes(_uuid) ? [] : nb.list("Logical_Router", "nat", _uuid)))
         .flatMap(({ ports }) => ports);
-      // A server cannot search `networks` for an address, because the prefix length and the IPv6 notation can vary.
-      for (const other of neighbors.flatMap((name) => nb.list("Logical_Router_Port", "name", name)))
-        if (natRouterPorts.includes(other._uuid) || hostKeys(other.networks).includes(key))
-          this.#addRouterOf(zone, other);
+      for (const other of [key, ...natRouterPorts].flatMap((one) => neighbors.get(one) ?? []))
+        this.#addRouterOf(zone, other);
     }
   }
 
   /**
    * Adds the switches that a router port without a link may have lost: those with no router and with a VM on the
-   * port's network. No row refers to such a switch, so this step reads all switches and ports of the zone.
+   * port's network. No row refers to such a switch, so this step reads the ports of all switches without a router.
    */
   #addStrandedSwitches(zone: ScopedZone, port: LogicalRouterPort): void {
-    const { nb } = zone;
-    const tables = ["Logical_Switch_Port", "Logical_Router_Port", "Logical_Switch"] as const;
-    if (tables.map((table) => nb.find(table, null)).includes(null)) return;
-    const isRouted = (port: LogicalSwitchPort) =>
-      port.type === "router" &&
-      nb.list("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(port) ?? "").length > 0;
     const isOnNetwork = (text: string) => {
       const address = parseAddress(text);
       return address !== null && isOnPortNetwork(port, address);
     };
-    for (const row of nb.find("Logical_Switch", null) ?? []) {
-      const ports = listPorts(zone, row);
-      if (
-        !ports.some(isRouted) &&
-        ports.some((one) => one.type === "" && listPortAddresses(one).some(isOnNetwork))
-      )
+    for (const row of listUnroutedSwitches(zone))
+      if (listPorts(zone, row).some((one) => one.type === "" && listPortAddresses(one).some(isOnNetwork)))
         this.#addSwitch(zone, row);
-    }
   }
 
   #addSwitch(zone: ScopedZone, row: LogicalSwitch): void {
@@ -428,6 +469,9 @@ export class RowCollector {
     // The value of a mapping is PORT:SOURCE_IP[:ZONE] (ovn-nb(5)).
     if (mappings instanceof Map)
       for (const text of mappings.values()) this.#addBackend(String(text).replace(/:.*/, ""));
+    const sets = table === "Address_Set" ? [`$${row.name}`] : String(row.match).match(SET_PATTERN);
+    const zone = this.zones.find(({ nb }) => Object.is(nb, source));
+    if (zone !== undefined) for (const text of sets ?? []) this.#addNamedSet(zone, text);
     for (const { name, key } of parseConstantSchema(SCHEMAS[source.name])
       .tables.get(table)
       ?.columns.values() ?? []) {
@@ -448,40 +492,12 @@ export class RowCollector {
 
 /** Adds the datapaths of an SB that was not generated from the zone's NB, as evidence of the mismatch. */
 function addForeignDatapaths({ nb, sb }: ScopedZone): void {
-  if (sb.hasSelected("Datapath_Binding") || !nb.hasSelected("Logical_Switch")) return;
-  const owners = [nb.find("Logical_Switch", null), nb.find("Logical_Router", null)];
-  const datapaths = sb.find("Datapath_Binding", null) ?? [];
-  const known = new Set<unknown>(owners.flatMap((rows) => rows?.map(({ _uuid }) => _uuid) ?? []));
+  if (sb.listSelectedIn("Datapath_Binding").length > 0 || nb.listSelectedIn("Logical_Switch").length === 0)
+    return;
+  const owners = [...nb.listAll("Logical_Switch"), ...nb.listAll("Logical_Router")];
+  const datapaths = sb.listAll("Datapath_Binding");
+  const known = new Set<unknown>(owners.map(({ _uuid }) => _uuid));
   const isOwn = ({ nb_uuid, external_ids }: DatapathBinding) =>
     [nb_uuid, ...external_ids.values()].some((uuid) => known.has(uuid));
   if (!datapaths.some(isOwn)) for (const row of datapaths) sb.select("Datapath_Binding", row);
-}
-
-function listPorts({ nb }: ScopedZone, { ports }: LogicalSwitch): LogicalSwitchPort[] {
-  return ports.flatMap((uuid) => nb.list("Logical_Switch_Port", "_uuid", uuid));
-}
-
-function hasAllPorts({ nb }: ScopedZone, { ports }: LogicalSwitch): boolean {
-  return ports.every((value) => nb.find("Logical_Switch_Port", { column: "_uuid", value }) !== null);
-}
-
-/** Checks whether a switch has no router port. Returns false until all of its ports are read. */
-function hasNoRouter(zone: ScopedZone, row: LogicalSwitch): boolean {
-  return listPorts(zone, row).every(({ type }) => type !== "router") && hasAllPorts(zone, row);
-}
-
-/** Checks whether a router port has neither a peer nor a switch port. Returns false until its links are read. */
-function isDisconnected({ nb }: ScopedZone, { name, peer }: LogicalRouterPort): boolean {
-  const links = nb.find("Logical_Switch_Port", {
-    column: "options",
-    key: ROUTER_PORT_OPTION.name,
-    value: name,
-  });
-  return peer === null && links?.every(({ type }) => type !== "router") === true;
-}
-
-/** Returns the ports of a switch that is an external network, and otherwise null. */
-function listExternalPorts(zone: ScopedZone, row: LogicalSwitch): LogicalSwitchPort[] | null {
-  const ports = listPorts(zone, row);
-  return !TRANSIT_SWITCH_KEY.has(row) && ports.some(({ type }) => type === "localnet") ? ports : null;
 }

@@ -3,8 +3,10 @@ import type { AnyRow, OvsSchema } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, RowSource, Schemas, TableOf } from "#core/model/index";
 import { joinKey, SCHEMAS } from "#core/model/index";
+import { NEUTRON_PORT_NAME_KEY, ROUTER_PORT_OPTION } from "#core/schema/keys/index";
+import { getOrCreate } from "#core/util/maps";
 import type { DatabaseLookups, RowLookup } from "../state/row-lookups.ts";
-import { findMatchingRows } from "../state/row-lookups.ts";
+import { findMatchingRows, toClause } from "../state/row-lookups.ts";
 
 /** The tables whose rows belong to routing domains. The rows of any other table are part of every scope. */
 export const DOMAIN_TABLES: { readonly [D in DatabaseName]: readonly TableOf<D>[] } = {
@@ -12,6 +14,7 @@ export const DOMAIN_TABLES: { readonly [D in DatabaseName]: readonly TableOf<D>[
   icSb: ["Datapath_Binding", "Port_Binding", "Route", "Service_Monitor"],
   nb: [
     "ACL",
+    "Address_Set",
     "BFD",
     "Forwarding_Group",
     "Gateway_Chassis",
@@ -27,9 +30,11 @@ export const DOMAIN_TABLES: { readonly [D in DatabaseName]: readonly TableOf<D>[
     "Logical_Switch",
     "Logical_Switch_Port",
     "NAT",
+    "Port_Group",
     "QoS",
   ],
   sb: [
+    "Address_Set",
     "Datapath_Binding",
     "Learned_Route",
     "MAC_Binding",
@@ -44,40 +49,69 @@ export function isDomainTable(database: DatabaseName, table: string): boolean {
   return DOMAIN_TABLES[database].some((name) => name === table);
 }
 
-/** With more lookups by UUID, it is cheaper to read the whole table. */
-const MAX_UUID_LOOKUPS = 2000;
-/** The same limit for other lookups. The server scans the table for each of them. */
-const MAX_SCAN_LOOKUPS = 64;
+/**
+ * ovsdb-server evaluates a monitor condition with one hash lookup per row only if all of its clauses are `==`. The
+ * largest table therefore gets this clause instead of one `includes` for each `options:router-port`.
+ */
+export const ROUTER_LINKS: RowLookup = { column: "type", value: "router" };
+/** If a condition has another clause, the server compares each row with each clause. Above this, it reads the table. */
+const MAX_UNHASHED_LOOKUPS = 500;
+/** The new lookups per table and request, so that no reply is large. One by UUID matches one row, and others several. */
+const MAX_NEW_LOOKUPS = { byUuid: 2000, other: 250 };
 
-/** The rows that are requested from one database. The set only grows. */
+/** The rows that are requested from one database. */
 class RequestedRows {
+  readonly #database: DatabaseName;
   /** The lookups of each table that is not read in full. */
   readonly #tables = new Map<string, Map<string, RowLookup>>();
+  /** The lookups that searches have used since the last `forgetUnused`. */
+  readonly #used = new Set<RowLookup | undefined>();
+  /** The lookups that the server evaluates. */
+  lookups: DatabaseLookups = {};
+  /** See `MonitoredDatabase.datapathCount`. */
+  datapathCount = 0;
 
   /** Starts with no row of any domain. IC-NB is small, and is read in full. */
   constructor(database: DatabaseName) {
+    this.#database = database;
     if (database !== "icNb") for (const table of DOMAIN_TABLES[database]) this.#tables.set(table, new Map());
+    this.add([]);
   }
 
   /** Checks whether the requested rows include all matches of a lookup. Null stands for the whole table. */
   covers(table: string, lookup: RowLookup | null): boolean {
     const known = this.#tables.get(table);
-    return known === undefined || (lookup !== null && known.has(getLookupKey(lookup)));
+    const found = lookup === null ? undefined : known?.get(getLookupKey(lookup));
+    this.#used.add(found);
+    return known === undefined || found !== undefined;
   }
 
-  /** Also requests the matches of `lookups`. */
-  add(lookups: readonly MissingLookup[]): void {
-    for (const { table, lookup } of lookups)
-      if (lookup === null) this.#tables.delete(table);
-      else this.#tables.get(table)?.set(getLookupKey(lookup), lookup);
+  /** Leaves the lookups of deleted rows out of later conditions. Call it after a complete search. */
+  forgetUnused(): void {
+    for (const known of this.#tables.values())
+      for (const [key, lookup] of known) if (!this.#used.has(lookup)) known.delete(key);
+    this.#used.clear();
+  }
+
+  /** Also requests the matches of some of `missing`. The next search reports the others again. */
+  add(missing: readonly MissingLookup[]): void {
+    for (const { table, lookup } of missing) if (lookup === null) this.#tables.delete(table);
+    const lookups: Record<string, RowLookup[]> = {};
     for (const [table, known] of this.#tables) {
-      const scans = [...known.values()].filter(({ column }) => column !== "_uuid").length;
-      if (scans > MAX_SCAN_LOOKUPS || known.size - scans > MAX_UUID_LOOKUPS) this.#tables.delete(table);
+      // A search for a Neutron name is not hashed, so it is left out of the later, longer conditions.
+      const clauses = [...known.values()].filter(({ key }) => key !== NEUTRON_PORT_NAME_KEY.name);
+      const room = { ...MAX_NEW_LOOKUPS };
+      for (const { lookup } of missing.filter((one) => one.table === table)) {
+        if (lookup === null || known.has(getLookupKey(lookup))) continue;
+        if (room[lookup.column === "_uuid" ? "byUuid" : "other"]-- <= 0) continue;
+        known.set(getLookupKey(lookup), lookup);
+        clauses.push(lookup);
+      }
+      const isHashed = clauses.every((one) => toClause(this.#database, table, one)[1] === "==");
+      if (isHashed || clauses.length <= MAX_UNHASHED_LOOKUPS) lookups[table] = clauses;
+      else this.#tables.delete(table);
     }
-  }
-
-  get lookups(): DatabaseLookups {
-    return Object.fromEntries([...this.#tables].map(([table, known]) => [table, [...known.values()]]));
+    this.lookups = lookups;
   }
 }
 
@@ -87,12 +121,8 @@ export type RequestedRowsSource = (database: DatabaseName, zone: number | null) 
 /** Creates the record of the rows that a reader has requested from each database. */
 export function createRequestedRows(): RequestedRowsSource {
   const all = new Map<string, RequestedRows>();
-  return (database, zone) => {
-    const key = joinKey(database, String(zone));
-    const rows = all.get(key) ?? new RequestedRows(database);
-    all.set(key, rows);
-    return rows;
-  };
+  return (database, zone) =>
+    getOrCreate(all, joinKey(database, String(zone)), () => new RequestedRows(database));
 }
 
 function getLookupKey({ column, key = "", value }: RowLookup): string {
@@ -123,24 +153,36 @@ export class ScopedDatabase<D extends DatabaseName> {
 
   /** Returns the matching rows, or all rows for a null `lookup`. Returns null if they have yet to be read. */
   find<T extends TableOf<D>>(table: T, lookup: RowLookup | null): readonly RowOf<D, T>[] | null {
-    if (this.#requested?.covers(table, lookup) === false) {
-      this.missing.push({ table, lookup });
+    const request = lookup?.key === ROUTER_PORT_OPTION.name ? ROUTER_LINKS : lookup;
+    const rows = this.#getTable(table);
+    // A row that another lookup has matched needs no clause of its own.
+    const isPresent = () => lookup?.column === "_uuid" && rows.get(String(lookup.value)) !== undefined;
+    if (this.#requested?.covers(table, request) === false && !isPresent()) {
+      this.missing.push({ table, lookup: request });
       return null;
     }
-    const rows = this.#getTable(table);
     // The cast is safe because the rows come from `table`.
     return (lookup === null ? [...rows] : findMatchingRows(rows, lookup)) as readonly RowOf<D, T>[];
   }
 
   /** Like `find`, but returns no rows if they have yet to be read. */
-  list<T extends TableOf<D>>(table: T, column: string, value: string | number, key?: string) {
+  list<T extends TableOf<D>>(table: T, column: string, value: string | number | boolean, key?: string) {
     return this.find(table, key === undefined ? { column, value } : { column, key, value }) ?? [];
+  }
+
+  /** Returns all rows of a table, or none if they have yet to be read. */
+  listAll<T extends TableOf<D>>(table: T) {
+    return this.find(table, null) ?? [];
+  }
+
+  /** Counts the switches of NB or the datapaths of SB, including those that have not been read. */
+  count(table: TableOf<D> & ("Logical_Switch" | "Datapath_Binding")): number {
+    return this.#requested?.datapathCount ?? this.#getTable(table).size;
   }
 
   /** Adds a row to the scope. Returns false if the row was already selected. */
   select(table: TableOf<D>, row: AnyRow): boolean {
-    const rows = this.#selected.get(table) ?? new Set();
-    this.#selected.set(table, rows);
+    const rows = getOrCreate(this.#selected, table, () => new Set<AnyRow>());
     return rows.size < rows.add(row).size;
   }
 
@@ -148,8 +190,9 @@ export class ScopedDatabase<D extends DatabaseName> {
     return this.#selected.get(table)?.has(row) === true;
   }
 
-  hasSelected(table: TableOf<D>): boolean {
-    return this.#selected.has(table);
+  listSelectedIn<T extends TableOf<D>>(table: T): RowOf<D, T>[] {
+    // The cast is safe because the rows come from `table`.
+    return [...(this.#selected.get(table) ?? [])] as RowOf<D, T>[];
   }
 
   /** Lists the selected rows of all tables. */
@@ -157,8 +200,8 @@ export class ScopedDatabase<D extends DatabaseName> {
     return [...this.#selected.values()].flatMap((rows) => [...rows]);
   }
 
-  /** Returns the selected rows, and the tables that belong to no domain. */
-  toRowSource(keepsOrder: boolean): RowSource<Schemas[D]> {
+  /** Returns the selected rows, and the tables of `shared` that belong to no domain. */
+  toRowSource(keepsOrder: boolean, shared = this.#rows): RowSource<Schemas[D]> {
     const { serverSchema } = this.#rows;
     if (serverSchema === null) return this.#rows;
     const copy = new MemoryDatabase<Schemas[D]>(SCHEMAS[this.name], serverSchema);
@@ -170,7 +213,7 @@ export class ScopedDatabase<D extends DatabaseName> {
     }
     return {
       serverSchema,
-      table: (name) => (isDomainTable(this.name, name) ? copy : this.#rows).table(name),
+      table: (name) => (isDomainTable(this.name, name) ? copy : shared).table(name),
     };
   }
 

@@ -5,10 +5,12 @@ import { is, requireArguments } from "#core/util/arguments";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
+import { hasTransit } from "../domain-rows.ts";
 import type { RoutingDomain, RoutingDomainMember } from "../routing-domains.ts";
-import { findRoutingDomain } from "../routing-domains.ts";
+import { findRoutingDomain, listRoutingDomains } from "../routing-domains.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import { DOMAIN_SELECTOR } from "../state/deployment-scope.ts";
+import type { DeploymentRows } from "../state/deployment-state.ts";
 import { DEPLOYMENT, DeploymentState, isPeer, listUnavailableDatabases } from "../state/deployment-state.ts";
 import { listMemberTenantPorts, uniteTenants } from "../tenant-domains.ts";
 import { RowCollector } from "./row-collector.ts";
@@ -141,55 +143,75 @@ export function collectRows(
 
 /**
  * Builds the state from the result of a complete search. Analyses report the first of several equivalent rows, so
- * the rows keep their order by default. This requires a scan of each table.
+ * the rows keep their order by default. This requires a scan of each table. `shared` provides the tables that belong
+ * to no domain; by default, they are those of the search.
  */
 export function buildScopedState(
   deployment: DeploymentState,
   selector: DomainSelector,
   rows: RowCollector,
-  { keepsOrder = true } = {},
+  { keepsOrder = true, shared }: { keepsOrder?: boolean; shared?: DeploymentRows } = {},
 ): DeploymentState {
+  const selected: DeploymentRows = {
+    icNb: rows.icNb.toRowSource(keepsOrder, shared?.icNb),
+    icSb: rows.icSb.toRowSource(keepsOrder, shared?.icSb),
+    zones: rows.zones.map(({ nb, sb }, i) => ({
+      nb: nb.toRowSource(keepsOrder, shared?.zones[i]?.nb),
+      sb: sb.toRowSource(keepsOrder, shared?.zones[i]?.sb),
+    })),
+  };
+  if (selector.isInterconnection) {
+    const omittedDatapaths = rows.zones.map(({ nb }) => {
+      const kept = nb.listSelectedIn("Logical_Switch").length + nb.listSelectedIn("Logical_Router").length;
+      return nb.count("Logical_Switch") + nb.listAll("Logical_Router").length - kept;
+    });
+    const { icNb, icSb } = shared ?? deployment.rows;
+    return new DeploymentState({ ...deployment.dumps, omittedDatapaths }, { ...selected, icNb, icSb });
+  }
   const { Transit_Switch: switches, Transit_Router: routers } = deployment.ic.icNb;
   const transitCount = deployment.scope?.transitCount ?? switches.size + routers.size;
-  return new DeploymentState(
-    { ...deployment.dumps, scope: { selector, transitCount, assertedTransits: [...rows.assertedTransits] } },
-    {
-      icNb: rows.icNb.toRowSource(keepsOrder),
-      icSb: rows.icSb.toRowSource(keepsOrder),
-      zones: rows.zones.map(({ nb, sb }) => ({
-        nb: nb.toRowSource(keepsOrder),
-        sb: sb.toRowSource(keepsOrder),
-      })),
-    },
-  );
+  const scope = { selector, transitCount, assertedTransits: [...rows.assertedTransits] };
+  return new DeploymentState({ ...deployment.dumps, scope }, selected);
+}
+
+/** Returns a selector for the routers and switches of the domains that have a transit switch or transit router. */
+export function selectAttached(deployment: DeploymentState) {
+  const domains = listRoutingDomains(deployment).filter(hasTransit);
+  const routers = domains.flatMap((domain) => domain.routers);
+  return {
+    routers: routers.flatMap(({ zone, name }) => (name ? `${zone}/${name}` : [])),
+    datapaths: [...routers, ...domains.flatMap((domain) => domain.switches)].map(({ uuid }) => uuid),
+  };
 }
 
 /** Returns an error or null for each switch and router of the selector, followed by one for the limits. */
 function listSelectionErrors(deployment: DeploymentState, selector: DomainSelector, rows: RowCollector) {
+  if (selector.isInterconnection) return [];
   return [...listUnknownNameErrors(deployment, selector, rows), findExceededLimitError(deployment, rows)];
 }
 
 function listUnknownNameErrors(deployment: DeploymentState, selector: DomainSelector, rows: RowCollector) {
   return [
-    ...(selector.switches ?? []).map((name) => findUnknownSwitchError(deployment, name, rows)),
+    ...(selector.switches ?? []).map((text) => findUnknownSwitchError(deployment, text, rows)),
     ...(selector.routers ?? []).map((text) => findUnknownRouterError(deployment, text, rows)),
   ];
 }
 
-function findUnknownSwitchError(deployment: DeploymentState, name: string, { icSb, zones }: RowCollector) {
+function findUnknownSwitchError(deployment: DeploymentState, text: string, rows: RowCollector) {
+  const { icSb, zones } = rows;
   const { icNb } = deployment.ic;
   const known = [...icNb.Transit_Switch, ...icNb.Transit_Router].map((row) => row.name);
   // The remains of a deleted switch can be selected too.
-  const exists =
+  const exists = (name: string) =>
     known.includes(name) ||
     icSb.list("Port_Binding", "transit_switch", name).length > 0 ||
     icSb.list("Datapath_Binding", "transit_switch", name).length > 0 ||
     zones.some(
       ({ nb }) => nb.list("Logical_Switch", "other_config", name, TRANSIT_SWITCH_KEY.name).length > 0,
     );
-  return exists || !deployment.isAvailable("icNb")
+  return rows.listSwitchNames(text).some(exists) || !deployment.isAvailable("icNb")
     ? null
-    : createUnknownNameError("transit switch or transit router", name, known.sort());
+    : createUnknownNameError("transit switch or transit router", text, known.sort());
 }
 
 function findUnknownRouterError(deployment: DeploymentState, text: string, rows: RowCollector) {
@@ -207,9 +229,7 @@ function findUnknownRouterError(deployment: DeploymentState, text: string, rows:
       },
     );
   const known = rows.zones.flatMap(({ name: zone, nb }) =>
-    (nb.find("Logical_Router", null) ?? []).map(({ name }) =>
-      text.includes("/") ? `${zone}/${name}` : name,
-    ),
+    nb.listAll("Logical_Router").map(({ name }) => (text.includes("/") ? `${zone}/${name}` : name)),
   );
   return createUnknownNameError("router", text, [...new Set(known)].sort());
 }
@@ -220,7 +240,7 @@ function findExceededLimitError({ loadedZones }: DeploymentState, { icSb }: RowC
     for (const [option, table] of SHARED_LIMITS) {
       const limit = option.get(view);
       if (limit === null) continue;
-      const owners = (icSb.find(table, null) ?? []).map((row) => row.availability_zone);
+      const owners = icSb.listAll(table).map((row) => row.availability_zone);
       const exceeds = (zone: string) =>
         zone !== view.zone && owners.filter((one) => one === zone).length > limit;
       if ([...new Set(owners)].some(exceeds))

@@ -8,7 +8,7 @@ import { is, requireArguments } from "#core/util/arguments";
 import type { DatabaseSelection } from "./table-selection.ts";
 import { applyRowSelection } from "./table-selection.ts";
 
-/** The contents of one database, read in a single transaction. */
+/** One consistent state of a database. */
 export interface DatabaseDump {
   readonly database: DatabaseName;
   /** The remote that served the dump. */

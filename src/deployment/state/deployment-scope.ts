@@ -9,13 +9,25 @@ export interface DomainSelector {
   /** Logical routers, as `[ZONE/]ROUTER`. ROUTER is a name in NB, a name in Neutron or a UUID. */
   readonly routers?: readonly string[] | undefined;
   /** @internal Logical routers, switch ports or router ports, as `[ZONE/]NAME`. They need not exist. */
+  readonly endpoints?: readonly string[] | undefined;
+  /** @internal The names in NB of ports, switches and HA chassis groups that a change uses. They need not exist. */
   readonly names?: readonly string[] | undefined;
+  /**
+   * @internal Adds every domain that is or looks interconnected. The state then stands for the whole deployment: it has
+   * no `scope`, and the selected switches and routers need not exist.
+   */
+  readonly isInterconnection?: boolean | undefined;
+  /** @internal The UUIDs of logical routers and switches that count as interconnected, because they were earlier. */
+  readonly datapaths?: readonly string[] | undefined;
 }
 
 export const DOMAIN_SELECTOR = is.object<DomainSelector>({
   switches: is.strings,
   routers: is.strings,
+  endpoints: is.strings,
   names: is.strings,
+  isInterconnection: is.boolean,
+  datapaths: is.strings,
 });
 
 /** Marks a state that contains only some routing domains, and the rows that belong to no domain. */

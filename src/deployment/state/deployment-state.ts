@@ -12,6 +12,7 @@ import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
+import type { DatabaseId } from "./database-id.ts";
 import type { DeploymentScope } from "./deployment-scope.ts";
 import type { IncrementalLoader } from "./incremental-loader.ts";
 import type { TableSelection } from "./table-selection.ts";
@@ -35,6 +36,8 @@ export interface DeploymentDumps {
   readonly liveness?: DeploymentLiveness | undefined;
   /** Set if the rows are those of some routing domains only. */
   readonly scope?: DeploymentScope;
+  /** @internal Set if only the interconnection was read: the number of other switches and routers in each of `zones`. */
+  readonly omittedDatapaths?: readonly number[] | undefined;
 }
 
 /** One availability zone of a `DeploymentState`. `kind` determines how much of the zone is available. */
@@ -100,6 +103,10 @@ export interface DeploymentRows extends Pick<ZoneSources, "icNb" | "icSb"> {
 
 /** The rows of any one database. */
 export type AnyRowSource = DeploymentRows["icNb" | "icSb"] | DeploymentRows["zones"][number]["nb" | "sb"];
+
+export function findRows(rows: DeploymentRows, { database, zone }: DatabaseId): AnyRowSource | undefined {
+  return database === "icNb" || database === "icSb" ? rows[database] : rows.zones[zone ?? -1]?.[database];
+}
 
 /** Returns a table by name. The name must be in the database's schema. */
 export function getTable(rows: AnyRowSource, name: string): ReplicaTable {
@@ -212,9 +219,9 @@ export class DeploymentState {
       const zone = { name, row, dumps, liveness: this.#findLiveness(name, i), rows: { nb, sb } };
       const ic = requiresIc ? [this.dumps.icNb, this.dumps.icSb] : [];
       const isRead = [dumps.nb, dumps.sb, ...ic].every(isDatabaseDump) && !excludedZones.has(name);
+      const sources = { nb, sb, icNb, icSb, omittedDatapaths: this.dumps.omittedDatapaths?.[i] };
       if (dumps.ignored) found.set(name, { kind: "ignored", ...zone, reason: dumps.ignored });
-      else if (isRead)
-        found.set(name, { kind: "loaded", ...zone, view: new ZoneView({ nb, sb, icNb, icSb }) });
+      else if (isRead) found.set(name, { kind: "loaded", ...zone, view: new ZoneView(sources) });
       else found.set(name, { kind: "unread", ...zone });
     }
     for (const row of this.ic.icSb.Availability_Zone) {
@@ -351,12 +358,8 @@ export interface UnavailableDatabase {
 }
 
 /** Lists the databases whose contents are missing. Those of peers count only if no zone is configured. */
-export function listUnavailableDatabases(deployment: DeploymentState): readonly UnavailableDatabase[] {
-  return getUnavailableDatabases(deployment);
-}
-
-const getUnavailableDatabases = memoizeByIdentity(
-  ({ dumps, zones }: DeploymentState): UnavailableDatabase[] => {
+export const listUnavailableDatabases = memoizeByIdentity(
+  ({ dumps, zones }: DeploymentState): readonly UnavailableDatabase[] => {
     const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnavailableDatabase[] =>
       all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
     return [

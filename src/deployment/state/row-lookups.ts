@@ -1,5 +1,5 @@
 /** Selects rows by the value of one column, in a form that a server and an in-memory table can both evaluate. */
-import type { AnyRow, Condition, ReplicaTable, Where } from "ovsdb-client-ts";
+import type { AnyRow, Condition, ReplicaTable } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
@@ -9,7 +9,8 @@ export interface RowLookup {
   /** A column, or `_uuid`. */
   readonly column: string;
   readonly key?: string;
-  readonly value: string | number;
+  /** Without a value, the lookup matches the rows in which a map column is not empty. */
+  readonly value?: string | number | boolean;
 }
 
 /** The rows to read from some tables of one database: those that match any lookup. Other tables are read in full. */
@@ -24,21 +25,21 @@ export function findMatchingRows(table: ReplicaTable, { column, key, value }: Ro
     const row = table.get(String(value));
     return row === undefined ? [] : [row];
   }
+  const hasEntry = ({ [column]: map }: AnyRow) => (map instanceof Map && map.size > 0) || undefined;
+  if (value === undefined) return table.indexBy(`${column}:`, hasEntry).find(true);
   if (key === undefined) return table.index([column]).find(value);
   const getEntry = ({ [column]: map }: AnyRow) => (map instanceof Map ? map.get(key) : undefined);
   return table.indexBy(`${column}:${key}`, getEntry).find(value);
 }
 
-/** Converts the lookups of a table to a monitor condition. Without lookups, the condition selects all rows. */
-export function toMonitorCondition(
+/** Converts a lookup to a clause of a monitor condition. */
+export function toClause(
   database: DatabaseName,
   table: string,
-  lookups?: readonly RowLookup[],
-): Where {
-  const columns = parseConstantSchema(SCHEMAS[database]).tables.get(table)?.columns;
-  const toClause = ({ column, key, value }: RowLookup): Condition => {
-    if (key !== undefined) return [column, "includes", { [key]: value }];
-    return columns?.get(column)?.kind === "set" ? [column, "includes", [value]] : [column, "==", value];
-  };
-  return lookups?.map(toClause) ?? true;
+  { column, key, value }: RowLookup,
+): Condition {
+  if (value === undefined) return [column, "!=", {}];
+  if (key !== undefined) return [column, "includes", { [key]: value }];
+  const kind = parseConstantSchema(SCHEMAS[database]).tables.get(table)?.columns.get(column)?.kind;
+  return kind === "set" ? [column, "includes", [value]] : [column, "==", value];
 }

@@ -1,10 +1,10 @@
 import { PreconditionError } from "#core/model/database-edit";
-import { MAX_GATEWAY_PRIORITY } from "#core/model/gateways";
+import { GATEWAY_LOAD_TABLES, MAX_GATEWAY_PRIORITY } from "#core/model/gateways";
 import { parsePrefix } from "#core/net/prefix";
 import { is, requireArguments } from "#core/util/arguments";
 import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
 import { applyChange, CHANGE_OPTIONS, SESSION } from "../pipeline/index.ts";
-import { requireName, resolveAttachmentContext } from "./attachment-context.ts";
+import { requireName, resolveAttachmentContext, toLocalNames } from "./attachment-context.ts";
 import { planTransitRouterAttach } from "./plan-transit-router.ts";
 import { planSwitchAttach } from "./plan-transit-switch.ts";
 import type { AttachRouterSpec, RouterChangeResult } from "./router-spec.ts";
@@ -27,11 +27,13 @@ export async function attachRouter(
   requireArguments(arguments, { session: SESSION, spec: is.required(ATTACH_SPEC), options: CHANGE_OPTIONS });
   requireValidSettings(spec);
   const context = await resolveAttachmentContext(session, spec);
+  // The load of the gateways is shared by all routing domains.
+  await session.domains?.addTables(session.deployment().getConfigIndex(context.zone), GATEWAY_LOAD_TABLES);
   const plan = isTransitRouter(context, spec.transit) ? planTransitRouterAttach : planSwitchAttach;
   const scopes = [{ zone: context.zone, router: context.router, transit: spec.transit }];
   const result = await applyChange(
     session,
-    async () => ({ ...(await plan(context, spec.transit, spec)), scopes }),
+    async () => ({ ...(await plan(context, spec.transit, toLocalNames(context, spec))), scopes }),
     options,
   );
   return { ...result, zone: context.zone, router: context.router };

@@ -173,7 +173,8 @@ export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): Atta
     ({ router: { name } }) => spec.isNamed !== true || name === spec.routerPort,
   );
   const routerPort = known?.router._uuid ?? addRouterPort(txn, attachment, spec);
-  const switchPort = known?.switch._uuid ?? addSwitchPort(txn, attachment, spec);
+  const switchPort =
+    known?.switch._uuid ?? addSwitchPort(txn, attachment.localSwitch, spec.switchPort, spec.routerPort);
   if (spec.networks !== null) txn.update("Logical_Router_Port", routerPort, { networks: spec.networks });
   if (spec.mac !== null) txn.update("Logical_Router_Port", routerPort, { mac: spec.mac });
   for (const [option, value] of spec.options)
@@ -223,10 +224,12 @@ function addRouterPort(
   return port;
 }
 
-function addSwitchPort(
+/** Connects a switch to a router port, unless it is connected. @throws PreconditionError if the name is in use */
+export function addSwitchPort(
   txn: NbTransaction,
-  { localSwitch: end }: RouterAttachment,
-  { switchPort: name, routerPort }: AttachmentSpec,
+  end: LogicalSwitch,
+  name: string,
+  routerPort: string,
 ): Uuid<"Logical_Switch_Port"> {
   const [known] = txn.find("Logical_Switch_Port", "name", name);
   if (known !== undefined && ROUTER_PORT_OPTION.get(known) === routerPort && end.ports.includes(known._uuid))

@@ -4,12 +4,13 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import { findRoutersByName, formatReservationKey } from "#core/model/index";
 import { formatCreationHint } from "#core/util/known-names";
+import { listLocalNames } from "#core/util/local-names";
 import { resolveRouterName } from "#deployment/neutron-names";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeSession, OpenDatabase } from "../pipeline/index.ts";
 import type { RouterAttachment } from "./attach.ts";
 import { ensureLocalSwitch, findAttachment } from "./attach.ts";
-import type { RouterLink } from "./router-spec.ts";
+import type { AttachRouterSpec, RouterLink } from "./router-spec.ts";
 
 /** A router or switch in a zone, together with the databases that store its attachments. */
 export interface AttachmentContext {
@@ -38,8 +39,9 @@ export async function resolveAttachmentContext(
   requireName("transit switch or transit router", link.transit);
   if (link.routerPort !== undefined) requireName("router port", link.routerPort);
   // The names and networks of transit router ports are chosen among those of all routing domains.
-  if (session.icNb.table("Transit_Router").index(["name"]).count(link.transit) > 0)
-    await session.domains?.addAll();
+  const isTransitRouter = session.icNb.table("Transit_Router").index(["name"]).count(link.transit) > 0;
+  if (isTransitRouter && session.deployment().scope !== null) await session.domains?.widen();
+  if (isTransitRouter) await session.domains?.addNames([link.router]);
   const { router, zone = inferZone(session, router, selectZone) } = link;
   const nb = session.openZone("nb", zone);
   const sb = session.deployment().loadedZones.has(zone) ? session.openZone("sb", zone) : null;
@@ -54,6 +56,17 @@ export async function resolveAttachmentContext(
   };
 }
 
+/** Removes `ZONE/` from the names of ports and gateways, unless a port has the whole name. */
+export function toLocalNames({ zone, nb }: AttachmentContext, spec: AttachRouterSpec): AttachRouterSpec {
+  const isPort = (name: string) =>
+    nb.table("Logical_Router_Port").index(["name"]).count(name) > 0 ||
+    nb.table("Logical_Switch_Port").index(["name"]).count(name) > 0;
+  const resolve = (text: string) => (isPort(text) ? text : (listLocalNames(zone, text)[0] ?? text));
+  const gateways = spec.gateways?.map((one) => ({ ...one, chassis: resolve(one.chassis) }));
+  const [routerPort, switchPort] = [spec.routerPort, spec.switchPort].map((name) => name && resolve(name));
+  return { ...spec, routerPort, switchPort, gateways };
+}
+
 /** @throws PreconditionError if the name is empty */
 export function requireName(subject: string, name: string): void {
   if (name === "")
@@ -61,7 +74,7 @@ export function requireName(subject: string, name: string): void {
 }
 
 function hasSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
-  return [...nb.table("Logical_Switch")].some((row) => row.name === name);
+  return nb.table("Logical_Switch").index(["name"]).count(name) > 0;
 }
 
 /** Checks whether a zone has a logical router or a logical switch with this name. */

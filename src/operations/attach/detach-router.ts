@@ -12,6 +12,7 @@ import {
   hasRouterOrSwitch,
   readAttachment,
   resolveAttachmentContext,
+  toLocalNames,
 } from "./attachment-context.ts";
 import { findFormerZone, planLeftoverRemoval } from "./deleted-router.ts";
 import { isMissingSwitch, planMissingSwitchDetach } from "./deleted-switch.ts";
@@ -44,11 +45,12 @@ export async function detachRouter(
 ): Promise<RouterChangeResult> {
   requireArguments(arguments, { session: SESSION, link: is.required(ROUTER_LINK), options: CHANGE_OPTIONS });
   const context = await resolveAttachmentContext(session, link, () => findFormerZone(session, link));
+  const local = toLocalNames(context, link);
   const scopes = [{ zone: context.zone, transit: link.transit }];
   const detachments = [{ zone: context.zone, transit: link.transit, router: context.router }];
   const result = await applyChange(
     session,
-    async () => ({ ...planDetach(context, link, await isReservationDenied(session)), scopes, detachments }),
+    async () => ({ ...planDetach(context, local, await isReservationDenied(session)), scopes, detachments }),
     options,
   );
   return { ...result, zone: context.zone, router: context.router };

@@ -1,6 +1,5 @@
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
-import { suggestGateways } from "#core/model/gateways";
 import { findLowestFreeAddress } from "#core/net/address-allocation";
 import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
@@ -10,6 +9,7 @@ import { findChassisGroupErrors } from "./attach-checks.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
 import { getDefaultPortNames } from "./port-names.ts";
 import type { AttachRouterSpec } from "./router-spec.ts";
+import type { TransitRouterPortSpec } from "./transit-router.ts";
 import {
   addTransitRouterPort,
   connectRouter,
@@ -30,11 +30,11 @@ import {
  *
  * @throws PreconditionError if the options are invalid
  */
-export function planTransitRouterAttach(
+export async function planTransitRouterAttach(
   context: AttachmentContext,
   tr: string,
   options: AttachRouterSpec,
-): ChangeRequest {
+): Promise<ChangeRequest> {
   const { advertise, learn, aggregate, tag, learnTags, awaitsRoutes, gateways = [] } = options;
   if (
     [advertise, learn, aggregate, tag, learnTags].some((candidate) => candidate !== undefined) ||
@@ -53,14 +53,18 @@ export function planTransitRouterAttach(
         edits: planRouterLink(context, tr, options),
         errors: findChassisGroupErrors(context, findPeeredRouterPort(context, tr), options),
       }
-    : { edits: planSwitchLink(context, tr, options) };
+    : { edits: await planSwitchLink(context, tr, options) };
 }
 
 function normalizeSpec({ addresses = [], mac, gateways = [] }: AttachRouterSpec) {
   return { address: addresses.length > 0 ? addresses : null, mac: mac ?? null, gateway: gateways };
 }
 
-function planSwitchLink(context: AttachmentContext, tr: string, options: AttachRouterSpec): DatabaseEdit[] {
+async function planSwitchLink(
+  context: AttachmentContext,
+  tr: string,
+  options: AttachRouterSpec,
+): Promise<DatabaseEdit[]> {
   const { zone, router: name, nb } = context;
   const { address, mac, gateway } = normalizeSpec(options);
   const port = choosePortForSwitch(context, tr, options);
@@ -69,6 +73,7 @@ function planSwitchLink(context: AttachmentContext, tr: string, options: AttachR
     (candidate) => ROUTER_PORT_OPTION.get(candidate) === port,
   );
   const switchPort = options.switchPort ?? existing?.name ?? `lsp-${name}-${tr}`;
+  await context.session.domains?.addNames([switchPort]);
   const desired = {
     transitRouter: tr,
     name: port,
@@ -76,20 +81,14 @@ function planSwitchLink(context: AttachmentContext, tr: string, options: AttachR
     isAnyNetwork: false,
     mac,
     chassis: gateway[0]?.chassis ?? null,
-    suggested:
-      suggestGateways(context.session.deployment().loadedZones.get(context.zone)?.view)[0]?.chassis ?? null,
-  };
-  const icEdit: DatabaseEdit<"icNb"> = {
-    database: "icNb",
-    zone: null,
-    fill: (txn) => addTransitRouterPort(txn, desired),
+    suggested: suggestChassis(context),
   };
   const own: DatabaseEdit<"nb"> = {
     database: "nb",
     zone,
     fill: (txn) => connectSwitch(txn, name, switchPort, port),
   };
-  return [icEdit, own];
+  return [createPortEdit(desired), own];
 }
 
 function planRouterLink(context: AttachmentContext, tr: string, options: AttachRouterSpec): DatabaseEdit[] {
@@ -119,11 +118,7 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachR
         : existing.networks.map(choosePeerAddress);
   const networks = address ?? chosen;
   const chassis = gateway[0]?.chassis ?? null;
-  const home =
-    chassis ??
-    existing?.chassis ??
-    suggestGateways(context.session.deployment().loadedZones.get(context.zone)?.view)[0]?.chassis ??
-    null;
+  const home = chassis ?? existing?.chassis ?? suggestChassis(context);
   const port = {
     transitRouter: tr,
     name: peer,
@@ -143,11 +138,6 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachR
     gateways: chassis === null ? null : [{ chassis, priority: DEFAULT_GATEWAY_PRIORITY }],
     suggested: home === null ? [] : [{ chassis: home, priority: DEFAULT_GATEWAY_PRIORITY }],
   };
-  const icEdit: DatabaseEdit<"icNb"> = {
-    database: "icNb",
-    zone: null,
-    fill: (txn) => addTransitRouterPort(txn, port),
-  };
   const edit: DatabaseEdit<"nb"> = {
     database: "nb",
     zone,
@@ -155,7 +145,15 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachR
     prerequisiteError: `the controller of ${zone} has not created port ${peer} yet; retry after the port is created`,
     fill: (txn) => connectRouter(txn, link),
   };
-  return [icEdit, edit];
+  return [createPortEdit(port), edit];
+}
+
+function suggestChassis({ session, zone }: AttachmentContext): string | null {
+  return session.suggestGateways(zone)[0]?.chassis ?? null;
+}
+
+function createPortEdit(port: TransitRouterPortSpec): DatabaseEdit<"icNb"> {
+  return { database: "icNb", zone: null, fill: (txn) => addTransitRouterPort(txn, port) };
 }
 
 const DEFAULT_GATEWAY_PRIORITY = 20;

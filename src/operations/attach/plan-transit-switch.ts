@@ -1,7 +1,6 @@
 import { datumEquals } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
-import { GATEWAY_LOAD_TABLES, suggestGateways } from "#core/model/gateways";
 import {
   AGGREGATE_OPTION,
   FILTER_ADVERTISE_OPTION,
@@ -41,9 +40,8 @@ export async function planSwitchAttach(
   const defaults = getDefaultPortNames(zone, router, ts);
   const routerPort = ports?.router.name ?? options.routerPort ?? defaults.routerPort;
   const switchPort = options.switchPort ?? defaults.switchPort;
-  // Port names and the load of the gateways are shared by all routing domains.
+  // Port names are shared by all routing domains.
   await session.domains?.addNames([routerPort, switchPort]);
-  await session.domains?.addTables(session.deployment().getConfigIndex(zone), GATEWAY_LOAD_TABLES);
   // The router port can exist without a switch port, for example after the transit switch was recreated.
   const existing = nb.table("Logical_Router_Port").index(["name"]).get(routerPort);
   const { addresses = [], mac = null, gateways = [], routes = true } = options;
@@ -62,7 +60,7 @@ export async function planSwitchAttach(
     networks: addresses.length === 0 && existing !== undefined ? null : networks,
     mac,
     gateways: gateways.length > 0 ? gateways : null,
-    suggested: suggestGateways(session.watcher.replicas.deployment().loadedZones.get(zone)?.view),
+    suggested: session.suggestGateways(zone),
     options: buildRouteOptions(options),
     routes,
   };

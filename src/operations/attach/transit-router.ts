@@ -9,7 +9,7 @@ import { parsePrefix, prefixesOverlap } from "#core/net/prefix";
 import { ROUTER_PORT_OPTION, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
 import { deriveMac } from "../ipam/address-pool.ts";
-import { setPortGateways } from "./attach.ts";
+import { addSwitchPort, setPortGateways } from "./attach.ts";
 
 type IcNbTransaction = Transaction<Schemas["icNb"]>;
 type NbTransaction = Transaction<Schemas["nb"]>;
@@ -49,11 +49,9 @@ export function addTransitRouterPort(txn: IcNbTransaction, spec: TransitRouterPo
   const others = router.ports.flatMap((uuid) => txn.get("Transit_Router_Port", uuid) ?? []);
   for (const other of others) {
     const taken = networks?.find((text) => other.name !== name && overlaps(text, other.networks));
-    if (taken === undefined) continue;
-    const what = `${taken} overlaps the network of port ${other.name} on ${transitRouter}`;
-    throw spec.isAnyNetwork
-      ? new ConflictError(what)
-      : new PreconditionError(what, { code: "already-exists" });
+    // The check of the plan refuses an explicit network that overlaps.
+    if (taken !== undefined && spec.isAnyNetwork)
+      throw new ConflictError(`${taken} was just allocated to port ${other.name} on ${transitRouter}`);
   }
   if (known !== undefined) {
     if (!router.ports.includes(known._uuid))
@@ -113,16 +111,7 @@ export function connectSwitch(txn: NbTransaction, name: string, switchPort: stri
       { code: own === undefined ? "not-found" : "failed-precondition" },
     );
   txn.verify("Logical_Switch", own._uuid, ["ports"]);
-  const [known] = txn.find("Logical_Switch_Port", "name", switchPort);
-  const options = { [ROUTER_PORT_OPTION.name]: port };
-  if (known === undefined) {
-    const made = { name: switchPort, type: "router", addresses: ["router"], options };
-    const uuid = txn.insert("Logical_Switch_Port", made);
-    txn.mutate("Logical_Switch", own._uuid, "ports", "insert", [uuid]);
-  } else if (!own.ports.includes(known._uuid) || ROUTER_PORT_OPTION.get(known) !== port)
-    throw new PreconditionError(`switch port ${switchPort} already exists; choose another name`, {
-      code: "already-exists",
-    });
+  addSwitchPort(txn, own, switchPort, port);
 }
 
 export function disconnectSwitch(txn: NbTransaction, name: string, port: string): void {

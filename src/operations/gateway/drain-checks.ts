@@ -176,12 +176,13 @@ export function findMoveWarnings(
       transitRows.has(port.own.row._uuid) && (isDrain ? port.gateways.active === chassis : willReturn(port)),
   );
   const sharing = moving.flatMap(({ isTransit, name }) => (isTransit ? [] : name));
+  const unread = isDrain && view.sources.omittedDatapaths ? ["the ports of unattached routers"] : [];
   const stateful = new Set(moving.flatMap(({ router }) => (translatesAddresses(router) ? router.name : [])));
   return [
     ...summarizeNames("port", sharing).map(
       (names) => `${names} will also move, because a transit port uses the same HA chassis group`,
     ),
-    ...summarizeNames("port", staying).map(
+    ...[...summarizeNames("port", staying), ...unread].map(
       (names) => `${names} will stay active on ${chassis}, because a drain moves only transit ports`,
     ),
     ...summarizeNames("router", [...stateful]).map(

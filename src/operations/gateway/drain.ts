@@ -5,6 +5,7 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
 import { IS_REMOTE_KEY } from "#core/schema/keys/index";
 import { is, requireArguments } from "#core/util/arguments";
+import { listLocalNames } from "#core/util/local-names";
 import { findClosestMatch } from "#core/util/nearest";
 import { ProblemError } from "#core/util/problem";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
@@ -42,7 +43,7 @@ import { setGatewayDrained } from "./gateway-drain.ts";
 
 /**
  * Moves all transit ports off a gateway, and waits until every other zone has the new bindings, like
- * `ovn-icctl gateway drain`. `name` is the chassis name or the hostname.
+ * `ovn-icctl gateway drain`. `name` is the chassis name or the hostname, optionally after `ZONE/`.
  *
  * If a zone still uses the gateway when the wait ends, and the gateway has not failed, the previous priorities
  * are restored, and the result of the verification is `rolled-back`. A peer counts as such a zone unless its
@@ -95,7 +96,7 @@ export async function drainGateway(
 
 /**
  * Restores the priorities of a drained gateway, and waits until its ports are back in every zone, like
- * `ovn-icctl gateway undrain`. `name` is the chassis name or the hostname.
+ * `ovn-icctl gateway undrain`. `name` is the chassis name or the hostname, optionally after `ZONE/`.
  *
  * If an IC database or the zone's SB cannot be read, only the zone's NB is used, and the result is not `verified`.
  * It is `pending` unless the controller of each peer confirms the move, or `allow` has `unreachable-zone=NAME`.
@@ -149,12 +150,13 @@ function findLocalGateway(session: ChangeSession, name: string) {
     if (isPeer(state)) return [];
     const { name: zone, rows } = state;
     const chassisRows = [...rows.sb.table("Chassis")];
-    const onHost = chassisRows.filter(({ hostname }) => hostname === name);
+    const names = listLocalNames(zone, name);
+    const onHost = chassisRows.filter(({ hostname }) => names.includes(hostname));
     const registered = chassisRows.filter((row) => isIcGateway(row) && !IS_REMOTE_KEY.get(row));
     return [...rows.nb.table("NB_Global")].flatMap(({ options }) => {
       const drained = listDrainedGateways(options);
       return [...new Set([...drained, ...registered.map((row) => row.name)])]
-        .filter((chassis) => chassis === name || onHost.some((row) => row.name === chassis))
+        .filter((chassis) => names.includes(chassis) || onHost.some((row) => row.name === chassis))
         .map((chassis) => ({ zone, chassis, isDrained: drained.includes(chassis) }));
     });
   });
@@ -247,8 +249,10 @@ function resolveGateway(
       hostname: hostnames.get(chassis) || chassis,
     }));
   });
-  const named = gateways.filter(({ chassis }) => chassis === name);
-  const matches = named.length > 0 ? named : gateways.filter(({ hostname }) => hostname === name);
+  const findBy = (key: "chassis" | "hostname") =>
+    gateways.filter((one) => listLocalNames(one.zone.name, name).includes(one[key]));
+  const named = findBy("chassis");
+  const matches = named.length > 0 ? named : findBy("hostname");
   const [match] = matches;
   if (match === undefined && zones.has(name)) {
     const command = suggestCommand("az", isDrain ? "drain" : "undrain", name);

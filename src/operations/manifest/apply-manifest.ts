@@ -1,4 +1,4 @@
-import { suggestGateways } from "#core/model/gateways";
+import { GATEWAY_LOAD_TABLES } from "#core/model/gateways";
 import { is, requireArguments } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
 import { createUnknownNameError } from "#core/util/known-names";
@@ -10,6 +10,7 @@ import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
+import { getDefaultPortNames } from "../attach/port-names.ts";
 import { isReservationDenied } from "../ipam/denied-reservations.ts";
 import type {
   ChangeOptions,
@@ -26,11 +27,12 @@ import { planIcApply, planIcPrune } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./apply-zone.ts";
 import { listClaims, requireDistinctNames } from "./claims.ts";
-import { findExistingPort } from "./existing-ports.ts";
+import { findExistingPort, findRouter } from "./existing-ports.ts";
 import type { LocatedProblem } from "./location.ts";
 import { ManifestError, withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
+import { getCreator } from "./ownership.ts";
 import { requireKnownReferences, requireSharedTransits } from "./references.ts";
 import { listAllOwners } from "./tenant-rows.ts";
 import {
@@ -96,6 +98,7 @@ export async function applyManifest(
     let otherOwners: string[] = [];
     const build = async () => {
       const isDenied = await isReservationDenied(session);
+      await addManifestRows(session, manifests);
       if (options.reportOtherOwners) otherOwners = listOtherOwners(session.deployment(), manifests);
       return buildRequest(session, manifests, options, { isDenied, otherOwners });
     };
@@ -108,6 +111,32 @@ export async function applyManifest(
       cause: error,
       hints: error.hints,
     });
+  }
+}
+
+/** Makes a session that has only the interconnection read the other rows that the manifests can affect. */
+async function addManifestRows(
+  { domains, watcher }: ChangeSession,
+  manifests: readonly Manifest[],
+): Promise<void> {
+  const deployment = watcher.replicas.deployment();
+  for (const { name: zone, view } of domains?.isScoped ? deployment.loadedZones.values() : []) {
+    const specs = new Map(manifests.map((one) => [getManifestName(one), one.zones?.[zone] ?? {}]));
+    const used = listDesiredAttachments(specs).flatMap(({ router, transitSwitch, spec }) => {
+      const row = findRouter(view, router);
+      const defaults = row ? Object.values(getDefaultPortNames(zone, row, transitSwitch)) : [];
+      return [...defaults, spec.router_port, spec.switch_port, spec.ha_chassis_group].flatMap(
+        (name) => name ?? [],
+      );
+    });
+    const listKeys = (section: "routers" | "ha_chassis_groups") =>
+      [...specs.values()].flatMap((spec) => Object.keys(spec[section] ?? {}));
+    await domains?.addTables(deployment.getConfigIndex(zone), GATEWAY_LOAD_TABLES);
+    const owned = [...view.nb.HA_Chassis_Group].filter((row) =>
+      specs.has(getCreator("HA_Chassis_Group", row) ?? ""),
+    );
+    const groups = [...listKeys("ha_chassis_groups"), ...owned.map(({ name }) => name)];
+    await domains?.addNames([...used, ...groups], listKeys("routers"));
   }
 }
 
@@ -145,7 +174,7 @@ function buildRequest(
       manifests.map((manifest) => [getManifestName(manifest), manifest.zones?.[zone] ?? {}]),
     );
     const attachments = listDesiredAttachments(specs);
-    const request = { zone, specs, attachments, prune, defaultGateways: suggestGateways(view) };
+    const request = { zone, specs, attachments, prune, defaultGateways: session.suggestGateways(zone) };
     requireKnownReferences(manifests, request, view);
     errors.push(findAttachmentErrors(request, state));
     warnings.push(findDrainWarnings(request, view));

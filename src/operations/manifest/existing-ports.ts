@@ -41,7 +41,6 @@ export function listAttachedPorts(view: ZoneView, router: LogicalRouter | undefi
     });
 }
 
-/** Returns the router with a name, or undefined. */
 export function findRouter(view: ZoneView, name: string): LogicalRouter | undefined {
   return view.nb.Logical_Router.index("name").get(name);
 }

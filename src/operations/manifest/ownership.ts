@@ -14,6 +14,7 @@ import {
   INCUS_MANAGED_KEY,
   VENDOR_KEY,
 } from "#core/schema/keys/index";
+import { getOrCreate } from "#core/util/maps";
 import type { ManifestLocation } from "./location.ts";
 import { ManifestError } from "./location.ts";
 import type { KeyValue, KeyValues } from "./manifest.ts";
@@ -56,9 +57,7 @@ export class KeyDeclarations {
   readonly #byRow = new Map<Uuid, KeyDeclaration[]>();
 
   add(row: Uuid, [owner, ...path]: ManifestLocation, keys: DeclaredKeys): void {
-    const declarations = this.#byRow.get(row) ?? [];
-    declarations.push({ owner, path, keys });
-    this.#byRow.set(row, declarations);
+    getOrCreate(this.#byRow, row, () => []).push({ owner, path, keys });
   }
 
   list(row: Uuid): readonly KeyDeclaration[] {

@@ -5,8 +5,8 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { listConnectedZones } from "#deployment/resolved-ports";
 import { isDomainTable } from "#deployment/scope/scoped-database";
-import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { getTable, isPeer } from "#deployment/state/deployment-state";
+import type { AnyRowSource, DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { findRows, getTable, isPeer } from "#deployment/state/deployment-state";
 import { commitStep, rollBackStep } from "./commit/commit-steps.ts";
 import { acquireWriterLock } from "./commit/writer-lock.ts";
 import { executeChange } from "./execute-change.ts";
@@ -54,8 +54,8 @@ export async function applyChange(
       async prepare() {
         await session.catchUp(timeout);
         let request = await buildRequest();
-        if (await reachesBeyondScope(session, request)) {
-          await session.domains?.addAll();
+        while (await reachesBeyondScope(session, request)) {
+          await session.domains?.widen();
           request = await buildRequest();
         }
         const { plan, expected } = await preparePlan(session, request, probe, moves, allow);
@@ -138,14 +138,15 @@ async function reachesBeyondScope(session: ChangeSession, { edits }: ChangeReque
   if (deployment === null) return false;
   for (const edit of edits) {
     const { database, zone } = edit;
-    const { changes } = await simulateEdit(edit, session.openTarget(edit));
-    const rows =
-      database === "icNb" || database === "icSb"
-        ? deployment.rows[database]
-        : deployment.findConfiguredZone(zone)?.rows[database];
-    const isInScope = ({ table, uuid, old }: (typeof changes)[number]) =>
-      isDomainTable(database, table) &&
-      (old === null || (rows && getTable(rows, table).get(uuid)) !== undefined);
+    const target = session.openTarget(edit);
+    const { changes } = await simulateEdit(edit, target);
+    const rows = findRows(deployment.rows, { database, zone: deployment.getConfigIndex(zone ?? "") });
+    // A row that the replica lacks is new, or is created by the edit's prerequisite.
+    const isInScope = ({ table, uuid }: (typeof changes)[number]) =>
+      isDomainTable(database, table)
+        ? !getTable(target as AnyRowSource, table).get(uuid) ||
+          (rows && getTable(rows, table).get(uuid)) !== undefined
+        : deployment.scope === null;
     if (!changes.every(isInScope)) return true;
   }
   return false;

@@ -7,7 +7,7 @@ import { wrapClientError } from "#core/connection/client-errors";
 import { requireValidTimeout } from "#core/connection/timeouts";
 import { ConflictError } from "#core/model/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import type { Hint } from "#core/util/problem";
+import type { Hint, ProblemErrorOptions } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { WriterLock, WriterLockOptions } from "./commit/writer-lock.ts";
 import { LockLostError, LockUnavailableError } from "./commit/writer-lock.ts";
@@ -26,7 +26,12 @@ const MAX_PLAN_ATTEMPTS = 10;
 export class RefusalError extends ProblemError {
   override readonly name = "RefusalError";
   /** The message without the first error, for a caller that has already listed the errors of the plan. */
-  summary = this.message;
+  readonly summary: string;
+
+  constructor(message: string, options: ProblemErrorOptions & { readonly summary?: string }) {
+    super(message, options);
+    this.summary = options.summary ?? message;
+  }
 }
 
 /** Plans, commits and verifies one kind of change. `applyChange` has the driver for changes to rows. */
@@ -298,10 +303,9 @@ function requireAcceptablePlan(
   if (code === undefined) return;
   const first = `${errors.length === 1 ? ":" : ", the first of which is:"} ${errors[0]?.text}`;
   const summary = `refused because of ${formatCountedNoun(errors.length, "error")}`;
-  const refusal = new RefusalError(summary + first, {
+  throw new RefusalError(summary + first, {
     code: otherCode === undefined ? code : "refused",
     hints,
+    summary,
   });
-  refusal.summary = summary;
-  throw refusal;
 }

@@ -124,9 +124,14 @@ export class IcDatabase {
   }
 
   /** Converts the database to a schema online (ovsdb-server(7), section 4.1.17). */
-  convert(schema: OvsSchema): Promise<void> {
-    return this.#connect("convert", async (request) => {
-      await request("convert", [this.name, JSON.parse(JSON.stringify(schema))]);
+  async convert(schema: OvsSchema): Promise<void> {
+    await this.#connect("convert", (request) =>
+      request("convert", [this.name, JSON.parse(JSON.stringify(schema))]),
+    );
+    // When the column Connection.role appears or disappears, the server reopens its listeners and closes their
+    // connections, just after its reply. This request fails in place of the next step, which then reconnects.
+    await this.#connect("read", (request) => request("get_schema", [this.name])).catch((error: unknown) => {
+      if (!(error instanceof ProblemError)) throw error;
     });
   }
 

@@ -2,7 +2,8 @@
 // permissions and can change its existing rows.
 
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
-import { extendSchema, listPermissionRows, OWNER_COLUMN, ZONE_ROLE } from "#core/model/rbac/index";
+import { buildConversionCommand } from "#analysis/fixes/fixes";
+import { buildRoleInsertion, extendSchema, OWNER_COLUMN, ZONE_ROLE } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
 import { is, requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -23,7 +24,7 @@ import {
   verifyListener,
   waitForAddress,
 } from "./probe-listener.ts";
-import { formatSchemaFile } from "./schema-file.ts";
+import { findNewerSchema, formatSchemaFile } from "./schema-file.ts";
 import { readOwnerSupport } from "./zones.ts";
 
 /** The maximum number of owners to set per transaction, so that the server keeps serving other clients. */
@@ -66,7 +67,8 @@ export function isRestrictableTarget(target: string): boolean {
  * rbac enable`. All clients reload a database when its schema is converted.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
- * @throws ProblemError if a listener is invalid, its port is in use, or an IC database cannot be administered
+ * @throws ProblemError if a listener is invalid, its port is in use, an IC database cannot be administered, or a
+ * stored schema is newer than its database
  * @example await enableRbac(session, { icNbListen: "pssl:6655", icSbListen: "pssl:6656", schemas });
  */
 export function enableRbac(
@@ -99,6 +101,7 @@ export async function enableRbac(
   const getTarget = ({ label }: IcDatabase) => (label === "IC-NB" ? icNbListen : icSbListen);
   const getFile = (label: string) => schemas.locate(`ovn-${label.toLowerCase()}-rbac.ovsschema`);
   const plan = async (states: readonly RbacState[]): Promise<RbacSteps> => {
+    requireConvertedDatabases(states, schemas, getFile);
     for (const { database } of states)
       if (
         database.endpoint.commands !== undefined &&
@@ -153,6 +156,31 @@ export async function enableRbac(
   return applyRbacChange(connection, { plan, verify, nextSteps }, options);
 }
 
+/** Rejects a schema file that is newer than its database, because replacing the file would undo an upgrade. */
+function requireConvertedDatabases(
+  states: readonly RbacState[],
+  schemas: SchemaStore,
+  getFile: (label: string) => string,
+): void {
+  const outdated = states.flatMap(({ database: { label }, schema, remote }) => {
+    const file = getFile(label);
+    const newer = findNewerSchema(schemas.read(file) ?? "", schema);
+    if (newer === null) return [];
+    const hint = isExtended(newer)
+      ? { text: `convert ${label}`, ...buildConversionCommand(remote, file) }
+      : `${file} lacks the RBAC tables; replace it with the output of ovn-icctl rbac schema`;
+    return { text: `${label} has schema ${schema.version}, but ${file} has ${newer.version}`, hint };
+  });
+  if (outdated.length === 0) return;
+  throw new ProblemError(`the databases are not converted: ${outdated.map(({ text }) => text).join("; ")}`, {
+    code: "failed-precondition",
+    hints: [
+      ...outdated.map(({ hint }) => hint),
+      "then run this command again; to cancel the upgrade instead, delete the newer files first",
+    ],
+  });
+}
+
 function planSchemaFile({ database, schema }: RbacState, schemas: SchemaStore, file: string): RbacStep[] {
   const text = formatSchemaFile(extendSchema(schema));
   const stored = schemas.read(file);
@@ -199,25 +227,12 @@ function planRole(state: RbacState): RbacStep[] {
 
 /** Builds one transaction that replaces the role, so that zones never lack their permissions. */
 function buildRoleReplacement(schema: OvsSchema, roles: RbacState["roles"]): JsonObject[] {
-  const permissions = listPermissionRows(schema);
-  const references = permissions.map(({ table }) => [table, ["named-uuid", table]]);
   return [
     { op: "delete", table: "RBAC_Role", where: [["name", "==", ZONE_ROLE]] },
     ...roles
       .flatMap(({ permissionUuids }) => permissionUuids)
       .map((uuid) => ({ op: "delete", table: "RBAC_Permission", where: [["_uuid", "==", ["uuid", uuid]]] })),
-    ...permissions.map(({ table, authorization, insert_delete, update }) => ({
-      op: "insert",
-      table: "RBAC_Permission",
-      "uuid-name": table,
-      row: {
-        table,
-        authorization: ["set", [...authorization]],
-        insert_delete,
-        update: ["set", [...update]],
-      },
-    })),
-    { op: "insert", table: "RBAC_Role", row: { name: ZONE_ROLE, permissions: ["map", references] } },
+    ...buildRoleInsertion(schema),
   ];
 }
 

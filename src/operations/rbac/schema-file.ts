@@ -3,6 +3,7 @@
 import type { OvsSchema } from "ovsdb-client-ts";
 import { parseSchema, SchemaError } from "ovsdb-client-ts";
 import { extendSchema, RBAC_POLICIES } from "#core/model/rbac/index";
+import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
 
 /** @throws SchemaError if `json` is not a valid schema */
@@ -18,6 +19,18 @@ export function formatSchemaFile(schema: OvsSchema): string {
       ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
       : value;
   return `${JSON.stringify(schema, sortKeys, 2)}\n`;
+}
+
+/** Returns the schema in a file if it is a later version of `current`. Returns null for any other contents. */
+export function findNewerSchema(text: string, current: OvsSchema): OvsSchema | null {
+  try {
+    const stored = requireSchema(JSON.parse(text));
+    const isNewer = compareNatural(stored.version ?? "", current.version ?? "") > 0;
+    return stored.name === current.name && isNewer ? stored : null;
+  } catch (error) {
+    if (error instanceof SyntaxError || error instanceof SchemaError) return null;
+    throw error;
+  }
 }
 
 /**

@@ -4,6 +4,7 @@ import type { OvsdbClient } from "ovsdb-client-ts";
 import type { IcClients } from "#core/connection/connection-pool";
 import type { Schemas } from "#core/model/index";
 import { findRoutersByName, getNeutronRouterName, isAggregateRoute, networkKey } from "#core/model/index";
+import { listLocalNames } from "#core/util/local-names";
 
 export interface WaitResult {
   /** Whether the condition is met. The state is `unknown` if a required database or probe is unavailable. */
@@ -105,10 +106,16 @@ export function zoneRemovedCondition({ icSb }: IcClients, zone: string): WaitCon
 /** Waits until a port on a transit switch or transit router is bound to a gateway. */
 export function portBoundCondition({ icSb }: IcClients, port: string): WaitCondition {
   const south = icSb.replica({
-    Port_Binding: { columns: ["logical_port", "gateway", "type"], where: [["logical_port", "==", port]] },
+    Availability_Zone: { columns: ["name"] },
+    Port_Binding: {
+      columns: ["logical_port", "gateway", "type", "availability_zone"],
+      where: listLocalNames(port.split("/")[0] ?? "", port).map((name) => ["logical_port", "==", name]),
+    },
   });
   return createWaitCondition(`port ${port}`, [[icSb, south]], () => {
-    const [row] = south.table("Port_Binding");
+    const row = [...south.table("Port_Binding")].find(({ availability_zone: zone, logical_port: name }) =>
+      listLocalNames(south.table("Availability_Zone").get(zone)?.name ?? "", port).includes(name),
+    );
     if (row === undefined) return missingResult(`port ${port} not found in IC-SB`);
     // A transit router port has no gateway. The port counts as bound as soon as its IC-SB row exists, because
     // the row is created by the zone that contains the port's chassis.

@@ -11,6 +11,8 @@ import { describeCronJob } from "#core/model/cron-job";
 import { DATABASE_LABELS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { dumpDeployment } from "#deployment/databases/dump-deployment";
+import { readDomains } from "#deployment/databases/read-domains";
+import { surveyDeployment } from "#deployment/databases/survey";
 import type { DeploymentLiveness, ZoneLiveness } from "#deployment/liveness/liveness";
 import { describeZoneComponent, listZoneComponents } from "#deployment/liveness/zone-components";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
@@ -239,9 +241,10 @@ export class ZoneReadiness implements ZoneResults {
       };
     if (activeController !== "cron") return null;
     const options = { pool: this.#options.pool, timeout: DEFAULT_TIMEOUT_MS, liveness: "none" } as const;
-    const deployment = new DeploymentState(
-      await dumpDeployment({ ...this.#endpoints, zones: [zone] }, options),
-    );
+    const endpoints = { ...this.#endpoints, zones: [zone] };
+    const deployment = (await surveyDeployment(this.#endpoints, options)).hasLargeZone
+      ? await readDomains(endpoints, { isInterconnection: true }, options)
+      : new DeploymentState(await dumpDeployment(endpoints, options));
     const loaded = deployment.loadedZones.get(zone.name);
     if (loaded === undefined) {
       const reason = listUnavailableDatabases(deployment)[0]?.reason ?? "its name has changed";

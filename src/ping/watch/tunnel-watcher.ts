@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { PingDiagnosis } from "../diagnose.ts";
@@ -100,9 +101,7 @@ export class TunnelWatcher {
     const groups = groupByKeys(view.targets ?? [], ({ gateway }) => (gateway === null ? [] : [gateway]));
     for (const name of this.tunnels.keys()) if (!groups.has(name)) this.tunnels.delete(name);
     for (const [name, targets] of groups) {
-      const tunnel = this.tunnels.get(name) ?? new WatchedTunnel(name);
-      tunnel.setTargets(targets);
-      this.tunnels.set(name, tunnel);
+      getOrCreate(this.tunnels, name, () => new WatchedTunnel(name)).setTargets(targets);
     }
   }
 

@@ -29,7 +29,6 @@ export interface RouterLink {
   readonly networks: readonly string[];
 }
 
-/** Connects a router to a switch. */
 export function connectRouter(router: string, logicalSwitch: string, link: RouterLink): string[] {
   const { routerPort, switchPort, mac, networks } = link;
   return [
@@ -65,7 +64,6 @@ export function addChassisGroup(name: string, routerPort: string, chassis: reado
   ];
 }
 
-/** Plans an uplink with NAT. */
 export function planNatUplink(
   n: number,
   router: string,

@@ -6,12 +6,8 @@ import { formatLocationHash } from "../model/view-location.ts";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 
-export function renderLink(
-  target: ViewLocation,
-  text: string,
-  attributes: Readonly<Record<string, string>> = {},
-): HTMLElement {
-  return h("a", { href: formatLocationHash(target), ...attributes }, text);
+export function renderLink(target: ViewLocation, text: string): HTMLElement {
+  return h("a", { href: formatLocationHash(target) }, text);
 }
 
 /** Renders a badge that shows how a topology element has changed since the earlier snapshot. */

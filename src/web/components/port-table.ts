@@ -12,7 +12,6 @@ import { renderHtmlTable } from "./table.ts";
  */
 export function renderPortTable(
   index: TopologyIndex,
-  caption: string,
   ports: readonly AttachedPort[],
   common: "transit" | "zone",
 ): HTMLElement {
@@ -48,5 +47,5 @@ export function renderPortTable(
     },
     { title: "Routes", kind: "number", cell: ({ port }) => index.countAdvertisedRoutes(port.name) },
   ];
-  return renderHtmlTable(caption, ports, columns, ({ port }) => port.change);
+  return renderHtmlTable("Ports", ports, columns, ({ port }) => port.change);
 }

@@ -15,13 +15,6 @@ const STATE_ICONS: Readonly<Record<RouteState, IconName>> = {
   filtered: "failed",
   pending: "unknown",
 };
-const STATE_LABELS: Readonly<Record<RouteState, string>> = {
-  advertised: "advertised",
-  learned: "learned",
-  aggregated: "aggregated",
-  filtered: "filtered",
-  pending: "pending",
-};
 
 /**
  * Renders the state of a route, including the reason if the route was filtered.
@@ -37,7 +30,7 @@ export function renderRouteState(
   const stop = results?.find((result) => result.state === "rejected");
   const why =
     state === "filtered" && stop?.reason !== undefined ? `: ${stop.reason.replaceAll("-", " ")}` : "";
-  return [h("span", { class: `state ${state}` }, icon(STATE_ICONS[state]), `${STATE_LABELS[state]}${why}`)];
+  return [h("span", { class: `state ${state}` }, icon(STATE_ICONS[state]), `${state}${why}`)];
 }
 
 function renderPrefixLink({ prefix }: TransitRoute): HTMLElement {

@@ -4,6 +4,7 @@
  */
 
 import { describeActiveGateway, describeStandbyGateways } from "#analysis/topology/port-gateways";
+import { getOrCreate } from "#core/util/maps";
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import { buildMatrixRow, getCellLocation } from "../model/matrix-cells.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
@@ -97,28 +98,23 @@ export class CanvasMatrix implements Diagram {
   }
 
   #getRowCells(row: number): readonly MatrixCell[] {
-    const known = this.#cellsByRow.get(row);
-    if (known !== undefined) return known;
-    const transit = this.#topologyIndex.topology.transits[row];
-    const made = transit === undefined ? [] : buildMatrixRow(this.#topologyIndex, transit);
-    this.#cellsByRow.set(row, made);
-    return made;
+    return getOrCreate(this.#cellsByRow, row, () => {
+      const transit = this.#topologyIndex.topology.transits[row];
+      return transit === undefined ? [] : buildMatrixRow(this.#topologyIndex, transit);
+    });
   }
 
   #hitTest({ clientX, clientY }: MouseEvent): MatrixPosition | null {
     if (this.#grid === null) return null;
-    const {
-      rowHeaderWidth: names,
-      columnHeaderHeight: head,
-      cellWidth: cell,
-      rowHeight: line,
-      rows,
-      columns,
-    } = this.#grid;
+    const { rowHeaderWidth, columnHeaderHeight, cellWidth, rowHeight, rows, columns } = this.#grid;
     const { left, top } = this.#frame.getBoundingClientRect();
     const [x, y] = [clientX - left, clientY - top];
-    const row = y < head ? null : Math.floor((y + this.#frame.scrollTop - head) / line);
-    const column = x < names ? null : Math.floor((x + this.#frame.scrollLeft - names) / cell);
+    const row =
+      y < columnHeaderHeight
+        ? null
+        : Math.floor((y + this.#frame.scrollTop - columnHeaderHeight) / rowHeight);
+    const column =
+      x < rowHeaderWidth ? null : Math.floor((x + this.#frame.scrollLeft - rowHeaderWidth) / cellWidth);
     const isOutside =
       (row ?? 0) >= rows.length || (column ?? 0) >= columns.length || (row === null && column === null);
     return isOutside ? null : { row, column };
@@ -177,14 +173,7 @@ export class CanvasMatrix implements Diagram {
     if (event.key === "Enter") this.#open(this.#cursor);
     if (step === undefined || this.#grid === null) return;
     event.preventDefault();
-    const {
-      rowHeaderWidth: names,
-      columnHeaderHeight: head,
-      cellWidth: cell,
-      rowHeight: line,
-      rows,
-      columns,
-    } = this.#grid;
+    const { rowHeaderWidth, columnHeaderHeight, cellWidth, rowHeight, rows, columns } = this.#grid;
     const { row, column } = this.#cursor ?? { row: -step[0], column: -step[1] };
     const position = {
       row: Math.min(Math.max((row ?? -1) + step[0], 0), rows.length - 1),
@@ -192,10 +181,10 @@ export class CanvasMatrix implements Diagram {
     };
     this.#setCursor(position);
     const { scrollLeft, scrollTop, clientWidth, clientHeight } = this.#frame;
-    const [x, y] = [position.column * cell, position.row * line];
+    const [x, y] = [position.column * cellWidth, position.row * rowHeight];
     this.#frame.scrollTo(
-      Math.max(Math.min(scrollLeft, x), x + cell - (clientWidth - names)),
-      Math.max(Math.min(scrollTop, y), y + line - (clientHeight - head)),
+      Math.max(Math.min(scrollLeft, x), x + cellWidth - (clientWidth - rowHeaderWidth)),
+      Math.max(Math.min(scrollTop, y), y + rowHeight - (clientHeight - columnHeaderHeight)),
     );
   }
 }

@@ -2,7 +2,7 @@
 import type { Core } from "cytoscape";
 import type { LinkStatus } from "../model/link-status.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
-import { h, icon, s } from "../util/dom.ts";
+import { h, iconButton, s } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import { drawGraph } from "./graph-canvas.ts";
 import type { GraphSides, Scene } from "./graph-layout.ts";
@@ -48,17 +48,12 @@ export class GraphDiagram implements Diagram {
         measure: (kind, text) => measureBoxWidth(kind, text, palette),
       });
     this.#scene = this.#layout(0);
-    const button = (name: "plus" | "minus" | "fit", title: string, onClick: () => void) => {
-      const made = h("button", { type: "button", title }, icon(name, title));
-      made.addEventListener("click", onClick);
-      return made;
-    };
     const tools = h(
       "div",
       { class: "tools" },
-      button("minus", "Zoom out", () => this.#zoom(0.8)),
-      button("plus", "Zoom in", () => this.#zoom(1.25)),
-      button("fit", "Zoom to fit", () => this.#canvas?.fit(undefined, MARGIN_PX)),
+      iconButton("minus", "Zoom out", () => this.#zoom(0.8)),
+      iconButton("plus", "Zoom in", () => this.#zoom(1.25)),
+      iconButton("fit", "Zoom to fit", () => this.#canvas?.fit(undefined, MARGIN_PX)),
     );
     const about = `${label}. The tables on this page contain the same data. Use the arrow keys to pan, + and - to zoom.`;
     const group = h("div", { role: "group", tabindex: 0, "aria-label": about, class: "frame" }, this.#frame);

@@ -3,6 +3,7 @@ import {
   describeStandbyGateways,
   isPortBound,
 } from "#analysis/topology/port-gateways";
+import { groupByKeys } from "#core/util/group-by";
 import type { LinkStatus } from "../model/link-status.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
@@ -165,16 +166,12 @@ class RouterColumn {
   readonly height: number;
   readonly #topologyIndex: TopologyIndex;
   readonly #dimensions: CardDimensions;
-  readonly #routers = new Map<string, AttachedPort[]>();
+  readonly #routers: ReadonlyMap<string, AttachedPort[]>;
 
   constructor(index: TopologyIndex, ports: readonly AttachedPort[], dimensions: CardDimensions) {
     this.#topologyIndex = index;
     this.#dimensions = dimensions;
-    for (const attached of ports) {
-      const { zone, router, name } = attached.port;
-      const key = JSON.stringify([zone, router ?? name]);
-      this.#routers.set(key, [...(this.#routers.get(key) ?? []), attached]);
-    }
+    this.#routers = groupByKeys(ports, ({ port }) => [JSON.stringify([port.zone, port.router ?? port.name])]);
     const heights = [...this.#routers.values()].map((own) => this.#computeCardHeight(own));
     this.height = heights.reduce((sum, height) => sum + height + CARD_GAP_PX, -CARD_GAP_PX);
   }

@@ -35,33 +35,27 @@ export function paintMatrix(
   const context = canvas.getContext("2d");
   if (context === null) return;
   resetCanvas(canvas, context, viewport);
-  const {
-    rowHeaderWidth: names,
-    columnHeaderHeight: head,
-    cellWidth: cell,
-    rowHeight: line,
-    rows,
-    columns,
-  } = grid;
-  const x = (column: number) => names + (column + 0.5) * cell - viewport.x;
-  const y = (row: number) => head + (row + 0.5) * line - viewport.y;
+  const { rowHeaderWidth, columnHeaderHeight, cellWidth, rowHeight, rows, columns } = grid;
+  const x = (column: number) => rowHeaderWidth + (column + 0.5) * cellWidth - viewport.x;
+  const y = (row: number) => columnHeaderHeight + (row + 0.5) * rowHeight - viewport.y;
   const visibleRows = visibleIndexes(
-    viewport.y / line,
-    (viewport.y + viewport.height - head) / line,
+    viewport.y / rowHeight,
+    (viewport.y + viewport.height - columnHeaderHeight) / rowHeight,
     rows.length,
   );
   const visibleColumns = visibleIndexes(
-    viewport.x / cell,
-    (viewport.x + viewport.width - names) / cell,
+    viewport.x / cellWidth,
+    (viewport.x + viewport.width - rowHeaderWidth) / cellWidth,
     columns.length,
   );
   const [firstColumn = 0, lastColumn = -1] = [visibleColumns[0], visibleColumns.at(-1)];
 
   const [row, column] = [cursor?.row ?? null, cursor?.column ?? null];
   context.fillStyle = palette.tint;
-  if (row !== null) context.fillRect(0, y(row) - line / 2, Math.min(viewport.width, grid.width), line);
+  if (row !== null)
+    context.fillRect(0, y(row) - rowHeight / 2, Math.min(viewport.width, grid.width), rowHeight);
   if (column !== null)
-    context.fillRect(x(column) - cell / 2, 0, cell, Math.min(viewport.height, grid.height));
+    context.fillRect(x(column) - cellWidth / 2, 0, cellWidth, Math.min(viewport.height, grid.height));
 
   for (const one of visibleRows) {
     const matrixCells = getRowCells(one);
@@ -78,22 +72,22 @@ export function paintMatrix(
   const pen = { context, grid, palette };
   for (const one of visibleRows) {
     context.fillStyle = one === row ? palette.tint : palette.background;
-    context.fillRect(0, y(one) - line / 2, names - 4, line);
+    context.fillRect(0, y(one) - rowHeight / 2, rowHeaderWidth - 4, rowHeight);
     paintLabel(pen, rows[one], 0, y(one), "row", one === row);
   }
   context.fillStyle = palette.background;
-  context.fillRect(0, 0, viewport.width, head - 4);
+  context.fillRect(0, 0, viewport.width, columnHeaderHeight - 4);
   for (const one of visibleColumns)
     paintLabel(
       pen,
       columns[one],
       x(one),
-      head,
+      columnHeaderHeight,
       grid.rotateColumnLabels ? "upright" : "column",
       one === column,
     );
   context.fillStyle = palette.background;
-  context.fillRect(0, 0, names - 4, head - 4);
+  context.fillRect(0, 0, rowHeaderWidth - 4, columnHeaderHeight - 4);
 }
 
 function resetCanvas(

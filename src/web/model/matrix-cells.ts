@@ -2,6 +2,7 @@
 
 import type { TopologyChangeKind, TopologyPort, TransitDatapath } from "#analysis/topology/model";
 import { isPortBound } from "#analysis/topology/port-gateways";
+import { groupByKeys } from "#core/util/group-by";
 import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation, isPresent } from "./topology-index.ts";
 import type { ViewLocation } from "./view-location.ts";
@@ -16,7 +17,6 @@ export interface MatrixCell {
   readonly transit: TransitDatapath;
   /** Index into `Topology.zones`. */
   readonly column: number;
-  readonly zone: string;
   readonly ports: readonly TopologyPort[];
   readonly state: MatrixCellState;
   readonly routes: number;
@@ -29,12 +29,7 @@ export interface MatrixCell {
  * Builds the matrix cells for a transit datapath, in column order. There is one cell for each attached zone.
  */
 export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): MatrixCell[] {
-  const byZone = new Map<string, TopologyPort[]>();
-  for (const port of transit.ports) {
-    const known = byZone.get(port.zone);
-    if (known === undefined) byZone.set(port.zone, [port]);
-    else known.push(port);
-  }
+  const byZone = groupByKeys(transit.ports, ({ zone }) => [zone]);
   return index.topology.zones.flatMap(({ name: zone }, column): MatrixCell[] => {
     const ports = byZone.get(zone);
     if (ports === undefined) return [];
@@ -44,7 +39,6 @@ export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): 
       {
         transit,
         column,
-        zone,
         ports,
         state: !isBound ? "unbound" : routes > 0 ? "advertising" : "bound",
         routes,

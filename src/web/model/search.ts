@@ -87,7 +87,7 @@ function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {
   const { zones, transits } = index.topology;
   for (const { name } of zones) {
     yield createEntry({ kind: "zone", name, detail: "", target: { view: "zone", zone: name } });
-    for (const { name: router } of index.getRouters(name))
+    for (const router of index.getRouterNames(name))
       yield createEntry({
         kind: "router",
         name: router,
@@ -116,7 +116,6 @@ function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {
   }
 }
 
-/** Lists the zones that originate a network. */
 function formatOriginZones(index: TopologyIndex, network: string): string {
   return [...new Set(index.getRoutesToNetwork(network).map(({ zone }) => zone))].join(", ");
 }

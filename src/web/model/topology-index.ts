@@ -20,12 +20,6 @@ export interface AttachedPort {
   readonly transit: TransitDatapath;
 }
 
-export interface ZoneRouter {
-  readonly zone: string;
-  readonly name: string;
-  readonly ports: readonly AttachedPort[];
-}
-
 /** A route, together with the result of evaluating the route at one receiving port. */
 export interface IncomingRoute {
   readonly route: TransitRoute;
@@ -85,9 +79,8 @@ export class TopologyIndex {
     );
   }
 
-  getRouters(zone: string): ZoneRouter[] {
-    const routers = groupByKeys(this.getPorts(zone), ({ port }) => [port.router]);
-    return [...routers].flatMap(([name, ports]) => (name === null ? [] : [{ zone, name, ports }]));
+  getRouterNames(zone: string): string[] {
+    return [...new Set(this.getPorts(zone).flatMap(({ port }) => port.router ?? []))];
   }
 
   /**
@@ -108,6 +101,10 @@ export class TopologyIndex {
   /** Returns the routes that originate at a port, including filtered ones. */
   getRoutesFromPort(port: string): readonly TransitRoute[] {
     return this.#routesByPort.get(port) ?? [];
+  }
+
+  getOutgoingRoutes(ports: readonly AttachedPort[]): TransitRoute[] {
+    return ports.flatMap(({ port }) => this.getRoutesFromPort(port.name));
   }
 
   countAdvertisedRoutes(port: string): number {

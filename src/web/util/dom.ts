@@ -73,3 +73,10 @@ export function icon(name: IconName, label?: string): SVGElement {
   const path = s("path", { d: ICONS[name] });
   return s("svg", { class: `icon ${name}`, viewBox: "0 0 16 16", ...attributes }, path);
 }
+
+/** Creates a button that shows only an icon. */
+export function iconButton(name: IconName, title: string, onClick: () => void): HTMLElement {
+  const button = h("button", { type: "button", title }, icon(name, title));
+  button.addEventListener("click", onClick);
+  return button;
+}

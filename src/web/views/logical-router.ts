@@ -20,12 +20,8 @@ export function buildRouterView(index: TopologyIndex, zone: string, router: stri
     diagram: createPortDiagram(index, ports, name),
     sections: [
       renderFindings(index.getFindings(...ports.map(({ port }) => port)), "Findings"),
-      renderPortTable(index, "Ports", ports, "zone"),
-      renderOutgoingRoutes(
-        index,
-        ports.flatMap(({ port }) => index.getRoutesFromPort(port.name)),
-        "router",
-      ),
+      renderPortTable(index, ports, "zone"),
+      renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), "router"),
       renderIncomingRoutes(index, index.getIncomingRoutes(ports), "router"),
     ],
   };

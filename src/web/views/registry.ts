@@ -9,7 +9,6 @@ import { buildTransitDatapathView } from "./transit.ts";
 import type { WebView } from "./view.ts";
 import { buildZoneView } from "./zone.ts";
 
-/** Builds the view for a location. */
 export function buildView(index: TopologyIndex, target: ViewLocation): WebView {
   switch (target.view) {
     case "overview":

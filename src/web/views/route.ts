@@ -1,4 +1,5 @@
 import type { TransitRoute } from "#analysis/topology/model";
+import { formatNameList } from "#core/util/summarize-names";
 import { renderChangeBadge } from "../components/link.ts";
 import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
 import { renderOutgoingRoutes, renderRouteState } from "../components/route-table.ts";
@@ -93,7 +94,7 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
     return h("details", { open: isOpen }, h("summary", {}, ...head), rules);
   };
   const formatRouters = (ports: readonly string[]) =>
-    ports.slice(0, 3).map((name) => {
+    ports.map((name) => {
       const attached = index.ports.get(name);
       return attached === undefined ? name : `${attached.port.zone} / ${formatRouterName(attached)}`;
     });
@@ -115,8 +116,7 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
       renderRouteState(index, state, route.ruleChain),
     ),
     ...outcomes.map((outcome) => {
-      const more = outcome.ports.length - 3;
-      const title = `Learning at ${formatRouters(outcome.ports).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+      const title = `Learning at ${formatNameList(formatRouters(outcome.ports))}`;
       return step(
         title,
         outcome.ruleChain,

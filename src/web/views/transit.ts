@@ -37,12 +37,8 @@ export function buildTransitDatapathView(
         : new GraphDiagram(index, sides, `Transit ${kind} ${name} and its attached routers`),
     sections: [
       renderFindings(index.getFindings(transit, ...transit.ports), "Findings"),
-      ports.length === 0 ? null : renderPortTable(index, "Ports", ports, "transit"),
-      renderOutgoingRoutes(
-        index,
-        ports.flatMap(({ port }) => index.getRoutesFromPort(port.name)),
-        "transit",
-      ),
+      ports.length === 0 ? null : renderPortTable(index, ports, "transit"),
+      renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), "transit"),
     ],
   };
 }

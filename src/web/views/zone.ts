@@ -49,12 +49,8 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
       renderComponentTable(zone),
       renderGatewayTable(index, zone),
       renderFindings(index.getFindings(zone), "Findings"),
-      ports.length === 0 ? null : renderPortTable(index, "Ports", ports, "zone"),
-      renderOutgoingRoutes(
-        index,
-        ports.flatMap(({ port }) => index.getRoutesFromPort(port.name)),
-        "zone",
-      ),
+      ports.length === 0 ? null : renderPortTable(index, ports, "zone"),
+      renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), "zone"),
       renderIncomingRoutes(index, index.getIncomingRoutes(ports), "zone"),
     ],
   };

@@ -173,6 +173,11 @@ export class Lab {
     return controller;
   }
 
+  /** Runs ovn-trace from the zone's OVN release once, and returns the actions that change or output the packet. */
+  trace(zone: string, microflow: string): Promise<string> {
+    return this.#shell(zone).run(["ovn-trace", `--db=${this.findZone(zone).sb}`, "--minimal", microflow]);
+  }
+
   /** Starts ovn-trace from the zone's OVN release as a daemon. The daemon reads the zone's SB only once. */
   startTracer(zone: string): Promise<UpstreamDaemon> {
     const { dir, sb } = this.findZone(zone);

@@ -154,6 +154,11 @@ export class PacketOracle {
     await this.lab.stop();
   }
 
+  /** Whether an ovn-controller has exited. The next `deploy` restarts it. */
+  get hasStoppedController(): boolean {
+    return this.#chassis.some(({ isControllerRunning }) => !isControllerRunning);
+  }
+
   /** @throws Error if the chassis does not exist. */
   getChassis(name: string): DummyChassis {
     const chassis = this.#allChassis.find((one) => one.name === name);
@@ -171,6 +176,7 @@ export class PacketOracle {
     this.#hosts = hosts;
     await this.configureChassis(deployment);
     await this.lab.reset(zones);
+    for (const chassis of this.#chassis) if (!chassis.isControllerRunning) await chassis.startController();
     await this.#waitForChassis(this.#chassis);
     await this.lab.startControllers(() => controller ?? "ovn-ic-tools");
     for (const commands of steps) {

@@ -122,7 +122,7 @@ test("completion offers names from the databases, except those with shell metach
     ["ovn-ic route explain ", ["10.0.3.0/24"]],
     ["ovn-ic route explain 10.0.3.0/24 --to=az1", ["az1", "az1/lr1"]],
     ["ovn-ic wait --route 10.0.3.0/24@az1/", ["az1/lr1"]],
-    ["ovn-ic doctor mute IC030", ["IC0301", "IC0302", "IC0303", "IC0304", "IC0305", "IC0306", "IC0307"]],
+    ["ovn-ic doctor mute IC030", [1, 2, 3, 4, 5, 6, 7, 8].map((n) => `IC030${n}`)],
   ];
   for (const shell of ["bash", "zsh", "fish"] as const) {
     const offered = await getCompletions(

@@ -83,7 +83,7 @@ test("a refused plan throws a ChangeError, and invalid arguments throw a Problem
   const refusal = library.attachRouter(session, { ...link, mac: "01:00:00:00:00:01" });
   await expect(refusal).rejects.toBeInstanceOf(library.ChangeError);
   await expect(refusal).rejects.toMatchObject({
-    code: "invalid-argument",
+    code: "refused",
     message: expect.stringMatching(/^refused because of 1 error: .*01:00:00:00:00:01/),
     result: { status: "refused", steps: [{ written: false }] },
   });

@@ -111,7 +111,19 @@ test.each<[string, Mutation[], string, Partial<TunnelQuery>?]>([
   [
     "two invalid addresses have no tunnel",
     [setEncaps("gw1", ["geneve one"]), setEncaps("gw2", ["geneve two"])],
-    "no-common-family: the tunnel addresses of chassis gw1 and gw2 have no address family in common",
+    "address-unusable: other hosts cannot reach tunnel address one of chassis gw1",
+  ],
+  ...["127.0.0.1", "0.0.0.0", "::1", "::", "::ffff:127.0.0.1", "224.0.0.1", "255.255.255.255"].flatMap((ip) =>
+    ["gw1", "gw2"].map((chassis): [string, Mutation[], string] => [
+      `${ip} on ${chassis} has no tunnel to an ordinary address`,
+      [setEncaps(chassis, [`geneve ${ip}`])],
+      `address-unusable: other hosts cannot reach tunnel address ${ip} of chassis ${chassis}`,
+    ]),
+  ),
+  [
+    "two loopback addresses have a tunnel",
+    [setEncaps("gw1", ["geneve 127.0.0.1"]), setEncaps("gw2", ["geneve 127.0.0.2"])],
+    "geneve 127.0.0.1 > 127.0.0.2 port 6081 +58",
   ],
   [
     "a dual-stack gateway reaches an IPv6 gateway over IPv6 only",

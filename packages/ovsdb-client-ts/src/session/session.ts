@@ -20,6 +20,7 @@
  * are lost, the state changes, participants are notified, state listeners are notified.
  */
 
+import { setImmediate } from "node:timers";
 import { checkEchoReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -35,6 +36,7 @@ import type { Lock } from "./locks.ts";
 import { LockManager } from "./locks.ts";
 import type { DatabaseStatus } from "./server-check.ts";
 import { checkServer, formatMissingDatabase } from "./server-check.ts";
+import type { ServerStatusHandlers } from "./server-status-monitor.ts";
 import { ServerStatusMonitor } from "./server-status-monitor.ts";
 import type {
   Log,
@@ -62,6 +64,7 @@ export class Session {
   readonly closed: Promise<void>;
   readonly #closed = deferred<void>();
   readonly #leaderOnly: boolean;
+  readonly #leaderDelay: number;
   readonly #allowRelays: boolean;
   readonly #allowDisconnected: boolean;
   readonly #clusterId: string | null;
@@ -97,6 +100,7 @@ export class Session {
   constructor(options: SessionOptions) {
     this.database = options.database;
     this.#leaderOnly = options.leaderOnly ?? true;
+    this.#leaderDelay = options.leaderDelay ?? 0;
     this.#allowRelays = options.allowRelays ?? !this.#leaderOnly;
     this.#allowDisconnected = options.allowDisconnected ?? false;
     this.#clusterId = options.clusterId ?? null;
@@ -312,7 +316,7 @@ export class Session {
 
   #onConnected(connection: Connection): NotificationHandler {
     const monitor: ServerStatusMonitor = new ServerStatusMonitor(connection, this.database, {
-      changed: (rows) => this.#checkServer(connection, monitor, rows),
+      changed: this.#delayLeader(connection, (rows) => this.#checkServer(connection, monitor, rows)),
       unsupported: (databases) => {
         if (!databases.includes(this.database))
           return this.#jsonrpc.reject(connection, formatMissingDatabase(this.database, databases));
@@ -324,6 +328,29 @@ export class Session {
     return (method, params) => {
       if (!monitor.notification(method, params) && connection === this.#connection)
         this.#onNotification(method, params);
+    };
+  }
+
+  /** Wraps `check` so that it first runs after `leaderDelay` if the server's first status is that of a leader. */
+  #delayLeader(
+    connection: Connection,
+    check: ServerStatusHandlers["changed"],
+  ): ServerStatusHandlers["changed"] {
+    let latest: readonly DatabaseStatus[] | null = null;
+    let isDelayed = false;
+    const resume = () => {
+      isDelayed = false;
+      if (latest !== null && !connection.closed) check(latest);
+    };
+    return (rows) => {
+      const status = rows.find(({ name }) => name === this.database);
+      if (latest === null && this.#leaderDelay > 0 && status?.model === "clustered" && status.leader) {
+        isDelayed = true;
+        // If the event loop was blocked, a follower's reply may be waiting. It is read before setImmediate runs.
+        setTimeout(() => setImmediate(resume), this.#leaderDelay).unref();
+      }
+      latest = rows;
+      if (!isDelayed) check(rows);
     };
   }
 

@@ -61,6 +61,11 @@ export interface SessionOptions {
    */
   attemptDelay?: number;
   /**
+   * Milliseconds for which a cluster leader is not selected after it has responded, so that an overlapping attempt
+   * can select a follower. Use it with `leaderOnly: false` to keep reads away from the leader. Default 0.
+   */
+  leaderDelay?: number;
+  /**
    * Milliseconds allowed for opening one connection, including the TLS handshake. Default 8000. The server must
    * then report its status within 30 seconds and two probe intervals, unless this option allows longer.
    */

@@ -44,6 +44,17 @@ test("skips a frozen server, runs checkServer only for the winner, and closes th
   expect(checkServer.mock.calls).toEqual([[healthy.remote]]);
 });
 
+test("with leaderDelay, selects a follower that responds later than the leader, or else the leader", async () => {
+  await using cluster = await startCluster({ schema, electionTimer: NEVER_MS });
+  const leader = await cluster.leader();
+  const options = { leaderOnly: false, shuffle: false, attemptDelay: 50 };
+  const remotes = `${leader.remote},${cluster.remotes}`;
+  const patient = startSession({ ...options, remotes, leaderDelay: NEVER_MS });
+  const alone = startSession({ ...options, remotes: `${leader.remote},unix:/none/none`, leaderDelay: 10 });
+  await Promise.all([patient, alone].map((session) => session.whenUp({ timeout: TIMEOUT_MS })));
+  expect([patient.status?.leader, alone.status?.leader]).toEqual([false, true]);
+});
+
 test("keeps the attempt to a slow server while it retries the other remotes", async () => {
   const server = await startTestServer();
   const proxy = await startProxy({ target: server.remote });

@@ -24,6 +24,7 @@ import type { TlsOptions } from "../../src/transport/tls.ts";
 import { parseProtocols } from "../../src/transport/tls.ts";
 import type { Certificates, Server } from "../fixtures/index.ts";
 import { makeCertificates, makeTempDirectory, startStandalone } from "../fixtures/index.ts";
+import { TIMEOUT_MS } from "../session/helpers.ts";
 
 const schema = {
   name: "Test",
@@ -175,8 +176,9 @@ describe("connects regardless of session tickets, to", () => {
     onTestFinished(() => void child.kill("SIGKILL"));
     let said = "";
     child.stdout.on("data", (text: Buffer) => (said += String(text)));
-    const port = await vi.waitFor(() =>
-      Number(/ACCEPT 127\.0\.0\.1:(\d+)\n/.exec(said)?.[1] ?? expect.fail(said)),
+    const port = await vi.waitFor(
+      () => Number(/ACCEPT 127\.0\.0\.1:(\d+)\n/.exec(said)?.[1] ?? expect.fail(said)),
+      { timeout: TIMEOUT_MS },
     );
     const stream = await connect({ method: "ssl", host: "127.0.0.1", port }, { tls: clientTls });
     stream.on("error", () => {}).destroy();

@@ -81,10 +81,11 @@ export interface CheckMetadata {
    * - `invalid-input`: a new warning is refused too. An invalid value that is already in the database may be
    *   harmless, but a command must not write a new one.
    * - `local-harm`: a new warning is refused too, because it affects traffic that no path between zones includes.
+   * - `address-conflict`: a new note is refused too. An existing conflict may be intended, and its note is harmless.
    * - `lost-paths`: a new warning is refused if a working path is lost or becomes unknown. Such a loss can end at a
    *   filter or a discard route, and would otherwise count as intended.
    */
-  readonly validation?: "skip" | "invalid-input" | "local-harm" | "lost-paths";
+  readonly validation?: "skip" | "invalid-input" | "local-harm" | "address-conflict" | "lost-paths";
   /**
    * Returns the findings that only a comparison of two states reveals. If the check reports the same rows in the
    * state after the change, those findings replace them, and refuse the change whatever their severity is.

@@ -13,6 +13,7 @@ import {
   networkKey,
 } from "#core/model/index";
 import type { ControllerBehavior } from "#core/model/releases";
+import { listAttachedRouters } from "#core/model/transit-ports";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import {
@@ -25,7 +26,7 @@ import {
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { RowDescription } from "#core/sync/plan/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
-import { hasControllerBehavior, hasLinkLocalNexthop } from "#deployment/controller-release";
+import { detectController, hasControllerBehavior, hasLinkLocalNexthop } from "#deployment/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 type Change = Omit<RowDescription, "database">;
@@ -49,6 +50,7 @@ const DIFFERENCES: readonly Difference[] = [
   { behavior: "sequence-numbers", matches: isPlannedBy("sequence-numbers") },
   { behavior: "ipv6-deny-list-matches-address", matches: isBlockedByIpv6DenyList },
   { behavior: "advertises-on-every-port", matches: isSecondAdvertisement },
+  { behavior: "advertises-every-router", matches: isAdvertisementOnSharedSwitch },
   { behavior: "advertises-discard-routes", matches: isDiscardAdvertisement },
   {
     behavior: "connected-routes-in-route-tables",
@@ -214,6 +216,12 @@ function isSecondAdvertisement({ table, action, columns }: Change, { view }: Loa
   const router = view.nb.Logical_Router.get(getExternalId(columns, ROUTE_ROUTER_KEY.name));
   if (router === undefined || listTransitPorts(view, router, transitSwitch).length < 2) return false;
   return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).some((route) => view.isOwnRow(route));
+}
+
+/** Matches a new route on a transit switch with several of the zone's routers. IC0912 reports it if the release is known. */
+function isAdvertisementOnSharedSwitch({ table, action, columns }: Change, zone: LoadedZone): boolean {
+  if (table !== "Route" || action !== "insert" || detectController(zone).release === null) return false;
+  return listAttachedRouters(zone.view, String(columns.transit_switch?.new)).length > 1;
 }
 
 function isDiscardAdvertisement({ table, action, columns }: Change, { view }: LoadedZone): boolean {

@@ -4,6 +4,9 @@ import type { RowRef, ZoneView } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { labelColumns } from "../shared/label-columns.ts";
 
+/** Each next hop of a policy can have its own finding, so the key of the policy must not grow with their number. */
+const MAX_KEY_NEXTHOPS = 16;
+
 /**
  * Returns the natural key of a row: its zone, the router or switch that contains it, and its own columns. A router,
  * switch or load balancer without a unique name has no natural key, so its UUID is used.
@@ -77,7 +80,7 @@ function findNbKey(view: ZoneView, { table, uuid, name }: RowRef): string[] | un
         `policy=${priority}`,
         match,
         action,
-        ...nexthops,
+        ...nexthops.slice(0, MAX_KEY_NEXTHOPS),
         ...labelColumns({ nexthop, chain }),
       ];
     }

@@ -4,6 +4,7 @@ import { createLagId } from "#core/model/faults";
 import type { DatabaseName, RowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
+import { formatNameList } from "#core/util/summarize-names";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isOvnLeftover } from "./ovn-differences.ts";
 import { getChangeKey } from "./pending-changes.ts";
@@ -70,8 +71,7 @@ export function* findStaleRows(
   if (rows.length === 0) return;
   const stale = new Set(rows.map(({ uuid }) => uuid));
   const own = deletions.filter(({ uuid }) => stale.has(uuid ?? ""));
-  const names = rows.slice(0, 3).map(({ name }) => name);
-  const more = rows.length > names.length ? ` and ${rows.length - names.length} more` : "";
+  const names = formatNameList(rows.map(({ name }) => name));
   const several = what.endsWith("switch") ? `${what}es` : what === "chassis" ? what : `${what}s`;
   // Waiting cannot clear the finding if the controller leaves one of the rows behind.
   const pending = own.some((one) => isOvnLeftover(zone, one))
@@ -79,7 +79,7 @@ export function* findStaleRows(
     : own.map((one) => getChangeKey(zone.name, one));
   yield {
     zone: isShared ? null : zone.name,
-    text: `${isShared ? "IC-SB" : `zone ${zone.name}`} has ${formatCountedNoun(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
+    text: `${isShared ? "IC-SB" : `zone ${zone.name}`} has ${formatCountedNoun(rows.length, what, several)} ${why}: ${names}`,
     rows: rows.slice(0, MAX_LISTED_ROWS),
     key: [table],
     pending,

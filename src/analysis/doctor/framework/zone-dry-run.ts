@@ -5,6 +5,7 @@ import { getDryRunView } from "#core/sync/plan/controller-view";
 import type { RowDescription } from "#core/sync/plan/index";
 import { describeRows, omitHeldDeletions, planFullPass } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
+import { getOrCreate } from "#core/util/maps";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { listPendingNorthdRows } from "../shared/northd-progress.ts";
 import { omitOvnDifferences } from "./ovn-differences.ts";
@@ -98,9 +99,7 @@ export class ZoneDryRuns {
 
   /** Returns the result of `dryRunZone`. */
   get(zone: LoadedZone): ZoneDryRun {
-    const result = this.#results.get(zone.view) ?? dryRunZone(zone);
-    this.#results.set(zone.view, result);
-    return result;
+    return getOrCreate(this.#results, zone.view, () => dryRunZone(zone));
   }
 }
 

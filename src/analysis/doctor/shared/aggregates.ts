@@ -2,15 +2,16 @@
 
 import type { LearnResult } from "#analysis/explain/index";
 import { evaluateLearning } from "#analysis/explain/index";
+import { isAggregateDiscard } from "#analysis/routing/aggregate-discards";
+import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
 import type { Aggregate, TransitPort, ZoneView } from "#core/model/index";
 import {
   findIcRoutesOnSwitch,
   getPortAggregates,
   groupByKeys,
-  listAttachedTransitSwitches,
   listDynamicRoutes,
   listRouterPorts,
-  listTransitPorts,
+  listRouterTransitPorts,
   memoizeByIdentity,
 } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
@@ -19,6 +20,7 @@ import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-li
 import type { Route } from "#core/schema/ic-sb";
 import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
+import type { ZoneRouter } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** An aggregate that a readable zone advertises on one transit port. */
@@ -35,11 +37,7 @@ export interface ActiveAggregate {
 export const listActiveAggregates = memoizeByIdentity(({ loadedZones }: DeploymentState): ActiveAggregate[] =>
   [...loadedZones.values()].flatMap(({ name: zone, view }) =>
     [...view.nb.Logical_Router]
-      .flatMap((router) =>
-        listAttachedTransitSwitches(view, router._uuid).flatMap((name) =>
-          listTransitPorts(view, router, name),
-        ),
-      )
+      .flatMap((router) => listRouterTransitPorts(view, router))
       .flatMap((port) =>
         getPortAggregates(port).aggregates.flatMap((aggregate) =>
           findIcRoutesOnSwitch(view, port.transitSwitch, aggregate.text)
@@ -51,10 +49,7 @@ export const listActiveAggregates = memoizeByIdentity(({ loadedZones }: Deployme
 );
 
 /** A router that could learn an aggregate. */
-export interface AggregatePeer {
-  readonly zone: string;
-  readonly view: ZoneView;
-  readonly router: LogicalRouter;
+export interface AggregatePeer extends ZoneRouter {
   /** The result of the learning rules on each of the router's ports on the transit switch. */
   readonly results: readonly LearnResult[];
 }
@@ -102,4 +97,10 @@ function listDestinations(view: ZoneView, router: LogicalRouter): Prefix[] {
     ...routes.filter(({ policy }) => policy !== "src-ip").map(({ ip_prefix: text }) => text),
     ...listDynamicRoutes(view, router).map(({ ip_prefix: text }) => text),
   ].flatMap((text) => parseRoutePrefix(text) ?? []);
+}
+
+export function isDiscarded({ view, port, route }: ActiveAggregate, prefix: Prefix): boolean {
+  return lookupCoveringRoutes(view, port.router, prefix, route.route_table).some((choice) =>
+    isAggregateDiscard(view, choice),
+  );
 }

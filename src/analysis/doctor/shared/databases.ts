@@ -74,7 +74,6 @@ export function createServerFinding(
   return { ...createDatabaseFinding(database, text, fix), text: `${name}: ${remotes.join(", ")} ${text}` };
 }
 
-/** Evaluates the servers of a database. */
 export function assessServers({ reading }: ConfiguredDatabase): DatabaseLiveness {
   return assessDatabase(
     reading.probe?.servers ??

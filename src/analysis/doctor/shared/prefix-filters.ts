@@ -20,7 +20,7 @@ export const ALLOW_LIST_OPTIONS = [FILTER_ADVERTISE_OPTION, FILTER_LEARN_OPTION]
 
 export const DENY_LIST_OPTIONS = [DENY_ADVERTISE_OPTION, DENY_LEARN_OPTION];
 
-export const ZONE_DENY_LIST_OPTIONS = [DENYLIST_OPTION, BLACKLIST_OPTION, DENY_LEARN_OPTION];
+const ZONE_DENY_LIST_OPTIONS = [DENYLIST_OPTION, BLACKLIST_OPTION, DENY_LEARN_OPTION];
 
 export function getRouterFilter(view: ZoneView, row: LogicalRouter, option: RouterOption): PrefixFilter {
   return createPrefixFilter(view, routerRef(row), option.name, option.getText(row));
@@ -31,15 +31,11 @@ export function getPortFilter(view: ZoneView, row: LogicalRouterPort, option: Ro
 }
 
 /**
- * Yields the prefix filters that are set in a zone. `zoneWide` lists the options to look up in NB_Global.
- * `options` lists the options to look up in routers and router ports.
+ * Yields the prefix filters that are set in a zone: the deny lists in NB_Global, and the given `options`
+ * of routers and router ports.
  */
-export function* listFilters(
-  view: ZoneView,
-  options: readonly RouterOption[],
-  zoneWide: readonly ZoneOption[] = [],
-): Generator<PrefixFilter> {
-  const all = zoneWide.map((option) => getZoneFilter(view, option));
+export function* listFilters(view: ZoneView, options: readonly RouterOption[]): Generator<PrefixFilter> {
+  const all = ZONE_DENY_LIST_OPTIONS.map((option) => getZoneFilter(view, option));
   for (const row of view.nb.Logical_Router)
     for (const option of options) if (option.has(row)) all.push(getRouterFilter(view, row, option));
   for (const row of view.nb.Logical_Router_Port)

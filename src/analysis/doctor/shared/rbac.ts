@@ -1,8 +1,6 @@
 import type { RowOf, RowRef, ZoneOwnedTable } from "#core/model/index";
 import { getRowName } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import type { Fix } from "#core/util/problem";
-import { suggestArgv } from "#core/util/suggested-commands";
 import { detectController } from "#deployment/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
@@ -12,21 +10,6 @@ import type { LoadedZone } from "#deployment/state/deployment-state";
  */
 export function isControllerRestricted(zone: LoadedZone): boolean {
   return zone.view.restricted && detectController(zone).kind === "ovn-ic-tools";
-}
-
-/** Builds the command that repairs the RBAC configuration and sets missing owners. */
-export function enableRbacFix(): Fix {
-  return {
-    zone: null,
-    argv: suggestArgv(
-      "rbac",
-      "enable",
-      "--ic-nb-listen=NB_LISTENER",
-      "--ic-sb-listen=SB_LISTENER",
-      "--schema-dir=DIR",
-    ),
-    placeholders: ["NB_LISTENER", "SB_LISTENER", "DIR"],
-  };
 }
 
 /** The maximum number of rows in a finding about row owners. A zone can have 100,000 rows. */

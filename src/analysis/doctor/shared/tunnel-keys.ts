@@ -11,6 +11,12 @@ export function getMaxDatapathKeys(view: ZoneView): number | null {
   return Number.isInteger(keys) && keys > 0 ? keys : null;
 }
 
+/** Counts the datapath tunnel keys in use. A switch or router that was not read has one, as long as any are left. */
+export function countUsedKeys({ sb, sources }: ZoneView, keys: number): number {
+  const { size } = sb.Datapath_Binding;
+  return Math.max(size, Math.min(keys, size + (sources.omittedDatapaths ?? 0)));
+}
+
 /** Returns the tunnel keys that ovn-northd has assigned in a zone, by the UUID of the NB switch or router. */
 export function getSbDatapathKeys({ sb }: ZoneView): ReadonlyMap<string, number> {
   const keys = new Map<string, number>();

@@ -3,6 +3,7 @@
  * options.
  */
 
+import type { TlsOptions } from "ovsdb-client-ts";
 import { CommandError, readOptions } from "#commands/shared/index";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
@@ -33,11 +34,11 @@ export function buildOptionTable(database: DatabaseName, commands: Iterable<Comm
   return [...getGlobalOptions(database), ...EXTENSION_OPTIONS, ...collectCommandOptions(commands)];
 }
 
-/** Reads the IC databases from a config file, or from the default one if `file` is undefined. */
+/** Reads the IC databases and `[tls]` from a config file, or from the default one if `file` is undefined. */
 export type ConfigLoader = (
   file: string | undefined,
   environment: Environment,
-) => Readonly<Partial<Record<DatabaseName, DatabaseEndpoint | null>>>;
+) => Readonly<Partial<Record<DatabaseName, DatabaseEndpoint | null>> & { tls: TlsOptions }>;
 
 const CONFIG_OPTION: GlobalOption = { name: "config", value: "required", isExtension: true, apply: () => {} };
 
@@ -63,12 +64,13 @@ export function parseGlobalOptions(
     return draft.infoTopic === null;
   });
   const needsRemote = draft.infoTopic === null && !given.has("db");
-  const endpoint = needsRemote ? loadConfig?.(given.get("config"), environment)[database] : null;
+  const config = needsRemote ? loadConfig?.(given.get("config"), environment) : undefined;
+  const endpoint = config?.[database];
   if (endpoint != null) {
     draft.remote = endpoint.remotes;
     draft.remoteCommands = endpoint.commands;
-    draft.tls = { ...endpoint.tls, ...draft.tls };
   }
+  draft.tls = { ...config?.tls, ...endpoint?.tls, ...draft.tls };
   const [word] = [...words.rest, ...[...words.first.keys()].map((name) => `--${name}`)];
   return { settings: finalizeSettings(draft, word), ...words };
 }

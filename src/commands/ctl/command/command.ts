@@ -56,7 +56,11 @@ export interface PrerequisiteContext {
 
 /** Context in which a command runs. */
 export interface CommandContext extends Omit<PrerequisiteContext, "monitor"> {
-  /** The transaction. Each command sees the changes that earlier commands made in this transaction. */
+  /**
+   * The transaction. Each command sees the changes that earlier commands made in this transaction.
+   * If a column that was passed to `verify` has changed at commit time, the command line is retried. This keeps
+   * its output, conditions and writes consistent with each other.
+   */
   readonly txn: LineTransaction;
   readonly symbols: SymbolTable;
   /**
@@ -80,8 +84,6 @@ export interface CommandContext extends Omit<PrerequisiteContext, "monitor"> {
 
 /** Context in which a command runs after the commit. */
 export interface AfterContext {
-  readonly args: readonly string[];
-  readonly options: CommandOptions;
   readonly remembered: readonly string[];
   /** Returns the permanent UUID of an inserted row. */
   committedUuid(temporary: string): string;

@@ -5,6 +5,7 @@
 import type { BaseType, Uuid } from "ovsdb-client-ts";
 import { ZERO_UUID } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
+import { getOrCreate } from "#core/util/maps";
 
 interface RowSymbol {
   /** UUID of the row, or null if the name is not bound to a row yet. */
@@ -90,11 +91,7 @@ export class SymbolTable {
   }
 
   #getOrCreateSymbol(name: string): RowSymbol {
-    let symbol = this.#symbols.get(name);
-    if (symbol === undefined) {
-      symbol = { uuid: null, defined: false, strong: false, weak: false };
-      this.#symbols.set(name, symbol);
-    }
-    return symbol;
+    const create = () => ({ uuid: null, defined: false, strong: false, weak: false });
+    return getOrCreate(this.#symbols, name, create);
   }
 }

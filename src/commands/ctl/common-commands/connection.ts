@@ -9,7 +9,7 @@ import type {
   CommandHandlers,
   PrerequisiteContext,
 } from "../command/index.ts";
-import { getColumnText, getGlobalRow, monitorTable, verifyColumns } from "../lookup/index.ts";
+import { getColumnText, getGlobalRow, monitorTable } from "../lookup/index.ts";
 
 const TARGET_METHODS = ["tcp", "ssl", "unix", "ptcp", "pssl", "punix"];
 
@@ -53,9 +53,9 @@ function monitorConnections(context: PrerequisiteContext): void {
 function readConnections(context: CommandContext): AnyRow[] {
   const { txn } = context;
   const { table, row } = getGlobalRow(context);
-  if (row !== undefined) verifyColumns(context, table, row, ["connections"]);
+  if (row !== undefined) txn.verify(table, row._uuid, ["connections"]);
   const rows = [...txn.rows("Connection")];
-  for (const connection of rows) verifyColumns(context, "Connection", connection, ["target"]);
+  for (const connection of rows) txn.verify("Connection", connection._uuid, ["target"]);
   return rows;
 }
 

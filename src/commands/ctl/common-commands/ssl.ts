@@ -8,7 +8,7 @@ import type {
   CommandHandlers,
   PrerequisiteContext,
 } from "../command/index.ts";
-import { getColumnText, getGlobalRow, monitorTable, verifyColumns } from "../lookup/index.ts";
+import { getColumnText, getGlobalRow, monitorTable } from "../lookup/index.ts";
 
 const DISPLAYED_COLUMNS = ["private_key", "certificate", "ca_cert", "bootstrap_ca_cert"];
 
@@ -18,7 +18,7 @@ const getSsl: CommandHandler = {
     const { print } = context;
     const row = findSslRow(context);
     if (row === undefined) return;
-    verifyColumns(context, "SSL", row, DISPLAYED_COLUMNS);
+    context.txn.verify("SSL", row._uuid, DISPLAYED_COLUMNS);
     print(`Private key: ${getColumnText(row, "private_key")}\n`);
     print(`Certificate: ${getColumnText(row, "certificate")}\n`);
     print(`CA Certificate: ${getColumnText(row, "ca_cert")}\n`);
@@ -69,7 +69,7 @@ function monitorSsl(context: PrerequisiteContext): void {
 function findSslRow(context: CommandContext): AnyRow | undefined {
   const { txn, destroyed } = context;
   const { table, uuid, row } = getGlobalRow(context);
-  if (row !== undefined) verifyColumns(context, table, row, ["ssl"]);
+  if (row !== undefined) txn.verify(table, row._uuid, ["ssl"]);
   const rows = [...txn.rows("SSL")].filter((candidate) => !destroyed.has(candidate._uuid));
   return rows.find((candidate) => candidate._uuid === txn.get(table, uuid)?.ssl) ?? rows[0];
 }

@@ -4,10 +4,10 @@ export { buildWhereClause, createRowPredicate } from "./conditions.ts";
 export {
   findRecord,
   getVisibleRows,
+  monitorRecordColumns,
   monitorRecords,
   requireRecord,
   requireVerifiedRecord,
-  verifyColumns,
   verifyNameColumns,
 } from "./records.ts";
 export { getColumnText, getGlobalRow, monitorTable, sortRowsBy } from "./table-access.ts";

@@ -7,6 +7,7 @@ import { isUuid } from "ovsdb-client-ts";
 import { compareAtoms } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
+import { findTable } from "./tables.ts";
 
 /** Matches a UUID prefix. As in OVN's utilities, the prefix must be in lower case. */
 const PARTIAL_UUID = /^[0-9a-f][0-9a-f-]{3,35}$/;
@@ -26,6 +27,20 @@ export function monitorRecords(
   const conditions = ids.map((id) => buildRecordConditions(id, columns));
   const where = conditions.every((some) => some !== null) ? conditions.flat() : true;
   context.monitor(table, columns, where);
+}
+
+/**
+ * Requests the record of a command with the arguments `TABLE RECORD ARG...`.
+ * @param selectColumns returns the columns that the ARGs name
+ */
+export function monitorRecordColumns(
+  context: PrerequisiteContext,
+  selectColumns: (table: TableSchema, args: readonly string[]) => readonly ColumnSchema[],
+): void {
+  const [name = "", record = "", ...args] = context.args;
+  const table = findTable(context.schema, name);
+  monitorRecords(context, table, [record]);
+  context.monitor(table, selectColumns(table, args), false);
 }
 
 /**
@@ -73,15 +88,11 @@ export function findRecord(context: CommandContext, table: TableSchema, id: stri
   return PARTIAL_UUID.test(id) ? findByPartialUuid(context, table, id) : undefined;
 }
 
-/** Like `findRecord`, but throws CommandError for a missing record unless `ifExists` is true. */
-export function requireRecord(
-  ifExists: boolean,
-  context: CommandContext,
-  table: TableSchema,
-  id: string,
-): AnyRow | undefined {
+/** Like `findRecord`, but throws CommandError for a missing record unless the command has `--if-exists`. */
+export function requireRecord(context: CommandContext, table: TableSchema, id: string): AnyRow | undefined {
   const row = findRecord(context, table, id);
-  if (row === undefined && !ifExists) throw new CommandError(`no row "${id}" in table ${table.name}`);
+  if (row === undefined && !context.options.has("if-exists"))
+    throw new CommandError(`no row "${id}" in table ${table.name}`);
   return row;
 }
 
@@ -112,35 +123,17 @@ function findByPartialUuid(context: CommandContext, table: TableSchema, part: st
  * the same name.
  */
 export function requireVerifiedRecord(
-  ifExists: boolean,
   context: CommandContext,
   table: TableSchema,
   id: string,
 ): AnyRow | undefined {
-  const row = requireRecord(ifExists, context, table, id);
+  const row = requireRecord(context, table, id);
   if (row !== undefined) verifyNameColumns(context, table, row);
   return row;
 }
 
 /** Verifies at commit time that a row's name columns are unchanged. */
 export function verifyNameColumns(context: CommandContext, table: TableSchema, row: AnyRow): void {
-  verifyColumns(
-    context,
-    table.name,
-    row,
-    getNameColumns(context, table).map((column) => column.name),
-  );
-}
-
-/**
- * Verifies at commit time that `columns` are unchanged. If they have changed, the command line is retried.
- * This ensures that the command line's output, conditions and writes are consistent with each other.
- */
-export function verifyColumns(
-  { txn }: Pick<CommandContext, "txn">,
-  table: string,
-  row: AnyRow,
-  columns: readonly string[],
-): void {
-  txn.verify(table, row._uuid, columns);
+  const names = getNameColumns(context, table).map((column) => column.name);
+  context.txn.verify(table.name, row._uuid, names);
 }

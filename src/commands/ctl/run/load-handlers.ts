@@ -26,10 +26,9 @@ export interface LoadedCommandLine {
 /** Loads the handler of each command. */
 export async function loadHandlers(parsed: ParsedCommandLine): Promise<LoadedCommandLine> {
   const { program, commands } = parsed;
-  const handlers = new Map<Command, CommandHandler>();
   for (const { command } of commands)
-    if (!handlers.has(command)) handlers.set(command, await loadHandler(program, command));
-  const loaded = commands.map((line) => ({ ...line, handler: handlers.get(line.command) ?? {} }));
+    if (!handlerCache.has(command)) handlerCache.set(command, await loadHandler(program, command));
+  const loaded = commands.map((line) => ({ ...line, handler: handlerCache.get(line.command) ?? {} }));
   return { ...parsed, commands: loaded };
 }
 
@@ -41,12 +40,8 @@ const handlerCache = new WeakMap<Command, CommandHandler>();
 
 /** Loads the handler of a command. A command that has no handler does nothing. */
 async function loadHandler({ groups }: Program, command: Command): Promise<CommandHandler> {
-  const before = handlerCache.get(command);
-  if (before !== undefined) return before;
   const group = groups.find(({ commands }) => commands.includes(command));
-  const handler = (await group?.load())?.[command.name] ?? {};
-  handlerCache.set(command, handler);
-  return handler;
+  return (await group?.load())?.[command.name] ?? {};
 }
 
 /** Runs `act`. If it throws a CommandError, adds the index of the command to the error. */

@@ -68,12 +68,10 @@ export class TransactionAttempt {
     const { settings, commands } = this.#line;
     let result = "";
     let tables = 0;
-    for (const [index, { handler, args, options }] of commands.entries()) {
+    for (const [index, { handler }] of commands.entries()) {
       const output = this.#outputs[index];
       if (output === undefined) continue;
       handler.after?.({
-        args,
-        options,
         remembered: output.remembered,
         committedUuid: (temporary) => uuids.get(temporary) ?? temporary,
         print: (text) => {

@@ -33,7 +33,6 @@ export interface AttachOptions extends WriteOptions {
   readonly wait?: boolean;
 }
 
-/** Converts the options to the settings of an attachment. */
 export function toAttachSettings(
   options: AttachOptions,
 ): Omit<AttachRouterSpec, "zone" | "router" | "transit"> {

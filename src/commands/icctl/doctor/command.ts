@@ -36,7 +36,6 @@ interface Options extends ComparisonOptions, WriteOptions {
   readonly explain?: DoctorCheck;
   readonly upgradeTo?: string;
   readonly fix?: boolean;
-  readonly verbose?: boolean;
   readonly failOn: FailOnSeverity;
 }
 

@@ -17,11 +17,11 @@ export function parseOvnVersion(text: string): string {
 
 const CONVERSION_NOTE =
   "First save a snapshot, and try each schema conversion offline on a compacted copy. " +
-  'See "Upgrades" in docs/operations.md for this, and for the conflicts that the databases do not show.';
+  'See "Plan the upgrade" in docs/upgrades.md for this, and for the conflicts that the databases do not show.';
 
 /** Formats the verdict, followed by the order of the steps or by the conflicts that block them. */
 export function formatUpgradePlan(plan: UpgradePlan, palette: TerminalPalette): string {
-  const { verdict, steps, blocked, unknown } = plan;
+  const { verdict, steps, blocked, unknown, precautions } = plan;
   const isUnsafe = verdict === "unsafe";
   const paragraphs = [
     [palette.wrap(formatVerdict(plan, palette))],
@@ -34,6 +34,7 @@ export function formatUpgradePlan(plan: UpgradePlan, palette: TerminalPalette): 
           `${i + 1}. Upgrade ${describePart(step)}.`,
           ...formatProblems(step, palette),
         ]),
+    precautions.map((text) => palette.wrap(`Required: ${text}.`)),
     unknown.map((reason) => palette.wrap(`Not evaluated: ${toPrintable(reason)}.`)),
     isUnsafe || steps.length === 0 ? [] : [palette.wrap(CONVERSION_NOTE)],
     [palette.heading("Current state:")],

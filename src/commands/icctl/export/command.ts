@@ -8,7 +8,7 @@ import { listSelectedDomains } from "#deployment/scope/select-domains";
 import { listPeerZones } from "#deployment/state/deployment-state";
 import { exportManifest } from "#operations/manifest/export";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, omitScope, readDeployment } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 
@@ -25,8 +25,7 @@ export function exportCommand(): Command {
 
 async function runExport(options: ExportOptions): Promise<number> {
   // A tenant's manifest depends on which rows other tenants share, so all routing domains are read.
-  const { switch: _switches, router: _routers, ...unscoped } = options;
-  const deployment = await readDeployment(unscoped, process.env);
+  const deployment = await readDeployment(omitScope(options), process.env);
   const selector = toDomainSelector(options);
   const manifest = exportManifest(deployment, selector);
   if (options.json === true) writeEscaped(1, `${JSON.stringify(manifest, null, 2)}\n`);

@@ -22,7 +22,6 @@ interface GatewayListOptions extends DeploymentOptions {
   readonly failOn: FailOnSeverity;
 }
 
-/** Creates the `gateway list` command. */
 export function gatewayListCommand(): Command {
   const command = new Command("list")
     .description("List the gateways, their transit ports and whether the ports can fail over")

@@ -24,7 +24,6 @@ interface PingOptions extends DeploymentOptions, MetricsOptions {
   readonly json?: boolean;
 }
 
-/** Creates `gateway ping`. */
 export function pingCommand(): Command {
   const command = new Command("ping")
     .description("Test the tunnels from this gateway to other zones with real packets")

@@ -8,10 +8,10 @@ import {
   releaseAddresses,
   reserveAddresses,
 } from "#operations/ipam/reservations";
-import type { ChangeSession } from "#operations/pipeline/index";
+import type { ChangeOptions, ChangeSession } from "#operations/pipeline/index";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addQueryOptions, addWriteOptions } from "../shared/change/options.ts";
-import { runOperation } from "../shared/change/run-change.ts";
+import { runInSession, runOperation } from "../shared/change/run-change.ts";
 import { withChangeSession } from "../shared/change/with-session.ts";
 
 interface IpamOptions extends WriteOptions {
@@ -77,9 +77,7 @@ async function runList(name: string, options: IpamOptions): Promise<number> {
 }
 
 async function runFree(transitSwitch: string, addressOrOwner: string, options: IpamOptions): Promise<number> {
-  const release = (session: ChangeSession) =>
-    runOperation("ipam free", options, (run) =>
-      releaseAddresses(session, { transitSwitch, addressOrOwner }, run),
-    );
-  return (await withChangeSession(options, release, { icTables: IPAM_TABLES })).exitStatus;
+  const release = (session: ChangeSession, run: ChangeOptions) =>
+    releaseAddresses(session, { transitSwitch, addressOrOwner }, run);
+  return runInSession("ipam free", options, release, { icTables: IPAM_TABLES });
 }

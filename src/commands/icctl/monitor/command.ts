@@ -11,6 +11,7 @@ import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { parseSeconds, toTimeoutMs } from "#commands/shared/seconds";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
+import { surveyDeployment } from "#deployment/databases/survey";
 import { setUpV8 } from "#platform/v8-tuning";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
@@ -26,7 +27,6 @@ interface MonitorOptions extends DeploymentOptions, MetricsOptions {
   readonly interval: number;
 }
 
-/** Creates `monitor`. */
 export function monitorCommand(): Command {
   const command = addMetricsOptions(new Command("monitor"), "127.0.0.1:9477")
     .option("--http-token-file <FILE>", "Require the token in FILE for the web UI")
@@ -44,7 +44,11 @@ export function monitorCommand(): Command {
 async function runMonitor(options: MonitorOptions): Promise<number> {
   if (options.interval === 0) throw new CommandError("invalid --interval: expected more than 0 seconds");
   setUpV8();
-  const monitor = new HealthMonitor(resolveDeploymentEndpoints(options, process.env), {
+  const endpoints = resolveDeploymentEndpoints(options, process.env);
+  // The monitor needs clients that reconnect, so the survey has its own.
+  const survey = await surveyDeployment(endpoints, { timeout: getConnections().timeout });
+  const monitor = new HealthMonitor(endpoints, {
+    isScoped: survey.hasLargeZone,
     ...getConnections(),
     interval: toTimeoutMs(options.interval),
     readMutes: followMuteFile(getMuteFilePath(options.config, process.env)),

@@ -10,11 +10,15 @@ import { getResponseTimeout } from "#core/connection/timeouts";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { Steps } from "#core/util/steps";
 import { BufferedRows } from "#deployment/databases/buffered-rows";
-import type { MonitoredDatabase } from "#deployment/databases/deployment-replicas";
-import { DeploymentReplicas } from "#deployment/databases/deployment-replicas";
+import type {
+  DeploymentReplicas,
+  DeploymentReplicasListener,
+  MonitoredDatabase,
+} from "#deployment/databases/deployment-replicas";
+import { DomainMonitor } from "#deployment/databases/domain-monitor";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentState, findRows } from "#deployment/state/deployment-state";
 
 /** The settings of a `HealthMonitor`. Durations are in milliseconds. */
 interface HealthMonitorOptions extends ConnectionLimits {
@@ -22,6 +26,8 @@ interface HealthMonitorOptions extends ConnectionLimits {
   readonly interval: number;
   /** Returns the current mutes. It is called once per interval. */
   readonly readMutes: () => readonly Mute[];
+  /** Whether to replicate only the interconnection, unless it turns out to be very large. Default: false. */
+  readonly isScoped?: boolean;
 }
 
 /** How long to wait after a change, so that one evaluation covers the reactions of the controllers. */
@@ -51,6 +57,7 @@ export class HealthMonitor {
   readonly #endpoints: DeploymentEndpoints;
   readonly #options: HealthMonitorOptions;
   readonly #pool: ConnectionPool;
+  readonly #domains: DomainMonitor;
   readonly #replicas: DeploymentReplicas;
   /** The replicas keep changing during an evaluation, which therefore reads these copies. */
   readonly #rows = new BufferedRows();
@@ -85,14 +92,21 @@ export class HealthMonitor {
       this.#wakeProbes();
       this.#requestEvaluation();
     };
-    this.#replicas = new DeploymentReplicas(clients, {
+    const listener: DeploymentReplicasListener = {
       rowChanged: (database, change) => {
-        this.#rows.add(database, change);
+        if (!this.#domains.isScoped) this.#rows.add(database, change);
         this.#requestEvaluation();
       },
       loaded: onStateChange,
       stateChanged: onStateChange,
-    });
+    };
+    const settings = { pool: this.#pool, timeout: options.timeout, purpose: "monitor", listener } as const;
+    this.#domains = new DomainMonitor(
+      clients,
+      options.isScoped ? { isInterconnection: true } : null,
+      settings,
+    );
+    this.#replicas = this.#domains.watcher.replicas;
     this.#report = this.#buildReport(this.#replicas.currentDeployment());
   }
 
@@ -188,7 +202,9 @@ export class HealthMonitor {
 
   async #runEvaluations(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
     while (!signal.aborted) {
-      this.#evaluation = runInTimeSlices(this.#evaluate(), signal);
+      this.#evaluation = this.#domains
+        .getCurrentState()
+        .then((scoped) => runInTimeSlices(this.#evaluate(scoped), signal));
       await this.#evaluation;
       if (signal.aborted) return;
       onUpdate(this.#report);
@@ -201,12 +217,18 @@ export class HealthMonitor {
     }
   }
 
-  /** Evaluates the current state, and replaces the report in the last step. */
-  *#evaluate(): Steps<void> {
+  /** Evaluates the replicas, or their `scoped` part, and replaces the report in the last step. */
+  *#evaluate(scoped: DeploymentState | null): Steps<void> {
     const [incremental, probedAt] = [this.#incremental, this.#probedAt];
     this.#hasNewInput = false;
+    for (const one of this.#replicas.databases) {
+      const rows = scoped && findRows(scoped.rows, one);
+      if (rows) this.#rows.follow(one, rows);
+    }
     this.#rows.flush((database, change) => incremental.markChanged(database, change));
-    const deployment = markIgnoredZones(this.#replicas.currentDeployment(this.#rows));
+    const { dumps, rows } = this.#replicas.currentDeployment(this.#rows);
+    const omittedDatapaths = scoped?.dumps.omittedDatapaths;
+    const deployment = markIgnoredZones(new DeploymentState({ ...dumps, omittedDatapaths }, rows));
     yield* incremental.evaluate(deployment, this.#mutes, this.maxBlockingMs);
     if (incremental.isComplete) this.#advanceAnalysisTime(Math.min(probedAt, incremental.currentAt));
     this.#report = this.#buildReport(deployment);

@@ -26,7 +26,6 @@ interface EnableOptions extends WriteOptions {
   readonly schemaDir: string;
 }
 
-/** Creates the `rbac` subcommand. */
 export function rbacCommand(): Command {
   const enable = new Command("enable")
     .description("Restrict each zone to its own rows, or repair the configuration")

@@ -68,7 +68,7 @@ async function readRoutes(text: string, options: ExplainOptions): Promise<Prefix
     one?.router ? `${one.zone}/${one.router}` : [],
   );
   const deployment = options.to?.router ? await readNamedDomains({ routers }, options, process.env) : null;
-  return deployment === null ? readDeploymentForPrefix(text, options, routers.length > 0) : { deployment };
+  return deployment === null ? readDeploymentForPrefix(text, options, routers) : { deployment };
 }
 
 async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {

@@ -1,6 +1,9 @@
 import { Command } from "commander";
 import { collectNames } from "#commands/shared/names";
 import { runSubcommand } from "#commands/shared/output";
+import { IC_DATABASES } from "#core/model/index";
+import { getDefaultSocket } from "#core/util/default-remotes";
+import { ProblemError } from "#core/util/problem";
 import { prepareRestore, restoreSnapshot } from "#operations/snapshot/restore-snapshot";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
@@ -26,5 +29,19 @@ export function restoreCommand(): Command {
 async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
   const { table: only, except } = options;
   const restore = prepareRestore(await readDumpFile(file), { name: file, only, except });
-  return runInSession("snapshot restore", options, (session, run) => restoreSnapshot(session, restore, run));
+  return runInSession("snapshot restore", options, (session, run) =>
+    restoreSnapshot(session, restore, run),
+  ).catch(suggestLocalSockets);
+}
+
+/** Adds a hint to a connection error that has none. The listeners are Connection rows, which are lost with the data. */
+function suggestLocalSockets(error: unknown): never {
+  if (!(error instanceof ProblemError) || error.hints.length > 0) throw error;
+  // A firewall can drop the connection attempts to a closed port.
+  if (error.code !== "unreachable" && error.code !== "timeout") throw error;
+  const [nb, sb] = IC_DATABASES.map((database) => getDefaultSocket(database, process.env));
+  const hint =
+    "empty servers have no listeners; run the command on the server (in a cluster, on the leader of IC-NB) " +
+    `with --ic-nb-db=unix:${nb} --ic-sb-db=unix:${sb}`;
+  throw new ProblemError(error.message, { code: error.code, cause: error, hints: [hint] });
 }

@@ -10,7 +10,7 @@ import { requireKnownNames } from "#core/util/known-names";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, omitScope, readDeployment } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
 import { diagnoseWithMutes } from "../shared/mute-file.ts";
@@ -78,9 +78,8 @@ function buildCheckedTopology(deployment: DeploymentState, { config }: Deploymen
 
 /** Reads a snapshot and the current state, both restricted to the same routing domains. */
 async function readDeploymentPair(file: string, options: TopologyOptions) {
-  const { switch: _switches, router: _routers, ...unscoped } = options;
-  const now = await readDeployment(unscoped, process.env);
-  const before = await readDeployment({ ...unscoped, from: [file] }, process.env);
+  const before = await readDeployment({ ...omitScope(options), from: [file] }, process.env);
+  const now = await readDeployment(omitScope(options, before), process.env);
   return selectDomainsInBoth({ before, now }, toDomainSelector(options));
 }
 

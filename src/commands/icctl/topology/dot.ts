@@ -1,4 +1,5 @@
 import type { Topology } from "#analysis/topology/index";
+import { getOrCreate } from "#core/util/maps";
 import type { GraphEdge, GraphRouterNode, GraphTransitNode, GraphZoneNode, RenderGraph } from "./graph.ts";
 import { buildRenderGraph } from "./graph.ts";
 
@@ -20,10 +21,7 @@ export function formatDot({ zones, transits, edges }: RenderGraph): string {
   for (const [i, { from, lines }] of edges.entries()) {
     const text = lines.map((line) => `${escapeLabel(line)}<BR ALIGN="LEFT"/>`).join("");
     const letters = lines.reduce((longest, { length }) => Math.max(longest, length), 0);
-    const row = formatLabelRow(text, letters, `PORT="p${i}"`);
-    const known = ports.get(from);
-    if (known === undefined) ports.set(from, [row]);
-    else known.push(row);
+    getOrCreate(ports, from, () => []).push(formatLabelRow(text, letters, `PORT="p${i}"`));
   }
   const lines = [
     ...zones.flatMap((zone) =>

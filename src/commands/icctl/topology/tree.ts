@@ -91,7 +91,6 @@ function formatTransitHeader(
   return details.length === 0 ? heading : `${heading}  ${palette.dim(details.join(", "))}`;
 }
 
-/** Counts the advertised routes by port name. */
 function countRoutesByPort({ routes }: Topology): Map<string, number> {
   const counts = new Map<string, number>();
   for (const { port, state } of routes)

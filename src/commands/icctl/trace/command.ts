@@ -20,6 +20,8 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import {
   addDeploymentOptions,
+  buildDeploymentState,
+  readDatabases,
   readDeployment,
   readNamedDomains,
 } from "../shared/databases/read-deployment.ts";
@@ -84,7 +86,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   return reportUnreadableDatabases("trace", deployment.dumps, isUnknown ? EXIT_STATUS.unknown : status);
 }
 
-/** Reads the routing domains of the endpoints if they can be found by name, and otherwise the whole deployment. */
+/** Reads the routing domains of named endpoints if both are found there, and otherwise all domains that can matter. */
 async function readEndpointDomains(
   source: string,
   target: string,
@@ -93,14 +95,20 @@ async function readEndpointDomains(
   // An address cannot be looked up on a server, but the router or port after `%` can.
   const toNames = (text: string) =>
     parseAddress(text.replace(/^[^/]+\//, "")) === null ? [text.replace(/[^/%]*%/, "")] : [];
-  const names = [source, target].flatMap(toNames);
-  const domains =
-    toNames(source).length === 0 ? null : await readNamedDomains({ names }, options, process.env);
-  const scoped = domains?.withOptionalIc();
+  const [isNamed, endpoints] = [toNames(source).length > 0, [source, target].flatMap(toNames)];
+  const scoped = (
+    isNamed ? await readNamedDomains({ endpoints }, options, process.env) : null
+  )?.withOptionalIc();
   const isLocated = (deployment: DeploymentState, text: string) =>
     findTraceEndpoints(deployment, text).some(({ at }) => at !== null);
   if (scoped !== undefined && isLocated(scoped, source) && isLocated(scoped, target)) return scoped;
-  return (await readDeployment(options, process.env, TRACE_TABLES, scoped?.dumps)).withOptionalIc();
+  const settings = { ...options, getExtraDomains: () => ({ endpoints: [...endpoints, target] }) };
+  const wider = (await readDeployment(settings, process.env, TRACE_TABLES, scoped?.dumps)).withOptionalIc();
+  if (isNamed || wider.dumps.omittedDatapaths === undefined || isLocated(wider, source)) return wider;
+  // A tenant that is not interconnected may have the address.
+  return buildDeploymentState(
+    await readDatabases(options, process.env, TRACE_TABLES, wider.dumps),
+  ).withOptionalIc();
 }
 
 function runOvnTraceComparison(

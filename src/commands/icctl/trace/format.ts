@@ -8,6 +8,7 @@ import type {
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { selectDistinct } from "#core/util/group-by";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import type { NameAnnotator } from "#deployment/neutron-names";
 import { formatFailedComponents, formatNextSteps } from "../shared/format/failed-components.ts";
@@ -190,12 +191,9 @@ function formatDirectionRows(
  * both.
  */
 function selectDistinctPaths(paths: readonly PacketPath[]): PacketPath[] {
-  const kinds = new Map<string, PacketPath>();
-  for (const path of paths) {
-    const kind = path.obstacles.map(({ cause, row }) => `${cause} ${row?.uuid}`).join();
-    if (!kinds.has(kind)) kinds.set(kind, path);
-  }
-  return [...kinds.values()];
+  return selectDistinct(paths, ({ obstacles }) =>
+    obstacles.map(({ cause, row }) => `${cause} ${row?.uuid}`).join(),
+  );
 }
 
 /**

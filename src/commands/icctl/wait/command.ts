@@ -129,7 +129,8 @@ function parseRouteOption(text: string): AwaitedRoute {
 async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<string | null> {
   for (const route of options.route ?? []) {
     const { prefix, zone, router } = parseRouteOption(route);
-    const { deployment, knownPrefixes } = await readDeploymentForPrefix(prefix, options, router !== null);
+    const routers = router === null ? [] : [`${zone}/${router}`];
+    const { deployment, knownPrefixes } = await readDeploymentForPrefix(prefix, options, routers);
     const to = resolveRouterSelector(deployment, { zone, router });
     const found = explainRoute(deployment, { text: prefix, from: null, to }, knownPrefixes);
     const stop = findBlockingOption(found);

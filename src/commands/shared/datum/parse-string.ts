@@ -76,6 +76,6 @@ function parseHexDigits(text: string, at: number): number {
   return Number.parseInt(digits, 16);
 }
 
-function fail(message: string): never {
+export function fail(message: string): never {
   throw new CommandError(message);
 }

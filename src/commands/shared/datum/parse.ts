@@ -6,7 +6,7 @@ import { CommandError } from "../index.ts";
 import { checkConstraints } from "./constraints.ts";
 import type { DatumElement } from "./elements.ts";
 import { elementsToDatum } from "./elements.ts";
-import { parseString } from "./parse-string.ts";
+import { fail, parseString } from "./parse-string.ts";
 import { isDelimiter, readToken } from "./token.ts";
 
 /**
@@ -130,10 +130,6 @@ function parseUncheckedAtom(text: string, base: BaseType, resolve: SymbolResolve
     case "uuid":
       return text.startsWith("@") ? resolve(text, base) : parseUuid(text);
   }
-}
-
-function fail(message: string): never {
-  throw new CommandError(message);
 }
 
 const INTEGER = /^\s*[+-]?\d+$/;

@@ -29,7 +29,6 @@ export interface Exporter<Name extends string> {
   readonly cacheTtlMs?: number;
 }
 
-/** Creates the request handlers of an exporter. */
 function createMetricsRoutes<Name extends string>(exporter: Exporter<Name>): HttpRoutes {
   const registry = new Registry();
   const series = new BoundedMetrics(registry, exporter.help);

@@ -1,6 +1,6 @@
 /** Derives the rows of RBAC_Permission from the policy. */
-import type { OvsSchema } from "ovsdb-client-ts";
-import { RBAC_POLICIES } from "./policy.ts";
+import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
+import { RBAC_POLICIES, ZONE_ROLE } from "./policy.ts";
 
 /** The columns of one RBAC_Permission row. */
 export interface PermissionRow {
@@ -22,4 +22,19 @@ export function listPermissionRows({ name, tables }: OvsSchema): PermissionRow[]
     const update = permission.update.filter((column) => column in columns);
     return [{ table, authorization, insert_delete: insertDelete, update }];
   });
+}
+
+/** Builds the operations that insert the zone role and its permissions. */
+export function buildRoleInsertion(schema: OvsSchema): JsonObject[] {
+  const permissions = listPermissionRows(schema);
+  const references = permissions.map(({ table }) => [table, ["named-uuid", table]]);
+  return [
+    ...permissions.map(({ authorization, update, ...row }) => ({
+      op: "insert",
+      table: "RBAC_Permission",
+      "uuid-name": row.table,
+      row: { ...row, authorization: ["set", [...authorization]], update: ["set", [...update]] },
+    })),
+    { op: "insert", table: "RBAC_Role", row: { name: ZONE_ROLE, permissions: ["map", references] } },
+  ];
 }

@@ -69,6 +69,8 @@ export const IC_SB_GRACE_PERIOD_KEY = zoneIds.string("interconn-sb-grace");
 export const PEER_GRACE_KEY = zoneIds.number("interconn-peer-grace-seconds");
 /** Why the controller cannot work, as a phrase such as `cannot connect to IC-SB: ...`. Absent if it can. */
 export const CONTROLLER_PROBLEM_KEY = zoneIds.string("interconn-problem");
+/** A work item that the controller delays, because another client keeps reverting its write. */
+export const WRITE_CONFLICT_KEY = zoneIds.string("interconn-write-conflict");
 /** The expiry date of the controller's certificate: ISO 8601, UTC. Absent without TLS. */
 export const CERTIFICATE_EXPIRY_KEY = zoneIds.string("interconn-cert-expiry");
 /** `cron` if the zone runs `ovn-icctl sync --once` periodically instead of a controller. */
@@ -121,6 +123,8 @@ const routerOptions = defineColumn<LogicalRouter, "options">("options");
 export const ROUTER_CHASSIS_OPTION = routerOptions.string("chassis");
 /** The source addresses of load-balanced packets, or `router_ip`. */
 export const FORCED_SNAT_OPTION = routerOptions.string("lb_force_snat_ip");
+/** The connection tracking zone that a router uses for SNAT. */
+export const SNAT_ZONE_OPTION = routerOptions.string("snat-ct-zone");
 /** Enables the exchange of routes with a routing protocol. */
 export const DYNAMIC_ROUTING_OPTION = routerOptions.boolean("dynamic-routing");
 /** Makes a router resolve the other routers of its zone with ARP and neighbor discovery. */

@@ -13,7 +13,9 @@ import {
   STANDBY_CHALLENGE_LOCKS,
 } from "#core/model/liveness-protocol";
 import { hasBehavior } from "#core/model/releases";
+import { getOrCreate } from "#core/util/maps";
 import type { ControllerView } from "../plan/controller-view.ts";
+import { WRITE_CONFLICT_MESSAGE } from "../scheduler/index.ts";
 import { CertificateFile } from "./certificate-file.ts";
 import { ChallengeResponder } from "./challenge-responder.ts";
 import { EchoProbe } from "./echo-probe.ts";
@@ -69,6 +71,8 @@ export class LivenessReporter {
   #challenge: { readonly zone: string; readonly locks: ChallengeLocks } | null = null;
   /** Whether the instance was only loading rows at the last check, and has been since. */
   #isLoadingSlowly = false;
+  /** Updated only by the periodic check, which limits the writes to NB. */
+  #writeConflict: string | null = null;
   #workLocks: ReadonlySet<string> = new Set();
   #timer: NodeJS.Timeout | null = null;
 
@@ -198,6 +202,8 @@ export class LivenessReporter {
     for (const name of DATABASE_NAMES) this.#echoProbes[name].check();
     const problems = this.#host.locks.holdsZoneLock ? this.#findProblems() : [];
     this.#isLoadingSlowly = isOnlyLoading(problems);
+    const conflict = this.#host.scheduler.problems.find(({ text }) => text === WRITE_CONFLICT_MESSAGE);
+    this.#writeConflict = conflict?.name ?? null;
     for (const key of new Set(problems.filter(({ kind }) => kind !== "loading").map(({ key }) => key)))
       this.#track(key).checks++;
     // In SB, a previous instance has lost the request lock together with the zone lock.
@@ -206,9 +212,7 @@ export class LivenessReporter {
   }
 
   #track(key: string): TrackedProblem {
-    const tracked = this.#tracked.get(key) ?? { checks: 0, publishedText: null };
-    this.#tracked.set(key, tracked);
-    return tracked;
+    return getOrCreate(this.#tracked, key, () => ({ checks: 0, publishedText: null }));
   }
 
   /** Returns the text of the problems that have lasted long enough to be published, or null. */
@@ -234,6 +238,7 @@ export class LivenessReporter {
       {
         // The previous reason stays until the instance can work, or until a new problem has lasted.
         problem: problems.length === 0 ? null : (reason ?? undefined),
+        writeConflict: this.#writeConflict,
         certificateExpiry: this.#certificate === null ? null : this.#certificate.expiry,
         mode: this.#mode === "cron" ? "cron" : null,
         cronInterval: this.#cronInterval,

@@ -10,6 +10,7 @@ import {
   CRON_INTERVAL_KEY,
   CRON_LAST_RUN_KEY,
   CRON_RESOLUTION_KEY,
+  WRITE_CONFLICT_KEY,
 } from "#core/schema/keys/index";
 import type { DatabaseConnections } from "./connections.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
@@ -20,6 +21,7 @@ const RETRY_DELAY_MS = 5000;
 /** The keys in `NB_Global.external_ids` under which a controller publishes its status when it changes. */
 const STATUS_KEYS = {
   problem: CONTROLLER_PROBLEM_KEY,
+  writeConflict: WRITE_CONFLICT_KEY,
   certificateExpiry: CERTIFICATE_EXPIRY_KEY,
   mode: CONTROLLER_MODE_KEY,
   cronInterval: CRON_INTERVAL_KEY,

@@ -10,7 +10,7 @@ import type { NexthopColumns } from "#core/model/next-hops";
 import {
   findAdvertisingPort,
   findTransitRouterOfLink,
-  listPolicyNexthops,
+  listPolicyHops,
   resolveNexthop,
   selectOutputPort,
 } from "#core/model/next-hops";
@@ -180,8 +180,8 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
   }
   for (const policy of view.nb.Logical_Router_Policy.follow(router.policies)) {
     if (policy.action !== "reroute") continue;
-    for (const nexthop of listPolicyNexthops(policy)) {
-      const path = findPath({ nexthop, output_port: null });
+    for (const hop of listPolicyHops(view, policy)) {
+      const path = findPath(hop);
       if (path === null) continue;
       const entry = {
         ...location,

@@ -18,8 +18,8 @@ import { ZONE_OPTIONS } from "../controller/options.ts";
 import type { Impact } from "../impact/impact.ts";
 import { computeZoneImpact } from "../impact/impact.ts";
 import type { PlannedTransaction } from "../plan/index.ts";
-import { describeProblem, describeRows } from "../plan/index.ts";
-import { CONTROLLER_RULES, FORMER_ZONE_REASON, SIMULATION_RULES } from "../reconcilers/index.ts";
+import { describeProblem, describeRows, listClauses } from "../plan/index.ts";
+import { CONTROLLER_RULES, FORMER_ZONE_REASON } from "../reconcilers/index.ts";
 import type { Simulation } from "../simulation/index.ts";
 import { simulate } from "../simulation/index.ts";
 import { checkDatabases } from "./check-databases.ts";
@@ -187,18 +187,35 @@ class SyncPass {
     });
   }
 
-  async simulate(): Promise<SyncResult> {
-    const controller = await this.#startController({ rules: SIMULATION_RULES, readOnly: true });
-    return this.#run(controller, async (signal) => {
+  /**
+   * Reads the rows that a controller reads. If the simulated writes extend a monitor condition, as the port of a new
+   * router does, the simulation has lacked rows. It is then repeated without that condition.
+   */
+  async simulate(conditions = CONTROLLER_RULES.conditions): Promise<SyncResult> {
+    const rules = { ...CONTROLLER_RULES, conditions };
+    const controller = await this.#startController({ rules, readOnly: true });
+    let sufficient = conditions;
+    const result = await this.#run(controller, async (signal) => {
       await controller.waitUntil(() => controller.state !== "connecting" && controller.caughtUp, signal);
       if (controller.blockedReason !== null) return decideOutcome(controller);
-      const simulation = await simulate(controller.sources, SIMULATION_RULES.reconcilers, this.#planning);
+      const notes: Diagnostic[] = [];
+      const planning = { ...this.#planning, warn: (note: Diagnostic) => void notes.push(note) };
+      const simulation = await simulate(controller.sources, rules.reconcilers, planning);
       const { rows, problems, unfinished, view } = simulation;
+      // A controller that RBAC does not restrict also reads the rows of other zones, to delete misowned rows.
+      view.monitorsOwnedRows = !view.restricted;
+      sufficient = conditions.filter((condition) => {
+        const read = new Set(listClauses(condition, controller.view));
+        return listClauses(condition, view).every((clause) => read.has(clause));
+      });
+      if (sufficient.length < conditions.length) return { status: "changes" };
+      for (const note of notes) this.#recordNote(note);
       this.#dryRun = { ...simulation, impact: computeZoneImpact(controller.view, view) };
       for (const problem of problems) this.#warn(describeProblem(problem));
       if (unfinished !== null) return createErrorOutcome("failed", unfinished);
       return checkZoneParticipation(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
     });
+    return sufficient.length < conditions.length ? this.simulate(sufficient) : result;
   }
 
   /** Connects while the databases are checked. The controller locks and writes nothing until the checks pass. */

@@ -68,3 +68,10 @@ export function listConditionalTables(
   const own = conditions.filter((condition) => condition.database === database);
   return new Map(own.map(({ table, byUuid }) => [table, byUuid === true]));
 }
+
+/** Returns the clauses of a condition as text. The clause `true` selects all rows. */
+export function listClauses(condition: MonitorCondition, view: ControllerView): string[] {
+  if ("rows" in condition) return condition.rows(view).map(({ column, value }) => `${column} ${value}`);
+  const where = condition.where(view);
+  return where === true ? ["true"] : (where || []).map((clause) => JSON.stringify(clause));
+}

@@ -50,7 +50,7 @@ export function omitHeldDeletions(
 
 /** Checks whether a replacement is desired and not in the replica. */
 export function isReplacementMissing(view: ControllerView, { reconciler, key, scope }: Replacement): boolean {
-  return listInsertedScopes(view, reconciler, key).includes(scope);
+  return listInsertedScopes(view, reconciler, key).has(scope);
 }
 
 /** Plans a work item, and returns a missing replacement for which one of its deletions waits, or null. */
@@ -63,12 +63,10 @@ export function findAwaitedReplacement(view: ControllerView, item: WorkItem): Re
 }
 
 /** Returns the scopes of the rows that a work item inserts. */
-const listInsertedScopes = memoizePerPass(
-  (view: ControllerView, reconciler: Reconciler, key: string): string[] =>
-    listOperations(view, { reconciler, key }).flatMap((operation) =>
-      operation.kind === "insert" ? (reconciler.replacements?.getScope(operation.columns, view) ?? []) : [],
-    ),
-);
+const listInsertedScopes = memoizePerPass((view: ControllerView, reconciler: Reconciler, key: string) => {
+  const inserts = listOperations(view, { reconciler, key }).filter((one) => one.kind === "insert");
+  return new Set(inserts.map(({ columns }) => reconciler.replacements?.getScope(columns, view)));
+});
 
 function listOperations(view: ControllerView, item: WorkItem): PlannedOperation[] {
   const { operations } = planSilently(view, item);

@@ -1,6 +1,7 @@
 /** Maps row changes to work keys. */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { ChangeBatchContext, DatabaseName, RowChange, RowOf, TableOf } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import type { ControllerView } from "./controller-view.ts";
 import type { UntypedRow } from "./operations.ts";
 import type { NewRowKey, Reconciler, Watch } from "./reconciler.ts";
@@ -59,11 +60,7 @@ export class ChangeBatch<S extends OvsSchema> implements ChangeBatchContext {
   constructor(database: DatabaseName, changes: ChangeSet<S>) {
     this.database = database;
     this.#changes = changes;
-    for (const change of changes) {
-      const known = this.#tables.get(change.table);
-      if (known === undefined) this.#tables.set(change.table, [change]);
-      else known.push(change);
-    }
+    for (const change of changes) getOrCreate(this.#tables, change.table, () => []).push(change);
   }
 
   get size(): number {

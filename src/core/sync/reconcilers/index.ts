@@ -12,7 +12,7 @@ export {
   suggestFormerZoneFix,
   UNNAMED_ZONE_REASON,
 } from "./availability-zone/former-zone.ts";
-export { CONTROLLER_RULES, RECONCILERS, SIMULATION_RULES } from "./registry.ts";
+export { CONTROLLER_RULES, RECONCILERS } from "./registry.ts";
 export { listAdvertisablePrefixes } from "./routes/advertised-routes.ts";
 export type { HeldRoute } from "./routes/held-routes.ts";
 export { listHeldRoutes } from "./routes/held-routes.ts";

@@ -55,9 +55,3 @@ export const CONTROLLER_RULES: ControllerRules = {
   conditions: [...new Set(RECONCILERS.flatMap(({ conditions = [] }) => conditions))],
   failover: { moves: gatewayMoveReconciler, gateways: newGatewayReconciler },
 };
-
-/**
- * The reconcilers for a dry run. A dry run uses no monitor conditions, because simulated writes can make any
- * row relevant.
- */
-export const SIMULATION_RULES: ControllerRules = { ...CONTROLLER_RULES, conditions: [] };

@@ -1,4 +1,5 @@
 import { joinKey } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import type { ControllerView } from "../plan/controller-view.ts";
 import type { Replacement, WorkItem } from "../plan/index.ts";
 import { isReplacementMissing } from "../plan/index.ts";
@@ -19,9 +20,7 @@ export class HeldDeletions {
 
   add({ key }: WorkItem, replacement: Replacement): void {
     const id = joinKey(replacement.reconciler.name, replacement.key, replacement.scope);
-    const group = this.#groups.get(id) ?? { replacement, keys: new Set<string>() };
-    group.keys.add(key);
-    this.#groups.set(id, group);
+    getOrCreate(this.#groups, id, () => ({ replacement, keys: new Set<string>() })).keys.add(key);
   }
 
   /** Removes and yields the items whose replacement is now in the replica or is no longer desired. */

@@ -1,4 +1,5 @@
 /** Decides when each work item is planned and which items share a transaction. */
 
 export { computeBackoffMs } from "./backoff-queue.ts";
+export { WRITE_CONFLICT_MESSAGE } from "./problem-reporter.ts";
 export { Scheduler } from "./scheduler.ts";

@@ -8,7 +8,7 @@ import type { WorkItemState } from "./work-item-state.ts";
 import { setProblem } from "./work-item-state.ts";
 import type { WriteConflictDamper } from "./write-conflict-damper.ts";
 
-const WRITE_CONFLICT_MESSAGE =
+export const WRITE_CONFLICT_MESSAGE =
   "write conflict: another client keeps reverting this change (check for a second controller, a script or a CMS); retrying with a backoff of up to 1 minute";
 
 /** The interval at which the warning about a duplicate zone name is repeated while the problem persists. */

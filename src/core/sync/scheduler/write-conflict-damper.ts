@@ -15,6 +15,7 @@
  */
 import type { DatumInput } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import type { PlannedOperation, Reconciler, WorkItem } from "../plan/index.ts";
 import { isPlaceholder } from "../plan/index.ts";
 
@@ -188,12 +189,8 @@ export class WriteConflictDamper {
 
   /** Returns the recorded writes that the work item's reconciler made to the given database. */
   #getRecords({ reconciler }: WorkItem, database: DatabaseName): Map<string, WriteRecord> {
-    let known = this.#lastWrites.get(reconciler);
-    if (known === undefined) {
-      known = { nb: new Map(), sb: new Map(), icNb: new Map(), icSb: new Map() };
-      this.#lastWrites.set(reconciler, known);
-    }
-    return known[database];
+    const create = () => ({ nb: new Map(), sb: new Map(), icNb: new Map(), icSb: new Map() });
+    return getOrCreate(this.#lastWrites, reconciler, create)[database];
   }
 
   #takeBulkInsertion(hash: number): WriteRecord | undefined {

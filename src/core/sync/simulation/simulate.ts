@@ -1,5 +1,5 @@
 /** Simulates a controller on in-memory databases: plans and applies changes until none remain. */
-import type { ZoneSources, ZoneView } from "#core/model/index";
+import type { ZoneSources } from "#core/model/index";
 import type { ControllerView } from "../plan/controller-view.ts";
 import type {
   FullPassOptions,
@@ -29,7 +29,7 @@ export interface Simulation {
   /** The work items that the servers would reject. */
   readonly problems: readonly WorkItemProblem[];
   /** @internal The databases after the last transaction. */
-  readonly view: ZoneView;
+  readonly view: ControllerView;
   /** An error message if the simulation did not converge; otherwise null. */
   readonly unfinished: string | null;
 }
@@ -61,9 +61,8 @@ export async function simulate(
 export function simulateInPlace(
   zone: SimulatedZone,
   reconcilers: readonly Reconciler[],
-  options: SimulationOptions = {},
 ): Promise<Simulation> {
-  return converge(new SimulationRun(zone), reconcilers, options);
+  return converge(new SimulationRun(zone), reconcilers, {});
 }
 
 /** Plans and applies changes until none remain. The result includes the earlier changes of `run`. */

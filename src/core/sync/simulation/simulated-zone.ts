@@ -1,7 +1,7 @@
 /** In-memory copies of a zone's four databases, for dry runs. */
 import type { ChangeSet, CommitResult, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
-import type { DatabaseName, Schemas, ZoneSources } from "#core/model/index";
+import type { DatabaseName, RowSource, Schemas, ZoneSources } from "#core/model/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import { ControllerView } from "../plan/controller-view.ts";
 import type { NewRow, WorkItemOperations } from "../plan/index.ts";
@@ -70,7 +70,7 @@ export function copyDatabases(sources: ZoneSources): MemoryDatabases {
 /** Copies a database by using copy-on-write. `source` must not change while the copy is in use. */
 export function copyDatabase<D extends DatabaseName>(
   name: D,
-  source: ZoneSources[D],
+  source: RowSource<Schemas[D]>,
 ): MemoryDatabase<Schemas[D]> {
   const copy = new MemoryDatabase<Schemas[D]>(SCHEMAS[name], source.serverSchema ?? undefined, source);
   return Object.assign(copy, { instanceId: source.instanceId });

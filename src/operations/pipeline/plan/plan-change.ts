@@ -16,7 +16,7 @@ import { summarizeForwarding } from "../simulate/deployment-forwarding.ts";
 import { describeEdit } from "../simulate/describe-edit.ts";
 import { SimulatedDeployment } from "../simulate/simulated-deployment.ts";
 import { listDrainedZones, simulateUndrain } from "../simulate/zone-drain.ts";
-import { findAttachmentProblems } from "./attachment-problems.ts";
+import { findAttachmentWarnings } from "./attachment-warnings.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
 import type { DomainJoin } from "./domain-joins.ts";
@@ -87,7 +87,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
       ? deployment
       : new DeploymentState(deployment.dumps, deployment.rows, new Set(retiredZones));
   const current = await summarizeState(remaining);
-  const attachments = findAttachmentProblems(deployment, edited);
+  const attachmentWarnings = findAttachmentWarnings(deployment, edited);
   const directDiff = diffForwarding(current, summarizeForwarding(edited));
 
   const { converged, writes } = await simulation.converge();
@@ -166,12 +166,11 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
     errors: [
       ...errors,
       ...editErrors,
-      ...attachments.errors,
       ...(converged ? [] : [createNotConvergingProblem()]),
       ...diagnosis.errors,
       ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
     ],
-    warnings: [...warnings, ...attachments.warnings, ...diagnosis.warnings],
+    warnings: [...warnings, ...attachmentWarnings, ...diagnosis.warnings],
     components: classifyComponents(deployment, busy, request, {
       affected: affected.map(({ name }) => name),
       diff,

@@ -8,6 +8,7 @@ import { ConflictError } from "#core/model/database-edit";
 import { listAssignedGateways } from "#core/model/gateways";
 import { REQUESTED_CHASSIS_OPTION, ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { ForwardingDiff } from "#core/sync/impact/forwarding-state";
+import { getOrCreate } from "#core/util/maps";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { findConnectedRouterPort, listAttachedZones, listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -121,9 +122,7 @@ function restoreGateways(
     const columns = Object.entries(change.old ?? {}).filter(([name]) => !name.startsWith("_"));
     const insert = () =>
       txn.insert(change.table, Object.fromEntries(columns.map(([name, old]) => [name, restoreValue(old)])));
-    const uuid = recreated.get(value) ?? insert();
-    recreated.set(value, uuid);
-    return uuid;
+    return getOrCreate(recreated, value, insert);
   };
   // An inserted row has another UUID in the simulation than on the server.
   const isAsWritten = (now: Datum, written: Datum) => {

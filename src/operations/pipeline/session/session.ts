@@ -10,6 +10,7 @@ import { createUnconfiguredZoneError } from "#core/connection/endpoints";
 import { RECONNECT_BACKOFF } from "#core/connection/timeouts";
 import { requireMatchingLabel } from "#core/connection/zone-name";
 import type { DatabaseEdit } from "#core/model/database-edit";
+import { suggestGateways } from "#core/model/gateways";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { IC_DATABASES, SCHEMAS } from "#core/model/index";
 import { is, requireArguments } from "#core/util/arguments";
@@ -42,8 +43,10 @@ export type IcTableSelection = Pick<TableSelection, "icNb" | "icSb">;
 interface SessionSettings extends ConnectionLimits {
   /** If set, only these tables of the IC databases are read, and the zone databases are skipped. */
   readonly icTables?: IcTableSelection | undefined;
-  /** If set, only these routing domains are read, until a change needs more. Only for `attach` and `detach`. */
+  /** If set, only these routing domains are read, until a change needs more. */
   readonly domains?: DomainSelector | undefined;
+  /** Whether a change that needs more than `domains` should try the interconnection before everything. */
+  readonly hasLargeZone?: boolean | undefined;
   /** The zones that are read only if they respond promptly. */
   readonly waivedZones?: readonly string[];
   /** Whether the session opens even if an IC database cannot be read. Only for an undo. */
@@ -74,7 +77,7 @@ export class ChangeSession {
   /** Use `openSession`. */
   private constructor(
     endpoints: DeploymentEndpoints,
-    { timeout, maxMessageSize, pool: shared, icTables, domains }: SessionSettings,
+    { timeout, maxMessageSize, pool: shared, icTables, domains, hasLargeZone }: SessionSettings,
   ) {
     this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
     this.timeout = timeout;
@@ -86,7 +89,7 @@ export class ChangeSession {
     this.domains =
       domains === undefined
         ? null
-        : new DomainMonitor(clients, domains, { pool, timeout, isForChange: true });
+        : new DomainMonitor(clients, domains, { pool, timeout, purpose: "change", hasLargeZone });
     this.watcher =
       this.domains?.watcher ??
       new DeploymentWatcher(clients, icTables && { ...icTables, nb: {}, sb: {} }, false);
@@ -271,6 +274,11 @@ export class ChangeSession {
     this.openZone(database === "sb" ? "sb" : "nb", zone);
     this.#requireMatchingLabel(zone);
     return this.#open(database, this.deployment().getConfigIndex(zone));
+  }
+
+  /** @internal Uses the load of all ports. A session with `domains` must first add `GATEWAY_LOAD_TABLES`. */
+  suggestGateways(zone: string) {
+    return suggestGateways(this.watcher.replicas.deployment().loadedZones.get(zone)?.view);
   }
 
   /** @internal Returns the configured endpoints of the zone whose `NB_Global.name` is `zone`. */

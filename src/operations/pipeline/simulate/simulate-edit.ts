@@ -31,7 +31,7 @@ export function simulateEdit<D extends DatabaseName>(
 export async function simulateCompleteEdit(edit: CompleteEdit): Promise<SimulatedEdit> {
   const { description, server, replica } = edit;
   const copy = new MemoryDatabase(description, server, replica);
-  return { ...(await applyWrites(edit, copy)), description };
+  return { ...(await applyEdit(edit, copy)), description };
 }
 
 /** The functions of an edit that add writes to a transaction. */
@@ -41,14 +41,7 @@ export interface EditWrites<S extends OvsSchema> {
 }
 
 /** Like `simulateEdit`, but modifies the caller's in-memory database. */
-export function applyEdit<D extends DatabaseName>(
-  edit: DatabaseEdit<D>,
-  copy: MemoryDatabase<Schemas[D]>,
-): Promise<SimulatedEdit> {
-  return applyWrites(edit, copy);
-}
-
-async function applyWrites<S extends OvsSchema>(
+export async function applyEdit<S extends OvsSchema>(
   { prerequisite, fill }: EditWrites<S>,
   copy: MemoryDatabase<S>,
 ): Promise<SimulatedEdit> {

@@ -52,3 +52,15 @@ test("uses the TLS settings of the config file, unless an option overrides them"
   expect(await run()).toMatchObject(SUCCESS);
   expect(await run("--private-key=/missing.pem")).toMatchObject(failure("/missing.pem"));
 });
+
+test("applies the TLS settings of the config file to a remote from the environment", async () => {
+  const sandbox = await startTestSandbox({ northd: false, rbac: true });
+  const { icNb, tls } = getRestrictedAccess(sandbox.layout, "az2");
+  const file = join(createTempDirectory(), "config.toml");
+  writeFileSync(
+    file,
+    `[tls]\nprivate-key = "${tls.privateKey}"\ncertificate = "${tls.certificate}"\nca-cert = "${tls.caCert}"\n`,
+  );
+  const env = { ...process.env, OVN_IC_CONFIG: file, OVN_IC_NB_DB: icNb };
+  expect(await runProgram([...OVN_ICCTL_COMMAND, "nbctl", "ts-list"], env)).toMatchObject(SUCCESS);
+});

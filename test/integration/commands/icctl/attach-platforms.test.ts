@@ -135,7 +135,7 @@ test("attach avoids the addresses that Incus has allocated or will allocate next
     "belongs to Incus",
   );
   expect(await planAttach(sandbox, "lr1", "--address=169.254.7.17/28")).toEqual(
-    refusal("is already allocated to ts1-az3 hint: ovn-icctl ipam list ts1"),
+    refusal("is already allocated to ts1-az3 (IC0308"),
   );
   expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--yes")).toMatchObject({ status: 0 });
   expect(await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name,networks")).toContainEqual([

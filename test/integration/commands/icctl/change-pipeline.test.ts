@@ -260,9 +260,7 @@ test("a stopped controller does not affect a transit switch on which its zone ha
 test("a multicast MAC address is refused", async () => {
   const { run } = await startDeployment();
   const { stderr, status } = await run("attach az1/lr1 ts1 --mac=01:00:5e:00:00:01 --yes");
-  expect(stderr).toContain(
-    "error: az1: MAC address 01:00:5e:00:00:01 of port lr1-ts1 is a multicast address",
-  );
+  expect(stderr).toContain("address 01:00:5e:00:00:01 of port lr1-ts1 is a multicast address");
   expect(status).toBe(1);
 });
 

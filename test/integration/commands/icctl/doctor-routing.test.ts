@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { PLATFORM_LAYOUTS } from "#sandbox/layouts/index";
 import { programShellCommand } from "#test/harness/programs/built-programs";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 
 const OVN_IC = programShellCommand("ovn-ic");
 const NBCTL = "in_az1 ovn-nbctl --wait=sb";
@@ -48,4 +49,46 @@ test("doctor reports Incus's protection against spoofing only if it drops a loca
     `${NBCTL} clear Address_Set incus_net2_routes_ip4 addresses`,
   ]);
   expect(results).toEqual([[true], [false, "warning IC0616"]]);
+});
+
+test("doctor reports the address conflicts that attach refuses, as errors only if they stop packets", async () => {
+  const flow = `inport=="vm1" && eth.src==0a:00:00:00:01:02 && eth.dst==0a:00:00:00:01:01 && ip4.src==10.0.1.2 && ip4.dst==10.0.2.2 && ip.ttl==64`;
+  const reply = `inport=="vm2" && eth.src==0a:00:00:00:02:02 && eth.dst==0a:00:00:00:02:01 && ip4.src==10.0.2.2 && ip4.dst==10.0.1.2 && ip.ttl==64`;
+  // Both ports contain the next hop, and ovn-northd 23.03 chooses the port with the lower UUID.
+  const addLanPort = (uuid: string) =>
+    `${NBCTL} -- --id=${uuid} create Logical_Router_Port name=lr1-lan 'mac="02:00:00:00:09:01"' networks=169.254.0.1/16 \
+      -- add Logical_Router lr1 ports ${uuid}`;
+  const steps = [
+    `${NBCTL} ls-add lan -- lsp-add lan lan-lr1 \
+      -- set Logical_Switch_Port lan-lr1 type=router addresses=router options:router-port=lr1-lan &&
+      ${addLanPort("ffffffff-ffff-4fff-8fff-ffffffffffff")}`,
+    `${NBCTL} lrp-del lr1-lan && ${addLanPort("00000000-0000-4000-8000-000000000000")}`,
+    `${NBCTL} lrp-del lr1-lan -- ls-del lan &&
+      ovn-ic-nbctl set Transit_Switch ts1 'external_ids:"ovn-ic-address:169.254.100.1/24"=other'`,
+    `${NBCTL} add Logical_Router_Port lrp-lr1-ts1 networks 10.0.1.7/28 &&
+      in_az2 ovn-nbctl --wait=sb add Logical_Router_Port lrp-lr2-ts1 networks 10.0.1.8/28`,
+    `${NBCTL} remove Logical_Router_Port lrp-lr1-ts1 networks 10.0.1.7/28 &&
+      in_az2 ovn-nbctl --wait=sb remove Logical_Router_Port lrp-lr2-ts1 networks 10.0.1.8/28 &&
+      ${NBCTL} set Logical_Router_Port lrp-lr1-ts1 'mac="01:00:5e:00:00:01"'`,
+  ];
+  const observe = `in_az1 ovn-trace --minimal '${flow}'; in_az2 ovn-trace --minimal '${reply}'; ${OVN_IC} doctor; echo END-OF-STEP`;
+  const script = steps.map((step) => `${step} || exit 1; ${observe}`).join("\n");
+  const sandbox = [...OVN_IC_COMMAND, "sandbox", "--example"];
+  const command = [...sandbox, "--", "bash", "-c", script];
+  const { stdout, stderr, status } = await runProgram(command, process.env, 2 * WAIT_TIMEOUT_MS);
+  expect(status, stdout + stderr).toBe(0);
+  const results = stdout
+    .split("END-OF-STEP")
+    .slice(0, -1)
+    .map((text) => [
+      [1, 2].every((n) => new RegExp(`^output\\("lsp-ts1-lr${n}"\\)`, "m").test(text)),
+      ...(text.match(/^\w+ IC0\d+|breaks \d+ paths?/gm) ?? []),
+    ]);
+  expect(results, stdout).toEqual([
+    [true, "note IC0423"],
+    [false, "error IC0423", "breaks 2 paths"],
+    [true, "note IC0308"],
+    [false, "error IC0423", "breaks 2 paths", "note IC0308"],
+    [false, "error IC0424", "breaks 2 paths", "note IC0308"],
+  ]);
 });

@@ -71,6 +71,46 @@ test("doctor reports lost cluster members and expiring certificates", async () =
   );
 });
 
+test("--upgrade-to names the procedure in ovsdb(7) only for a cluster and a target from 23.09", async () => {
+  const getSchemaFile = (name: string) => `/usr/share/ovn/ovn-ic-${name}.ovsschema`;
+  await using north = await startStandalone({ schema: getSchemaFile("nb") });
+  await using south = await startStandalone({ schema: getSchemaFile("sb") });
+  await using cluster = await startCluster({ schema: getSchemaFile("sb"), size: 1 });
+  const plan = async (remotes: string, ...args: string[]) => {
+    const doctor = ["doctor", `--ic-nb-db=${north.remote}`, `--ic-sb-db=${remotes}`, "--upgrade-to", ...args];
+    return (await runProgram([...OVN_IC_COMMAND, ...doctor], { PATH: process.env["PATH"] })).stdout;
+  };
+  const procedure = '"Upgrading from version 3.1 and earlier to 3.2 and later" in ovsdb(7)';
+  expect((await plan(cluster.remotes, "26.03.1")).replace(/\s+/g, " ")).toContain(procedure);
+  for (const [remotes, target, precautions] of [
+    [cluster.remotes, "23.09.0", [expect.stringContaining(procedure)]],
+    [cluster.remotes, "23.03.3", []],
+    [south.remote, "26.03.1", []],
+  ] as const)
+    expect(parseJsonOutput(await plan(remotes, target, "--json"))).toMatchObject({
+      upgrade: { steps: [{ zone: null }], precautions },
+    });
+});
+
+test("the commands of IC0907 reveal a server that has formed its own cluster without a listener", async () => {
+  await using north = await startStandalone({ schema: icNb });
+  await using cluster = await startCluster({ schema: icSb, electionTimer: NO_ELECTIONS });
+  await using empty = await startCluster({ schema: icSb, size: 1 });
+  const leader = await cluster.leader();
+  await cluster.members.find((member) => member !== leader)?.kill("SIGKILL");
+  const doctor = ["doctor", "--check=IC0907", `--ic-nb-db=${north.remote}`, `--ic-sb-db=${cluster.tcp}`];
+  const { stdout } = await runProgram([...OVN_IC_COMMAND, ...doctor], { PATH: process.env["PATH"] });
+  expect(stdout).toContain('if they differ, follow "Replacing a failed server"');
+  const readClusterId = async (host: string, socket: string) => {
+    const command = stdout.split("\n").find((line) => line.endsWith(`# on ${host}`)) ?? "";
+    const status = await runProgram(["sh", "-c", command.replace("<CONTROL_SOCKET>", socket)]);
+    return /^Cluster ID: .*/m.exec(status.stdout)?.[0] ?? expect.unreachable(status.stderr);
+  };
+  expect(await readClusterId("the unreachable server", (await empty.leader()).ctl)).not.toBe(
+    await readClusterId("a remaining server", leader.ctl),
+  );
+});
+
 test("a hung server does not block doctor if another server responds", async () => {
   const cluster = await startCluster({ schema: icSb, electionTimer: NO_ELECTIONS });
   onTestFinished(() => cluster.stop());

@@ -57,6 +57,22 @@ async function startDeployment(...commands: string[]) {
 const assignGateways = (priorities: Record<string, number>) =>
   Object.entries(priorities).map(([name, priority]) => `lrp-set-gateway-chassis lr1-ts1 ${name} ${priority}`);
 
+test("commands accept the names of gateways, ports, routers and switches with their zone", async () => {
+  const { run, nbctl, readRemoteGateway } = await startDeployment(...assignGateways({ gw1: 2, gwb: 1 }));
+  expect((await run("gateway drain az2/gw1 --yes")).stderr).toContain('unknown gateway "az2/gw1"');
+  expect(await run("gateway drain az1/gw1 --yes")).toMatchObject({ stderr: "", status: 0 });
+  expect(await readRemoteGateway()).toBe("gwb");
+  expect(await run("gateway undrain az1/gw1 --yes")).toMatchObject({ stderr: "", status: 0 });
+  const router = `az1/${(await nbctl("az1", "get", "Logical_Router", "lr1", "_uuid")).trim()}`;
+  const names = "--router-port=az1/lr1-ts1 --switch-port=az1/ts1-az1 --gateway=az1/gw1:2 --gateway=az1/gwb:1";
+  expect(await run(`attach ${router} ts1 ${names} --yes`)).toMatchObject({ stdout: "No changes.\n" });
+  expect((await run("detach az1/lr1 ts1 --router-port=az1/lr1-ts1 --dry-run")).stdout).toContain("ts1-az1");
+  expect(await run("wait --port=az1/ts1-az1")).toMatchObject({ status: 0 });
+  expect((await run("wait --port=az2/ts1-az1 --timeout=1")).status).not.toBe(0);
+  expect((await run("gateway list --switch=az1/ts1")).stdout).toContain("lr1-ts1 on ts1");
+  expect(await run(`trace ${router} az2/lr1`)).toMatchObject({ stderr: "" });
+});
+
 test("draining two of three gateways moves the port in the other zone, and undraining restores the rows", async () => {
   const { sandbox, run, nbctl, sbctl, settled, readRemoteGateway } = await startDeployment(
     ...assignGateways({ gw1: 2, gwb: 1, gwc: 0 }),

@@ -6,9 +6,33 @@ import { reduceSchema } from "#core/model/rbac/index";
 import { getRestrictedAccess } from "#sandbox/index";
 import { formatTlsArgs } from "#sandbox/rbac";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { listLearnedRoutes, settle, startTwoZones } from "#test/harness/zones/zones";
 
 const CHECK_RBAC = ["doctor", "--check=IC0217,IC0218,IC0219,IC0913"];
+
+test("the commands that IC0901 suggests convert the IC databases and keep RBAC", async () => {
+  const { sandbox } = await startTwoZones({}, { rbac: true, schemas: "/usr/share/ovn" });
+  const run = (...args: string[]) => runOvnIc(sandbox, ...args);
+  const { stdout } = await run("doctor", "--check=IC0901", "--verbose");
+  const conversions = [
+    ...stdout.matchAll(
+      /rbac schema \/usr\/share\/ovn\/(\S+):\n *ovsdb-client convert (\S+) <RBAC_SCHEMA_FILE>\n/g,
+    ),
+  ];
+  expect(conversions.map(([, , remote]) => remote).sort()).toEqual([sandbox.icNb, sandbox.icSb]);
+  expect(stdout).not.toMatch(/convert \S+ \S+ovn-ic-[ns]b.ovsschema/);
+  expect(stdout).toContain("ovn-icctl rbac enable");
+
+  const directory = writeNewestSchemas();
+  for (const [, name = "", remote = ""] of conversions) {
+    const file = join(directory, name);
+    writeFileSync(file, (await run("rbac", "schema", file)).stdout);
+    await sandbox.run("ovsdb-client", ["convert", remote, file]);
+  }
+  expect((await run("doctor", "--check=IC0901", "--verbose")).stdout).not.toContain("RBAC_SCHEMA_FILE");
+  expect(await run("doctor", "--check=IC0913", "--fail-on=warning")).toMatchObject({ status: 0 });
+});
 
 test("reports a misowned route, a refused change and a conversion that removes RBAC", async () => {
   const { sandbox, az1, az2 } = await startTwoZones({}, { rbac: true });

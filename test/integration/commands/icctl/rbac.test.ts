@@ -338,6 +338,41 @@ test("enable repairs permissions, owners and a conversion to the stock schema", 
   expect(await rbac(...enable)).toEqual({ status: 0, stdout: "No changes.\n", stderr: "" });
 });
 
+test("enable keeps newer schema files, and prints the commands that convert the clusters", async () => {
+  const { sb, directory, enable, rbac, registerZone } = await startIcDatabases({
+    release: "23.03.1",
+    clustered: true,
+  });
+  expect(await rbac(...enable)).toMatchObject(VERIFIED);
+  const newest: Record<"icNb" | "icSb", OvsSchema> = JSON.parse(
+    readFileSync(join(ROOT, "test/harness/schemas", `${NEWEST_SCHEMA}.json`), "utf8"),
+  );
+  const nbFile = join(directory, "ovn-ic-nb-rbac.ovsschema");
+  const sbFile = join(directory, "ovn-ic-sb-rbac.ovsschema");
+  writeFileSync(nbFile, JSON.stringify(newest.icNb));
+  writeFileSync(sbFile, JSON.stringify(newest.icSb));
+  const withStockFiles = await rbac(...enable);
+  expect(withStockFiles).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("lacks the RBAC tables"),
+  });
+  expect(withStockFiles.stderr).not.toContain("ovsdb-client convert");
+
+  for (const file of [nbFile, sbFile]) writeFileSync(file, (await rbac("schema", file)).stdout);
+  const { status, stdout, stderr } = await rbac(...enable);
+  expect({ status, stdout }).toEqual({ status: 1, stdout: "" });
+  expect(stderr).toContain(`IC-SB has schema ${sb.schema.version}, but ${sbFile} has ${newest.icSb.version}`);
+  const commands = stderr.match(/ovsdb-client convert .*/g) ?? [];
+  expect(commands).toHaveLength(2);
+  for (const command of commands)
+    expect(await runProgram(["sh", "-c", command])).toMatchObject({ status: 0 });
+  expect(await rbac(...enable)).toMatchObject(VERIFIED);
+  expect((await runProgram(["ovsdb-client", "get-schema-version", sb.remote, sb.schema.name])).stdout).toBe(
+    `${newest.icSb.version}\n`,
+  );
+  expect(await registerZone("az2")).toBe("permission error");
+});
+
 test("enable refuses unsuitable listeners, and fails if a server does not accept TLS connections", async () => {
   const { sb, ports, enable, rbac } = await startIcDatabases({ misconfigured: true });
   const failure = (status: number, pattern: RegExp) => ({ status, stderr: expect.stringMatching(pattern) });

@@ -9,7 +9,12 @@ import { extendSchema, reduceSchema } from "#core/model/rbac/index";
 import { dumpDatabase } from "#deployment/databases/dump-database";
 import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
 import type { Sandbox } from "#sandbox/index";
-import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import {
+  createTempDirectory,
+  OVN_ICCTL_COMMAND,
+  runOvnIc,
+  runProgram,
+} from "#test/harness/programs/ic-daemon";
 import { runOrThrow } from "#test/harness/programs/process";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { expectEventually } from "#test/harness/wait";
@@ -106,6 +111,23 @@ test("a round trip on the oldest release restores all rows, and prints the comma
   expect(command).toContain("inactivity_probe=7000");
   await runOrThrow(["sh", "-c", command], { ...process.env, ...sandbox.env });
   expect(await withListener.restore()).toMatchObject({ status: 0, stdout: "No changes.\n" });
+});
+
+test("restore names the local sockets if the empty servers have no listeners", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const { file } = await save(sandbox);
+  await recreateDatabases(sandbox, { icNb: SCHEMAS.icNb, icSb: SCHEMAS.icSb });
+  const restore = (...args: string[]) =>
+    runProgram([...OVN_ICCTL_COMMAND, "snapshot", "restore", file, "--yes", ...args], {
+      ...process.env,
+      ...sandbox.env,
+      OVN_RUNDIR: sandbox.layout.icDir,
+    });
+  const { status, stderr } = await restore("--ic-nb-db=tcp:127.0.0.1:1", "--ic-sb-db=tcp:127.0.0.1:1");
+  expect(status).toBe(1);
+  expect(stderr).toContain("Connection refused\nhint: empty servers have no listeners");
+  expect(await restore(...(stderr.match(/--ic-[ns]b-db=\S+/g) ?? []))).toMatchObject({ status: 0 });
+  expect(await sandbox.run("ovn-ic-nbctl", ["ts-list"])).toContain("(ts1)");
 });
 
 test("a zone that is not configured and has no gateway is restored without --force", async () => {

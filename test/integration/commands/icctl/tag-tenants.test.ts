@@ -168,6 +168,21 @@ test("tags do not separate the prefixes of a peer if no readable port has an all
   });
 });
 
+test("a mistyped tag is shown with the rule that rejects it, and no fix guesses the intended tag", async () => {
+  const setTag = (tag: string) => [`set Logical_Router_Port lrp-vpc-t1-shared options:ic-route-tag=${tag}`];
+  await change("az2", setTag("t11"), setTag("t1"));
+  for (const args of [
+    ["route", "explain", "10.2.0.0/24", "--source=az2/vpc-t1", "--to=az1/vpc-t1"],
+    ["trace", "t1-az1-vm1", "t1-az2-vm1"],
+  ]) {
+    const read = async () => (await icctl(...args)).stdout.replace(/\s+/g, " ");
+    await expect
+      .poll(read, { timeout: WAIT_TIMEOUT_MS })
+      .toContain(`${RULES}=allow:t1; the advertising port has tag t11`);
+    expect(await read()).not.toContain("ovn-nbctl");
+  }
+});
+
 test("a port that allows a second tag brings both tenants into the scope of --router, but not a third", async () => {
   await addNetwork("az2", "t2", "10.9.0.1/24");
   await change(

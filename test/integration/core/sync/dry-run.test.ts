@@ -1,12 +1,21 @@
 // `sync --dry-run` must list exactly the changes that `sync --once` then writes.
 import { describe, expect, it } from "vitest";
+import { simulateZone } from "#core/sync/pass/sync-zone";
 import type { RowDescription } from "#core/sync/plan/index";
 import { describeRows } from "#core/sync/plan/index";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import { addRouter, attachToSwitch, setGateway, startTestSandbox, syncOnce } from "#test/harness/zones/zones";
+import {
+  addRouter,
+  attachToSwitch,
+  setGateway,
+  startTestSandbox,
+  startTwoSyncedZones,
+  syncOnce,
+} from "#test/harness/zones/zones";
 
 /** Lists one entry per row write, in a stable order. */
 function toSortedRowKeys(written: readonly RowDescription[]): string[] {
@@ -71,5 +80,37 @@ describe("a dry run lists every write", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
 
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=rome"], "az1");
     expect(await applyAndCompareWithPlan(sandbox)).not.toEqual([]);
+  });
+});
+
+describe("the rows that a dry run reads", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  /** Returns the plan of az1. Throws if a server sends a VM port or its binding, which exceed the size of a message. */
+  async function simulateBesideVm(sandbox: Sandbox): Promise<string[]> {
+    const maxMessageSize = 90_000;
+    const commands = joinCtlCommands("ls-add other", `lsp-add other ${"v".repeat(maxMessageSize)}`);
+    await sandbox.run("ovn-nbctl", ["--wait=sb", ...commands], "az1");
+    const { nb = "", sb = "" } = sandbox.azs.get("az1") ?? {};
+    const remotes = { nb, sb, icNb: sandbox.icNb, icSb: sandbox.icSb };
+    return toSortedRowKeys((await simulateZone({ remotes, maxMessageSize })).rows);
+  }
+
+  it("omit the VM ports of a converged zone", async () => {
+    expect(await simulateBesideVm(await startTwoSyncedZones())).toEqual([]);
+  });
+
+  it("include the load balancer of a newly attached router, but no VM port", async () => {
+    const sandbox = await startTestSandbox({ schemas: writeNewestSchemas() });
+    await addRouter(sandbox, "az1", 1);
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+    await syncOnce(sandbox, "az1");
+    await attachToSwitch(sandbox, "az1", 1);
+    const commands = [
+      "lb-add lb 192.0.2.7 10.0.1.9",
+      "lr-lb-add lr1 lb",
+      "set NB_Global . options:ic-route-adv-lb=true",
+    ];
+    await sandbox.run("ovn-nbctl", joinCtlCommands(...commands), "az1");
+    const rows = await simulateBesideVm(sandbox);
+    expect(rows).toContainEqual(expect.stringMatching(/Route insert .*192\.0\.2\.7/));
   });
 });

@@ -42,15 +42,33 @@ export const ROUTE_EXCHANGE_SETTINGS: readonly string[] = [
   "incident.overwritten-route-options",
 ];
 
+/** The settings whose mutation makes all paths of a zone depend on something that no database shows, by reason. */
+export const UNKNOWABLE_SETTINGS: Readonly<Record<string, readonly string[]>> = {
+  "a localnet port on a transit switch sends packets to a physical network, which may connect the zones": [
+    "nb.Logical_Switch.ports",
+  ],
+};
+
 /** The names of the checks that may lower the state although no packet is lost, by reason. */
 export const DEFECTS_WITHOUT_LOSS: Readonly<Record<string, readonly string[]>> = {
   "redundancy is lost: a gateway or a second transit port could not take over": [
+    "duplicate-port-name",
     "gateway-chassis-unusable",
     "port-on-remote-chassis",
+    "port-without-router",
     "zone-without-port",
   ],
   "a declared port without a chassis can carry no traffic, even if its paths have never worked": [
     "transit-router-port-unbound",
+  ],
+  "the oracle runs no IPsec daemon, so it delivers the packets that a zone requires to be encrypted": [
+    "ipsec-mismatch",
+  ],
+  "a next hop that no port has can carry no traffic, even if another rule already stops its paths": [
+    "nexthop-unreachable",
+  ],
+  "a zone that is marked as drained still has routes, so its maintenance would lose traffic": [
+    "drain-reverted",
   ],
   "a duplicate address works only until a neighbor learns the other port": ["duplicate-transit-address"],
 };

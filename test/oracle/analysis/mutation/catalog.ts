@@ -576,6 +576,7 @@ export const UNMUTATED_SETTINGS: Readonly<Record<string, readonly string[]>> = {
     "nb.Logical_Switch_Port.options:receive_multicast",
     "nb.Logical_Switch.other_config:broadcast-arps-to-all-routers",
   ],
+  "only a mark has an effect, which needs OVN 24.03 and always makes the verdict unknown": ["nb.QoS.*"],
   "deleting a member changes it": ["nb.Logical_Router.ports", "nb.HA_Chassis_Group.ha_chassis"],
   "a chassis setting changes it, and ovn-controller reverts a direct change": [
     "sb.Chassis.encaps",

@@ -257,6 +257,9 @@ class DeploymentExtender {
         `ic trp-add tr1 lr${n}-ls${n}-${k} ${host.gatewayMac} ${networks} chassis=${this.#pickGeneveChassis(n)}`,
       );
       this.#nb.push(...networkCommands(n, k).filter((command) => !command.includes("lrp-add")));
+      // The sending zone resolves the destination's MAC, and the oracle's hosts do not answer ARP requests.
+      for (const address of host.addresses)
+        this.#run(3 - n, `static-mac-binding-add lr${n}-ls${n}-${k} ${address} ${host.mac}`);
     }
   }
 

@@ -5,8 +5,9 @@ import { createNetworkEndpoint } from "#analysis/trace/network-endpoints";
 import { traceTraffic } from "#analysis/trace/trace-traffic";
 import type { Assertion } from "#core/model/assertions";
 import { ASSERTIONS_KEY_PREFIX, describeAssertion } from "#core/model/assertions";
-import { listRouterPorts, SCHEMAS } from "#core/model/index";
-import { parseAddress } from "#core/net/prefix";
+import { listRouterPorts, SCHEMAS, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import { formatPrefix, parseAddress } from "#core/net/prefix";
+import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
@@ -99,14 +100,21 @@ function generateCases(observation: Observation, one: WorkingFlow): AssertionCas
   ];
 }
 
-/** Checks whether a router has a connected or routed network with an address, other than a default route. */
+/**
+ * Checks whether a router has a connected or routed network with an address, other than a default route. A route in a
+ * table that no port uses is neither advertised nor applied to any packet, like a deleted one.
+ */
 function hasNetwork({ loadedZones }: DeploymentState, end: string, text: string): boolean {
   const [zone = "", name] = end.split("/");
   const [view, address] = [loadedZones.get(zone)?.view, parseAddress(text)];
   const router = view && [...view.nb.Logical_Router].find((one) => one.name === name);
   if (!view || !router || address === null) return false;
   const { network } = createNetworkEndpoint(zone, view, router, address).target;
-  return network !== null && network.prefix.length > 0;
+  if (network === null || network.prefix.length === 0) return false;
+  const tables = ["", ...listRouterPorts(view, router).flatMap((port) => ROUTE_TABLE_OPTION.get(port) ?? [])];
+  const routes = STATIC_ROUTES_BY_NETWORK.find(view, router, formatPrefix(network.prefix));
+  const isUnused = routes.length > 0 && routes.every(({ route_table }) => !tables.includes(route_table));
+  return network.kind === "connected" || !isUnused;
 }
 
 /** Finds the default gateway of a VM, and a transit switch of its domain. */

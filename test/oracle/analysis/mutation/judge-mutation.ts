@@ -1,9 +1,14 @@
 /** Applies all judges to the recording of a mutation. */
+import { UNKNOWABLE_SETTINGS } from "./accepted-states.ts";
 import {
+  containsEnd,
   describeVerdicts,
   findUnnamedFlows,
+  formatPath,
   isRefutedByFlow,
   isReportedByStatus,
+  listBrokenPaths,
+  listLostPaths,
   listNewlyBrokenPaths,
 } from "./judge.ts";
 import { judgeAssertions } from "./judge-assertions.ts";
@@ -13,6 +18,7 @@ import { judgeZoneViews } from "./judge-zone-views.ts";
 import type { LimitName } from "./limits.ts";
 import type { WorkingFlow } from "./mutation-testbed.ts";
 import type { MutationRecording } from "./record-mutation.ts";
+import { hasRedirectedEnd, hasUnlistedNexthop } from "./removed-networks.ts";
 
 /** The violations of a requirement, with their descriptions. */
 export const MISSES = {
@@ -54,14 +60,14 @@ export function judgeMutation(recording: MutationRecording): Judgement {
   const paths = judgePaths(recording);
   // An excused loss confirms no claim of a view.
   const lost = isVmPort || paths.outcome === "rehashed" ? [] : recording.lost;
-  const views = judgeZoneViews(recording.before, recording.after, mutation, lost);
+  const views = judgeZoneViews(recording.before, recording.after, mutation, lost, recording.stopped);
   const assertions = judgeAssertions({ ...recording, lost: isVmPort ? [] : restored });
   const excuses = [...(paths.excuses ?? []), ...views.excuses, ...assertions.excuses];
   if (restored.length > 0 && restored.length < failed.length) excuses.push("moved-by-undo");
   return {
     detail: "",
     ...paths,
-    lostFlows: lost.length,
+    lostFlows: paths.outcome === "unknowable" || paths.outcome === "unlisted-nexthop" ? 0 : lost.length,
     viewPaths: views.count,
     assertions: assertions.count,
     falseClaims: views.falseClaims,
@@ -96,7 +102,7 @@ function judgePaths(recording: MutationRecording): PathJudgement {
   const refuted = broken.find((path) => working.some((flow) => isRefutedByFlow(after, path, flow)));
   if (refuted !== undefined) return { outcome: "false-alarm", detail: refuted.description };
   if (lost.length > 0) return mutation.kind === "vm-port" ? { outcome: "vm-port" } : judgeLosses(recording);
-  if (broken.length === 0) return { outcome: "harmless" };
+  if (broken.length === 0) return judgeStoppedPaths(recording);
   // A partly broken path still carries some of its flows.
   const intact = tested.find(({ path, works }) =>
     path.isPartial ? !works.includes(false) : works.includes(true),
@@ -104,6 +110,23 @@ function judgePaths(recording: MutationRecording): PathJudgement {
   if (intact !== undefined) return { outcome: "false-alarm", detail: intact.path.description };
   const detail = (tested[0]?.path ?? broken[0])?.description ?? "";
   return { outcome: tested.length > 0 ? "never-worked" : "no-host", detail };
+}
+
+/** Excuses the paths that the comparison reports as lost without a lost flow, if no flow could have confirmed any. */
+function judgeStoppedPaths({ before, after, hosts, working, failed }: MutationRecording): PathJudgement {
+  const stopped = listLostPaths(before, after);
+  if (stopped[0] === undefined) return { outcome: "harmless" };
+  const servers = [...hosts, ...[...working, ...failed].map(({ server }) => server)];
+  const testable = stopped.filter(
+    ({ source, destination }) =>
+      hosts.some((host) => containsEnd(source, host)) && servers.some((one) => containsEnd(destination, one)),
+  );
+  if (testable[0] === undefined) return { outcome: "no-host", detail: formatPath(stopped[0]) };
+  // The fault of a partly broken path can affect all of its hosts, so that only unused addresses are lost.
+  const damaged = new Set(listBrokenPaths(before).map(formatPath));
+  return testable.every((path) => damaged.has(formatPath(path)))
+    ? { outcome: "never-worked", detail: formatPath(testable[0]) }
+    : { outcome: "harmless" };
 }
 
 function judgeLosses(recording: MutationRecording): PathJudgement {
@@ -123,9 +146,15 @@ function judgeLosses(recording: MutationRecording): PathJudgement {
   });
   const missed = omitted.filter((flow) => !rehashed.includes(flow));
   if (missed.length > 0) return report("not-named", missed);
-  // The status cannot report a path whose verdict is unknown.
-  const certain = lost.filter((flow) => !unknown.includes(flow) && !rehashed.includes(flow));
+  // The status cannot report a path whose verdict is unknown, or whose network no row declares.
+  const certain = lost.filter(
+    (flow) => !unknown.includes(flow) && !rehashed.includes(flow) && !hasRedirectedEnd(before, after, flow),
+  );
   if (mutation.kind === "fault" && certain.length > 0 && !isReportedByStatus(before, after, certain))
     return report("not-reported", certain);
+  const isUnknowable = Object.values(UNKNOWABLE_SETTINGS).flat().includes(recording.setting);
+  if (isUnknowable && unknown.length === lost.length) return { outcome: "unknowable" };
+  if (lost.every((flow) => unknown.includes(flow) && hasUnlistedNexthop(before, after, flow)))
+    return { outcome: "unlisted-nexthop", excuses: ["unknown"] };
   return report(unknown.length > 0 ? "unknown" : "reported", unknown);
 }

@@ -83,7 +83,7 @@ function listCauses(deployment: DeploymentState, paths: readonly string[]): Doct
   );
 }
 
-/** Identifies a problem across states. Its ID cannot, because an inserted row gets a new UUID each time. */
-function formatSubject({ code, zone, rows: [row] }: DoctorProblem): string {
-  return [code, zone, row?.table, row?.name.replace(UUID_PATTERN, "")].join(" ");
+/** Identifies a problem across states, in which an inserted row has different UUIDs. Its rows can be mere examples. */
+function formatSubject({ id, zone }: DoctorProblem): string {
+  return `${zone} ${id.replace(UUID_PATTERN, "")}`;
 }

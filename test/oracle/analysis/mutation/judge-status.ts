@@ -1,8 +1,9 @@
 /** Compares the state and the exit status of `status` with the packets, with and without a baseline. */
 import type { DoctorProblem } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, getProblemState, groupByCause, runChecks } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, getProblemState, groupByCause } from "#analysis/doctor/index";
 import type { BaselineOptions } from "#analysis/doctor/run-checks";
 import { inspectDeployment } from "#analysis/doctor/run-checks";
+import type { PathSet } from "#analysis/reachability/paths";
 import type { HealthState } from "#analysis/status/status";
 import { deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
@@ -10,11 +11,18 @@ import { decideExitStatus, EXIT_STATUS } from "#commands/shared/output";
 import { memoizeByIdentity } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { DEFECTS_WITHOUT_LOSS, ROUTE_EXCHANGE_SETTINGS, VALID_CONFIGURATIONS } from "./accepted-states.ts";
-import { describeVerdicts, findUnnamedFlows, hasAffectedPath, isBlocked } from "./judge.ts";
+import {
+  describeVerdicts,
+  findUnnamedFlows,
+  formatPath,
+  hasAffectedPath,
+  isBlocked,
+  listPathEnds,
+} from "./judge.ts";
 import type { LimitName } from "./limits.ts";
 import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 import type { MutationRecording } from "./record-mutation.ts";
-import { hasRemovedEnd, hasUndeclaredEnd } from "./removed-networks.ts";
+import { hasIdleVip, hasRedirectedEnd, hasRemovedEnd, hasUndeclaredEnd } from "./removed-networks.ts";
 
 export const STATUS_MISSES = {
   "loss-accepted": "a path is lost, but the status with a baseline is healthy or has no error",
@@ -108,6 +116,7 @@ function judgeOutage(
 function isValidWithout({ setting, before, after, working }: MutationRecording, flow: WorkingFlow): boolean {
   // A router does not have to serve each address of a VM.
   if (VALID_SETTINGS.has(setting) || hasUndeclaredEnd(before, after, flow)) return true;
+  if (hasRedirectedEnd(before, after, flow) || hasIdleVip(after, flow)) return true;
   const isConnected = ({ zone }: FlowEnd) =>
     working.some(({ client, server }) => client.zone === zone || server.zone === zone);
   return ROUTE_EXCHANGE_SETTINGS.includes(setting) && isConnected(flow.client) && isConnected(flow.server);
@@ -134,9 +143,20 @@ function reportFalseFaults(faults: readonly DoctorProblem[]): RuleResult {
   return { misses, accepted: [] };
 }
 
-const listOldProblems = memoizeByIdentity(
-  (before: DeploymentState) => new Map(runChecks(before, DOCTOR_CHECKS).problems.map((one) => [one.id, one])),
-);
+const inspectBaseline = memoizeByIdentity((before: DeploymentState) => {
+  const { report, pathsByProblem } = inspectDeployment(before, DOCTOR_CHECKS, {});
+  const errors = report.problems.filter(({ severity }) => severity === "error");
+  const failed = errors.flatMap(({ id }) => pathsByProblem.get(id) ?? []).flatMap(listPathEnds);
+  return {
+    problems: new Map(report.problems.map((one) => [one.id, one])),
+    failedPaths: new Set(failed.map(formatPath)),
+  };
+});
+
+/** Checks whether each of some paths belonged to an error before a mutation. */
+function hadError(before: DeploymentState, paths: PathSet): boolean {
+  return listPathEnds(paths).every((path) => inspectBaseline(before).failedPaths.has(formatPath(path)));
+}
 
 /**
  * Summarizes a report as `status` does. The random rules of a deployment have faults of their own, which would make
@@ -153,7 +173,9 @@ function runStatus(
     if (broken !== undefined && hasAffectedPath(before, broken, lost)) return true;
     // A warning counts only with its paths. A renamed row changes its ID, and a path can change its cause.
     if (broken !== undefined && one.severity !== "error") return false;
-    return isWorse(one, listOldProblems(before).get(one.id));
+    // Only the first fault of each path is reported, so a new error can replace another without lowering the state.
+    if (broken?.length && broken.every((paths) => hadError(before, paths))) return false;
+    return isWorse(one, findEarlierProblem(before, one));
   });
   const { state } = summarizeStatus(deriveStatus(after, { ...report, problems }));
   const isIncomplete = report.skipped.some(({ failed }) => failed);
@@ -163,6 +185,17 @@ function runStatus(
     problems.filter((one) => getProblemState(one) !== "healthy"),
   );
   return { state, exitStatus: decideExitStatus(severities, isIncomplete, "error"), faults };
+}
+
+/** Finds the same finding before a mutation. Its ID changes if one of its rows is renamed. */
+function findEarlierProblem(before: DeploymentState, { id, code, rows }: DoctorProblem) {
+  const { problems } = inspectBaseline(before);
+  const isRenamed = (old: DoctorProblem) =>
+    old.code === code &&
+    old.rows.length === rows.length &&
+    old.rows.every(({ uuid }, i) => uuid === rows[i]?.uuid) &&
+    old.rows.some(({ name }, i) => name !== rows[i]?.name);
+  return problems.get(id) ?? [...problems.values()].find(isRenamed);
 }
 
 function isWorse(problem: DoctorProblem, old: DoctorProblem | undefined): boolean {

@@ -8,10 +8,11 @@ import { memoizeByIdentity } from "#core/model/index";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
-import { hasFlow, isReportedByStatus } from "./judge.ts";
+import type { PacketHost } from "#test/harness/packets/packet-oracle";
+import { containsEnd, findUnnamedFlows, hasFlow, isReportedByStatus } from "./judge.ts";
 import type { LimitName } from "./limits.ts";
 import type { MutationInstance } from "./mutation.ts";
-import type { WorkingFlow } from "./mutation-testbed.ts";
+import type { HostlessPacket, WorkingFlow } from "./mutation-testbed.ts";
 
 export interface ZoneViewResult {
   /** The claims of a view that neither the lost flows nor the view of all zones support. */
@@ -34,13 +35,14 @@ export function judgeZoneViews(
   after: DeploymentState,
   { kind, commands, chassisSettings = {} }: MutationInstance,
   lost: readonly WorkingFlow[],
+  stopped: readonly HostlessPacket[],
 ): ZoneViewResult {
   const [mutated] = (commands[0] ?? Object.keys(chassisSettings).join()).split(/[.-]/);
   const blamed = new Set(listErrors(after).map(({ zone }) => zone));
   if (lost.length > 0) blamed.add(mutated ?? null);
   const claims = getViews(after).flatMap((view) =>
     [
-      ...listUnconfirmedPaths(view, after, before, lost),
+      ...listUnconfirmedPaths(view, after, before, lost, stopped),
       ...listErrors(view)
         .filter(({ zone }) => !blamed.has(zone))
         .map(({ zone, code, text }) => ({ text: `error ${code} in ${zone}: ${text}`, excuse: null })),
@@ -48,7 +50,9 @@ export function judgeZoneViews(
   );
   const excuses = claims.flatMap(({ excuse }) => excuse ?? []);
   const [old, own] = [before, after].map((one) => getViews(one).find((view) => getZone(view) === mutated));
-  if (old && own && kind === "fault" && lost.length > 0 && !isReportedByStatus(old, own, lost))
+  // One zone cannot find a fault that is unknown to all zones together. Other limits count those mutations.
+  const isCertain = findUnnamedFlows(before, after, lost).unknown.length < lost.length;
+  if (old && own && kind === "fault" && isCertain && !isReportedByStatus(old, own, lost))
     excuses.push("view-misses");
   const count = getViews(after).flatMap((view) => analyzeReachability(view).groups).length;
   return {
@@ -58,18 +62,42 @@ export function judgeZoneViews(
   };
 }
 
+/**
+ * Returns a packet for each cause of the broken paths that only one zone's view has. That view takes every network of a
+ * peer as a destination, including the addresses of its SNAT rules.
+ */
+export function listHostlessPackets(whole: DeploymentState, hosts: readonly PacketHost[]): HostlessPacket[] {
+  const packets = new Map<string, HostlessPacket>();
+  for (const group of getViews(whole).flatMap((view) => analyzeReachability(view).groups)) {
+    const [cause] = group.causes;
+    if (!isBroken(group.verdict) || !cause?.trace || listOverlappingGroups(whole, group).length > 0) continue;
+    const sender = hosts.find(
+      (host) => host.chassis !== null && group.sources.some((one) => containsEnd(one, host)),
+    );
+    const [zone = "", address = ""] = cause.trace[1]?.split(/[/%]/) ?? [];
+    if (sender === undefined || parseAddress(address) === null) continue;
+    packets.set(getCauseKey(cause), { sender, target: { zone, addresses: [address] } });
+  }
+  return [...packets.values()];
+}
+
+function listOverlappingGroups(whole: DeploymentState, { sources, destinations }: PathGroup): PathGroup[] {
+  return analyzeReachability(whole).groups.filter(
+    (one) => overlaps(one.sources, sources) && overlaps(one.destinations, destinations),
+  );
+}
+
 function listUnconfirmedPaths(
   view: DeploymentState,
   whole: DeploymentState,
   wholeBefore: DeploymentState,
   lost: readonly WorkingFlow[],
+  stopped: readonly HostlessPacket[],
 ): UnconfirmedClaim[] {
   const claims = analyzeReachability(view)
     .groups.filter(({ verdict }) => isBroken(verdict) || verdict === "reachable")
     .map((group) => {
-      const same = analyzeReachability(whole).groups.filter(
-        (one) => overlaps(one.sources, group.sources) && overlaps(one.destinations, group.destinations),
-      );
+      const same = listOverlappingGroups(whole, group);
       const verdicts = same.map(({ verdict }) => verdict);
       // The view of all zones does not reach a local fault if a peer stops the traffic first.
       const isMasked =
@@ -77,7 +105,10 @@ function listUnconfirmedPaths(
         same.every(({ causes }) =>
           causes.some(({ zone, verdict }) => verdict !== "unknown" && zone !== getZone(view)),
         );
-      const isLost = verdicts.some(isBroken) || lost.some((flow) => hasFlowOfPeer(group, flow));
+      const isLost =
+        verdicts.some(isBroken) ||
+        lost.some((flow) => hasFlowOfPeer(group, flow)) ||
+        stopped.some(({ sender, target }) => hasFlow(group, { client: sender, server: target }));
       return {
         ...group,
         verdicts: new Set(verdicts),
@@ -101,8 +132,9 @@ function listUnconfirmedPaths(
     if (cause === undefined) return null;
     // A real fault also breaks the paths that the peer blocks, and those of its networks without VMs.
     if (confirmed.has(getCauseKey(cause)) && !isRefuted) return "view-same-cause";
-    // A mutation can hide an earlier fault on every path except those from a peer's networks without VMs.
-    return verdicts.size === 0 && hasFault(wholeBefore, cause) ? "view-earlier-fault" : null;
+    // A mutation can hide an earlier fault from the view of all zones: the path disappears, or becomes unknown earlier.
+    const isHidden = [...verdicts].every((verdict) => verdict === "unknown");
+    return isHidden && hasFault(wholeBefore, cause) ? "view-earlier-fault" : null;
   };
   return claims
     .filter(({ isConfirmed }) => !isConfirmed)

@@ -91,9 +91,18 @@ export function listNewlyBrokenPaths(before: DeploymentState, after: DeploymentS
 export function listStoppedPaths(before: DeploymentState, after: DeploymentState): PathEnds[] {
   return compare(before)(after)
     .filter((change) => change.effect === "lost" && !isBroken(change.after))
-    .flatMap(({ sources, destinations }) =>
-      sources.flatMap((source) => destinations.map((destination) => ({ source, destination }))),
-    );
+    .flatMap(listPathEnds);
+}
+
+/** Lists all paths that the comparison reports as lost. */
+export function listLostPaths(before: DeploymentState, after: DeploymentState): PathEnds[] {
+  return compare(before)(after)
+    .filter(({ effect }) => effect === "lost")
+    .flatMap(listPathEnds);
+}
+
+export function listPathEnds({ sources, destinations }: PathSet): PathEnds[] {
+  return sources.flatMap((source) => destinations.map((destination) => ({ source, destination })));
 }
 
 /**
@@ -136,7 +145,7 @@ export function describeVerdicts(deployment: DeploymentState, flow: WorkingFlow)
 }
 
 /** Lists the paths that are broken or partly broken. */
-function listBrokenPaths(deployment: DeploymentState): BrokenPath[] {
+export function listBrokenPaths(deployment: DeploymentState): BrokenPath[] {
   return analyze(deployment)
     .groups.filter(({ verdict }) => isBroken(verdict))
     .flatMap(({ sources, destinations, verdict, causes }) =>
@@ -160,7 +169,10 @@ function listErrors(deployment: DeploymentState): string[] {
   ];
 }
 
-export function hasFlow({ sources, destinations }: PathSet, { client, server }: WorkingFlow): boolean {
+export function hasFlow(
+  { sources, destinations }: PathSet,
+  { client, server }: Pick<WorkingFlow, "client" | "server">,
+): boolean {
   return (
     sources.some((one) => containsEnd(one, client)) && destinations.some((one) => containsEnd(one, server))
   );

@@ -25,14 +25,28 @@ export const LIMITS = {
   dropped: { of: "seeds", maxPercent: 5, reason: "northd or a server restarted, which can also lose flows" },
   discarded: { of: "seeds", maxPercent: 5, reason: "the lost flows do not work without the mutation either" },
   unknown: { of: "seeds", maxPercent: 5, reason: "a lost flow depends on a setting that is not simulated" },
+  unknowable: {
+    of: "seeds",
+    maxPercent: 1,
+    reason: "no database shows the effect of a listed setting, so its unknown flows are not counted",
+  },
+  "unlisted-nexthop": {
+    of: "seeds",
+    maxPercent: 4,
+    reason: "a VM may answer for a next hop that no port lists, so only the seed is counted as unknown",
+  },
   "unknown-flows": { of: "lost flows", maxPercent: 3, reason: "the flow is reported as unknown" },
   "vm-port": { of: "seeds", maxPercent: 8, reason: "a VM's own port loses flows, which is outside a path" },
   "never-worked": {
     of: "seeds",
     maxPercent: 6,
-    reason: "a path becomes broken, and its failing flows did not work before either",
+    reason: "a path becomes broken or blocked, and its failing flows did not work before either",
   },
-  "no-host": { of: "seeds", maxPercent: 3, reason: "a path becomes broken that has no host to test it with" },
+  "no-host": {
+    of: "seeds",
+    maxPercent: 3,
+    reason: "a path becomes broken or blocked, and has no host to test it with",
+  },
   rehashed: {
     of: "seeds",
     maxPercent: 3,
@@ -97,7 +111,8 @@ export const LIMITS = {
   "pair-abandoned": {
     of: "pairs",
     maxPercent: 6,
-    reason: "a deployment is abandoned, because an undo does not restore the lost flows",
+    reason:
+      "a deployment is abandoned, because an undo does not restore the lost flows or ovn-controller has exited",
   },
   "pair-none": {
     of: "pairs",

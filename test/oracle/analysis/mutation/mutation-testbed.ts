@@ -1,4 +1,5 @@
 /** Applies mutations to a running deployment, and finds out with real packets which flows they lose. */
+import { isIPv4 } from "node:net";
 import { dumpDeployment } from "#deployment/databases/dump-deployment";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
@@ -30,6 +31,12 @@ export interface WorkingFlow {
   readonly arrivedFrom: string;
 }
 
+/** A packet from a VM to an address that no host has. It cannot arrive, so only ovn-trace shows whether it is sent. */
+export interface HostlessPacket {
+  readonly sender: PacketHost;
+  readonly target: FlowEnd;
+}
+
 /** The services that the generated ACLs, policies and load balancers distinguish. */
 export const SERVICES = [
   { protocol: "tcp", port: 80 },
@@ -45,6 +52,8 @@ const REPLACEMENT_SEED_STEP = 1_000_003;
 const FIRST_SOURCE_PORT = 10_000;
 /** The number of source ports with which a flow is tested on all of its ECMP routes. */
 const ECMP_TEST_COUNT = 10;
+/** The number of further instances of a deployment in which such a flow is tested. */
+const ECMP_ORDER_COUNT = 12;
 const FIRST_ECMP_TEST_PORT = 30_000;
 /** The default of `status`. */
 const READ_TIMEOUT_MS = 30_000;
@@ -96,6 +105,10 @@ export class MutationTestbed {
     return [...this.#oracle.lab.sandbox.processes.values()].map(({ pid }) => pid).join();
   }
 
+  get hasStoppedController(): boolean {
+    return this.#oracle.hasStoppedController;
+  }
+
   /** Deploys the seed's deployment, or a replacement if too few of its flows work. */
   async deploy(seed: number): Promise<void> {
     this.#seed = seed;
@@ -135,6 +148,20 @@ export class MutationTestbed {
     const lost: WorkingFlow[] = [];
     for (const one of flows) if ((await this.#sendFlow(one.flow)) === null) lost.push(one);
     return lost;
+  }
+
+  /** Returns the packets that the sender's zone outputs to any port, according to ovn-trace. */
+  async findForwarded(packets: readonly HostlessPacket[]): Promise<HostlessPacket[]> {
+    const forwarded: HostlessPacket[] = [];
+    for (const packet of packets) {
+      const { name, zone, mac, gatewayMac, addresses } = packet.sender;
+      const [to = ""] = packet.target.addresses;
+      const [ip, from] = isIPv4(to) ? ["ip4", addresses[0]] : ["ip6", addresses[1]];
+      const ethernet = `inport == "${name}" && eth.src == ${mac} && eth.dst == ${gatewayMac}`;
+      const microflow = `${ethernet} && ${ip}.src == ${from} && ${ip}.dst == ${to} && ip.ttl == 64 && udp`;
+      if ((await this.#oracle.lab.trace(zone, microflow)).includes("output(")) forwarded.push(packet);
+    }
+    return forwarded;
   }
 
   /** Reads all databases in full and checks the liveness of the components, as `status` does. */
@@ -226,6 +253,19 @@ export class MutationTestbed {
       for (let i = 0; i < ECMP_TEST_COUNT && outcomes.size < 2; i++)
         outcomes.add((await this.#sendFlow({ ...one.flow, sourcePort: this.#nextTestPort++ })) !== null);
       if (outcomes.size === 2) unreliable.push(one);
+    }
+    return unreliable;
+  }
+
+  /**
+   * Like `findUnreliable`, but also tries new instances of the deployment. Whether any flow takes a failing ECMP
+   * route can depend on the UUIDs of the rows, which an undo changes.
+   */
+  async findUnreliableInAnyOrder(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
+    const unreliable = await this.findUnreliable(flows);
+    for (let i = 0; i < ECMP_ORDER_COUNT && unreliable.length < flows.length; i++) {
+      await this.redeploy();
+      unreliable.push(...(await this.findUnreliable(flows.filter((flow) => !unreliable.includes(flow)))));
     }
     return unreliable;
   }

@@ -4,8 +4,9 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 import type { BrokenPath, PathEnds } from "./judge.ts";
 import { containsEnd, findUnnamedFlows, listNewlyBrokenPaths, listStoppedPaths } from "./judge.ts";
+import { listHostlessPackets } from "./judge-zone-views.ts";
 import type { MutationInstance } from "./mutation.ts";
-import type { MutationTestbed, WorkingFlow } from "./mutation-testbed.ts";
+import type { HostlessPacket, MutationTestbed, WorkingFlow } from "./mutation-testbed.ts";
 import { SERVICES } from "./mutation-testbed.ts";
 
 /** All inputs of the judges. */
@@ -26,6 +27,8 @@ export interface MutationRecording {
   readonly lost: readonly WorkingFlow[];
   /** The lost flows that were found to have a failing ECMP route without the mutation. */
   readonly unreliable: readonly WorkingFlow[];
+  /** The packets to a peer's networks without hosts that their zone forwards only without the mutation. */
+  readonly stopped: readonly HostlessPacket[];
   /** The newly broken paths that got additional flows, with the result of each flow under the mutation. */
   readonly tested: readonly { readonly path: BrokenPath; readonly works: readonly boolean[] }[];
 }
@@ -59,15 +62,31 @@ export async function recordMutation(
   const extra = addFlows(listNewlyBrokenPaths);
   const extraFlows = [...extra, ...addFlows(listStoppedPaths)].flatMap(({ flows }) => flows);
   const unaffected = new Set((await testbed.send(extraFlows)).map(({ flow }) => flow));
+  const { hosts } = testbed.deployment;
+  const hostless = listHostlessPackets(after, hosts);
+  const forwarded = await testbed.findForwarded(hostless);
   await testbed.undo(mutation);
+  const stopped = await testbed.findForwarded(hostless.filter((packet) => !forwarded.includes(packet)));
   const restored = (await testbed.restoreFlows(failed)) ?? [];
   const lost = [...restored, ...(await testbed.send(extraFlows.filter((flow) => !unaffected.has(flow))))];
   // Any change can reorder the routes of an ECMP group, and so move a flow to a route that already lost packets.
   const omitted = mutation.kind === "vm-port" ? [] : findUnnamedFlows(before, after, lost).omitted;
-  const unreliable = await testbed.findUnreliable(omitted);
+  const unreliable = await testbed.findUnreliableInAnyOrder(omitted);
   const tested = extra.map(({ path, flows }) => ({ path, works: flows.map((flow) => unaffected.has(flow)) }));
-  const { hosts } = testbed.deployment;
-  return { setting, mutation, hosts, before, after, working, failed, restored, lost, unreliable, tested };
+  return {
+    setting,
+    mutation,
+    hosts,
+    before,
+    after,
+    working,
+    failed,
+    restored,
+    lost,
+    unreliable,
+    stopped,
+    tested,
+  };
 }
 
 /** Creates flows for each service between a host at each end of a path. Returns none if an end has no host. */

@@ -26,6 +26,58 @@ export function hasUndeclaredEnd(
   );
 }
 
+/**
+ * Checks whether only a static route declared the network at either end of a flow, and that route now discards its
+ * traffic or leads to a transit switch. No row then shows that the zone has the network.
+ */
+export function hasRedirectedEnd(
+  before: DeploymentState,
+  after: DeploymentState,
+  flow: WorkingFlow,
+): boolean {
+  return [flow.client, flow.server].some((end) => {
+    const [old, current] = [findView(before, end), findView(after, end)];
+    return end.addresses.some((address) => {
+      const [services = [], networks = []] = listDeclarations(current, address);
+      const isRouted = services.length === 0 && networks.length === 0;
+      return isRouted && isRedirected(old, current, address);
+    });
+  });
+}
+
+/** Checks whether a flow goes to a VIP without backends, which ovn-kubernetes writes for a service without endpoints. */
+export function hasIdleVip(after: DeploymentState, { flow, server }: WorkingFlow): boolean {
+  const backends = [...findView(after, server).nb.Load_Balancer]
+    .flatMap(({ vips }) => [...vips])
+    .filter(([vip]) => omitPort(vip) === flow.to);
+  return backends.length > 0 && backends.every(([, list]) => list === "");
+}
+
+/**
+ * Checks whether a route to either end of a flow had a VM as its next hop, and now has an address in the same network
+ * that no VM port lists. A VM can still answer for that address, as with VRRP, so no row shows the loss.
+ */
+export function hasUnlistedNexthop(
+  before: DeploymentState,
+  after: DeploymentState,
+  flow: WorkingFlow,
+): boolean {
+  return [flow.client, flow.server].some((end) => {
+    const [old, current] = [findView(before, end), findView(after, end)];
+    const listNexthops = ({ nb, sb }: ZoneView) =>
+      [...nb.Logical_Router_Static_Route, ...sb.Learned_Route]
+        .filter(({ ip_prefix }) => end.addresses.some((address) => hasAddress(ip_prefix, address)))
+        .map(({ nexthop }) => nexthop);
+    const vms = listNexthops(old).filter((nexthop) => hasVm(old, nexthop));
+    const networks = [...current.nb.Logical_Router_Port]
+      .flatMap((port) => port.networks)
+      .filter((network) => vms.some((vm) => hasAddress(network, vm)));
+    return listNexthops(current).some(
+      (nexthop) => !hasVm(current, nexthop) && networks.some((network) => hasAddress(network, nexthop)),
+    );
+  });
+}
+
 function findView({ loadedZones }: DeploymentState, { zone }: FlowEnd): ZoneView {
   const found = [...loadedZones.values()].find(({ name }) => getOriginalName(name) === zone);
   if (found === undefined) throw new Error(`cannot judge a flow: zone ${zone} was not read`);
@@ -39,6 +91,24 @@ function hasVm({ nb }: ZoneView, address: string): boolean {
     .filter((ports) => ports.some(({ type }) => type === "router"))
     .flat()
     .some(({ type, addresses }) => type === "" && addresses.some((one) => one.split(" ").includes(address)));
+}
+
+function isRedirected(before: ZoneView, after: ZoneView, address: string): boolean {
+  const isLocal = ({ nb }: ZoneView, nexthop: string) =>
+    nexthop !== "discard" &&
+    ![...nb.Logical_Router_Port].some(
+      ({ name, networks }) => /-ts\d$/.test(name) && networks.some((one) => hasAddress(one, nexthop)),
+    );
+  return [...after.nb.Logical_Router_Static_Route].some(({ _uuid, ip_prefix, nexthop }) => {
+    const old = before.nb.Logical_Router_Static_Route.get(_uuid);
+    return old && hasAddress(ip_prefix, address) && isLocal(before, old.nexthop) && !isLocal(after, nexthop);
+  });
+}
+
+/** A default route is too vague to count. */
+function hasAddress(network: string, text: string): boolean {
+  const [prefix, address] = [parsePrefix(network), parseAddress(text)];
+  return prefix !== null && address !== null && prefix.length > 0 && prefixContains(prefix, address);
 }
 
 function isUndeclared(before: ZoneView, after: ZoneView, address: string): boolean {

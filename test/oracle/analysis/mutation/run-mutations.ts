@@ -1,6 +1,7 @@
 /** Draws the mutation of each seed, and runs it. */
 
 import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
+import { expectSameInterconnection } from "#test/harness/analysis/interconnection";
 import { createRandom, pickRandom } from "#test/harness/random";
 import { MUTATIONS } from "./catalog.ts";
 import type { Judgement } from "./judge-mutation.ts";
@@ -52,7 +53,10 @@ export async function* runMutations(
   cases: readonly MutationCase[],
 ): AsyncGenerator<MutationResult> {
   for await (const { recording, ...drawn } of recordCases(testbed, cases)) {
-    if (recording !== null) expectPathsOfEveryPair(recording.after);
+    if (recording !== null) {
+      expectPathsOfEveryPair(recording.after);
+      expectSameInterconnection(recording.after, drawn.description);
+    }
     yield { ...drawn, ...(recording === null ? DROPPED : judgeMutation(recording)) };
   }
 }

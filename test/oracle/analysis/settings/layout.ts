@@ -64,6 +64,7 @@ function ruleCommands(n: number): string[] {
     `pg-add vms vm${n}-1`,
     `acl-add ls${n}-1 from-lport 100 ip allow-related`,
     `acl-add ls${n}-1 to-lport 100 ip allow-related`,
+    `qos-add ls${n}-1 from-lport 1 ip dscp=10`,
     `acl-add vms to-lport 200 'outport == @vms && udp.dst == 23' drop`,
     `lr-policy-add lr${n} 10 'ip4.src == $zones' allow`,
     `--bfd lr-route-add lr${n} 192.0.2.0/24 10.${n}.9.10 lr${n}-ls${n}-9`,

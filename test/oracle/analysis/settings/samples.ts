@@ -115,10 +115,6 @@ const GLOBAL_SAMPLES: Samples = {
 const SNOOPING = { needs: ["nb.Logical_Switch.other_config:mcast_snoop"], ...PACKETS };
 
 const SWITCH_SAMPLES: Samples = {
-  qos_rules: {
-    ...PACKETS,
-    ...referTo("QoS", { priority: 1, direction: "from-lport", match: "ip", action: ["map", [["dscp", 10]]] }),
-  },
   dns_records: { ...PACKETS, ...referTo("DNS", { records: ovsdbMap({ "vm.example": "192.0.2.1" }) }) },
   copp: createCopp("switch"),
   ...withPrefix("other_config:", {
@@ -243,7 +239,6 @@ const ROUTER_SAMPLES: Samples = {
   ...withPrefix("options:", {
     ...ROUTE_FILTERS,
     ...setAll("ic-route-ipv4-next-hop-ipv6 disable_garp_rarp", "true"),
-    ...setAll("snat-ct-zone", "900", { where: { name: "edge" } }),
     ...setAll("mac_binding_age_threshold ct-zone-limit", "1000"),
     mcast_relay: { value: "true", ...PACKETS },
     always_learn_from_arp_request: { value: "false", ...PACKETS },
@@ -294,6 +289,9 @@ const OTHER_NB_SAMPLES: Samples = {
     NAT.options:dynamic-routing-advertise`,
     "false",
   ),
+  "QoS.bandwidth": { value: ["map", [["rate", 1_000_000]]], ...PACKETS },
+  "QoS.priority": { value: 2, ...PACKETS },
+  "QoS.external_ids": { value: PAIRS },
   "NAT.logical_port": { value: "vm1-2" },
   "NAT.options:stateless_icmp_helper": { value: "false", ...PACKETS },
 };

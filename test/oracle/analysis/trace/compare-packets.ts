@@ -1,5 +1,6 @@
 /** Compares `tracePacket` with the packet oracle. */
 import { expect } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import type { PacketPath, TraceResult } from "#analysis/trace/index";
 import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#analysis/trace/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -64,6 +65,15 @@ export async function expectAgreement(
       result: "agreement",
     });
   }
+}
+
+/** Lists the errors and warnings of `doctor` in the oracle's current deployment, or all problems with a code. */
+export async function listProblems(oracle: PacketOracle, selected?: string): Promise<string[]> {
+  return runChecks(await readLabState(oracle.lab, {}), DOCTOR_CHECKS)
+    .problems.filter(({ code, severity }) =>
+      selected === undefined ? severity !== "info" : code === selected,
+    )
+    .map(({ code, severity, zone }) => `${code} ${severity} in ${zone}`);
 }
 
 function traceFlow(state: DeploymentState, { from, to, protocol, port = 0 }: PacketFlow): TraceResult {

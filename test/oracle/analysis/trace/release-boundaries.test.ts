@@ -1,10 +1,11 @@
 /** Compares `trace` with real packets for behaviors of northd that OVN 25.03 has and 23.03 lacks. */
-import { beforeAll, describe, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
-import { twoZoneDeployment } from "#test/harness/packets/topology";
+import { createHost, twoZoneDeployment } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
-import { expectAgreement } from "./compare-packets.ts";
+import { testIf } from "#test/harness/test-if";
+import { compareFlows, expectAgreement, listProblems } from "./compare-packets.ts";
 
 describe.each(selectReleases("25.03.0"))("OVN %s", (release) => {
   let oracle: PacketOracle;
@@ -24,4 +25,39 @@ describe.each(selectReleases("25.03.0"))("OVN %s", (release) => {
     const verdict = isAtLeast(release, "25.03") ? "reachable" : "unreachable";
     await expectAgreement(oracle, twoZoneDeployment([command]), flow, verdict);
   });
+
+  testIf(isAtLeast(release, "25.03"))(
+    "stateful ACLs behind a spine switch drop replies only before 26.03",
+    async () => {
+      const hosts = [1, 2].map((n) => ({
+        ...createHost(n, 1, 1),
+        addresses: [`10.1.1.${n}0`],
+        gatewayMac: "02:00:00:01:01:01",
+      }));
+      const commands = hosts.flatMap(({ zone, name, mac, addresses }) =>
+        [
+          "ls-add leaf",
+          `lsp-add spine down-${zone}`,
+          "lsp-add leaf up",
+          `lsp-set-type down-${zone} switch peer=up`,
+          `lsp-set-type up switch peer=down-${zone}`,
+          `lsp-set-options down-${zone} requested-chassis=${zone}-gw1`,
+          `lsp-add leaf ${name}`,
+          `lsp-set-addresses ${name} '${mac} ${addresses[0]}'`,
+        ].map((command) => `${zone} ${command}`),
+      );
+      const steps = [["ic ts-add spine"], [...commands, "az1 acl-add leaf from-lport 1 ip4 allow-related"]];
+      const flows = (["icmp", "tcp"] as const).map((protocol) => ({
+        from: "vm1-1",
+        to: "10.1.1.20",
+        protocol,
+        port: 80,
+      }));
+      const comparisons = await compareFlows(oracle, { zones: ["az1", "az2"], steps, hosts }, flows);
+      const isFixed = isAtLeast(release, "26.03");
+      const expected = isFixed ? [true, "agreement"] : [false, "unknown"];
+      expect(comparisons.map(({ packets, result }) => [packets.works, result])).toEqual([expected, expected]);
+      expect(await listProblems(oracle, "IC0912")).toEqual(isFixed ? [] : ["IC0912 warning in az1"]);
+    },
+  );
 });

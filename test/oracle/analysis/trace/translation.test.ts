@@ -1,6 +1,11 @@
 /** Compares `trace` with real packets for NAT, load balancers, ACLs, routes and tunnel keys. */
 import { beforeAll, describe, expect, it } from "vitest";
+import { runChecks } from "#analysis/doctor/index";
+import { nexthopUnreachable } from "#analysis/doctor/registry";
+import { TRACE_TABLES, traceTraffic } from "#analysis/trace/index";
+import { listZoneViews } from "#test/harness/analysis/zone-view";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
+import { readLabState } from "#test/harness/deployment/lab-state";
 import type { PacketDeployment, PacketFlow } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import {
@@ -12,6 +17,7 @@ import {
 } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
+import { waitUntil } from "#test/harness/wait";
 import { compareDeployedFlows, compareFlows, formatComparison, listCauses } from "./compare-packets.ts";
 
 interface Case {
@@ -98,6 +104,24 @@ const CASES: readonly Case[] = [
     oldVerdicts: NONE,
   },
   {
+    title: "a VIP on the router's own transit address leads to its backend",
+    deployment: twoZoneDeployment([
+      "az1 lb-add web 169.254.1.1:80 10.1.1.10:80 tcp",
+      "az1 lr-lb-add lr1 web",
+    ]),
+    from: "vm2-1",
+    to: "169.254.1.1",
+    verdicts: ["reachable", "unreachable", "reachable"],
+    oldVerdicts: null,
+  },
+  {
+    title: "DNAT of the router's own transit address does not lead to its host",
+    deployment: twoZoneDeployment(["az1 lr-nat-add lr1 dnat_and_snat 169.254.1.1 10.1.1.10"]),
+    from: "vm2-1",
+    to: "169.254.1.1",
+    verdicts: ONLY_ICMP,
+  },
+  {
     title: "a router does not answer a request that DNAT sends to its own address",
     deployment: twoZoneDeployment(["az1 lr-nat-add lr1 dnat 169.254.1.50 10.1.1.1"]),
     from: "vm2-1",
@@ -174,6 +198,18 @@ const CASES: readonly Case[] = [
     verdicts: ALL,
   },
   {
+    title: "exempted_ext_ips of another VM's stateless NAT makes the verdict unknown before OVN 25.03",
+    deployment: twoZoneDeployment([
+      "az1 --id=@set create Address_Set name=external addresses=10.1.1.0/24",
+      "az1 --id=@nat create NAT type=dnat_and_snat external_ip=10.1.1.200 logical_ip=10.1.1.77 options:stateless=true exempted_ext_ips=@set",
+      "az1 add Logical_Router lr1 nat @nat",
+    ]),
+    ...OUTBOUND,
+    verdicts: ALL,
+    oldVerdicts: UNKNOWN,
+    interim: { until: "25.03.0", verdicts: UNKNOWN },
+  },
+  {
     title: "SNAT skips a destination outside allowed_ext_ips",
     deployment: twoZoneDeployment(addUnroutedSnat("allowed_ext_ips", "203.0.113.0/24")),
     ...OUTBOUND,
@@ -198,6 +234,14 @@ const CASES: readonly Case[] = [
     from: "vm2-1",
     ...flow,
   })),
+  {
+    title: "snat-ct-zone on a distributed router makes a VIP unknown only before OVN 23.06",
+    deployment: twoZoneDeployment([...LOCAL_BACKEND, "az1 set Logical_Router lr1 options:snat-ct-zone=900"]),
+    from: "vm2-1",
+    to: "10.1.8.1",
+    verdicts: ALL,
+    oldVerdicts: UNKNOWN,
+  },
   {
     title: "settings for other packets do not affect a floating IP",
     deployment: twoZoneDeployment([
@@ -399,12 +443,12 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
   });
 
   it.each([
-    "ip4.src == $missing || ip4",
-    "inport == @missing || ip4",
-    "inport == @empty || ip4",
-    "ip4 && udp || tcp",
-    "ip4.src == $mixed",
-  ])("a drop ACL with the match %s passes packets, and the verdict is unknown", async (match) => {
+    ["ip4.src == $missing || ip4", "reachable"],
+    ["inport == @missing || ip4", "reachable"],
+    ["inport == @empty || ip4", "reachable"],
+    ["ip4 && udp || tcp", "unknown"],
+    ["ip4.src == $mixed", "reachable"],
+  ])("a drop ACL with the match %s passes packets, and the verdict is %s", async (match, verdict) => {
     const deployment = twoZoneDeployment([
       "az2 pg-add empty",
       `az2 create Address_Set name=mixed 'addresses="10.1.1.10","fd00::1"'`,
@@ -412,8 +456,65 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     ]);
     const flow: PacketFlow = { ...OUTBOUND, protocol: "udp", port: 80 };
     for (const { packets, trace } of await compareFlows(oracle, deployment, [flow]))
-      expect([packets.works, trace.verdict]).toEqual([true, "unknown"]);
+      expect([packets.works, trace.verdict]).toEqual([true, verdict]);
   });
+
+  it("the verdict for a multicast group is unknown", async () => {
+    const relay = [1, 2].flatMap((n) => [
+      `az${n} set Logical_Router lr${n} options:mcast_relay=true`,
+      `az${n} set Logical_Router_Port lr${n}-ts1 options:mcast_flood=true`,
+    ]);
+    const flows = ["239.0.1.68", "ff0e::68"].map(
+      (to): PacketFlow => ({ from: "vm1-1", to, protocol: "udp", port: 80 }),
+    );
+    const comparisons = await compareFlows(oracle, twoZoneDeployment(relay), flows);
+    expect(comparisons.map(({ trace }) => trace.verdict)).toEqual(["unknown", "unknown"]);
+  });
+
+  it("a peer's NAT address works as a next hop, and gives a warning and an unknown verdict", async () => {
+    await oracle.deploy(
+      twoZoneDeployment([
+        "az2 lr-nat-add lr2 dnat_and_snat 169.254.1.52 10.2.1.99",
+        "az1 set NB_Global . options:ic-route-adv=false",
+        "az1 lr-route-add lr1 10.2.1.0/25 169.254.1.52",
+        "az2 lr-route-add lr2 10.1.1.0/24 169.254.1.1",
+      ]),
+    );
+    // The oracle does not wait for ARP, so a later attempt carries its frames.
+    const flow: PacketFlow = { ...OUTBOUND, protocol: "udp", port: 80, sourcePort: 20_000 };
+    await waitUntil(async () => (await oracle.send(flow)).works, "the next hop is resolved");
+    const whole = await readLabState(oracle.lab, TRACE_TABLES);
+    const results = [whole, ...listZoneViews(whole).slice(0, 1)].map((deployment) => [
+      traceTraffic(deployment, { source: flow.from, target: flow.to }).verdict,
+      ...runChecks(deployment, [nexthopUnreachable]).problems.map(({ severity }) => severity),
+    ]);
+    expect(results).toEqual([["reachable"], ["unknown", "warning"]]);
+  });
+
+  const hasQosMarks = isAtLeast(release, "24.03");
+
+  if (hasQosMarks)
+    it("a QoS rule loses a flow, which is unknown, only if it marks the flow before a tunnel", async () => {
+      await oracle.deploy(twoZoneDeployment());
+      const send = async (...rules: string[]) => {
+        const clear = ["az1 qos-del ls1-1", "az1 qos-del ts1", "az2 qos-del ls2-1"];
+        await oracle.change(clear);
+        await oracle.change(rules);
+        const [one] = await compareDeployedFlows(oracle, [{ ...OUTBOUND, protocol: "udp", port: 80 }]);
+        return [one?.packets.works, one?.trace.verdict];
+      };
+      const [lost, delivered] = [
+        [false, "unknown"],
+        [true, "reachable"],
+      ];
+      const atVm = `az1 qos-add ls1-1 from-lport 10 'inport == "vm1-1"' mark=7`;
+      expect(await send(atVm)).toEqual(lost);
+      expect(await send(`az1 qos-add ls1-1 from-lport 10 'inport == "other"' mark=7`)).toEqual(delivered);
+      expect(await send("az1 qos-add ts1 from-lport 10 ip mark=7")).toEqual(lost);
+      expect(await send("az1 qos-add ts1 to-lport 10 ip mark=7")).toEqual(lost);
+      expect(await send("az1 qos-add ts1 from-lport 10 ip dscp=10")).toEqual(delivered);
+      expect(await send(`az2 qos-add ls2-1 to-lport 10 'outport == "vm2-1"' mark=7`)).toEqual(delivered);
+    });
 
   it("an unmarked flow is lost and unknown only if the chassis that marks other packets also applies SNAT", async () => {
     const policy = "az1 lr-policy-add lr1 10 'ip4.dst == 10.2.1.11' allow pkt_mark=7";

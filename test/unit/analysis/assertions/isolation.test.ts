@@ -162,8 +162,8 @@ test.for<[string, RegExp, Change[], object?]>([
   ["mixed operators", /^unknown.*parentheses/, [policies(2, ["drop", `${DROP[1]} || ip4 && tcp || ip4`])]],
   ["a field that is not verified", /^unknown.*ct.next/, [policies(2, ["drop", `${DROP[1]} || ct.next`])]],
   [
-    "a missing address set",
-    /^unknown.*does not exist/,
+    "a missing address set, which keeps the rule from being installed",
+    /^violated/,
     [policies(2, ["drop", "ip4.src == {10.0.1.0/24, $red}"])],
   ],
   [
@@ -396,7 +396,11 @@ test.for<[string, 1 | 2, string, RegExp, object?]>([
       ports: [`vm${n}`],
       acls: addRules(fixture, n, "ACL", "group", [["drop", match]]),
     });
-  expect(decide([dropInGroup], { ...assertion, expect: "reachable" })).toMatch(expected);
+  const addHost: Change = (fixture) =>
+    fixture
+      .add("az2.nb", "Logical_Switch_Port", { name: "vm3", addresses: ["aa:aa:aa:aa:02:11 10.0.2.11"] })
+      .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "vm3"] });
+  expect(decide([dropInGroup, addHost], { ...assertion, expect: "reachable" })).toMatch(expected);
 });
 
 /** Gives lr2 a route to its VM, next to the route that it has learned. */

@@ -84,6 +84,13 @@ test("a broken path that no check explains fails the zone, with the obstacle and
   expect(problem?.paths?.trace.join(" ")).toMatch(/^az1\/10\.0\.1\.\d+%lr1 az2\//);
 });
 
+test("a transit switch port that has lost the type router disconnects its router", () => {
+  const { problems } = diagnose((fixture) =>
+    fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { type: "" }),
+  );
+  expect(problems).toContainEqual(expect.objectContaining({ name: "zone-without-port", severity: "error" }));
+});
+
 test("a gateway with another address family is the subject of the tunnel fault in both directions", () => {
   expect(diagnose(useIpv6Tunnel).problems).toMatchObject([
     { zone: "az2", rows: [{ name: "gw2" }], paths: { count: 2 } },

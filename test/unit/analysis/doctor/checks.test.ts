@@ -10,6 +10,7 @@ import { deriveStatus } from "#analysis/status/status";
 import type { Fix } from "#core/util/problem";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
+import { expectJsonDefinition } from "#test/harness/json-output";
 import { ROOT } from "#test/harness/programs/ic-daemon";
 import { CASES } from "./cases/all.ts";
 import type { FixtureMutation } from "./cases/mutations.ts";
@@ -69,6 +70,11 @@ test.each(CASES)(
     expect(listFindings(problems)).toEqual(nearMissFindings);
   },
 );
+
+test("the problems of every case match the JSON Schema of doctor", () => {
+  for (const problem of CASES.flatMap(({ mutate }) => getCaseProblems(mutate)))
+    expectJsonDefinition("doctor.json#/$defs/problem", problem);
+});
 
 test("every upper-case word in a command is a placeholder, and such a command has no --yes and no edit", () => {
   const fixes = CASES.flatMap(({ mutate }) => getCaseProblems(mutate).flatMap(({ fix }) => fix));

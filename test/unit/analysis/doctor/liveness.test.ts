@@ -28,12 +28,12 @@ test("an impaired controller is reported once, with its reason", () => {
 });
 
 test.each([
-  ["ovn", "ovn-appctl --timeout=5 -t ovn-ic status"],
-  ["ovn-ic-tools", "ovn-appctl --timeout=5 -t ovn-ic status"],
-  ["cron", "ovn-icctl sync --once --zone az1"],
-] as const)("the fix for a pending change with the controller %s is %s", (activeController, command) => {
+  ["ovn", ["ovn-appctl --timeout=5 -t ovn-ic status", "/usr/share/ovn/scripts/ovn-ctl restart_ic"]],
+  ["ovn-ic-tools", ["ovn-appctl --timeout=5 -t ovn-ic status"]],
+  ["cron", ["ovn-icctl sync --once --zone az1"]],
+] as const)("the fix for a pending change with the controller %s is %j", (activeController, commands) => {
   const [problem] = diagnose(withPendingRoute().setLiveness("az1", { activeController }));
-  expect(problem?.fix.map(({ argv }) => argv.join(" "))).toEqual([command]);
+  expect(problem?.fix.map(({ argv }) => argv.join(" "))).toEqual(commands);
 });
 
 test("a configuration error that suspends the controller is listed before the controller", () => {

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
+import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addPolicy, LEARNED_ROUTE, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
@@ -57,8 +58,8 @@ interface NexthopCase {
   readonly input: string;
   readonly mutate: FixtureMutation;
   readonly severity: "error" | "warning" | "absent";
-  /** The severity with az2 as a peer, if it differs. */
-  readonly withPeer?: "error";
+  /** The severity with az2 as a peer, whose NAT addresses are not visible. Default: `warning` for any finding. */
+  readonly withPeer?: "error" | "warning";
 }
 
 test.each<NexthopCase>([
@@ -77,7 +78,6 @@ test.each<NexthopCase>([
     input: "a route to an unknown network",
     mutate: addRoute({ ip_prefix: "10.9.0.0/24", nexthop: MISSING }),
     severity: "warning",
-    withPeer: "error",
   },
   {
     input: "a src-ip route that takes precedence",
@@ -90,6 +90,7 @@ test.each<NexthopCase>([
     input: "another port's link-local address",
     mutate: routeViaLinkLocal("fe80::a8aa:aaff:feaa:aa09"),
     severity: "error",
+    withPeer: "error",
   },
   {
     input: "a route that a learned route overrides",
@@ -126,7 +127,7 @@ test.each<NexthopCase>([
     },
     severity: "absent",
   },
-  { input: "a VIP that is not advertised", mutate: addVip, severity: "absent", withPeer: "error" },
+  { input: "a VIP that is not advertised", mutate: addVip, severity: "absent", withPeer: "warning" },
   {
     input: "an advertised VIP",
     mutate: (fixture) =>
@@ -139,16 +140,27 @@ test.each<NexthopCase>([
       }),
     severity: "absent",
   },
-])("IC0620 for $input is $severity", ({ mutate, severity, withPeer = severity }) => {
-  const getSeverity = (deployment: DeploymentState) =>
-    diagnose(deployment).find(({ code }) => code === "IC0620")?.severity ?? "absent";
-  const { both, az1 } = buildViews(mutate);
-  expect([getSeverity(both), getSeverity(az1)]).toEqual([severity, withPeer]);
+])(
+  "IC0620 for $input is $severity",
+  ({ mutate, severity, withPeer = severity === "absent" ? severity : "warning" }) => {
+    const getSeverity = (deployment: DeploymentState) =>
+      diagnose(deployment).find(({ code }) => code === "IC0620")?.severity ?? "absent";
+    const { both, az1 } = buildViews(mutate);
+    expect([getSeverity(both), getSeverity(az1)]).toEqual([severity, withPeer]);
+  },
+);
+
+test("a next hop that only a peer can have degrades the zone, unless the route is not used", () => {
+  const getHealth = (mutate: FixtureMutation) => computeStatus(buildViews(mutate).az1).zones[0];
+  const mistyped = { ...VIA_AZ2, nexthop: MISSING };
+  expect(getHealth(routeStatically(mistyped))).toMatchObject({ state: "degraded", code: "IC0620" });
+  expect(getHealth(addRoute(mistyped))).toMatchObject({ state: "healthy" });
 });
 
 test("a less specific route is an error if no path reaches one of the peers", () => {
+  // No NAT rule has a link-local address.
   const { az1 } = buildViews((fixture) =>
-    addRoute({ ip_prefix: "10.0.0.0/8", nexthop: MISSING })(fixture)
+    addRoute({ ip_prefix: "10.0.0.0/8", nexthop: "fe80::9", output_port: "lr1-ts1" })(fixture)
       .add("ic.sb", "Availability_Zone", { name: "az3" })
       .add("ic.sb", "Port_Binding", {
         logical_port: "ts1-az3",

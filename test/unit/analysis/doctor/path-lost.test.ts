@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { compareWithBaseline } from "#analysis/reachability/baseline";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "../reachability/fixtures.ts";
@@ -92,6 +93,15 @@ test("a route that follows its network to another zone is not a loss", () => {
   expect(findLosses(moved, withRoutedNetwork())).toMatchObject(NO_LOSS);
 });
 
+test("a DNAT rule that becomes an SNAT rule removes its address, and is not a loss", () => {
+  const withNat = (type: string) =>
+    withStaticRoutes({ ip_prefix: "10.0.0.0/16", nexthop: "169.254.100.2" })
+      .add("az2.nb", "NAT", { _uuid: "nat", type, external_ip: "10.0.8.1", logical_ip: "10.0.2.10" })
+      .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"] });
+  const texts = findLosses(withNat("snat"), withNat("dnat")).problems.map(({ text }) => text);
+  expect(texts).toEqual([]);
+});
+
 const readdress = () =>
   createDeploymentWithVms().set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.77.1/24"] });
 const withoutGateway = () =>
@@ -148,6 +158,13 @@ test("a decommissioned zone is not a loss", () => {
 test("a path that can no longer be evaluated is unknown", () => {
   const now = addPolicy(createDeploymentWithVms(), { match: "ip4", action: "jump" });
   expect(findLosses(now)).toMatchObject({ problems: [], skipped: [{ zone: "az1" }, { zone: "az2" }] });
+});
+
+test("a path that was blocked for one port and can no longer be evaluated is unknown", () => {
+  const blockSsh = () => addAcl(createDeploymentWithVms(), "tcp.dst == 22");
+  const now = addPolicy(blockSsh(), { match: "ip4", action: "jump" });
+  const { unknown } = compareWithBaseline(toState(blockSsh()), toState(now));
+  expect(unknown.map(({ sources }) => sources[0]?.zone).sort()).toEqual(["az1", "az2"]);
 });
 
 test("a network that a peer has withdrawn makes the peer unknown", () => {

@@ -30,13 +30,13 @@ const DELETE_SETS: DatabaseEdit<"nb"> = {
 const listCodes = (deployment: DeploymentState) =>
   runChecks(deployment, DOCTOR_CHECKS).problems.map(({ code }) => code);
 
-test.each(["reachable", "unreachable"])(
-  "a drop ACL with a missing set leaves an assertion of %s unknown",
-  (kind) => {
-    const { dumps } = addAssertion(createWithoutSet(), { expect: kind });
-    expect(evaluateAssertions(new DeploymentState(dumps))).toMatchObject([{ state: "unknown" }]);
-  },
-);
+test.each([
+  ["reachable", "satisfied"],
+  ["unreachable", "violated"],
+])("a drop ACL with a missing set drops nothing, so an assertion of %s is %s", (kind, state) => {
+  const { dumps } = addAssertion(createWithoutSet(), { expect: kind });
+  expect(evaluateAssertions(new DeploymentState(dumps))).toMatchObject([{ state }]);
+});
 
 test("the routing domain of a switch has the warning only if the set is missing", () => {
   const select = (deployment: DeploymentState) => selectDomains(deployment, { switches: ["ts1"] });
@@ -47,6 +47,13 @@ test("the routing domain of a switch has the warning only if the set is missing"
 test("a change that deletes the set of an ACL on a working path is refused", async () => {
   const { errors } = await planChange(createWithSet("192.0.2.1"), { edits: [DELETE_SETS] });
   expect(errors.map(({ code }) => code)).toEqual(["IC0307"]);
+});
+
+test("a change is not refused for an ACL whose set was missing before", async () => {
+  const { errors } = await planChange(new DeploymentState(createWithoutSet().dumps), {
+    edits: [DELETE_SETS],
+  });
+  expect(errors).toEqual([]);
 });
 
 test("a change that deletes the set of an ACL which isolates two zones reports the ACL", async () => {

@@ -84,9 +84,9 @@ describe("missing or inconsistent data", () => {
     const dumps = { ...new DeploymentFixture().dumps, icSb: buildUnreachable("icSb", "Connection refused") };
     const { problems, skipped } = diagnose(dumps);
     expect(problems).toEqual([]);
-    const without = DOCTOR_CHECKS.filter((check) => "requires" in check && check.requires.length === 0).map(
-      ({ code }) => code,
-    );
+    const without = DOCTOR_CHECKS.filter(
+      (check) => "requires" in check && !check.requires.includes("icSb"),
+    ).map(({ code }) => code);
     expect(skipped).toEqual([
       {
         zone: null,
@@ -191,4 +191,14 @@ test("sets a host on chassis fixes in a zone without chassis", () => {
   const remedies = diagnose(fixture.dumps).problems.flatMap(({ fix }) => fix);
   const onChassis = remedies.filter(({ argv }) => argv[0] === "ovs-vsctl");
   expect(onChassis.map(({ zone, host }) => [zone, host])).toContainEqual(["az1", "the gateway"]);
+});
+
+test("a wrong tunnel key is an error only if the transit switch has ports in the zone", () => {
+  const fixture = new DeploymentFixture().set("az1.sb", "Datapath_Binding", "ts1", { tunnel_key: 9 });
+  expect(codes(diagnose(fixture.dumps))).toContain("IC0804");
+  fixture
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: [] })
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-az2");
+  expect(codes(diagnose(fixture.dumps))).not.toContain("IC0804");
 });

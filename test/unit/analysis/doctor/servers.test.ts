@@ -206,9 +206,8 @@ test.each([
   ["without", cluster(server(a, { connected: false }), unreachableServer(b), unreachableServer(c))],
 ])("suggests only cluster/status for an unreachable member of a cluster %s a quorum", (_, change) => {
   const fixes = findProblems(change).flatMap(({ code, fix }) => (code === "IC0907" ? fix : []));
-  expect(fixes.map(({ argv }) => argv.join(" "))).toEqual([
-    "ovs-appctl --timeout=5 -t CONTROL_SOCKET cluster/status OVN_IC_Southbound",
-  ]);
+  const command = "ovn-appctl --timeout=5 -t CONTROL_SOCKET cluster/status OVN_IC_Southbound";
+  expect(fixes.map(({ argv }) => argv.join(" "))).toEqual([command, command]);
 });
 
 test("every server check has a case, except those in checks.test.ts, rbac.test.ts and the fault tests", () => {

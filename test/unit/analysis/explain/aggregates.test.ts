@@ -7,6 +7,7 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { addLocalRoute, aggregateInAz2, rejectInAz1 } from "../doctor/cases/aggregates.ts";
 import { nbUuid } from "../doctor/cases/mutations.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
 const build = (prefix?: string) => aggregateInAz2(new DeploymentFixture(), prefix);
 const explain = ({ dumps }: DeploymentFixture, text: string) =>
@@ -124,6 +125,13 @@ test("reports a port whose route table had the connected route but lacks the agg
     options: { route_table: "red" },
   });
   expect(diagnose(fixture)).toContainEqual(expect.stringMatching(/^warning IC0636 .* route table red$/));
+});
+
+test("an aggregate that replaces a connected route breaks the paths of a port whose route table has other routes", () => {
+  const fixture = addLocalRoute(aggregateInAz2(createDeploymentWithVms()), 1, "192.0.2.0/24", "10.0.1.10")
+    .set("az1.nb", "Logical_Router_Static_Route", "own", { route_table: "red" })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { options: { route_table: "red" } });
+  expect(runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS).paths).toMatchObject({ broken: 2 });
 });
 
 test("follows a static route that is advertised instead of an aggregate with the same prefix", () => {

@@ -115,8 +115,8 @@ test("a plan lists an unknown path if its next hop changes, and omits it otherwi
     addPolicy(setRoutes(createDeploymentWithVms(), "drop", { ip_prefix: "10.0.2.0/24", nexthop }), {
       match: "ip4",
       action: "allow",
-      output_port: "lr1-ts1",
-    });
+      bfd_sessions: ["bfd"],
+    }).add("az1.nb", "BFD", { _uuid: "bfd", logical_port: "lr1-ts1", dst_ip: nexthop });
   const [before, after] = [createDeployment("169.254.100.2"), createDeployment("169.254.100.77")];
   expect(compare(before, after)).toEqual(both("unknown: unknown to unknown"));
   const state = new DeploymentState(before.dumps);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
+import { createDeploymentWithVms, runTrace, secureVmPorts } from "../trace/fixtures.ts";
 import { addPolicy, addRoutedNetworks, LEARNED_ROUTE, setRoutes } from "./fixtures.ts";
 
 type Change = (fixture: DeploymentFixture) => DeploymentFixture;
@@ -39,6 +39,19 @@ test.each<[string, string, Change]>([
     "may use only its own address",
     "broken port-security",
     setPort("vm2", { port_security: ["aa:aa:aa:aa:02:10 10.0.2.10"] }),
+  ],
+  [
+    "is outside the networks of the route's output port",
+    "unknown unsupported",
+    (f) =>
+      f
+        .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.2.1/32"] })
+        .set("az2.nb", "Logical_Router_Static_Route", ROUTED, { output_port: "lr2-ls1" }),
+  ],
+  [
+    "is behind an output port of another router",
+    "broken no-route",
+    (f) => f.set("az2.nb", "Logical_Router_Static_Route", ROUTED, { output_port: "lr1-ls1" }),
   ],
   [
     "is behind a missing peer",
@@ -100,6 +113,14 @@ test.each([
     .add("az2.nb", "NAT", { _uuid: "nat", type: "dnat", external_ip: "10.0.2.200", logical_ip: address })
     .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"] });
   expect(summarize(secureVmPorts(fixture), "10.0.2.200/32")).toBe(expected);
+});
+
+test("a DNAT address for no network is broken although another zone has a default route", () => {
+  const fixture = createDeploymentWithVms()
+    .add("az2.nb", "NAT", { _uuid: "nat", type: "dnat", external_ip: "10.0.2.200", logical_ip: "192.0.2.1" })
+    .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"] });
+  setRoutes(fixture, "keep", { ip_prefix: "0.0.0.0/0", nexthop: "10.0.1.10" });
+  expect(summarize(fixture, "10.0.2.200/32")).toBe("broken no-route");
 });
 
 test("changing the protocol of a VIP loses its path", () => {
@@ -230,9 +251,11 @@ test("an SNAT address on a connected network is not one of its hosts", () => {
 });
 
 test.each([
-  ["uplink:br-ex", "uplink:br-ex", "reachable"],
-  ["uplink:br-ex", "other:br-ex", "broken no-bridge-mapping"],
-])("a physical network whose gateway maps %s and whose VM's chassis maps %s is %s", (near, far, expected) => {
+  ["uplink:br-ex", "10.255.0.9", "reachable"],
+  // Only the reply needs a tunnel, from the distributed router to the gateway.
+  ["uplink:br-ex", "2001:db8::9", "broken no-tunnel"],
+  ["other:br-ex", "10.255.0.9", "broken no-bridge-mapping"],
+])("a physical network whose VM's chassis maps %s and has tunnel address %s is %s", (far, ip, expected) => {
   const fixture = createDeploymentWithVms()
     .add("az2.nb", "Logical_Switch_Port", {
       name: "localnet",
@@ -241,12 +264,13 @@ test.each([
     })
     .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "localnet"] })
     .set("az2.sb", "Chassis", "gw2", {
-      other_config: { "is-interconn": "true", "ovn-bridge-mappings": near },
+      other_config: { "is-interconn": "true", "ovn-bridge-mappings": "uplink:br-ex" },
     })
-    .add("az2.sb", "Encap", { _uuid: "hv2", type: "geneve", ip: "10.255.0.9", chassis_name: "hv2" })
+    .add("az2.sb", "Encap", { _uuid: "hv2", type: "geneve", ip, chassis_name: "hv2" })
     .add("az2.sb", "Chassis", { name: "hv2", encaps: ["hv2"], other_config: { "ovn-bridge-mappings": far } })
     .set("az2.sb", "Port_Binding", "vm2", { chassis: "hv2" });
   expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
+  expect(runTrace(fixture.dumps).forward.verdict).toBe(far === "uplink:br-ex" ? "reachable" : "unreachable");
 });
 
 test.each([
@@ -266,17 +290,20 @@ test.each([
 });
 
 test.each([
-  ["lr2-link", "reachable"],
-  [[], "broken no-switch-port"],
+  ["lr2-link", {}, "reachable"],
+  [[], {}, "broken no-switch-port"],
+  ["lr2-link", { output_port: "lr2-ls1" }, "broken no-route"],
+  ["lr2-link", { nexthop: "192.0.2.1" }, "broken no-route"],
 ])(
-  "a network behind a second router whose default route uses a port with peer %j is %s",
-  (peer, expected) => {
+  "a network behind a second router with peer %j and a default route with %j is %s",
+  (peer, columns, expected) => {
     const fixture = addRoutedNetworks(createDeploymentWithVms(), [ROUTED])
       .set("az2.nb", "Logical_Router_Static_Route", ROUTED, { nexthop: "100.64.0.2" })
       .add("az2.nb", "Logical_Router_Static_Route", {
         _uuid: "default",
         ip_prefix: "0.0.0.0/0",
         nexthop: "100.64.0.1",
+        ...columns,
       })
       .add(
         "az2.nb",
@@ -346,6 +373,24 @@ test.each([
     options: { "ic-route-adv": "true", "ic-route-learn": "true", northd_internal_version: version },
   });
   expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
+});
+
+test.each([
+  [ROUTED, "broken no-route"],
+  // The route is a diversion of az1's network, or a summary of az2's.
+  ["10.0.1.0/25", ""],
+  ["10.0.2.0/23", ""],
+])("an advertised route to %s via a next hop on no network has the verdict '%s'", (prefix, expected) => {
+  const fixture = addRoutedNetworks(createDeploymentWithVms(), [prefix]);
+  fixture.set("az2.nb", "Logical_Router_Static_Route", prefix, { nexthop: "192.0.2.1" });
+  expect(summarize(fixture, prefix)).toBe(expected);
+});
+
+test("an ignored route to another zone's transit port does not declare a network of its own zone", () => {
+  const fixture = addRoutedNetworks(createDeploymentWithVms(), [ROUTED]);
+  fixture.set("az2.nb", "Logical_Router_Static_Route", ROUTED, { nexthop: "169.254.100.1" });
+  fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { networks: ["169.254.200.2/24"] });
+  expect(summarize(fixture, ROUTED)).toBe("");
 });
 
 test("a disabled port does not hide a wrong route behind it", () => {

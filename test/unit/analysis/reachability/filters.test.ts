@@ -43,6 +43,15 @@ const FILTERS: [string, Change][] = [
   ],
 ];
 
+test("a filter that leaves an aggregate without contributors blocks the path", () => {
+  const fixture = setRoutes(createDeploymentWithVms(), "drop")
+    .drop("ic.sb", "Route", "az2")
+    .set("az2.nb", "Logical_Router", "lr2", {
+      options: { "ic-route-aggregate": "10.0.2.0/23", "ic-route-filter-adv": "10.9.0.0/16" },
+    });
+  expect(summarize(fixture)).toBe("blocked no-route");
+});
+
 /** Adds the router of another tenant to az2. It has the same network as lr2, and no VM. */
 function addOtherTenant(fixture: DeploymentFixture): DeploymentFixture {
   const [mac, network] = ["aa:aa:aa:aa:aa:03", "169.254.100.3/24"];

@@ -230,18 +230,27 @@ function viewFrom(zone: string, { dumps }: DeploymentFixture) {
   return { dumps: { ...dumps, zones: dumps.zones.filter(({ name }) => name === zone) } };
 }
 
-// A zone cannot see that a filter in its peer makes its own fault harmless.
-test.for(CASES.filter(([name]) => name !== "a disabled transit port and a deny list"))(
-  "with %s, one zone alone finds a fault only if both zones together do",
+const NEXTHOP_CASES = CASES.filter(([, , verdict]) => verdict.includes("no-neighbor"));
+
+test.for(NEXTHOP_CASES)(
+  "with %s, the path is unknown in one zone alone, because the peer can have the next hop",
   ([, change]) => {
     const fixture = change(createDeploymentWithVms());
-    const [whole, az1, az2] = [fixture, viewFrom("az1", fixture), viewFrom("az2", fixture)].map((one) =>
-      Object.values(summarize(one)).join(),
-    );
-    expect(`${az1} ${az2}`.includes("broken")).toBe(whole?.includes("broken"));
-    expect(`${az1} ${az2}`).not.toContain("reachable");
+    expect(summarize(viewFrom("az1", fixture))[FORWARD]).toMatch(/^unknown.* no-neighbor/);
   },
 );
+
+// A zone cannot see that a filter in its peer makes its own fault harmless.
+test.for(
+  CASES.filter((one) => one[0] !== "a disabled transit port and a deny list" && !NEXTHOP_CASES.includes(one)),
+)("with %s, one zone alone finds a fault only if both zones together do", ([, change]) => {
+  const fixture = change(createDeploymentWithVms());
+  const [whole, az1, az2] = [fixture, viewFrom("az1", fixture), viewFrom("az2", fixture)].map((one) =>
+    Object.values(summarize(one)).join(),
+  );
+  expect(`${az1} ${az2}`.includes("broken")).toBe(whole?.includes("broken"));
+  expect(`${az1} ${az2}`).not.toContain("reachable");
+});
 
 test("a zone with a peer is healthy, and its traces end at the peer in both directions", () => {
   const own = viewFrom("az1", createDeploymentWithVms());
@@ -288,6 +297,93 @@ test("a policy that returns a peer's packets to the peer may be a loop", () => {
   const fixture = createDeploymentWithVms();
   addPolicy(fixture, { match: "ip4.src == 10.0.2.0/24", action: "reroute", nexthops: ["169.254.100.2"] });
   expect(summarize(viewFrom("az1", fixture))).toEqual({ [FORWARD]: "unknown loop", [BACK]: "unknown loop" });
+});
+
+test("a VIP that returns a peer's request to that peer is not certainly broken", () => {
+  // With this option, the router does not translate the reply.
+  const options = { lb_force_snat_ip: "169.254.100.1" };
+  const fixture = createDeploymentWithVms()
+    .set("az1.nb", "NB_Global", "az1", {
+      options: {
+        "ic-route-adv": "true",
+        "ic-route-learn": "true",
+        northd_internal_version: "23.03.1-20.27.0-70.6",
+      },
+    })
+    .add("az1.nb", "Load_Balancer", { _uuid: "lb", name: "lb", vips: { "10.8.0.5": "10.0.2.77" } })
+    .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["lb"], options })
+    .add(
+      "ic.sb",
+      "Route",
+      ...["10.8.0.5", "10.0.2.0/24"].map((ip_prefix) => ({
+        _uuid: `az1 ${ip_prefix}`,
+        ip_prefix,
+        nexthop: "169.254.100.1",
+        transit_switch: "ts1",
+        availability_zone: "az1",
+        origin: "static",
+      })),
+    );
+  expect(summarize(viewFrom("az1", fixture))["10.0.2.0/24 > 10.8.0.5/32"]).toBe("unknown reply-mismatch");
+});
+
+test.for([
+  ["az1", "broken reply-mismatch"],
+  ["az2", "unknown leaves-ovn"],
+] as const)("a reply that az2 does not translate, and that leaves OVN in %s, is %s", ([zone, expected]) => {
+  const n = zone === "az1" ? 1 : 2;
+  const fixture = createDeploymentWithVms()
+    .set("az2.nb", "NB_Global", "az2", {
+      options: {
+        "ic-route-adv": "true",
+        "ic-route-learn": "true",
+        northd_internal_version: "23.03.1-20.27.0-70.6",
+      },
+    })
+    .add("az2.nb", "Load_Balancer", { _uuid: "lb", name: "lb", vips: { "10.8.0.5": "10.0.2.10" } })
+    // With this option, the router does not translate the reply.
+    .set("az2.nb", "Logical_Router", "lr2", {
+      load_balancer: ["lb"],
+      options: { lb_force_snat_ip: "169.254.100.2" },
+    })
+    .add(`${zone}.nb`, "Logical_Switch_Port", {
+      name: "firewall",
+      addresses: [`aa:aa:aa:aa:0${n}:99 10.0.${n}.99`],
+    })
+    .set(`${zone}.nb`, "Logical_Switch", `ls${n}`, { ports: [`ls${n}-lr${n}`, `vm${n}`, "firewall"] });
+  const toVip = { ip_prefix: "10.8.0.5", nexthop: "169.254.100.2" };
+  const toFirewall = { ip_prefix: "10.0.2.10", policy: "src-ip", nexthop: `10.0.${n}.99` };
+  if (zone === "az1") setRoutes(fixture, "keep", toVip, toFirewall);
+  else
+    setRoutes(fixture, "keep", toVip)
+      .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "to firewall", ...toFirewall })
+      .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "to firewall"] });
+  expect(summarize(fixture)["10.0.1.0/24 > 10.8.0.5/32"]).toBe(expected);
+});
+
+test("a router's SNAT address is not a host behind its default route to a peer", () => {
+  const fixture = setRoutes(addSnat(createDeploymentWithVms(), "198.51.100.1"), "keep", {
+    ip_prefix: "0.0.0.0/0",
+    nexthop: "169.254.100.2",
+  });
+  const verdicts = summarize(viewFrom("az1", fixture));
+  expect(Object.keys(verdicts).join()).toContain("0.0.0.0/0");
+  expect(Object.values(verdicts).join()).not.toContain("not-translated");
+});
+
+test.for([
+  ["static", "unknown no-route"],
+  ["connected", "broken no-route"],
+])("a peer's %s route into a connected network, if it is not learned, is %s", ([origin, expected]) => {
+  const fixture = createDeploymentWithVms().add("ic.sb", "Route", {
+    _uuid: "nested",
+    ip_prefix: "10.0.1.128/25",
+    nexthop: "169.254.100.2",
+    transit_switch: "ts1",
+    availability_zone: "az2",
+    origin,
+  });
+  expect(summarize(viewFrom("az1", fixture))["10.0.1.0/24 > 10.0.1.128/25"]).toBe(expected);
 });
 
 test("a reroute policy leads to a peer that advertises nothing", () => {

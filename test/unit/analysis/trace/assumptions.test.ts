@@ -190,3 +190,15 @@ test.each([
     .set("az1.nb", table, name, { load_balancer: ["lb"] });
   expect(summarize(fixture, "192.0.2.1")[0]).toBe("unreachable no-backend");
 });
+
+test.each(["25.03.0", "26.03.1"])(
+  "a next hop in the networks of two ports is unknown on OVN %s",
+  (version) => {
+    const create = (network: string) =>
+      setRelease(createDeploymentWithVms(), "az1", version).set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
+        networks: ["10.0.1.1/24", network],
+      });
+    expect(summarize(create("169.254.0.1/16"))[0]).toMatch(/^unknown unsupported\?/);
+    expect(summarize(create("169.254.100.129/25"))[0]).toBe(REACHABLE);
+  },
+);

@@ -4,6 +4,7 @@ import { formatTrace } from "#commands/icctl/trace/format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, runTrace, secureVmPorts, summarizeVerdict } from "./fixtures.ts";
 
 type Case = readonly [
@@ -50,6 +51,9 @@ const addPolicy = (fixture: DeploymentFixture, row: Record<string, unknown>) =>
   fixture
     .add("az1.nb", "Logical_Router_Policy", { _uuid: "p", priority: 1, ...row })
     .set("az1.nb", "Logical_Router", "lr1", { policies: ["p"] });
+
+const addReroute = (fixture: DeploymentFixture, port: string, nexthops: readonly string[]) =>
+  addPolicy(fixture, { match: "ip4.dst == 10.0.2.0/24", action: "reroute", nexthops, output_port: port });
 
 const addNat = (fixture: DeploymentFixture, row: Record<string, unknown>) =>
   fixture.add("az1.nb", "NAT", { _uuid: "n", ...row }).set("az1.nb", "Logical_Router", "lr1", { nat: ["n"] });
@@ -174,26 +178,26 @@ const CASES: readonly Case[] = [
     "unknown no-tunnel?",
   ],
   [
-    "a drop ACL with a missing address set makes the packets that it may match unknown",
+    "a drop ACL with a missing address set drops nothing",
     (fixture) =>
       addAcls(fixture, {
         direction: "to-lport",
         match: 'outport == "vm2" && ip4.src == $gone',
         action: "drop",
       }),
-    "unknown acl?",
+    REACHABLE,
     REACHABLE,
   ],
   [
-    "an allow ACL that names a port group without a port on the switch is not a certain allow",
+    "an allow ACL that names a port group without a port on the switch allows nothing",
     (fixture) =>
       addAcls(
         fixture.add("az2.nb", "Port_Group", { name: "empty" }),
         { direction: "to-lport", match: "inport == @empty || ip4", action: "allow" },
         { direction: "to-lport", match: "ip", action: "drop" },
       ),
-    "unknown acl?",
-    "unknown acl?",
+    "unreachable acl",
+    "unreachable acl",
   ],
   [
     "a drop policy with an invalid match is not a certain drop",
@@ -291,6 +295,24 @@ const CASES: readonly Case[] = [
     REACHABLE,
   ],
   [
+    "a reroute policy with the output port of its next hop delivers the request",
+    (fixture) => addReroute(fixture, "lr1-ts1", [VALID_NEXTHOP]),
+    REACHABLE,
+    REACHABLE,
+  ],
+  [
+    "a reroute policy with another output port blocks the request",
+    (fixture) => addReroute(fixture, "lr1-ls1", [VALID_NEXTHOP]),
+    "unreachable policy-diverts+no-neighbor",
+    REACHABLE,
+  ],
+  [
+    "an ECMP policy with an output port is ignored",
+    (fixture) => addReroute(fixture, "lr1-ls1", [VALID_NEXTHOP, UNUSED_NEXTHOP]),
+    REACHABLE,
+    REACHABLE,
+  ],
+  [
     "a policy that matches an unknown field makes the request unknown",
     (fixture) => addPolicy(fixture, { match: "ip4.dst == 10.0.2.0/24 && pkt.mark == 7", action: "drop" }),
     "unknown policy?",
@@ -307,6 +329,16 @@ const CASES: readonly Case[] = [
     (fixture) => addNat(fixture, { type: "snat", external_ip: "172.16.0.1", logical_ip: "10.0.1.0/24" }),
     REACHABLE,
     "unreachable no-route",
+  ],
+  [
+    "a missing route to the client is uncertain if an undelivered request has undergone SNAT",
+    (fixture) =>
+      addNat(fixture, { type: "snat", external_ip: "169.254.100.1", logical_ip: "10.0.1.0/24" })
+        .drop("az2.nb", "Logical_Router_Static_Route", "10.0.1.1/24")
+        .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] })
+        .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { nexthop: UNUSED_NEXTHOP }),
+    "unreachable no-neighbor",
+    "unknown no-route?",
   ],
   [
     "an unused destination address is unreachable",
@@ -538,6 +570,21 @@ test.each([
   expect([found.verdict, found.return.paths[0]?.obstacles[0]?.text]).toEqual([verdict, text]);
 });
 
+test("a translated reply to a client behind SNAT names the server's NAT rule, and not the client's router", () => {
+  const snat = { type: "snat", external_ip: "10.0.1.200", logical_ip: "10.0.1.0/24" };
+  const clientSnat = { type: "snat", external_ip: "10.8.0.1", logical_ip: "10.0.2.0/24" };
+  const toClient = { ip_prefix: "10.8.0.1", nexthop: "169.254.100.2" };
+  const fixture = setRoutes(addNat(createDeploymentWithVms(), snat), "keep", toClient)
+    .set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: "23.03.1" } })
+    .add("az2.nb", "NAT", { _uuid: "client", ...clientSnat })
+    .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "back", ...toClient, nexthop: "169.254.100.1" })
+    .set("az2.nb", "Logical_Router", "lr2", { nat: ["client"], static_routes: ["10.0.1.1/24", "back"] });
+  const found = runTrace(fixture.dumps, "vm2", "vm1", { protocol: "tcp", port: 80 });
+  expect(found.return.paths[0]?.obstacles).toMatchObject([
+    { cause: "reply-mismatch", zone: "az1", certain: true, row: { name: "snat 10.0.1.0/24 10.0.1.200" } },
+  ]);
+});
+
 test.each([
   ["25.03.0", "snat", "reachable"],
   ["25.03.0", "dnat_and_snat", "unknown"],
@@ -579,12 +626,26 @@ test("a drop behind an allow ACL whose set is only in IC-SB names the set and th
     { direction: "to-lport", match: "ip", action: "drop" },
   );
   expect(runTrace(fixture.dumps).forward.paths[0]?.obstacles).toMatchObject([
-    { certain: false, text: expect.stringMatching(/address set web is only in IC-SB.*ic-as-learn=true/) },
+    { certain: true, text: expect.stringMatching(/address set web is only in IC-SB.*ic-as-learn=true/) },
   ]);
 });
 
+test.each([
+  ["ip4.dst == $missing", "reachable"],
+  ["ip4 || inport == @missing", "reachable"],
+  ["ip4.dst == $unsynced", "unknown"],
+  ["ip4.dst == $group_ip4", "unknown"],
+  ["ip4 && udp || ip4", "unknown"],
+])("with a drop policy that matches %s, the verdict is %s", (match, verdict) => {
+  // ovn-northd has not yet written these sets to SB.
+  const { dumps } = addPolicy(createDeploymentWithVms(), { match, action: "drop" })
+    .add("az1.nb", "Address_Set", { name: "unsynced" })
+    .add("az1.nb", "Port_Group", { name: "group" });
+  expect(runTrace(dumps).verdict).toBe(verdict);
+});
+
 test("a request that may arrive is not reported as stopped if its reply has no route", () => {
-  const { dumps } = addPolicy(createDeploymentWithVms(), { match: "ip4.dst == $missing", action: "drop" })
+  const { dumps } = addPolicy(createDeploymentWithVms(), { match: "pkt.mark == 1", action: "drop" })
     .drop("az2.nb", "Logical_Router_Static_Route")
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
   const names = { source: "vm1", target: "vm2", annotate: (text: string) => text };

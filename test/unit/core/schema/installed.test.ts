@@ -12,6 +12,9 @@ const DIRECTORIES = ["/usr/share/ovn", "/usr/local/share/ovn"];
 /** The enum values that were removed in OVN releases between 22.03 and 26.09. */
 const DROPPED = new Set(["stt"]);
 
+/** The former maximum of the map values that OVN has widened since 22.03. `QoS.action` had only DSCP values. */
+const FORMER_MAX_VALUES: Readonly<Record<string, number>> = { "QoS.action": 63 };
+
 function installed(file: string): DatabaseSchema {
   const path = DIRECTORIES.map((directory) => `${directory}/${file}`).find((candidate) =>
     existsSync(candidate),
@@ -73,10 +76,12 @@ describe.each(descriptions)(
       const our = ours.get(name);
       const their = theirs.get(name);
       if (our === undefined || their === undefined) throw new Error("unreachable");
-      expect(shape(our)).toEqual(shape(their));
+      const isFormer = name in FORMER_MAX_VALUES && Number(their.value?.max) === FORMER_MAX_VALUES[name];
+      const value = isFormer && our.value && their.value ? { ...our.value, max: their.value.max } : our.value;
+      expect(shape({ ...our, value })).toEqual(shape(their));
       expect(our.min).toBeLessThanOrEqual(their.min); // Newer releases allow Logical_Router_Port.networks to be empty.
       const values = their.key.enum?.filter((value) => !DROPPED.has(String(value))) ?? [];
-      for (const value of values) expect(our.key.enum).toContain(value);
+      for (const one of values) expect(our.key.enum).toContain(one);
       expect(our.key.enum === null).toBe(their.key.enum === null);
     });
   },

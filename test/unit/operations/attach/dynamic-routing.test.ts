@@ -30,10 +30,7 @@ test.each([
     routes: false,
   };
   const copy = copyDatabase("nb", nb);
-  await applyEdit<"nb">(
-    { database: "nb", zone: "az1", fill: (txn) => void ensureAttachment(txn, spec) },
-    copy,
-  );
+  await applyEdit({ fill: (txn) => void ensureAttachment(txn, spec) }, copy);
   const [port] = copy.table("Logical_Router_Port");
   expect(port?.options.get(OPTION)).toBe(expected);
 });

@@ -36,7 +36,7 @@ async function attachRouter(release: string, externalIp: string, hasGateway: boo
     options: new Map(),
     routes: false,
   };
-  await applyEdit<"nb">({ database: "nb", zone: "az1", fill: (txn) => void ensureAttachment(txn, spec) }, nb);
+  await applyEdit({ fill: (txn) => void ensureAttachment(txn, spec) }, nb);
   const [rule] = nb.table("NAT");
   return nb.table("Logical_Router_Port").get(rule?.gateway_port ?? "")?.name;
 }

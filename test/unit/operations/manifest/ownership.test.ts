@@ -29,8 +29,7 @@ function createZone(options: Record<string, string> = {}) {
   const apply = (spec: ZoneManifest, owner = "default", prune = false) => applyAll({ [owner]: spec }, prune);
   const listOptions = (table: "NB_Global" | "Logical_Router" | "Logical_Router_Port") =>
     Object.fromEntries([...nb.table(table)].flatMap((row) => [...row.options]));
-  const drain = (undo: boolean) =>
-    applyEdit({ database: "nb", zone: "az1", fill: (txn) => setZoneDrained(txn, undo) }, nb);
+  const drain = (undo: boolean) => applyEdit({ fill: (txn) => setZoneDrained(txn, undo) }, nb);
   return { nb, icNb, apply, applyAll, listOptions, drain };
 }
 

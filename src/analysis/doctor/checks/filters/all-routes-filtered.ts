@@ -6,6 +6,7 @@ import { usesStaticRouting } from "#analysis/routing/static-routing";
 import { createFaultId } from "#core/model/faults";
 import type { Diagnostic, ReasonCode, RowRef, ZoneView } from "#core/model/index";
 import {
+  describeRouteTag,
   isDrained,
   isLearnedRoute,
   listAttachedTransitSwitches,
@@ -118,12 +119,14 @@ function reportFilter(
   const { reason, decidedBy, subject } = first;
   const example = normalizeRouteName(first.text);
   const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more route")})`;
+  const routeTag = ROUTE_TAG_KEY.get(view.icSb.Route.get(subject.uuid)) ?? null;
+  const tag = reason === "tag" ? describeRouteTag({ routeTag }) : "";
   // A zone's filter counts against the tenants that it disconnects.
   const row = router ?? (decidedBy.table === "NB_Global" ? subject : toRowRef(decidedBy));
   return [
     {
       zone,
-      text: `${example}${more}: blocked by ${decidedBy.option}=${decidedBy.value}, so ${effect}`,
+      text: `${example}${more}: blocked by ${decidedBy.option}=${decidedBy.value}, so ${effect}${tag}`,
       rows: [row],
       key: [row, decidedBy.option ?? reason],
       causedBy: [createFaultId(reason, zone, `${decidedBy.uuid} ${decidedBy.option}`)],

@@ -6,7 +6,6 @@ import {
   DENY_LIST_OPTIONS,
   describeFilter,
   listFilters,
-  ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
 
 export const filterEntryInvalid = defineCheck({
@@ -18,11 +17,7 @@ export const filterEntryInvalid = defineCheck({
   title: "a prefix list has an invalid entry",
   validation: "invalid-input",
   *findIn({ name, view }, dryRun) {
-    for (const filter of listFilters(
-      view,
-      [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS],
-      ZONE_DENY_LIST_OPTIONS,
-    )) {
+    for (const filter of listFilters(view, [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS])) {
       const { invalid, prefixes } = filter.list;
       const blocksAll =
         prefixes.length === 0 && ALLOW_LIST_OPTIONS.some((option) => option.name === filter.option);

@@ -7,7 +7,6 @@ import {
   DENY_LIST_OPTIONS,
   describeFilter,
   listFilters,
-  ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
 import type { Finding } from "#analysis/fixes/finding";
 import type { PrefixFilter } from "#core/model/index";
@@ -32,7 +31,7 @@ export const filterEntryTooBroad = defineCheck({
  * route.
  */
 function* findDenyAllEntries({ name, view }: LoadedZone, dryRun: ZoneDryRun): Generator<Finding> {
-  for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
+  for (const filter of listFilters(view, DENY_LIST_OPTIONS)) {
     const all = listEntries(filter).find((entry) => parsePrefix(entry)?.length === 0);
     if (all === undefined) continue;
     const text = `${describeFilter(filter)}: ${all} blocks all IPv${all.includes(":") ? 6 : 4} routes, not only the default route`;
@@ -46,11 +45,7 @@ function* findDenyAllEntries({ name, view }: LoadedZone, dryRun: ZoneDryRun): Ge
 
 /** Finds entries such as `10.0.1.0/2`, which is probably a typo for `10.0.1.0/24`. */
 function* findShortPrefixEntries({ name, view }: LoadedZone, dryRun: ZoneDryRun): Generator<Finding> {
-  for (const filter of listFilters(
-    view,
-    [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS],
-    ZONE_DENY_LIST_OPTIONS,
-  )) {
+  for (const filter of listFilters(view, [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS])) {
     const wide = listEntries(filter).filter(isLengthTooShort);
     if (wide.length === 0) continue;
     const stands = wide.map((entry) => `${entry} is equivalent to ${networkKey(entry)}`).join(", ");

@@ -6,7 +6,6 @@ import {
   getFilteredRows,
   isOptionSet,
   listFilters,
-  ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
 import { formatPrefix } from "#core/net/prefix";
 import { ADVERTISE_OPTION, BLACKLIST_OPTION, DENYLIST_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
@@ -25,7 +24,7 @@ export const filterWithoutEffect = defineCheck({
   *findIn({ name, view }, { rejections }, deployment) {
     if (!LEARN_OPTION.get(view) || !ADVERTISE_OPTION.get(view)) return;
     const hidden = isOptionSet(view, DENYLIST_OPTION) ? [BLACKLIST_OPTION.name] : [];
-    for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
+    for (const filter of listFilters(view, DENY_LIST_OPTIONS)) {
       const { subject, option, list } = filter;
       const [first] = list.prefixes;
       if (first === undefined || hidden.includes(option)) continue;

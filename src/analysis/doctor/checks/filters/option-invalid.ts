@@ -1,8 +1,9 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import { listOptionRows } from "#analysis/explain/ignored-options";
 import type { Finding } from "#analysis/fixes/finding";
 import { inspectRouteFixes, setOptionFix } from "#analysis/fixes/fixes";
 import type { Diagnostic, RowRef } from "#core/model/index";
-import { nbGlobalRef, routerPortRef, routerRef, toRowRef } from "#core/model/index";
+import { toRowRef } from "#core/model/index";
 import { OPTION_RELEASES } from "#core/model/release-table";
 import { isNewerThanTable } from "#core/model/releases";
 import { isTrue, STRICT_OPTION, USABLE_ONLY_OPTION } from "#core/schema/keys/index";
@@ -47,14 +48,7 @@ export const optionInvalid = defineCheck({
   *findIn(zone, { diagnostics }) {
     for (const diagnostic of diagnostics)
       if (diagnostic.reason === "invalid-option") yield describeRejectedValue(zone, diagnostic);
-    const { view } = zone;
-    const { nb } = view;
-    const rows = [
-      { subject: nbGlobalRef(view), options: view.options },
-      ...[...nb.Logical_Router].map((row) => ({ subject: routerRef(row), options: row.options })),
-      ...[...nb.Logical_Router_Port].map((row) => ({ subject: routerPortRef(row), options: row.options })),
-    ];
-    for (const { subject, options } of rows)
+    for (const { subject, options } of listOptionRows(zone))
       for (const [option, value] of options) {
         const found = checkName(zone, subject, option, value) ?? checkBoolean(zone, subject, option, value);
         if (found !== null)

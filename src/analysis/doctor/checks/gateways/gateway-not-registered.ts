@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
-import { restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
+import { addCondition, restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { findRedirectChassis } from "#core/model/chassis";
 import { createLagId, createMissingGatewayId } from "#core/model/faults";
 import { nbGlobalRef } from "#core/model/index";
@@ -38,10 +38,10 @@ export const gatewayNotRegistered = defineCheck({
         port === undefined
           ? [syncOnceFix(name)]
           : [
-              {
-                ...restartControllerFix(name),
-                condition: "--ovnnb-db and --ovnsb-db now point to this zone's databases",
-              },
+              addCondition(
+                restartControllerFix(name),
+                "--ovnnb-db and --ovnsb-db now point to this zone's databases",
+              ),
             ],
     };
   },

@@ -1,4 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import { ovnCtlFix } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/faults";
 import { findActiveGateway } from "#core/model/gateways";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
@@ -29,13 +30,7 @@ export const gatewayNotResponding = defineCheck({
         text: `ovn-controller on gateway ${name} ${liveness.text}; ${role}`,
         rows: [{ database: "sb", table: "Chassis", uuid: chassis._uuid, name }],
         faults: [createFaultId("gateway-not-working", zone, name)],
-        fix: [
-          {
-            zone,
-            argv: ["/usr/share/ovn/scripts/ovn-ctl", "restart_controller"],
-            host: chassis.hostname || name,
-          },
-        ],
+        fix: [ovnCtlFix(zone, chassis.hostname || name, ["restart_controller"])],
       };
     }
   },

@@ -1,6 +1,17 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import { changeEncapIpFix, insertZoneName } from "#analysis/doctor/shared/gateways";
+import { createMissingGatewayId } from "#core/model/faults";
+import { icGatewayRef } from "#core/model/index";
+import { findZoneByUuid } from "#deployment/resolved-ports";
+import { isUsableTunnelAddress } from "#deployment/tunnels";
+
+const reportRejections = reportDiagnostics({
+  reasons: ["no-encap", "encap-type-unknown", "encap-ip-invalid"],
+  formatMessage: insertZoneName,
+  getKey: ({ reason, subject }) => [subject.name, reason],
+  fix: ({ subject }, zone, deployment) => [changeEncapIpFix(deployment, zone, subject)],
+});
 
 export const gatewayWithoutTunnel = defineCheck({
   code: "IC0102",
@@ -8,10 +19,26 @@ export const gatewayWithoutTunnel = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a gateway has no usable tunnel encapsulation",
-  findIn: reportDiagnostics({
-    reasons: ["no-encap", "encap-type-unknown", "encap-ip-invalid"],
-    formatMessage: insertZoneName,
-    getKey: ({ reason, subject }) => [subject.name, reason],
-    fix: ({ subject }, zone, deployment) => [changeEncapIpFix(deployment, zone, subject)],
-  }),
+  *findIn(zone, planned, deployment, check) {
+    const { icSb } = zone.view;
+    const published = [...icSb.Encap];
+    for (const gateway of icSb.Gateway) {
+      // Only the zone that publishes an address can change it, even if that zone is a peer.
+      const owner = findZoneByUuid(deployment, gateway.availability_zone)?.name ?? zone.name;
+      const encap = icSb.Encap.follow(gateway.encaps).find(({ ip }) => !isUsableTunnelAddress(ip, published));
+      if (encap === undefined) continue;
+      const row = icGatewayRef(gateway);
+      yield {
+        zone: owner,
+        text: `other hosts cannot reach tunnel address ${encap.ip} of gateway ${gateway.name}`,
+        rows: [row],
+        key: [gateway.name, "encap-ip-invalid"],
+        isShared: true,
+        faults: [createMissingGatewayId(gateway.name)],
+        fix: [changeEncapIpFix(deployment, zone, row)],
+      };
+    }
+    // The first finding with a key counts, so this adds only the addresses that strict mode rejects.
+    yield* reportRejections(zone, planned, deployment, check);
+  },
 });

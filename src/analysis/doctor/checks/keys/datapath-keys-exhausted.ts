@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
+import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import { createLagId } from "#core/model/faults";
 import { nbGlobalRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -15,9 +15,10 @@ export const datapathKeysExhausted = defineCheck({
   needsAllDomains: true,
   *findIn({ name, view }) {
     const keys = getMaxDatapathKeys(view);
-    const used = view.sb.Datapath_Binding.size;
+    const used = countUsedKeys(view, keys ?? 0);
     if (keys === null || used < keys * 0.9) return;
-    const wanted = view.nb.Logical_Switch.size + view.nb.Logical_Router.size;
+    const wanted =
+      view.nb.Logical_Switch.size + view.nb.Logical_Router.size + (view.sources.omittedDatapaths ?? 0);
     const without =
       wanted > used && used >= keys
         ? `, leaving ${formatCountedNoun(wanted - used, "datapath")} without a key`

@@ -4,7 +4,7 @@ import {
   REPORTED_KEY_USAGE,
 } from "#analysis/compatibility/compatibility-table";
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
+import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import { recomputeNorthdFix } from "#analysis/fixes/fixes";
 import { VXLAN_MODE_KEY } from "#core/schema/keys/index";
 
@@ -30,7 +30,7 @@ export const datapathKeysLimited = defineCheck({
     if (keys === null || keys >= VXLAN_DATAPATH_KEY_LIMIT) return;
     // A lower limit on tunnel keys is expected if the zone uses VXLAN between its own chassis.
     if ([...view.sb.Encap].some(({ type }) => type === "vxlan")) return;
-    const used = view.sb.Datapath_Binding.size;
+    const used = countUsedKeys(view, keys);
     yield {
       zone: name,
       // The severity is low because few zones reach the limit on datapath tunnel keys, although the limit applies

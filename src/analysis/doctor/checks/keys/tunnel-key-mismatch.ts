@@ -34,6 +34,8 @@ function* findSwitchMismatches({ name: zone, view }: LoadedZone): Generator<Find
     const [datapath] = view.icSbIndexes.datapathBySwitch.find(name);
     const key = keys.get(row?._uuid ?? "");
     if (row === undefined || datapath === undefined || key === undefined) continue;
+    // A switch without ports has no traffic to lose.
+    if (row.ports.length === 0) continue;
     const wanted = Number(datapath.tunnel_key);
     // ovn-northd is not at fault if the controller has not yet written the tunnel key to
     // `requested-tnl-key`.

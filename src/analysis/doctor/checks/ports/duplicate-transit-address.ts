@@ -12,6 +12,7 @@ import { groupByKeys, icPortRef, listIncusAllocations, listReservations } from "
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import { parsePrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
+import { getOrCreate } from "#core/util/maps";
 import type { Fix } from "#core/util/problem";
 import { findConnectedRouterPort } from "#deployment/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -40,12 +41,10 @@ export const duplicateTransitAddress = defineCheck({
       const conflicting = [...groups.values()].filter((ports) => ports.length > 1).flat();
       const bySwitch = new Map<string, PortBinding>();
       for (const port of sortByReservation(deployment, conflicting, nameOf)) {
-        const first = bySwitch.get(port.transit_switch) ?? port;
-        bySwitch.set(port.transit_switch, first);
+        const first = getOrCreate(bySwitch, port.transit_switch, () => port);
         if (first === port) continue;
         const key = `${first._uuid} ${port._uuid}`;
-        const conflict = conflicts.get(key) ?? { first, second: port, addresses: [] };
-        conflicts.set(key, conflict);
+        const conflict = getOrCreate(conflicts, key, () => ({ first, second: port, addresses: [] }));
         conflict.addresses.push(String(address));
       }
     }

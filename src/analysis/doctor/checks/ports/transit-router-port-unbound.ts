@@ -1,32 +1,28 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { icNbctlFix } from "#analysis/fixes/fixes";
-import { findLostChassisFault } from "#analysis/reachability/lost-attachments";
-import { getFaultId } from "#core/model/faults";
+import { findDeclaredChassisFault } from "#analysis/reachability/lost-attachments";
+import { createMissingGatewayId, getFaultId } from "#core/model/faults";
 import { listDeclaredPorts } from "#deployment/resolved-ports";
 
-/**
- * A declared port is bound by the zone that owns the port's chassis. If the chassis was deleted or the
- * chassis name is misspelled, no zone binds the port.
- */
+/** A declared port is bound by the zone that owns its chassis, and other zones have tunnels only to gateways. */
 export const transitRouterPortUnbound = defineCheck({
   code: "IC0413",
   name: "transit-router-port-unbound",
   subject: "interconnection",
   severity: "error",
-  title: "a declared port is not bound in any zone",
+  title: "a declared port is not bound to a gateway",
   requires: ["icNb", "icSb"],
   *find(deployment) {
     for (const port of listDeclaredPorts(deployment)) {
-      const { name, kind, transit: router, binding, declaration, pinnedTo } = port;
-      const lost = findLostChassisFault(deployment, port);
+      const { name, kind, transit: router, binding, declaration } = port;
+      const fault = findDeclaredChassisFault(deployment, port);
       const isUnregistered = kind === "Transit_Router_Port" && binding === undefined;
-      if (declaration === undefined || (lost === null && !isUnregistered)) continue;
-      const why = pinnedTo === null ? "no chassis is set" : `no registered zone has chassis ${pinnedTo}`;
+      if (declaration === undefined || (fault === null && !isUnregistered)) continue;
       yield {
-        zone: lost?.zone ?? null,
-        text: lost?.text ?? `port ${name} of transit router ${router} is not bound in any zone: ${why}`,
+        zone: fault?.zone ?? null,
+        text: fault?.text ?? `port ${name} of transit router ${router} is not bound in any zone`,
         rows: [{ database: "icNb", table: kind, uuid: declaration._uuid, name }],
-        faults: lost === null ? [] : [getFaultId(lost)],
+        faults: fault === null ? [] : [getFaultId(fault), createMissingGatewayId(declaration.chassis)],
         fix: [{ ...icNbctlFix("set", kind, name, "chassis=CHASSIS"), placeholders: ["CHASSIS"] }],
       };
     }

@@ -4,8 +4,7 @@ import {
   findIcRoutesOnSwitch,
   getPortAggregates,
   groupByKeys,
-  listAttachedTransitSwitches,
-  listTransitPorts,
+  listRouterTransitPorts,
   routerRef,
   toRowRef,
 } from "#core/model/index";
@@ -23,9 +22,9 @@ export const aggregateEmpty = defineCheck({
     // Draining a zone also disables this option.
     if (!ADVERTISE_OPTION.get(view)) return;
     for (const router of view.nb.Logical_Router) {
-      const configured = listAttachedTransitSwitches(view, router._uuid)
-        .flatMap((name) => listTransitPorts(view, router, name))
-        .flatMap((port) => getPortAggregates(port).aggregates.map((aggregate) => ({ port, aggregate })));
+      const configured = listRouterTransitPorts(view, router).flatMap((port) =>
+        getPortAggregates(port).aggregates.map((aggregate) => ({ port, aggregate })),
+      );
       for (const [text, uses] of groupByKeys(configured, ({ aggregate }) => [aggregate.text])) {
         const isUsed = uses.some(
           ({ port, aggregate }) =>

@@ -1,10 +1,14 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getAdvertisedNetworks, getZoneName } from "#analysis/doctor/shared/advertised-networks";
 import type { ActiveAggregate, AggregatePeer } from "#analysis/doctor/shared/aggregates";
-import { createSubnetLookup, listActiveAggregates, listPeers } from "#analysis/doctor/shared/aggregates";
+import {
+  createSubnetLookup,
+  isDiscarded,
+  listActiveAggregates,
+  listPeers,
+} from "#analysis/doctor/shared/aggregates";
 import { leadsToAggregator } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
-import { isAggregateDiscard } from "#analysis/routing/aggregate-discards";
 import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
 import { listPolicies } from "#analysis/routing/router-decision";
@@ -60,12 +64,6 @@ export const aggregateHidesRoute = defineCheck({
       });
     }),
 });
-
-function isDiscarded({ view, port, route }: ActiveAggregate, prefix: Prefix): boolean {
-  return lookupCoveringRoutes(view, port.router, prefix, route.route_table).some((choice) =>
-    isAggregateDiscard(view, choice),
-  );
-}
 
 /** Returns the first subnet of `network` that overlaps none of `subnets`, or null if they cover all of it. */
 function findUnusedPrefix(network: Prefix, subnets: readonly Prefix[]): Prefix | null {

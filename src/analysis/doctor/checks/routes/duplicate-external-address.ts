@@ -5,6 +5,7 @@ import { listLoadBalancers, loadBalancerRef, networkKey } from "#core/model/inde
 import { formatPrefix } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { getOrCreate } from "#core/util/maps";
 import type { DomainRows, ZoneRouter } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
 
@@ -38,12 +39,10 @@ function* findConflicts(domain: DomainRows): Generator<Finding> {
   for (const router of domain.listRouters())
     for (const [address, claim] of listAddressClaims(router)) {
       const { zone } = claim;
-      const known = first.get(address) ?? claim;
-      first.set(address, known);
+      const known = getOrCreate(first, address, () => claim);
       if (known.zone === zone) continue;
       const key = `${known.zone} ${zone}`;
-      const pair = pairs.get(key) ?? { claims: [known, claim], addresses: [] };
-      pairs.set(key, pair);
+      const pair = getOrCreate(pairs, key, () => ({ claims: [known, claim] as const, addresses: [] }));
       if (!pair.addresses.includes(address)) pair.addresses.push(address);
     }
   for (const { claims: answers, addresses } of pairs.values()) {

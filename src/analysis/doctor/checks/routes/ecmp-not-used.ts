@@ -1,4 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import { omitRouteCopies } from "#analysis/routing/row-copies";
 import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
@@ -14,7 +15,7 @@ export const ecmpNotUsed = defineCheck({
     if (!detectNorthdRelease(view).certain || !hasBehavior(view, "no-ecmp-for-connected-origin")) return;
     for (const router of view.nb.Logical_Router) {
       const seen = new Map<string, number>();
-      for (const route of listStaticRoutes(view, router)) {
+      for (const route of omitRouteCopies(listStaticRoutes(view, router))) {
         if (ORIGIN_OPTION.get(route) !== "connected" || !isLearnedRoute(route)) continue;
         const key = `${networkKey(route.ip_prefix)} ${route.route_table}`;
         seen.set(key, (seen.get(key) ?? 0) + 1);

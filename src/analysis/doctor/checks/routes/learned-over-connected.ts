@@ -7,6 +7,7 @@ import {
   getLearnedRouteSource,
   isLearnedRoute,
   listStaticRoutes,
+  memoizePerPass,
   networkKey,
   routerPortRef,
   staticRouteRef,
@@ -14,7 +15,7 @@ import {
 import type { Prefix } from "#core/net/prefix";
 import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import { OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
-import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { LogicalRouter } from "#core/schema/nb";
 
 /**
  * A learned route can divert traffic from a connected network only if the route's prefix is equal to or more
@@ -41,7 +42,8 @@ export const learnedOverConnected = defineCheck({
         const hit = prefix && connected.find(({ network }) => covers(network, prefix));
         // If a learned route and a connected route have the same prefix, ovn-northd usually prefers the
         // connected route.
-        if (prefix === null || !hit || !isLearnedRoute(route) || !isBestRoute(view, router, route)) continue;
+        if (prefix === null || !hit || !isLearnedRoute(route)) continue;
+        if (!findBestRoutes(view, router, networkKey(route.ip_prefix)).has(route._uuid)) continue;
         const rows = [staticRouteRef(route), routerPortRef(hit.port)];
         const text = `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`;
         const source = view.icSb.Route.get(getLearnedRouteSource(route));
@@ -62,15 +64,11 @@ export const learnedOverConnected = defineCheck({
   },
 });
 
-/** Returns whether the router prefers this route over its other routes to the same network. */
-function isBestRoute(
-  view: ZoneView,
-  router: LogicalRouter,
-  { _uuid, ip_prefix }: LogicalRouterStaticRoute,
-): boolean {
-  const { candidates } = selectBestRoute(view, router, networkKey(ip_prefix));
-  return candidates.some(({ row, best }) => best && row.uuid === _uuid);
-}
+/** Returns the UUIDs of the routes that the router prefers over its other routes to a network. */
+const findBestRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter, network: string) => {
+  const { candidates } = selectBestRoute(view, router, network);
+  return new Set(candidates.filter(({ best }) => best).map(({ row }) => row.uuid));
+});
 
 function covers(network: Prefix, prefix: Prefix): boolean {
   return !isDefaultRoute(prefix) && prefixContains(network, prefix);

@@ -5,6 +5,7 @@ import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-c
 import { analyzeReachability, isBroken } from "#analysis/reachability/index";
 import type { PathGroup } from "#analysis/reachability/paths";
 import { listPolicies, resolveRerouteNexthops } from "#analysis/routing/router-decision";
+import { omitRouteCopies } from "#analysis/routing/row-copies";
 import { createFaultId } from "#core/model/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -50,20 +51,24 @@ export const nexthopUnreachable = defineCheck({
   findInChange: findLostNexthops,
   *findIn({ name: zone, view }, _planned, deployment) {
     for (const router of view.nb.Logical_Router) {
-      const lost = groupByKeys(listForwardingRules(view, router), ({ port, nexthop }) => {
-        const transitSwitch = findSwitchMissingNexthop(deployment, view, port, nexthop);
-        return transitSwitch === null ? [] : [`${nexthop} on ${transitSwitch}`];
+      const missing = listForwardingRules(view, router).flatMap((rule) => {
+        const found = findSwitchMissingNexthop(deployment, view, rule.port, rule.nexthop);
+        return found === null ? [] : { ...rule, ...found };
       });
+      const lost = groupByKeys(missing, ({ nexthop, transitSwitch }) => [`${nexthop} on ${transitSwitch}`]);
       for (const [where, rules] of lost) {
         const [first, ...others] = rules;
         if (first === undefined) continue;
         const traffic = first.prefix ?? `the traffic of policy ${first.row.name}`;
         const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more network")})`;
         const rows = rules.map(({ row }) => row);
+        const mayLose = !rules.every((rule) => allPathsWork(deployment, zone, router, rule));
+        const doubt = first.isCertain ? "" : ", unless it is a NAT address or a VIP of a peer";
         yield {
           zone,
-          severity: rules.every((rule) => allPathsWork(deployment, zone, router, rule)) ? "warning" : "error",
-          text: `router ${router.name} routes ${traffic}${more} via ${where}, but no port on the switch has that address`,
+          severity: mayLose && first.isCertain ? "error" : "warning",
+          ...(mayLose && { degrades: "failure-foreseeable" }),
+          text: `router ${router.name} routes ${traffic}${more} via ${where}, but no port on the switch has that address${doubt}`,
           rows,
           key: [rows, `via=${first.nexthop}`],
           faults: rows.map(({ uuid }) => createFaultId("no-neighbor", zone, uuid)),
@@ -104,7 +109,7 @@ function* findLostNexthops({ after, forwarding, diff }: SimulatedChange): Genera
 }
 
 function listForwardingRules(view: ZoneView, router: LogicalRouter): ForwardingRule[] {
-  const routes = listOwnStaticRoutes(view, router).map(
+  const routes = omitRouteCopies(listOwnStaticRoutes(view, router)).map(
     (route): ForwardingRule => ({
       row: staticRouteRef(route),
       port: findOutputPort(view, router, route),
@@ -113,7 +118,7 @@ function listForwardingRules(view: ZoneView, router: LogicalRouter): ForwardingR
       side: route.policy === "src-ip" ? "sources" : "destinations",
     }),
   );
-  // BFD or an output port can keep a policy from using its next hop on the transit switch.
+  // BFD can keep a policy from using its next hop on the transit switch.
   const policies = listPolicies(view, router)
     .filter(
       (policy) =>

@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { denyRouteFixes } from "#analysis/fixes/fixes";
 import type { ForwardingChoice } from "#analysis/routing/route-lookup";
-import { lookupRoutes } from "#analysis/routing/route-lookup";
+import { indexChoices, lookupRoutes } from "#analysis/routing/route-lookup";
 import { decideForwarding, PROTOCOL_AND_SOURCE_FIELDS } from "#analysis/routing/router-decision";
 import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "#analysis/routing/transit-routes";
 import { isTranslatedOnIngress } from "#analysis/routing/translated-destinations";
@@ -71,9 +71,7 @@ function listReturnHops(
   { _uuid: uuid, route_table: table }: LogicalRouterStaticRoute,
   destination: Address,
 ): Hop[] {
-  const choice = lookupRoutes(view, router, buildProbePacket(destination), table).find(
-    ({ route }) => route?.row.uuid === uuid,
-  );
+  const choice = indexChoices(lookupRoutes(view, router, buildProbePacket(destination), table)).get(uuid);
   if (choice === undefined) return [];
   return listNexthops(deployment, view, choice, destination).filter(
     (back) =>

@@ -14,9 +14,9 @@ import {
   resolveTransitPort,
   routerRef,
 } from "#core/model/index";
-import { listPolicyNexthops, selectOutputPort } from "#core/model/next-hops";
+import { getPortNetworks, listPolicyHops, selectOutputPort } from "#core/model/next-hops";
 import type { Address } from "#core/net/prefix";
-import { formatAddress, parseAddress, parsePrefix } from "#core/net/prefix";
+import { formatAddress, parseAddress } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort, NAT } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
@@ -103,20 +103,15 @@ function listPeers(
   return peers;
 }
 
-function listPortAddresses({ networks }: LogicalRouterPort) {
-  return networks.flatMap((network) => parsePrefix(network) ?? []);
-}
-
 /** Returns whether a route or a policy can send a packet from any of the peer's ports to a transit port. */
 function mayRouteToTransit({ view, router, routerPort }: Peer, destination: Address): boolean {
   const transitPorts = listInterconnectionPorts(view, router);
   const isRerouted = view.nb.Logical_Router_Policy.follow(router.policies)
-    .flatMap(listPolicyNexthops)
-    .some((nexthop) => selectOutputPort([routerPort], { nexthop, output_port: null }) !== undefined);
+    .flatMap((policy) => listPolicyHops(view, policy))
+    .some((hop) => selectOutputPort([routerPort], hop) !== undefined);
   if (isRerouted) return true;
   return listRouterPorts(view, router).some((inport) => {
-    const source =
-      listPortAddresses(inport).find(({ family }) => family === destination.family) ?? destination;
+    const source = getPortNetworks(inport).find(({ family }) => family === destination.family) ?? destination;
     const packet = { source, destination, service: null, isReply: true };
     return lookupRoutes(view, router, packet, ROUTE_TABLE_OPTION.get(inport) ?? "").some(
       ({ port }) => port !== null && transitPorts.includes(port),
@@ -130,7 +125,7 @@ function useTransitAddressFixes(
   port: LogicalRouterPort,
   { family }: Address,
 ): Fix[] {
-  const address = listPortAddresses(port).find((one) => one.family === family);
+  const address = getPortNetworks(port).find((one) => one.family === family);
   if (rule.type !== "snat" || address === undefined) return [];
   const write = setColumn("NAT", rule._uuid, "external_ip", formatAddress(address));
   return [{ ...nbctlFix(zone, [write]), condition: "the rule is meant only for traffic to other zones" }];

@@ -20,29 +20,31 @@ export const staticRouteShadowed = defineCheck({
   *findIn(zone) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {
-      for (const own of listOwnStaticRoutes(view, router)) {
-        if (own.policy === "src-ip") continue;
-        // The check `duplicate-prefix` reports another zone's route to the prefix of an aggregate.
-        if (isAggregateRoute(own)) continue;
-        const network = networkKey(own.ip_prefix);
+      const routes = view.nb.Logical_Router_Static_Route;
+      const networks = listOwnStaticRoutes(view, router).map((own) => networkKey(own.ip_prefix));
+      for (const network of new Set(networks)) {
         // Fast path: most networks have only one route.
         if (view.nbIndexes.routeByNetwork.count(network) < 2) continue;
         const { candidates, northd } = selectBestRoute(view, router, network);
         const winner = candidates.find(({ kind, best }) => kind === "learned" && best);
-        const loses = candidates.some(({ row, best }) => row.uuid === own._uuid && !best);
-        const learned = view.nb.Logical_Router_Static_Route.get(winner?.row.uuid);
-        if (!northd.certain || !loses || learned === undefined) continue;
-        // If both routes lead to the same router, it does not matter which route is selected.
-        if (hostKey(own.nexthop) === hostKey(learned.nexthop)) continue;
-        const row = staticRouteRef(own);
-        yield {
-          zone: name,
-          text:
-            `static route ${own.ip_prefix} via ${own.nexthop} on router ${router.name} ` +
-            `is overridden by learned route ${networkKey(learned.ip_prefix)} via ${learned.nexthop}`,
-          rows: [row, routerRef(router)],
-          fix: inspectRouteFixes(name, row, network),
-        };
+        const learned = routes.get(winner?.row.uuid);
+        if (!northd.certain || learned === undefined) continue;
+        const losers = candidates.filter(({ kind, best }) => kind === "static" && !best);
+        for (const own of losers.flatMap(({ row }) => routes.get(row.uuid) ?? [])) {
+          // The check `duplicate-prefix` reports another zone's route to the prefix of an aggregate.
+          if (isAggregateRoute(own)) continue;
+          // If both routes lead to the same router, it does not matter which route is selected.
+          if (hostKey(own.nexthop) === hostKey(learned.nexthop)) continue;
+          const row = staticRouteRef(own);
+          yield {
+            zone: name,
+            text:
+              `static route ${own.ip_prefix} via ${own.nexthop} on router ${router.name} ` +
+              `is overridden by learned route ${networkKey(learned.ip_prefix)} via ${learned.nexthop}`,
+            rows: [row, routerRef(router)],
+            fix: inspectRouteFixes(name, row, network),
+          };
+        }
       }
     }
   },

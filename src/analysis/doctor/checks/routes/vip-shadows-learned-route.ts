@@ -1,7 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { listActiveAggregates } from "#analysis/doctor/shared/aggregates";
-import { isAggregateDiscard } from "#analysis/routing/aggregate-discards";
-import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
+import { isDiscarded, listActiveAggregates } from "#analysis/doctor/shared/aggregates";
 import type { ZoneView } from "#core/model/index";
 import {
   isLearnedRoute,
@@ -46,12 +44,7 @@ export const vipShadowsLearnedRoute = defineCheck({
 function isInUnusedAggregatePart(deployment: DeploymentState, network: string, key: string): boolean {
   const vip = parseVip(key);
   return listActiveAggregates(deployment).some(
-    ({ view, port, aggregate, route }) =>
-      vip !== null &&
-      aggregate.text === network &&
-      lookupCoveringRoutes(view, port.router, vip, route.route_table).some((one) =>
-        isAggregateDiscard(view, one),
-      ),
+    (active) => vip !== null && active.aggregate.text === network && isDiscarded(active, vip),
   );
 }
 

@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { enableRbacFix } from "#analysis/doctor/shared/rbac";
+import { enableRbacFix } from "#analysis/fixes/fixes";
 import { describeLostRbac, IC_DATABASES } from "#core/model/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 

@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { convertSchemaFix } from "#analysis/fixes/fixes";
+import { convertSchemaFixes } from "#analysis/fixes/fixes";
 import type { SchemaFeature, ZoneView } from "#core/model/index";
 import { DATABASE_NAMES, findMissingFeatures, TRANSIT_ROUTERS_FEATURE } from "#core/model/index";
 import { ADVERTISE_ADDRESS_SETS_OPTION, LEARN_ADDRESS_SETS_OPTION } from "#core/schema/keys/index";
@@ -36,7 +36,7 @@ export const schemaOld = defineCheck({
         rows: [],
         key: [database],
         verboseOnly: !requested.some((feature) => feature.database === database),
-        fix: [convertSchemaFix(isIc ? null : name, database, dumpResult?.remote ?? null)],
+        fix: convertSchemaFixes(isIc ? null : name, [dumpResult]),
       };
     }
   },

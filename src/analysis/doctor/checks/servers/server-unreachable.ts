@@ -37,21 +37,27 @@ export const serverUnreachable = defineCheck({
         database,
         missing.map(({ remote }) => remote),
         `${missing.length === 1 ? "is" : "are"} unreachable (${[...new Set(reasons)].join("; ")}): ${rest}`,
-        hasQuorum === null ? [] : [clusterStatusFix(database)],
+        hasQuorum === null ? [] : clusterStatusFixes(database),
       );
     }
   },
 });
 
 /**
- * Builds a command that shows the cluster's own view of its members. A server that is slow or unreachable from this
- * host can be a working member, so the fix must not remove it.
+ * Builds the commands that show the cluster's own view of its members. A server that is slow or unreachable from this
+ * host can be a working member, so the fix must not remove it. A first server that has lost its files forms an empty
+ * cluster without a listener, which only its cluster ID reveals.
  */
-function clusterStatusFix({ reading: { database } }: ConfiguredDatabase): Fix {
-  return {
+function clusterStatusFixes({ reading: { database } }: ConfiguredDatabase): Fix[] {
+  const fix = {
     zone: null,
-    argv: ["ovs-appctl", "--timeout=5", "-t", "CONTROL_SOCKET", "cluster/status", SCHEMAS[database].name],
+    argv: ["ovn-appctl", "--timeout=5", "-t", "CONTROL_SOCKET", "cluster/status", SCHEMAS[database].name],
     placeholders: ["CONTROL_SOCKET"],
-    host: "a remaining server",
   };
+  const condition =
+    'the server is running, compare the cluster IDs; if they differ, follow "Replacing a failed server" in docs/production.md';
+  return [
+    { ...fix, host: "a remaining server" },
+    { ...fix, host: "the unreachable server", condition },
+  ];
 }

@@ -1,6 +1,6 @@
-import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { createServerFinding, listDatabases, listServerStates } from "#analysis/doctor/shared/databases";
+import { needsRbacSchema, ovnCtlFix } from "#analysis/fixes/fixes";
 import type { DatabaseName } from "#core/model/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 
@@ -35,16 +35,15 @@ export const staleReportedSchema = defineCheck({
       const reported =
         listServerStates(reading).find((one) => one.remote === remote)?.state.schemaVersion ?? null;
       if (reported === null || reported === schema["version"]) continue;
-      const option = SCHEMA_OPTIONS[reading.database];
       // Without the option, ovn-ctl converts the database to the stock schema, which removes RBAC.
-      const hasRbac = option !== undefined && parseConstantSchema(schema).tables.has("RBAC_Role");
-      const options = hasRbac ? [`${option}=RBAC_SCHEMA_FILE`] : [];
-      const argv = ["/usr/share/ovn/scripts/ovn-ctl", ...options, RESTART_COMMANDS[reading.database]];
+      const hasRbac = needsRbacSchema(reading);
+      const options = hasRbac ? [`${SCHEMA_OPTIONS[reading.database]}=RBAC_SCHEMA_FILE`] : [];
+      const restart = ovnCtlFix(zone, "the database host", [...options, RESTART_COMMANDS[reading.database]]);
       yield createServerFinding(
         database,
         [remote],
         `has schema ${String(schema["version"])} but reports ${reported} to OVN's programs: they ignore new tables and columns until the server restarts`,
-        [{ zone, argv, host: "the database host", ...(hasRbac && { placeholders: ["RBAC_SCHEMA_FILE"] }) }],
+        [{ ...restart, ...(hasRbac && { placeholders: ["RBAC_SCHEMA_FILE"] }) }],
       );
     }
   },

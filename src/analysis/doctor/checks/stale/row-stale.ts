@@ -2,7 +2,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import type { StaleRowKind } from "#analysis/doctor/framework/stale-rows";
 import { findStaleRows } from "#analysis/doctor/framework/stale-rows";
 import { excludeLostSwitchRows } from "#analysis/doctor/shared/lost-transit-switches";
-import { deleteDatapathFix, deleteRouterFix, deleteSwitchFix } from "#analysis/fixes/automatic-fixes";
+import { deleteDatapathFix, deleteSwitchOrRouterFix } from "#analysis/fixes/automatic-fixes";
 import { icSbctlFix, removeRouteFixes } from "#analysis/fixes/fixes";
 import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
 
@@ -40,7 +40,7 @@ const KINDS: readonly StaleRowKind[] = [
     remove: ({ uuid }, { name, view: { nb } }) => {
       const row = nb.Logical_Switch.get(uuid);
       if (row === undefined) return [];
-      const fix = deleteSwitchFix(name, row);
+      const fix = deleteSwitchOrRouterFix(name, "Logical_Switch", row);
       const isUnused =
         row.acls.length === 0 &&
         row.ports.every((port) => nb.Logical_Switch_Port.get(port)?.type === "remote");
@@ -54,7 +54,7 @@ const KINDS: readonly StaleRowKind[] = [
     remove: ({ uuid }, { name, view }) => {
       const row = view.nb.Logical_Router.get(uuid);
       if (row === undefined) return [];
-      const fix = deleteRouterFix(name, row);
+      const fix = deleteSwitchOrRouterFix(name, "Logical_Router", row);
       const isEmpty = [row.ports, row.static_routes, row.policies, row.nat].every(
         ({ length }) => length === 0,
       );

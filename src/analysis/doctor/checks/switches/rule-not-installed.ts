@@ -9,7 +9,7 @@ import type { RowRef } from "#core/model/index";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { getDomainRows, hasTransit } from "#deployment/domain-rows";
 import { listRoutingDomains } from "#deployment/routing-domains";
-import type { LoadedZone } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
 export const ruleNotInstalled = defineCheck({
   code: "IC0307",
@@ -19,23 +19,37 @@ export const ruleNotInstalled = defineCheck({
   validation: "lost-paths",
   title: "OVN does not install an ACL or a router policy",
   requires: [],
-  *find(deployment) {
-    const domains = listRoutingDomains(deployment).filter(hasTransit);
-    const switches = new Set(domains.flatMap((domain) => domain.switches.map(({ uuid }) => uuid)));
-    const rows = getDomainRows(deployment, domains);
-    for (const zone of deployment.loadedZones.values()) {
-      const { view } = zone;
-      const acls = [...view.nb.Logical_Switch]
-        .filter((ls) => switches.has(ls._uuid) || TRANSIT_SWITCH_KEY.has(ls))
-        .flatMap((ls) => listSwitchAcls(view, ls));
-      for (const acl of new Set(acls))
-        yield* reportRule(zone, toAclRule(acl), `${acl.direction} ACL ${acl.priority}`);
-      for (const { router } of rows.listRouters(zone.name))
-        for (const policy of view.nb.Logical_Router_Policy.follow(router.policies))
-          yield* reportRule(zone, toPolicyRule(policy), `policy ${policy.priority} of router ${router.name}`);
-    }
+  find: findUninstalledRules,
+  // A drop rule that stops working loses no path, so the paths alone would not refuse the change.
+  *findInChange({ current, after }) {
+    for (const finding of findUninstalledRules(after))
+      if (wasInstalled(current, finding)) yield { ...finding, severity: "error" };
   },
 });
+
+function* findUninstalledRules(deployment: DeploymentState): Generator<Finding> {
+  const domains = listRoutingDomains(deployment).filter(hasTransit);
+  const switches = new Set(domains.flatMap((domain) => domain.switches.map(({ uuid }) => uuid)));
+  const rows = getDomainRows(deployment, domains);
+  for (const zone of deployment.loadedZones.values()) {
+    const { view } = zone;
+    const acls = [...view.nb.Logical_Switch]
+      .filter((ls) => switches.has(ls._uuid) || TRANSIT_SWITCH_KEY.has(ls))
+      .flatMap((ls) => listSwitchAcls(view, ls));
+    for (const acl of new Set(acls))
+      yield* reportRule(zone, toAclRule(acl), `${acl.direction} ACL ${acl.priority}`);
+    for (const { router } of rows.listRouters(zone.name))
+      for (const policy of view.nb.Logical_Router_Policy.follow(router.policies))
+        yield* reportRule(zone, toPolicyRule(policy), `policy ${policy.priority} of router ${router.name}`);
+  }
+}
+
+function wasInstalled({ loadedZones }: DeploymentState, { zone, rows: [row] }: Finding): boolean {
+  const view = loadedZones.get(zone)?.view;
+  const [acl, policy] = [view?.nb.ACL.get(row?.uuid), view?.nb.Logical_Router_Policy.get(row?.uuid)];
+  const rule = acl ? toAclRule(acl) : policy && toPolicyRule(policy);
+  return view !== undefined && rule !== undefined && explainUninstalledMatch(view, rule.parsed) === null;
+}
 
 /** The finding does not name a switch, so that the ACL of a port group is reported once. */
 function reportRule(

@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { isControllerRestricted } from "#analysis/doctor/shared/rbac";
+import { ovnCtlFix } from "#analysis/fixes/fixes";
 import { summarizeMissingDatapaths } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
@@ -26,26 +27,21 @@ export const adminControllerMissing = defineCheck({
       waiting === null
         ? "new transit switches will get no tunnel key"
         : `no tunnel key is allocated for ${waiting}`;
+    const remotes = ["--ovn-ic-nb-db=IC_NB", "--ovn-ic-sb-db=IC_SB"];
+    const condition =
+      "IC_NB and IC_SB are unrestricted listeners, and /etc/ovn/ovn-ic-db-params.conf does not override them";
+    const restart = ovnCtlFix(
+      null,
+      "the ovn-ic host of a trusted zone",
+      [...remotes, "restart_ic"],
+      condition,
+    );
     yield {
       zone: null,
       severity: waiting === null ? "warning" : "error",
       text: `no controller can write Datapath_Binding, because all running controllers are restricted by RBAC: ${effect}`,
       rows: [],
-      fix: [
-        {
-          zone: null,
-          argv: [
-            "/usr/share/ovn/scripts/ovn-ctl",
-            "--ovn-ic-nb-db=IC_NB",
-            "--ovn-ic-sb-db=IC_SB",
-            "restart_ic",
-          ],
-          placeholders: ["IC_NB", "IC_SB"],
-          condition:
-            "IC_NB and IC_SB are unrestricted listeners, and /etc/ovn/ovn-ic-db-params.conf does not override them",
-          host: "the ovn-ic host of a trusted zone",
-        },
-      ],
+      fix: [{ ...restart, placeholders: ["IC_NB", "IC_SB"] }],
     };
   },
 });

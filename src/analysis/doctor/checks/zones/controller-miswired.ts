@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { detectMiswiredControllers } from "#analysis/doctor/shared/miswired-controllers";
-import { restartControllerFix } from "#analysis/fixes/fixes";
+import { addCondition, restartControllerFix } from "#analysis/fixes/fixes";
 
 export const controllerMiswired = defineCheck({
   code: "IC0213",
@@ -19,10 +19,12 @@ export const controllerMiswired = defineCheck({
           `gateway ${gateway} of zone ${zone.name} is registered under zone ${other.name}: ` +
           `a controller (ovn-ic) uses the NB of ${other.name} and the SB of ${zone.name}`,
         rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
-        fix: [zone, other].map(({ name }) => ({
-          ...restartControllerFix(name),
-          condition: "--ovnnb-db and --ovnsb-db now point to this zone's databases",
-        })),
+        fix: [zone, other].map(({ name }) =>
+          addCondition(
+            restartControllerFix(name),
+            "--ovnnb-db and --ovnsb-db now point to this zone's databases",
+          ),
+        ),
       };
     }
   },

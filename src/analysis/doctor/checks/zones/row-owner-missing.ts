@@ -1,11 +1,11 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import {
-  enableRbacFix,
   isControllerRestricted,
   MAX_OWNER_FINDING_ROWS,
   ownedRowRef,
   summarizeRows,
 } from "#analysis/doctor/shared/rbac";
+import { enableRbacFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
 import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";

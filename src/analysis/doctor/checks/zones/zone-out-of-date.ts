@@ -5,10 +5,12 @@ import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
 import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
 import { isControllerRestricted } from "#analysis/doctor/shared/rbac";
 import { hasFailedIcDatabase, listZoneRows } from "#analysis/doctor/shared/zone-liveness";
-import { syncOnceFix } from "#analysis/fixes/fixes";
+import { addCondition, restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
 import { normalizeRouteName } from "#core/model/index";
+import { WRITE_CONFLICT_KEY } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import type { Fix } from "#core/util/problem";
 
 export const zoneOutOfDate = defineCheck({
   code: "IC0206",
@@ -40,18 +42,31 @@ export const zoneOutOfDate = defineCheck({
     // zone.
     if (listUnregisteredGateways(zone).length > 0) return;
     const more = pending.length === 1 ? "" : `, and ${pending.length - 1} more`;
+    // Another program does not remove the key that this project's controller has left.
+    const isOwn = zone.liveness.activeController === "ovn-ic-tools";
+    const conflict = isOwn && WRITE_CONFLICT_KEY.get(zone.view.nb.NB_Global.first());
+    const state = conflict
+      ? `delays a repair, because another client keeps deleting or changing its rows (${conflict})`
+      : `has ${formatCountedNoun(pending.length, "pending change")}`;
+    const restart = zone.liveness.activeController === "ovn" ? [restartAfterRebuildFix(name)] : [];
     yield {
       zone: name,
       // One observation does not show for how long a change has been pending.
       severity: "warning",
       pending: pending.map((change) => getChangeKey(name, change)),
-      text: `the controller of zone ${name} has ${formatCountedNoun(pending.length, "pending change")}: ${describeChange(first)}${more}`,
+      text: `the controller of zone ${name} ${state}: ${describeChange(first)}${more}`,
       rows: listZoneRows(zone),
       faults: [createLagId(name)],
-      fix: [syncOnceFix(name)],
+      fix: conflict ? [] : [syncOnceFix(name), ...restart],
     };
   },
 });
+
+/** OVN's clients and relays remember the log index of a cluster, and reject a rebuilt one whose index is lower. */
+function restartAfterRebuildFix(zone: string): Fix {
+  const condition = 'the controller logs "stale data" after a cluster was rebuilt; restart the relays first';
+  return addCondition(restartControllerFix(zone), condition);
+}
 
 /** Describes a change and its reason, without the name of the reconciler. */
 function describeChange({ action, table, name, why = "" }: PlannedRowChange): string {

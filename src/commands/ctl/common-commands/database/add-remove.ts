@@ -9,9 +9,8 @@ import type {
 import {
   findColumn,
   findTable,
-  monitorRecords,
+  monitorRecordColumns,
   requireVerifiedRecord,
-  verifyColumns,
 } from "#commands/ctl/lookup/index";
 import type { DatumElement, DatumParseType } from "#commands/shared/datum/index";
 import { datumToElements, elementsToDatum, parseElements } from "#commands/shared/datum/index";
@@ -40,7 +39,7 @@ export const remove: CommandHandler = {
   run: (context) => {
     const { table, column, row, values } = resolveTarget(context);
     if (row === undefined) return;
-    verifyColumns(context, table.name, row, [column.name]);
+    context.txn.verify(table.name, row._uuid, [column.name]);
     const removed = values.flatMap((value) => parseElementsToRemove(context, column, value));
     const left = new Map(datumToElements(row[column.name] ?? null).map(([key, value]) => [key, value]));
     for (const [key, value] of removed) if (value === undefined || left.get(key) === value) left.delete(key);
@@ -54,20 +53,12 @@ export const remove: CommandHandler = {
 };
 
 export const clear: CommandHandler = {
-  prerequisites: (context) => {
-    const [name = "", record = "", ...columns] = context.args;
-    const table = findTable(context.schema, name);
-    monitorRecords(context, table, [record]);
-    context.monitor(
-      table,
-      columns.map((column) => findColumn(table, column)),
-      false,
-    );
-  },
+  prerequisites: (context) =>
+    monitorRecordColumns(context, (table, columns) => columns.map((column) => findColumn(table, column))),
   run: (context) => {
     const [name = "", record = "", ...columns] = context.args;
     const table = findTable(context.schema, name);
-    const row = requireVerifiedRecord(context.options.has("if-exists"), context, table, record);
+    const row = requireVerifiedRecord(context, table, record);
     if (row === undefined) return;
     for (const columnName of columns) {
       const column = findColumn(table, columnName);
@@ -78,10 +69,7 @@ export const clear: CommandHandler = {
 };
 
 function monitorColumn(context: PrerequisiteContext): void {
-  const [name = "", record = "", column = ""] = context.args;
-  const table = findTable(context.schema, name);
-  monitorRecords(context, table, [record]);
-  context.monitor(table, [findColumn(table, column)], false);
+  monitorRecordColumns(context, (table, [column = ""]) => [findColumn(table, column)]);
 }
 
 interface ColumnTarget {
@@ -94,7 +82,7 @@ interface ColumnTarget {
 function resolveTarget(context: CommandContext): ColumnTarget {
   const [name = "", record = "", columnName = "", ...values] = context.args;
   const table = findTable(context.schema, name);
-  const row = requireVerifiedRecord(context.options.has("if-exists"), context, table, record);
+  const row = requireVerifiedRecord(context, table, record);
   return { table, column: findColumn(table, columnName), row, values };
 }
 

@@ -66,7 +66,7 @@ export const destroy: CommandHandler = {
     }
     if (all) for (const row of [...getVisibleRows(context, table)]) destroyRow(context, table, row._uuid);
     for (const record of records) {
-      const row = requireVerifiedRecord(ifExists, context, table, record);
+      const row = requireVerifiedRecord(context, table, record);
       if (row !== undefined) destroyRow(context, table, row._uuid);
     }
   },

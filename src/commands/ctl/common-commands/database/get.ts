@@ -2,26 +2,19 @@ import type { TableSchema } from "ovsdb-client-ts";
 import type { AnyRow, CommandContext, CommandHandler } from "#commands/ctl/command/index";
 import {
   findTable,
-  monitorRecords,
+  monitorRecordColumns,
   parseColumnKey,
   parseColumnName,
   requireVerifiedRecord,
-  verifyColumns,
 } from "#commands/ctl/lookup/index";
 import { datumToElements, formatAtom, formatDatum, parseAtom } from "#commands/shared/datum/index";
 import { CommandError } from "#commands/shared/index";
 
 export const get: CommandHandler = {
-  prerequisites: (context) => {
-    const [name = "", record = "", ...columns] = context.args;
-    const table = findTable(context.schema, name);
-    monitorRecords(context, table, [record]);
-    context.monitor(
-      table,
+  prerequisites: (context) =>
+    monitorRecordColumns(context, (table, columns) =>
       columns.filter((column) => !isUuidColumn(column)).map((arg) => parseColumnName(arg, table)),
-      false,
-    );
-  },
+    ),
   run: (context) => {
     const { args, options, symbols } = context;
     const [name = "", record = "", ...columns] = args;
@@ -31,7 +24,7 @@ export const get: CommandHandler = {
       throw new CommandError("--if-exists and --id may not be specified together");
     }
     const table = findTable(context.schema, name);
-    const row = requireVerifiedRecord(ifExists, context, table, record);
+    const row = requireVerifiedRecord(context, table, record);
     if (row === undefined) return;
     if (symbol !== null) {
       const used = symbols.has(symbol);
@@ -56,7 +49,7 @@ function isUuidColumn(column: string): boolean {
 
 function formatColumnValue(context: CommandContext, table: TableSchema, row: AnyRow, arg: string): string {
   const { column, key } = parseColumnKey(arg, table);
-  verifyColumns(context, table.name, row, [column.name]);
+  context.txn.verify(table.name, row._uuid, [column.name]);
   const datum = row[column.name] ?? null;
   if (key === null) return formatDatum(datum, column);
   if (column.value === null) {

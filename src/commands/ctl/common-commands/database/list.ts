@@ -28,8 +28,7 @@ export const list: CommandHandler = {
   run: (context) => {
     const [name = "", ...ids] = context.args;
     const table = findTable(context.schema, name);
-    const ifExists = context.options.has("if-exists");
-    const rows = ids.flatMap((id) => requireRecord(ifExists, context, table, id) ?? []);
+    const rows = ids.flatMap((id) => requireRecord(context, table, id) ?? []);
     printRows(context, table, ids.length > 0 ? rows : getSortedRows(context, table));
   },
 };

@@ -24,7 +24,7 @@ export const set: CommandHandler = {
   run: (context) => {
     const [name = "", record = "", ...settings] = context.args;
     const table = findTable(context.schema, name);
-    const row = requireVerifiedRecord(context.options.has("if-exists"), context, table, record);
+    const row = requireVerifiedRecord(context, table, record);
     if (row === undefined) return;
     for (const setting of settings) applySetting(context, table, row._uuid, setting);
   },

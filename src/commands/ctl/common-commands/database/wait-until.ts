@@ -4,23 +4,16 @@ import {
   createRowPredicate,
   findRecord,
   findTable,
-  monitorRecords,
+  monitorRecordColumns,
   parseColumnName,
-  verifyColumns,
   verifyNameColumns,
 } from "#commands/ctl/lookup/index";
 
 export const waitUntil: CommandHandler = {
-  prerequisites: (context) => {
-    const [name = "", record = "", ...conditions] = context.args;
-    const table = findTable(context.schema, name);
-    monitorRecords(context, table, [record]);
-    context.monitor(
-      table,
-      conditions.map((condition) => parseColumnName(condition, table)),
-      false,
-    );
-  },
+  prerequisites: (context) =>
+    monitorRecordColumns(context, (table, conditions) =>
+      conditions.map((one) => parseColumnName(one, table)),
+    ),
   run: (context) => {
     const [name = "", record = "", ...conditions] = context.args;
     const table = findTable(context.schema, name);
@@ -32,6 +25,6 @@ export const waitUntil: CommandHandler = {
     // The conditions must still be true when the transaction commits.
     verifyNameColumns(context, table, row);
     const columns = conditions.map((condition) => parseColumnName(condition, table).name);
-    verifyColumns(context, table.name, row, columns);
+    context.txn.verify(table.name, row._uuid, columns);
   },
 };

@@ -10,6 +10,7 @@ import type {
 } from "ovsdb-client-ts";
 import { datumEquals, isUuid } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
+import { CTL_PROGRAMS } from "#analysis/fixes/fixes";
 import { datumToElements, formatAtom, formatDatum } from "#commands/shared/datum/index";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
@@ -17,13 +18,6 @@ import { OWNER_COLUMN } from "#core/model/rbac/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { isDefaultValue } from "#operations/pipeline/index";
 import type { SimulatedEdit } from "#operations/pipeline/simulate/simulate-edit";
-
-const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
-  nb: "ovn-nbctl",
-  sb: "ovn-sbctl",
-  icNb: "ovn-ic-nbctl",
-  icSb: "ovn-ic-sbctl",
-};
 
 const RBAC_SUBCOMMANDS: Readonly<Partial<Record<DatabaseName, string>>> = { icNb: "nbctl", icSb: "sbctl" };
 

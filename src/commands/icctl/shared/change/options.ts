@@ -25,7 +25,6 @@ export interface WriteOptions extends QueryOptions {
   readonly plan?: string;
 }
 
-/** Adds the options of `WriteOptions`. */
 export function addWriteOptions(command: Command): Command {
   addConfirmOptions(command).option("-v, --verbose", "Show all rows, effects and problems of a large change");
   return addPlanOptions(command.optionsGroup("Plan options:"));
@@ -58,7 +57,6 @@ export function addPlanOptions(command: Command): Command {
     .addOption(new Option("--plan <FILE>", "Apply a saved plan, unless it is out of date").conflicts("out"));
 }
 
-/** Adds the options of `QueryOptions`. */
 export function addQueryOptions(command: Command, timeoutSubject = "each server response"): Command {
   return addZoneEndpointOptions(
     command

@@ -23,10 +23,7 @@ export interface ReportOptions extends WriteOptions {
 
 /** Asks on the terminal whether to apply the plan that has just been shown. */
 export async function confirmChanges(): Promise<boolean> {
-  const isConfirmed = await promptConfirmation(
-    "Apply these changes?",
-    "cannot prompt without a terminal; use --yes",
-  );
+  const isConfirmed = await promptConfirmation();
   if (isConfirmed) showProgress("Applying the changes");
   return isConfirmed;
 }

@@ -3,7 +3,7 @@ import { getConnections } from "#commands/shared/databases/connections";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
 import { showProgress } from "#commands/shared/progress";
-import { hasManyDomains } from "#deployment/databases/read-domains";
+import { surveyDeployment } from "#deployment/databases/survey";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { IcTableSelection } from "#operations/pipeline/index";
 import { ChangeSession, listWaivedZones } from "#operations/pipeline/index";
@@ -23,7 +23,7 @@ export interface SessionPart {
 /**
  * Connects to the databases that the options select, runs `work` and disconnects.
  *
- * @param part what `work` needs; default: everything
+ * @param part what `work` needs; default: the interconnection
  * @throws ProblemError if the options are invalid or an IC database cannot be read. An `OvsdbError` is
  * converted to a `CommandError`.
  */
@@ -35,12 +35,14 @@ export async function withChangeSession<T>(
   setUpV8();
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   showProgress("Reading the databases");
+  const survey = part.icTables ? null : await surveyDeployment(endpoints, getConnections());
+  const isScoped = domains === undefined ? survey?.hasLargeZone : survey?.hasManyDomains;
   const session = await ChangeSession.open(endpoints, {
     ...getConnections(),
     waivedZones: listWaivedZones(options.allow),
     ...part,
-    domains:
-      domains !== undefined && (await hasManyDomains(endpoints, getConnections())) ? domains : undefined,
+    hasLargeZone: survey?.hasLargeZone,
+    domains: isScoped ? (domains ?? { isInterconnection: true }) : undefined,
   });
   try {
     return await work(session);

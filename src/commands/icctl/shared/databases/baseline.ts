@@ -8,7 +8,7 @@ import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { describeDeploymentMismatch } from "#operations/snapshot/restore-checks";
 import type { DeploymentOptions } from "./read-deployment.ts";
-import { readDeployment } from "./read-deployment.ts";
+import { omitScope, readDeployment } from "./read-deployment.ts";
 import { toDomainSelector } from "./scope-options.ts";
 
 export interface ComparisonOptions extends DeploymentOptions {
@@ -33,11 +33,14 @@ interface DeploymentWithBaseline {
  * @throws CommandError if the baseline cannot be read, or is of another deployment
  */
 export async function readWithBaseline(options: ComparisonOptions): Promise<DeploymentWithBaseline> {
-  const { baseline: file, switch: _switches, router: _routers, ...unscoped } = options;
+  const { baseline: file } = options;
+  if (file === undefined) {
+    const read = (before?: DeploymentDumps) => readDeployment(options, process.env, undefined, before);
+    return { deployment: await read(), readAgain: read };
+  }
+  const saved = await readDeployment({ ...omitScope(options), from: [file] }, process.env);
   const read = (before?: DeploymentDumps) =>
-    readDeployment(file === undefined ? options : unscoped, process.env, undefined, before);
-  if (file === undefined) return { deployment: await read(), readAgain: read };
-  const saved = await readDeployment({ ...unscoped, from: [file] }, process.env);
+    readDeployment(omitScope(options, saved), process.env, undefined, before);
   const first = await read();
   const defect = describeDefect(saved, first);
   if (defect !== null)

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { Option } from "commander";
-import { getConnections, getReadLimits } from "#commands/shared/databases/connections";
+import { getReadLimits } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
@@ -12,9 +12,10 @@ import type { Environment } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
 import type { LivenessMode } from "#deployment/databases/dump-deployment";
 import { dumpDeployment } from "#deployment/databases/dump-deployment";
-import { hasManyDomains, readDomains } from "#deployment/databases/read-domains";
+import { readDomains } from "#deployment/databases/read-domains";
+import { surveyDeployment } from "#deployment/databases/survey";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
-import { selectDomains } from "#deployment/scope/select-domains";
+import { selectAttached, selectDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import {
@@ -39,6 +40,8 @@ export interface DeploymentOptions extends EndpointOptions, ScopeOptions {
   readonly liveness?: LivenessMode;
   /** Set by a command that reports a split IC database as a finding. The database is then unreadable. */
   readonly diagnosesSplit?: boolean;
+  /** Set by the command. Returns the domains that are needed from a large zone even if they are not interconnected. */
+  readonly getExtraDomains?: () => DomainSelector;
 }
 
 /**
@@ -77,8 +80,11 @@ export async function readDatabases(
   before?: DeploymentDumps,
   loader?: IncrementalLoader,
 ): Promise<DeploymentDumps> {
-  if (options.from !== undefined) return readStoredDumps(options.from, tables, loader);
   setUpV8();
+  if (options.from !== undefined) {
+    const stored = await showReadProgress(readDumpFiles(options.from, loader));
+    return tables === undefined ? stored : filterDeploymentDumps(stored, tables);
+  }
   const { liveness, complete } = options;
   const read = dumpDeployment(resolveDeploymentEndpoints(options, environment), {
     ...getReadLimits(options),
@@ -112,9 +118,10 @@ async function readLiveDomains(
   options: DeploymentOptions,
   environment: Environment,
   before?: DeploymentDumps,
+  tables?: TableSelection,
 ): Promise<DeploymentState> {
   setUpV8();
-  const settings = { ...getReadLimits(options), liveness: options.liveness, before };
+  const settings = { ...getReadLimits(options), liveness: options.liveness, before, tables };
   const deployment = await showReadProgress(
     readDomains(resolveDeploymentEndpoints(options, environment), selector, settings),
   );
@@ -132,9 +139,7 @@ export async function readNamedDomains(
   options: DeploymentOptions,
   environment: Environment,
 ): Promise<DeploymentState | null> {
-  if (options.from !== undefined || toDomainSelector(options) !== null) return null;
-  showProgress("Reading the databases");
-  if (!(await hasManyDomains(resolveDeploymentEndpoints(options, environment), getConnections())))
+  if (toDomainSelector(options) !== null || !(await survey(options, environment))?.hasManyDomains)
     return null;
   try {
     return await readLiveDomains(selector, options, environment);
@@ -144,19 +149,17 @@ export async function readNamedDomains(
   }
 }
 
-async function readStoredDumps(
-  files: readonly string[],
-  tables?: TableSelection,
-  loader?: IncrementalLoader,
-) {
-  setUpV8();
-  const stored = await showReadProgress(readDumpFiles(files, loader));
-  return tables === undefined ? stored : filterDeploymentDumps(stored, tables);
+/** Returns null for a snapshot. */
+export async function survey(options: DeploymentOptions, environment: Environment) {
+  if (options.from !== undefined) return null;
+  showProgress("Reading the databases");
+  return surveyDeployment(resolveDeploymentEndpoints(options, environment), getReadLimits(options));
 }
 
 /**
  * Like `readDatabases`, but returns an indexed `DeploymentState` and releases the raw rows. With `--switch` or
- * `--router`, the state contains only the selected routing domains, with all their tables.
+ * `--router`, the state contains only the selected routing domains, with all their tables. Otherwise, it lacks the
+ * domains of large zones that are not interconnected.
  *
  * @param before an earlier state. Its liveness is kept, and the databases that it lacks are not retried.
  * @throws CommandError in the same cases as `readDatabases`, or if a database does not have an OVN schema
@@ -171,20 +174,32 @@ export async function readDeployment(
   const selector = toDomainSelector(options);
   const wanted = selector === null ? tables : undefined;
   const loader = new IncrementalLoader(wanted);
-  if (options.from !== undefined) {
-    const deployment = buildDeploymentState(await readStoredDumps(options.from, wanted, loader), loader);
-    return markIgnoredZones(selector === null ? deployment : selectDomains(deployment, selector));
-  }
+  const readAll = async (settings: DeploymentOptions) =>
+    buildDeploymentState(await readDatabases(settings, environment, wanted, before, loader), loader);
+  if (options.from !== undefined && selector !== null)
+    return markIgnoredZones(selectDomains(await readAll(options), selector));
   const live: DeploymentOptions = before === undefined ? options : { ...options, liveness: "none" };
+  const isLarge = selector === null && (await survey(options, environment))?.hasLargeZone;
+  const domains = isLarge ? { ...options.getExtraDomains?.(), isInterconnection: true } : selector;
   const deployment =
-    selector === null
-      ? buildDeploymentState(await readDatabases(live, environment, tables, before, loader), loader)
-      : await readLiveDomains(selector, live, environment, before);
+    domains === null
+      ? await readAll(live)
+      : await readLiveDomains(domains, live, environment, before, wanted);
   return markIgnoredZones(
     before === undefined
       ? deployment
       : new DeploymentState({ ...deployment.dumps, liveness: before.liveness }, deployment.rows),
   );
+}
+
+/** Returns the options that read all domains, including the selected ones and those of an earlier state. */
+export function omitScope(options: DeploymentOptions, earlier?: DeploymentState): DeploymentOptions {
+  const { switch: switches, router: named = [], ...unscoped } = options;
+  const getExtraDomains = () => {
+    const { routers = [], datapaths } = earlier ? selectAttached(earlier) : {};
+    return { switches, routers: [...named, ...routers], datapaths };
+  };
+  return { ...unscoped, getExtraDomains };
 }
 
 /** @throws CommandError */

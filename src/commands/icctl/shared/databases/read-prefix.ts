@@ -1,5 +1,6 @@
 import {
   collectStoredPrefixes,
+  explainRoute,
   isWithinConfiguredAggregate,
   needsAllRoutes,
   PREFIX_TABLES,
@@ -11,7 +12,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { filterDeploymentDumps } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
 import type { DeploymentOptions } from "./read-deployment.ts";
-import { buildDeploymentState, readDatabases, readDeployment } from "./read-deployment.ts";
+import { buildDeploymentState, readDatabases, readDeployment, survey } from "./read-deployment.ts";
 import { toDomainSelector } from "./scope-options.ts";
 
 export interface PrefixDeploymentState {
@@ -33,15 +34,24 @@ export interface PrefixDeploymentState {
  * prefix is within an aggregate, because the aggregate depends on its contributors.
  *
  * @param text a prefix or an IP address
- * @param namesRouter whether the query is about one router
+ * @param routers the routers that the query names, as `ZONE/ROUTER`
  * @throws CommandError in the same cases as `readDatabases`
  */
 export async function readDeploymentForPrefix(
   text: string,
   options: DeploymentOptions,
-  namesRouter: boolean,
+  routers: readonly string[],
 ): Promise<PrefixDeploymentState> {
   if (toDomainSelector(options) !== null) return { deployment: await readDeployment(options, process.env) };
+  if ((await survey(options, process.env))?.hasLargeZone) {
+    const deployment = await readDeployment(
+      { ...options, getExtraDomains: () => ({ routers }) },
+      process.env,
+    );
+    // Otherwise, a router that is not interconnected may have the prefix.
+    const { paths, prefix } = explainRoute(deployment, { text, from: null, to: null });
+    if (paths.length > 0 && (prefix === text || !prefix?.endsWith("/0"))) return { deployment };
+  }
   const isStored = options.from !== undefined;
   const first = await readDatabases(options, process.env, isStored ? undefined : PREFIX_TABLES);
   const stored = collectStoredPrefixes(first);
@@ -52,7 +62,7 @@ export async function readDeploymentForPrefix(
   });
   const read = async (tables: TableSelection) =>
     buildDeploymentState(isStored ? filterDeploymentDumps(first, tables) : await reread(tables));
-  const deployment = await read(selectTablesForNetwork(stored, text, namesRouter));
+  const deployment = await read(selectTablesForNetwork(stored, text, routers.length > 0));
   return {
     deployment:
       needsAllRoutes(deployment) || isWithinConfiguredAggregate(getAllDomainRows(deployment), text)

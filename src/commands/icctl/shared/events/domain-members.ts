@@ -1,4 +1,5 @@
 import { findRoutersByName, joinKey } from "#core/model/index";
+import { listLocalNames } from "#core/util/local-names";
 import type { RoutingDomainMember } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -66,10 +67,9 @@ export class DomainMembers {
     for (const name of this.#switches)
       for (const kind of ["transit-switch", "transit-router"] as const) yield { kind, name };
     for (const text of this.#routers)
-      for (const { name: zone, view } of loadedZones.values()) {
-        const name = text.startsWith(`${zone}/`) ? text.slice(zone.length + 1) : text;
-        for (const { _uuid: uuid } of findRoutersByName(view.nb.Logical_Router, name))
-          yield { kind: "router", zone, uuid };
-      }
+      for (const { name: zone, view } of loadedZones.values())
+        for (const name of listLocalNames(zone, text))
+          for (const { _uuid: uuid } of findRoutersByName(view.nb.Logical_Router, name))
+            yield { kind: "router", zone, uuid };
   }
 }

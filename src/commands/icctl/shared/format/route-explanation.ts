@@ -2,9 +2,15 @@
 // `wait` and other subcommands.
 
 import type { ChangeCause } from "#analysis/events/index";
-import type { RouteExplanation, RoutePath, RouterOutcome, RuleResult } from "#analysis/explain/index";
+import type {
+  RouteExplanation,
+  RoutePath,
+  RouterOutcome,
+  RouterSelector,
+  RuleResult,
+} from "#analysis/explain/index";
 import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#analysis/explain/index";
-import { networkKey } from "#core/model/index";
+import { describeRouteTag, networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import { suggestArgv } from "#core/util/suggested-commands";
@@ -171,13 +177,7 @@ function describeRejection({ paths, routers }: RouteExplanation): string {
 }
 
 /** Formats a router as ZONE/ROUTER, or as ZONE if the router is unknown. */
-export function formatRouterName({
-  zone,
-  router,
-}: {
-  readonly zone: string;
-  readonly router: string | null;
-}): string {
+export function formatRouterName({ zone, router }: RouterSelector): string {
   return router === null ? zone : `${zone}/${router}`;
 }
 
@@ -202,7 +202,7 @@ export function formatCause({ reason = "?", decidedBy }: ChangeCause): string {
       : value === undefined
         ? ` has no ${option}`
         : ` ${option}=${truncateValue(value)}`;
-  return `${reason} (${table} ${name || uuid}${set})`;
+  return `${reason} (${table} ${name || uuid}${set}${describeRouteTag(decidedBy)})`;
 }
 
 /**

@@ -24,6 +24,7 @@ import {
 import type { AddressSet } from "#core/schema/nb";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows } from "#core/sync/plan/index";
+import { formatNameList } from "#core/util/summarize-names";
 import type { Rejection } from "../shared/rejection.ts";
 import { describeRejection } from "../shared/rejection.ts";
 import { ADDRESS_SET_CONDITIONS, ADDRESS_SETS_FEATURE, getAddressSetIndexes } from "./tables.ts";
@@ -166,7 +167,6 @@ function planLearned(view: ZoneView, plan: Plan, name: string, sources: readonly
   });
 }
 
-/** Explains why a learned address set is removed. */
 function describeRemoval(view: ZoneView, name: string, sources: readonly IcAddressSet[]): string {
   // Check `ic-as-learn` first, because the address sets of other zones are not replicated while that option
   // is off.
@@ -216,8 +216,6 @@ function conflictsWithGeneratedSet(
   return true;
 }
 
-const MAX_LISTED_ELEMENTS = 3;
-
 /**
  * Returns the elements to learn from another zone's address set. In strict mode, invalid elements are
  * omitted.
@@ -232,11 +230,10 @@ function filterValidElements(
   if (good.length === addresses.length) return good;
   const bad = addresses.filter((one) => !isAddressSetElement(one));
   const zone = view.icSb.Availability_Zone.follow(availability_zone)?.name ?? "";
-  const shown = bad.slice(0, MAX_LISTED_ELEMENTS).map((one) => JSON.stringify(one.slice(0, 40)));
-  const more = bad.length > MAX_LISTED_ELEMENTS ? ` and ${bad.length - MAX_LISTED_ELEMENTS} more` : "";
+  const shown = formatNameList(bad.map((one) => JSON.stringify(one.slice(0, 40))));
   plan.reject({
     reason: "invalid-address-set-element",
-    text: `address set ${name} of zone ${zone}: ignoring invalid ${bad.length === 1 ? "element" : "elements"} ${shown.join(", ")}${more}`,
+    text: `address set ${name} of zone ${zone}: ignoring invalid ${bad.length === 1 ? "element" : "elements"} ${shown}`,
     subject: { database: "icSb", table: "Address_Set", uuid, name },
   });
   return good;

@@ -11,6 +11,7 @@ import { joinKey, memoizePerPass, resolveTransitPort, summarizeNames } from "#co
 import type { AvailabilityZone } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { Plan } from "#core/sync/plan/index";
+import { getOrCreate } from "#core/util/maps";
 import { shellQuote } from "#core/util/printable";
 import { suggestArgv } from "#core/util/suggested-commands";
 
@@ -47,11 +48,7 @@ export const FORMER_ZONE_REASON = "former-zone-owns-rows";
 export function findFormerZone(view: ZoneView): FormerZone | null {
   if (view.identity.name === "") return null;
   const owned = new Map<Uuid, { gateways: string[]; ports: string[] }>();
-  const getEntry = (zone: Uuid) => {
-    const known = owned.get(zone) ?? { gateways: [], ports: [] };
-    owned.set(zone, known);
-    return known;
-  };
+  const getEntry = (zone: Uuid) => getOrCreate(owned, zone, () => ({ gateways: [], ports: [] }));
   for (const [zone, names] of view.listOwnGatewaysByZone())
     if (zone !== view.zone) for (const name of names) getEntry(zone).gateways.push(name);
   for (const binding of view.icSb.Port_Binding) {

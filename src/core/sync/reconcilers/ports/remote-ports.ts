@@ -85,7 +85,6 @@ export function planRemotePort(
     planChassis(view, plan, remote, wanted);
 }
 
-/** Explains why a remote port is removed from its switch. */
 function describeRemoval(
   view: ZoneView,
   port: LogicalSwitchPort,

@@ -49,20 +49,10 @@ export const transitSwitchPortReconciler: Reconciler = {
       Transit_Switch_Port: (change) => oldAndNewRows(change).map((port) => port.name),
       Transit_Switch: createPortParentWatch("Transit_Switch_Port"),
     },
-    icSb: {
-      Port_Binding: (change, view) =>
-        filterRequestedNames(
-          view,
-          oldAndNewRows(change).map((row) => row.logical_port),
-        ),
-    },
+    icSb: { Port_Binding: keysForChangedBinding },
     sb: {
       Chassis: createChassisWatch(listPortsOnChassis),
-      Port_Binding: (change, view) =>
-        filterRequestedNames(
-          view,
-          oldAndNewRows(change).map((row) => row.logical_port),
-        ),
+      Port_Binding: keysForChangedBinding,
     },
     nb: {
       Logical_Router_Port: (change, view) =>
@@ -73,7 +63,7 @@ export const transitSwitchPortReconciler: Reconciler = {
       Logical_Switch_Port: (change, view) => [
         ...oldAndNewRows(change).flatMap((port) => [
           ...(TRANSIT_SWITCH_PORT_OPTION.has(port) ? [TRANSIT_SWITCH_PORT_OPTION.get(port) ?? ""] : []),
-          ...(isRequested(view, port.name) ? [port.name] : []),
+          ...filterRequestedNames(view, [port.name]),
         ]),
         ...findContendedTransitSwitch(view, change).flatMap((name) => listRequestedPorts(view, name)),
       ],
@@ -103,12 +93,16 @@ export const transitSwitchPortReconciler: Reconciler = {
   },
 };
 
-function filterRequestedNames(view: ZoneView, names: readonly string[]): string[] {
-  return names.filter((name) => isRequested(view, name));
+function keysForChangedBinding(
+  change: RowChange<{ readonly logical_port: string }>,
+  view: ZoneView,
+): string[] {
+  const names = oldAndNewRows(change).map((row) => row.logical_port);
+  return filterRequestedNames(view, names);
 }
 
-function isRequested(view: ZoneView, name: string): boolean {
-  return view.icNbIndexes.transitSwitchPortByName.has(name);
+function filterRequestedNames(view: ZoneView, names: readonly string[]): string[] {
+  return names.filter((name) => view.icNbIndexes.transitSwitchPortByName.has(name));
 }
 
 function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string, void, void> {

@@ -9,9 +9,9 @@ import {
   affectsRoutes,
   diffVips,
   findChangedLoadBalancers,
+  findChangedRouterLoadBalancers,
   findContendedTransitSwitch,
   findCoveringAggregate,
-  findLoadBalancersOfChangedGroups,
   findLocalRouterIds,
   findOldAndNewRouterIds,
   findRouterIdsByRouterPort,
@@ -35,7 +35,7 @@ import {
   listDynamicRoutes,
   listLoadBalancers,
   listOwnStaticRoutes,
-  listTransitPorts,
+  listRouterTransitPorts,
   listTransitSwitchPorts,
   memoizePerPass,
   networkKey,
@@ -330,12 +330,10 @@ function keysForCoveringAggregates(view: ZoneView, uuid: Uuid, texts: readonly s
   const router = view.nb.Logical_Router.get(uuid);
   if (router === undefined) return [];
   const prefixes = texts.flatMap((text) => parsePrefix(text) ?? []);
-  return listAttachedTransitSwitches(view, uuid)
-    .flatMap((name) => listTransitPorts(view, router, name))
-    .flatMap((port) => {
-      const aggregates = new Set(prefixes.flatMap((prefix) => findCoveringAggregate(port, prefix) ?? []));
-      return [...aggregates].map(({ text }) => joinKey(port.transitSwitch, text));
-    });
+  return listRouterTransitPorts(view, router).flatMap((port) => {
+    const aggregates = new Set(prefixes.flatMap((prefix) => findCoveringAggregate(port, prefix) ?? []));
+    return [...aggregates].map(({ text }) => joinKey(port.transitSwitch, text));
+  });
 }
 
 /**
@@ -436,10 +434,7 @@ function keysForChangedRouter(
     const port = view.nb.Logical_Router_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Router_Port", uuid);
     return port === undefined ? [] : keysForRouterPort(view, now, port);
   });
-  const loadBalancers = [
-    ...findChangedLoadBalancers(change, view, batch),
-    ...findLoadBalancersOfChangedGroups(change, view, batch),
-  ];
+  const loadBalancers = findChangedRouterLoadBalancers(change, view, batch);
   return [
     ...keysForPrefixes(view, now._uuid, [...routes, ...loadBalancers.flatMap(listVipPrefixes)]),
     ...ports,

@@ -37,11 +37,10 @@ export function listHeldRoutes(
     const missing = findAwaitedReplacement(view, { reconciler, key });
     return missing === null ? [] : [{ router, replacement: networkKey(splitKey(missing.key)[1] ?? "") }];
   };
-  const advertised = routes
+  const keys = routes
     .filter((route) => route.availability_zone === view.zone)
-    .flatMap(({ transit_switch, ip_prefix }) =>
-      check(advertisedRouteReconciler, joinKey(transit_switch, prefixKey(ip_prefix)), null),
-    );
+    .map(({ transit_switch, ip_prefix }) => joinKey(transit_switch, prefixKey(ip_prefix)));
+  const advertised = [...new Set(keys)].flatMap((key) => check(advertisedRouteReconciler, key, null));
   const learned = routers.flatMap(({ _uuid, name }) =>
     check(learnedRouteReconciler, joinKey(_uuid, network), name),
   );

@@ -9,7 +9,7 @@ import {
   affectsRoutes,
   diffVips,
   findChangedLoadBalancers,
-  findLoadBalancersOfChangedGroups,
+  findChangedRouterLoadBalancers,
   findLocalRouterIds,
   findOldAndNewRouterIds,
   findRouterIdsByRouterPort,
@@ -290,10 +290,7 @@ function keysForChangedRouter(
   });
   if (transit || (ports.length > 0 && hasRouteGuard(view, now, "connected")))
     return [keysForRouter(view, now._uuid)];
-  const loadBalancers = [
-    ...findChangedLoadBalancers(change, view, batch),
-    ...findLoadBalancersOfChangedGroups(change, view, batch),
-  ];
+  const loadBalancers = findChangedRouterLoadBalancers(change, view, batch);
   const routes = findChangedStaticRoutes(view, change, batch).all.map((row) => {
     const key = makeWorkKey(now._uuid, row.ip_prefix);
     return setHas(now.static_routes, row._uuid) ? { key, row } : key;

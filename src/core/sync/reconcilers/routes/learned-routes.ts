@@ -36,7 +36,7 @@ import {
 } from "./learned-route-watches.ts";
 import { findLearnRejection, isLearningEnabled } from "./learning-rules.ts";
 import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
-import { LEARNED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
+import { findEqualIcRoutes, LEARNED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
 import { ROUTE_CONDITIONS } from "./tables.ts";
 import { isSkippedByTag } from "./tag-index.ts";
 
@@ -93,7 +93,6 @@ export const learnedRouteReconciler: Reconciler = {
   },
 };
 
-/** Explains why a learned route is removed from a router. */
 function describeRemoval(
   view: ZoneView,
   router: LogicalRouter,
@@ -101,12 +100,9 @@ function describeRemoval(
   own: readonly LogicalRouterStaticRoute[],
 ): string {
   const name = `IC-SB Route ${row.ip_prefix} via ${row.nexthop}`;
-  const offers = findIcRoutesForRouter(view, router, networkKey(row.ip_prefix))
-    .filter(
-      ({ ip_prefix, nexthop, route_table }) =>
-        ip_prefix === row.ip_prefix && nexthop === row.nexthop && route_table === row.route_table,
-    )
-    .flatMap((route) => listLearningPorts(view, router, route).map((port) => ({ port, route })));
+  const offers = findEqualIcRoutes(view, router, row).flatMap((route) =>
+    listLearningPorts(view, router, route).map((port) => ({ port, route })),
+  );
   const offer = offers.find(({ route }) => route._uuid === getLearnedRouteSource(row)) ?? offers[0];
   if (offer === undefined) {
     const table = row.route_table === "" ? "" : ` in route table ${row.route_table}`;

@@ -45,7 +45,6 @@ export function keysForChangedOptions(
   });
 }
 
-/** Returns the added and removed deny list entries. */
 function diffDenyListEntries(old: NBGlobal, now: NBGlobal): string[] {
   const entries = (row: NBGlobal, option: ZoneOption) => (option.getText(row) ?? "").split(",").sort();
   const [before, after] = [entries(old, getDenyListOption(old)), entries(now, getDenyListOption(now))];

@@ -39,11 +39,11 @@ export function createOverlapFinder<R extends { readonly _uuid: Uuid }, C extend
     return parseAll([...texts]).filter(({ prefix }) => getKey(prefix) === block);
   };
   const listAtLevel = memoizePerPass((view: ZoneView, block: string) =>
-    read(view, "block", block, (prefix) => formatBlock(prefix, getLevel(prefix))),
+    read(view, "block", block, (prefix) => formatSupernet(prefix, getLevel(prefix))),
   );
   const listBelowLevel = memoizePerPass((view: ZoneView, level: number, block: string) =>
     read(view, `below /${level}`, block, (prefix) =>
-      getLevel(prefix) > level ? formatBlock(prefix, level) : null,
+      getLevel(prefix) > level ? formatSupernet(prefix, level) : null,
     ),
   );
   return function* (view, network, minLength) {
@@ -54,8 +54,8 @@ export function createOverlapFinder<R extends { readonly _uuid: Uuid }, C extend
         .map(({ text }) => text);
     const ownLevel = getLevel(network);
     for (let level = 0; level <= ownLevel; level += BITS_PER_LEVEL)
-      yield* select(listAtLevel(view, formatBlock(network, level)));
-    yield* select(listBelowLevel(view, ownLevel, formatBlock(network, ownLevel)));
+      yield* select(listAtLevel(view, formatSupernet(network, level)));
+    yield* select(listBelowLevel(view, ownLevel, formatSupernet(network, ownLevel)));
   };
 }
 
@@ -73,8 +73,4 @@ function parseAll(texts: readonly string[]): ParsedPrefix[] {
 
 function getLevel({ length }: Prefix): number {
   return length - (length % BITS_PER_LEVEL);
-}
-
-function formatBlock(prefix: Prefix, level: number): string {
-  return formatSupernet(prefix, level);
 }

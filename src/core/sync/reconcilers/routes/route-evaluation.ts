@@ -4,7 +4,7 @@
  */
 
 import type { TransitPort, ZoneView } from "#core/model/index";
-import { findIcRoutesOnSwitch, joinKey, networkKey, prefixKey } from "#core/model/index";
+import { findIcRoutesOnSwitch, joinKey, memoizePerPass, networkKey, prefixKey } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
@@ -131,9 +131,11 @@ function toMapWithoutNulls(keys: Readonly<Record<string, string | null>>): Reado
   return new Map(Object.entries(keys).flatMap(([key, value]) => (value === null ? [] : [[key, value]])));
 }
 
+const getStaticRoutesTo = memoizePerPass(findStaticRoutesTo);
+
 /** Evaluates a route for each port through which a router could learn it. */
 export function evaluateOffers(view: ZoneView, router: LogicalRouter, route: Route): EvaluatedOffer[] {
-  const { own } = findStaticRoutesTo(view, router, networkKey(route.ip_prefix));
+  const { own } = getStaticRoutesTo(view, router, networkKey(route.ip_prefix));
   return listLearningPorts(view, router, route).map((port) => ({
     port,
     evaluations: evaluateOffer({ view, plan: DISCARD_WARNINGS, port, route, own }),

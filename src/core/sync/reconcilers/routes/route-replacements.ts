@@ -15,8 +15,9 @@ import {
   isLearnedRoute,
   joinKey,
   listAttachedRouters,
-  listAttachedTransitSwitches,
+  listRouterTransitPorts,
   listTransitPorts,
+  memoizePerPass,
   networkKey,
   prefixKey,
   splitKey,
@@ -27,6 +28,7 @@ import type { Route } from "#core/schema/ic-sb";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { ReplacementRule } from "#core/sync/plan/index";
+import { groupByKeys } from "#core/util/group-by";
 import { DISCARD_WARNINGS } from "../shared/rejection.ts";
 import { findFirstRejection } from "../shared/rules.ts";
 import { passesFilters, selectNexthop } from "./advertising-rules.ts";
@@ -130,31 +132,42 @@ export const LEARNED_ROUTE_REPLACEMENTS: ReplacementRule = {
     const prefix = parseRoutePrefix(network);
     if (router === undefined || row === undefined || prefix === null) return;
     if (!isReplaceable(prefix, ORIGIN_OPTION.get(row))) return;
-    const offers = findIcRoutesForRouter(view, router, network)
-      .filter((route) => route.route_table === row.route_table)
-      .flatMap((route) =>
-        listTransitPorts(view, router, route.transit_switch).map((port) => ({ port, route })),
-      );
     // If the route is still advertised to the router, a learning rule has rejected it.
-    if (offers.some(({ route }) => route.ip_prefix === row.ip_prefix && route.nexthop === row.nexthop))
-      return;
-    const context = { view, plan: DISCARD_WARNINGS, prefix };
+    const isOffered = (route: Route) => listTransitPorts(view, router, route.transit_switch).length > 0;
+    if (findEqualIcRoutes(view, router, row).some(isOffered)) return;
     const ports = listNexthopPorts(view, router, row);
     const rejects = (port: TransitPort) =>
-      findFirstRejection(LEARNING_FILTERS, { ...context, port }) !== null;
+      findFirstRejection(LEARNING_FILTERS, { view, plan: DISCARD_WARNINGS, prefix, port }) !== null;
     if (ports.length > 0 && ports.every(rejects)) return;
     // If the network stays reachable through another next hop, a shorter prefix would not get its traffic.
-    const hasOtherPath = offers.some(
-      (offer) => findLearnRejection({ ...context, ...offer, own: [] }) === null,
-    );
-    for (const text of findOverlappingIcPrefixes(
-      view,
-      prefix,
-      hasOtherPath ? prefix.length : MIN_REPLACEMENT_LENGTH,
-    ))
+    const hasOtherPath = listLearnableTables(view, router, network).has(row.route_table);
+    const minLength = hasOtherPath ? prefix.length : MIN_REPLACEMENT_LENGTH;
+    for (const text of findOverlappingIcPrefixes(view, prefix, minLength))
       yield joinKey(routerId, networkKey(text));
   },
 };
+
+/** Returns the IC-SB routes that equal a learned route. Each deleted ECMP member asks, so this must not scan. */
+export function findEqualIcRoutes(view: ZoneView, router: LogicalRouter, row: LogicalRouterStaticRoute) {
+  return groupIcRoutes(view, router, networkKey(row.ip_prefix)).get(getRouteKey(row)) ?? [];
+}
+
+const getRouteKey = (route: Route | LogicalRouterStaticRoute) =>
+  joinKey(route.ip_prefix, route.nexthop, route.route_table);
+
+const groupIcRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter, network: string) =>
+  groupByKeys(findIcRoutesForRouter(view, router, network), (route) => [getRouteKey(route)]),
+);
+
+/** Returns the route tables in which a router can learn a route to a network. */
+const listLearnableTables = memoizePerPass((view: ZoneView, router: LogicalRouter, network: string) => {
+  const learnable = findIcRoutesForRouter(view, router, network).filter((route) =>
+    listTransitPorts(view, router, route.transit_switch).some(
+      (port) => findLearnRejection({ view, plan: DISCARD_WARNINGS, port, route, own: [] }) === null,
+    ),
+  );
+  return new Set(learnable.map(({ route_table }) => route_table));
+});
 
 /** Returns the transit ports through which a router reaches the next hop of a learned route. */
 function listNexthopPorts(
@@ -164,7 +177,5 @@ function listNexthopPorts(
 ): TransitPort[] {
   const nexthop = parseNexthop(row.nexthop);
   if (nexthop === null) return [];
-  return listAttachedTransitSwitches(view, router._uuid)
-    .flatMap((name) => listTransitPorts(view, router, name))
-    .filter((port) => isNexthopOnLink(port, unmapIpv4(nexthop)));
+  return listRouterTransitPorts(view, router).filter((port) => isNexthopOnLink(port, unmapIpv4(nexthop)));
 }

@@ -182,7 +182,7 @@ const rankMonitors = memoizePerPass((view: ZoneView, zone: string): ReadonlyMap<
     const targetsThisZone = monitor.target_availability_zone === view.zoneName;
     if (
       targetsThisZone &&
-      hasPort(view, monitor) &&
+      isPortUp(view.sbIndexes.portByName.get(monitor.logical_port)) &&
       isMonitorSupported(monitor) &&
       checkAddresses(view, monitor) === null
     )
@@ -195,10 +195,6 @@ const rankMonitors = memoizePerPass((view: ZoneView, zone: string): ReadonlyMap<
   const [run, fresh] = [[...keys].filter(isRun), [...keys].filter((key) => !isRun(key))];
   return new Map([...run.sort(), ...fresh.sort()].map((key, rank) => [key, rank]));
 });
-
-function hasPort(view: ZoneView, { logical_port: name }: ServiceMonitor): boolean {
-  return isPortUp(view.sbIndexes.portByName.get(name));
-}
 
 /** Checks whether IC-SB can represent a monitor. */
 export function isMonitorSupported(monitor: {

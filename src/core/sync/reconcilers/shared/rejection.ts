@@ -1,6 +1,6 @@
 /** Rejections, and warnings about invalid options. */
 import type { DecidingRow, PrefixFilter, ReasonCode, RouteReason, ZoneView } from "#core/model/index";
-import { nbGlobalRef } from "#core/model/index";
+import { describeRouteTag, nbGlobalRef } from "#core/model/index";
 import type { ZoneOption } from "#core/schema/keys/index";
 import type { Plan } from "#core/sync/plan/index";
 
@@ -29,7 +29,7 @@ export function describeRejection({ reason, decidedBy }: Rejection): string {
   const row = table === "NB_Global" ? table : `${table} ${name}`;
   if (option === undefined) return `rejected: ${reason} (${row})`;
   const shown = value.length > MAX_VALUE_LENGTH ? `${value.slice(0, MAX_VALUE_LENGTH)}…` : value;
-  return `rejected: ${reason} (${row} options:${option}${value === "" ? " is not set" : `=${shown}`})`;
+  return `rejected: ${reason} (${row} options:${option}${value === "" ? " is not set" : `=${shown}`}${describeRouteTag(decidedBy)})`;
 }
 
 /** A receiver of warnings, usually a plan. */

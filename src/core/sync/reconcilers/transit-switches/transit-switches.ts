@@ -55,7 +55,8 @@ export const transitSwitchReconciler: Reconciler = {
       Datapath_Binding: (change, view) =>
         findDatapathsSharingKeys(view, oldAndNewRows(change)).map((row) => row.transit_switch),
       Encap: (change, view) =>
-        oldAndNewRows(change).some((encap) => encap.type === "vxlan") && isVxlanRequested(view)
+        oldAndNewRows(change).some((encap) => encap.type === "vxlan") &&
+        VXLAN_MODE_OPTION.get(view.icNb.IC_NB_Global.first())
           ? ALL_KEYS
           : [],
     },
@@ -106,10 +107,6 @@ function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
       leader: true,
     });
   }
-}
-
-function isVxlanRequested(view: ZoneView): boolean {
-  return VXLAN_MODE_OPTION.get(view.icNb.IC_NB_Global.first());
 }
 
 function planDatapath(

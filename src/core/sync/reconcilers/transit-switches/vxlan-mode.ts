@@ -31,7 +31,7 @@ export function selectVxlanModeValue(view: ZoneView, transitSwitch: string): "tr
  */
 export const countDatapaths = memoizePerPass((view: ZoneView) => {
   const [marked, unmarked] = [new Set<string>(), new Set<string>()];
-  let localKeys = 0;
+  let localKeys = view.sources.omittedDatapaths ?? 0;
   for (const ls of view.nb.Logical_Switch) {
     const name = TRANSIT_SWITCH_KEY.get(ls);
     if (name === undefined) localKeys++;

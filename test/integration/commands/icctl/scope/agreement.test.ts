@@ -1,5 +1,5 @@
-// A property test: after random changes to tenants that use the same addresses, reading one routing domain gives the
-// same answers as reading everything. OVSDB_TEST_SCOPE_ROUNDS sets the number of rounds.
+// A property test: after random changes to tenants that use the same addresses, reading one routing domain or the
+// interconnection gives the same answers as reading everything. OVSDB_TEST_SCOPE_ROUNDS sets the number of rounds.
 
 import { describe, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
@@ -19,10 +19,14 @@ import { ChangeError, ChangeSession } from "#operations/pipeline/index";
 import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
 import { describeTenant } from "#sandbox/layouts/tenants";
+import { describeDiagnosis, selectInterconnection } from "#test/harness/analysis/interconnection";
+import { DatabaseClients } from "#test/harness/databases/database-clients";
+import { getSandboxRemotes } from "#test/harness/databases/names";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { getEndpoints } from "#test/harness/zones/endpoints";
+import { buildUnattachedTenants } from "#test/harness/zones/unattached-tenants";
 import type { ChangedTenant } from "./tenant-changes.ts";
 import { PUBLIC_NETWORK_COMMANDS, TENANT_CHANGES } from "./tenant-changes.ts";
 
@@ -122,7 +126,13 @@ describe.sequential(`random changes with seed ${SEED}`, () => {
     "round %i: each tenant's domain has the same paths, findings, traces, routes and plans as the deployment",
     async (round) => {
       const sandbox = await getTenants();
-      if (round === 0) await sandbox.run("ovn-nbctl", joinCtlCommands(...PUBLIC_NETWORK_COMMANDS), "az1");
+      if (round === 0) {
+        await sandbox.run("ovn-nbctl", joinCtlCommands(...PUBLIC_NETWORK_COMMANDS), "az1");
+        const databases = new DatabaseClients(getSandboxRemotes(sandbox));
+        await databases
+          .transact("az1.nb", buildUnattachedTenants({ tenants: 3, vms: 2 }))
+          .finally(() => databases.close());
+      }
       const changed = new Set<number>();
       for (let i = 0; i < CHANGES_PER_ROUND; i++) {
         const [kind, change] = kinds[(round * CHANGES_PER_ROUND + i) % kinds.length]?.entry ?? [];
@@ -144,6 +154,16 @@ describe.sequential(`random changes with seed ${SEED}`, () => {
       }
       const whole = await readSettledDeployment(sandbox);
       const context = [...applied].join(", ");
+      const interconnection = await readDomains(getEndpoints(sandbox), { isInterconnection: true }, SETTINGS);
+      expect(listRows(interconnection).sort(), context).toEqual(
+        listRows(selectInterconnection(whole)).sort(),
+      );
+      expect(interconnection.dumps.omittedDatapaths).toEqual(
+        selectInterconnection(whole).dumps.omittedDatapaths,
+      );
+      expect(listRows(interconnection).length).toBeLessThan(listRows(whole).length);
+      const [part, all] = [interconnection, whole].map((one) => describeDiagnosis(one).findings.toSorted());
+      expect(part, context).toEqual(all);
       for (const number of changed) {
         const { transitSwitch, router, vms } = getTenant(number);
         const selector = pickRandom(random, [{ switches: [transitSwitch] }, { routers: [router] }]);

@@ -51,6 +51,12 @@ const addTransitRouterPort = (fixture: DeploymentFixture) =>
     .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["trp1"] })
     .add("ic.nb", "Transit_Router_Port", { name: "trp1", mac: "aa:aa:aa:aa:aa:77", chassis: "gw9" });
 
+const addTransitSwitchPort = (fixture: DeploymentFixture, type: string) =>
+  fixture
+    .add("az1.nb", "Logical_Switch_Port", { name: "vm9", type })
+    .add("az1.sb", "Port_Binding", { logical_port: "vm9", datapath: "ts1", tunnel_key: 9, type })
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1", "ts1-az2", "vm9"] });
+
 /** Deletes az1's port on the transit switch. */
 const detachZone = (fixture: DeploymentFixture) =>
   fixture
@@ -90,7 +96,7 @@ export const PORT_CASES: readonly CheckCase[] = [
         other_config: { "interconn-ts": "ts1" },
         ports: ["vm1"],
       }),
-    findings: ["IC0209 error", "IC0302 warning"],
+    findings: ["IC0209 error", "IC0302 warning", "IC0421 info"],
     fix: [
       `az1: ovn-nbctl remove Logical_Switch ${nbUuid("Logical_Switch", "mine")} other_config interconn-ts`,
     ],
@@ -128,7 +134,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     code: "IC0402",
     mutate: (fixture) => fixture.drop("az1.sb", "Port_Binding", "ts1-az1"),
     findings: ["IC0402 error", "IC0704 warning"],
-    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd ?"],
     nearMiss: noChange,
   },
   {
@@ -222,10 +228,43 @@ export const PORT_CASES: readonly CheckCase[] = [
           external_ids: { "ovn-ic-address:169.254.100.1/24": "az2/lr2" },
         })
         .set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:02 169.254.100.1/24" }),
-    findings: ["IC0206 warning", "IC0408 error", "IC0703 error"],
+    findings: ["IC0206 warning", "IC0308 info", "IC0408 error", "IC0703 error"],
     fix: [
       "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.2/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 ?",
     ],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0308",
+    mutate: (fixture) =>
+      fixture.set("ic.nb", "Transit_Switch", "ts1", {
+        external_ids: { "ovn-ic-address:169.254.100.1/24": "az2/lr4" },
+      }),
+    findings: ["IC0308 info"],
+    fix: ["ic: ovn-icctl ipam list ts1"],
+    nearMiss: (fixture) =>
+      fixture.set("ic.nb", "Transit_Switch", "ts1", {
+        external_ids: { "ovn-ic-address:169.254.100.1/24": "az1/lr1" },
+      }),
+  },
+  {
+    code: "IC0423",
+    mutate: (fixture) =>
+      fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", {
+        networks: ["169.254.100.1/24", "10.0.1.200/29"],
+      }),
+    findings: ["IC0423 info"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ls1"],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0424",
+    mutate: (fixture) =>
+      fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", {
+        networks: ["169.254.100.1/24", "169.254.7.255/24"],
+      }),
+    findings: ["IC0424 warning"],
+    fix: [],
     nearMiss: noChange,
   },
   {
@@ -266,7 +305,14 @@ export const PORT_CASES: readonly CheckCase[] = [
     findings: ["IC0206 warning", "IC0402 error", "IC0411 warning", "IC0704 warning"],
     fix: ["az1: ovn-nbctl lsp-del ts1-az1b -- lrp-del lr1-ts1b ?"],
     nearMiss: (fixture) => addSecondPort(fixture, "ts2"),
-    nearMissFindings: ["IC0206 warning", "IC0209 error", "IC0303 info", "IC0402 error", "IC0704 warning"],
+    nearMissFindings: [
+      "IC0206 warning",
+      "IC0209 error",
+      "IC0303 info",
+      "IC0402 error",
+      "IC0423 info",
+      "IC0704 warning",
+    ],
   },
   {
     code: "IC0306",
@@ -357,6 +403,13 @@ export const PORT_CASES: readonly CheckCase[] = [
     fix: ["az1: ovn-nbctl set Logical_Switch_Port down1 options:requested-chassis=CHASSIS ?"],
     nearMiss: (fixture) => addLeafSwitch(fixture, 1),
     nearMissFindings: ["IC0206 warning", "IC0209 error"],
+  },
+  {
+    code: "IC0421",
+    mutate: (fixture) => addTransitSwitchPort(fixture, ""),
+    findings: ["IC0421 info"],
+    fix: [],
+    nearMiss: (fixture) => addTransitSwitchPort(fixture, "localport"),
   },
   {
     code: "IC0414",

@@ -1,6 +1,7 @@
 /** Cases for the route and filter checks. */
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
+import { setRoutes } from "../../reachability/fixtures.ts";
 import type { DeploymentFixture } from "../deployment-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 import { forgetRoutes, nbUuid, setPortOptions, setZoneOptions } from "./mutations.ts";
@@ -23,6 +24,8 @@ const addRoute = (fixture: DeploymentFixture, route: object) =>
   fixture
     .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "own", ...route })
     .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] });
+
+const OWN_ROUTE = { ip_prefix: "0.0.0.0/0", nexthop: "10.0.1.9" };
 
 const addStaticRoute = (prefix: string) => (fixture: DeploymentFixture) =>
   addRoute(fixture, { ip_prefix: prefix, nexthop: "10.0.1.9" });
@@ -332,6 +335,13 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     // ovn-northd prefers the connected route.
     nearMiss: addLearnedRoute("10.0.1.0/24", "static"),
     nearMissFindings: ["IC0608 warning", "IC0703 error"],
+  },
+  {
+    code: "IC0657",
+    mutate: (fixture) => setRoutes(fixture, "keep", OWN_ROUTE, OWN_ROUTE, OWN_ROUTE),
+    findings: ["IC0657 warning"],
+    fix: [],
+    nearMiss: (fixture) => setRoutes(fixture, "keep", OWN_ROUTE, { ...OWN_ROUTE, nexthop: "10.0.1.8" }),
   },
   {
     code: "IC0611",

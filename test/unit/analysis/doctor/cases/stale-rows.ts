@@ -292,7 +292,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
       `ic: ovn-ic-sbctl --if-exists destroy Datapath_Binding ${labelToUuid("icSb", "Datapath_Binding", "ts2")}`,
     ],
     nearMiss: addSwitchWithKey(16711690),
-    nearMissFindings: ["IC0303 info", "IC0804 error"],
+    nearMissFindings: ["IC0303 info"],
   },
   {
     // The zones have assigned the key to different switches.

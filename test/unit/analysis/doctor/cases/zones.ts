@@ -55,6 +55,12 @@ const addUnregisteredChassis = (global: string) => (fixture: DeploymentFixture) 
       external_ids: { "interconn-sb": labelToUuid("icSb", "IC_SB_Global", global) },
     });
 
+function setTunnelAddress(fixture: DeploymentFixture, gateway: string, ip: string): DeploymentFixture {
+  for (const database of ["ic.sb", "az1.sb", "az2.sb"] as const)
+    fixture.set(database, "Encap", gateway, { ip });
+  return fixture;
+}
+
 export const ZONE_CASES: readonly CheckCase[] = [
   {
     code: "IC0222",
@@ -84,6 +90,14 @@ export const ZONE_CASES: readonly CheckCase[] = [
     fix: ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-ip=ADDRESS ?"],
     nearMiss: (fixture) => fixture.set("ic.sb", "Encap", "gw1", { ip: "10.255.0.9" }),
     nearMissFindings: ["IC0206 warning", "IC0416 error"],
+  },
+  {
+    code: "IC0102",
+    mutate: (fixture) => setTunnelAddress(fixture, "gw2", "127.0.0.2"),
+    findings: ["IC0102 error"],
+    fix: ["az2: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-ip=ADDRESS ?"],
+    nearMiss: (fixture) =>
+      setTunnelAddress(setTunnelAddress(fixture, "gw1", "127.0.0.1"), "gw2", "127.0.0.2"),
   },
   {
     code: "IC0103",
@@ -163,7 +177,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     code: "IC0108",
     mutate: (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: UNRESPONSIVE }] }),
     findings: ["IC0108 error"],
-    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_controller"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_controller ?"],
     nearMiss: (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: WORKING }] }),
   },
   {
@@ -216,7 +230,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     code: "IC0205",
     mutate: (fixture) => fixture.setLiveness("az1", { activeController: "ovn", controller: UNRESPONSIVE }),
     findings: ["IC0205 error"],
-    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic ?"],
     nearMiss: (fixture) => fixture.stopController("az1"),
     nearMissFindings: ["IC0215 error"],
   },
@@ -232,7 +246,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     code: "IC0215",
     mutate: (fixture) => fixture.stopController("az1"),
     findings: ["IC0215 error"],
-    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic", "az1: ovn-icctl sync --cron --zone az1 ?"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic ?", "az1: ovn-icctl sync --cron --zone az1 ?"],
     nearMiss: (fixture) => fixture.liveness.delete("az1"),
   },
   {
@@ -294,14 +308,14 @@ export const ZONE_CASES: readonly CheckCase[] = [
     code: "IC0209",
     mutate: (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ls8" }),
     findings: ["IC0209 error"],
-    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd ?"],
     nearMiss: (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8", enabled: false }),
   },
   {
     code: "IC0209",
     mutate: (fixture) => fixture.setLiveness("az1", { northd: STOPPED }),
     findings: ["IC0209 error"],
-    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd ?"],
     nearMiss: (fixture) => fixture.liveness.delete("az1"),
   },
   {

@@ -1,0 +1,27 @@
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { showRowFix } from "#analysis/fixes/fixes";
+import { routerPortRef } from "#core/model/index";
+import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
+import { listNetworkOverlaps } from "#deployment/network-overlaps";
+
+export const portNetworkOverlaps = defineCheck({
+  code: "IC0423",
+  name: "port-network-overlaps",
+  subject: "interconnection",
+  severity: "info",
+  title: "the network of a transit port overlaps another network of its router",
+  validation: "address-conflict",
+  *findIn({ name: zone, view }) {
+    for (const router of view.nb.Logical_Router)
+      for (const { id, text, transit, other } of listNetworkOverlaps(view, router))
+        yield {
+          // The networks of a transit router are in IC-NB, so the state of one zone must not excuse them.
+          zone: TRANSIT_ROUTER_OPTION.has(router) ? null : zone,
+          text,
+          rows: [transit.port, other.port].map(routerPortRef),
+          key: [transit.port.name, transit.address, other.port.name],
+          faults: [id],
+          fix: [showRowFix(zone, routerPortRef(other.port))],
+        };
+  },
+});

@@ -1,0 +1,24 @@
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { createFaultId } from "#core/model/faults";
+import { switchPortRef } from "#core/model/index";
+import { listTransitSwitchPorts } from "#core/model/transit-ports";
+import { isUndeclaredVmPort } from "#deployment/switch-links";
+
+export const vmPortNotExchanged = defineCheck({
+  code: "IC0421",
+  name: "vm-port-not-exchanged",
+  subject: "tenant",
+  severity: "info",
+  title: "a VM port on a transit switch exists only in its own zone",
+  *findIn({ name: zone, view }) {
+    for (const { name } of view.icNb.Transit_Switch)
+      for (const port of listTransitSwitchPorts(view, name).filter(isUndeclaredVmPort))
+        yield {
+          zone,
+          text: `VM port ${port.name} was added directly to transit switch ${name}, so other zones cannot reach it`,
+          rows: [switchPortRef(port)],
+          faults: [createFaultId("no-neighbor", zone, port._uuid)],
+          fix: [],
+        };
+  },
+});

@@ -1,0 +1,26 @@
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { groupEqualRows } from "#analysis/routing/row-copies";
+import { listStaticRoutes, routerRef } from "#core/model/index";
+import { findRoutingDomain } from "#deployment/routing-domains";
+
+export const routeCopies = defineCheck({
+  code: "IC0657",
+  name: "route-copies",
+  subject: "tenant",
+  severity: "warning",
+  title: "a router has several copies of a route",
+  *findIn({ name: zone, view }, _planned, deployment) {
+    for (const router of view.nb.Logical_Router) {
+      const groups = groupEqualRows(listStaticRoutes(view, router), ({ ip_prefix }) => ip_prefix);
+      const [equal = [], ...others] = groups.filter(({ length }) => length > 1);
+      if (!equal[0] || !findRoutingDomain(deployment, { kind: "router", zone, uuid: router._uuid })) continue;
+      const more = others.length > 0 ? ` (${others.length + 1} routes have copies)` : "";
+      yield {
+        zone,
+        text: `router ${router.name} has ${equal.length} copies of route ${equal[0].ip_prefix} via ${equal[0].nexthop}${more}`,
+        rows: [routerRef(router)],
+        fix: [],
+      };
+    }
+  },
+});

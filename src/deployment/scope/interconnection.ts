@@ -1,0 +1,98 @@
+/** Finds the rows with which the search for the whole interconnection starts. */
+
+import { getPinnedChassis } from "#core/model/chassis";
+import { getDatapathNbUuid, hasGatewayChassis, isLearnedRoute } from "#core/model/index";
+import {
+  IS_REMOTE_KEY,
+  LEARNED_ADDRESS_SET_KEY,
+  ROUTER_PORT_OPTION,
+  TRANSIT_SWITCH_KEY,
+} from "#core/schema/keys/index";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { ScopedDatabase } from "./scoped-database.ts";
+import type { ScopedZone } from "./scoped-zone.ts";
+import { isDisconnected, listPorts } from "./scoped-zone.ts";
+
+/** The keys of the interconnection, including misspelled ones. A requested tunnel key can block ovn-northd. */
+const KEY_PATTERN = /^(?:(?:ovn-)?ic[-_]|interconn|requested-tnl-key$)/i;
+
+/** Lists the transit switches and routers, including the remains of deleted ones in IC-SB. */
+export function listTransitNames(icNb: ScopedDatabase<"icNb">, icSb: ScopedDatabase<"icSb">): string[] {
+  const declared = (["Transit_Switch", "Transit_Router"] as const).flatMap((table) => icNb.listAll(table));
+  const registered = (["Datapath_Binding", "Port_Binding", "Route"] as const).flatMap((table) =>
+    icSb.listAll(table),
+  );
+  return [...new Set([...declared.map(({ name }) => name), ...registered.map((row) => row.transit_switch)])];
+}
+
+/**
+ * Lists the rows of a zone that belong to the interconnection, or only look as if they did.
+ *
+ * @param earlier the UUIDs of routers and switches that are listed in any case
+ */
+export function listAttachedRows(zone: ScopedZone, earlier: readonly string[]) {
+  const { nb, sb } = zone;
+  const datapaths = new Set([...earlier, ...listPendingDatapaths(zone)]);
+  const switches = [
+    ...(nb.find("Logical_Switch", { column: "other_config" }) ?? []).filter((row) =>
+      hasKey(row.other_config),
+    ),
+    ...[...datapaths].flatMap((uuid) => nb.list("Logical_Switch", "_uuid", uuid)),
+  ];
+  // A CMS can schedule any router on another zone's gateway by mistake.
+  const remoteChassis = sb.listAll("Chassis").filter((row) => IS_REMOTE_KEY.get(row));
+  const listRemote = (table: "Gateway_Chassis" | "HA_Chassis") =>
+    remoteChassis.flatMap(({ name }) => nb.list(table, "chassis_name", name)).map(({ _uuid }) => _uuid);
+  const misplaced = new Set<string>(listRemote("Gateway_Chassis"));
+  const misplacedGroups = listRemote("HA_Chassis").flatMap((uuid) =>
+    nb.list("HA_Chassis_Group", "ha_chassis", uuid),
+  );
+  // A change of a transit port's HA chassis group also moves the other ports of that group.
+  const groups = new Set(
+    switches
+      .flatMap((row) => (TRANSIT_SWITCH_KEY.has(row) ? listPorts(zone, row) : []))
+      .flatMap((link) => nb.list("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(link) ?? ""))
+      .flatMap((port) => port.ha_chassis_group ?? [])
+      .concat(misplacedGroups.map(({ _uuid }) => _uuid)),
+  );
+  const isAttachedPort = (port: LogicalRouterPort) =>
+    hasKey(port.options, port.external_ids) ||
+    (port.ha_chassis_group !== null && groups.has(port.ha_chassis_group)) ||
+    port.gateway_chassis.some((uuid) => misplaced.has(uuid)) ||
+    (hasGatewayChassis(port) && isDisconnected(zone, port));
+  const ports = nb.listAll("Logical_Router_Port").filter(isAttachedPort);
+  const routes = nb.find("Logical_Router_Static_Route", { column: "external_ids" })?.filter(isLearnedRoute);
+  const children = new Set<string>([...ports, ...(routes ?? [])].map(({ _uuid }) => _uuid));
+  const isAttached = (router: LogicalRouter) =>
+    datapaths.has(router._uuid) ||
+    hasKey(router.options, router.external_ids) ||
+    remoteChassis.some(({ name }) => name === getPinnedChassis(router)) ||
+    [router.ports, router.static_routes].some((uuids) => uuids.some((uuid) => children.has(uuid)));
+  return {
+    switches,
+    routers: nb.listAll("Logical_Router").filter(isAttached),
+    monitors: ["remote", "ic_learned"].flatMap((column) => sb.list("Service_Monitor", column, true)),
+    bindings: remoteChassis.flatMap(({ _uuid }) => sb.list("Port_Binding", "chassis", _uuid)),
+  };
+}
+
+/** Lists the switches and routers without an SB datapath, because they can be the only sign of a hung ovn-northd. */
+function listPendingDatapaths({ nb, sb }: ScopedZone): string[] {
+  const routers = nb.listAll("Logical_Router").filter(({ enabled }) => enabled !== false);
+  const count = sb.count("Datapath_Binding");
+  if (count === 0 || count >= nb.count("Logical_Switch") + routers.length) return [];
+  const uuids = [...nb.listAll("Logical_Switch"), ...routers].map(({ _uuid }) => _uuid);
+  const made = new Set(sb.find("Datapath_Binding", null)?.map(getDatapathNbUuid) ?? uuids);
+  return uuids.filter((uuid) => !made.has(uuid));
+}
+
+/** Lists the address sets that a zone can advertise or learn. They belong to every routing domain. */
+export function listExchangedSetNames(icSb: ScopedDatabase<"icSb">, { nb, sb }: ScopedZone): string[] {
+  const learned = nb.list("Address_Set", "external_ids", "true", LEARNED_ADDRESS_SET_KEY.name);
+  const withOptions = sb.find("Address_Set", { column: "options" }) ?? [];
+  return [...icSb.listAll("Address_Set"), ...learned, ...withOptions].map(({ name }) => name);
+}
+
+function hasKey(...maps: readonly ReadonlyMap<string, string>[]): boolean {
+  return maps.some((map) => [...map.keys()].some((key) => KEY_PATTERN.test(key)));
+}

@@ -1,0 +1,65 @@
+/** Queries on the partly read databases of a zone. Each one also records the rows that it lacks. */
+
+import { groupByKeys, memoizeByIdentity } from "#core/model/index";
+import { hostKeys } from "#core/net/port-addresses";
+import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { ScopedDatabase } from "./scoped-database.ts";
+import { ROUTER_LINKS } from "./scoped-database.ts";
+
+/** The NB and SB of a configured zone. */
+export interface ScopedZone {
+  readonly name: string;
+  readonly nb: ScopedDatabase<"nb">;
+  readonly sb: ScopedDatabase<"sb">;
+}
+
+export function listPorts({ nb }: ScopedZone, { ports }: LogicalSwitch): LogicalSwitchPort[] {
+  return ports.flatMap((uuid) => nb.list("Logical_Switch_Port", "_uuid", uuid));
+}
+
+export function hasAllPorts({ nb }: ScopedZone, { ports }: LogicalSwitch): boolean {
+  return ports.every((value) => nb.find("Logical_Switch_Port", { column: "_uuid", value }) !== null);
+}
+
+/** Checks whether a switch has no router port. Returns false until all of its ports are read. */
+export function hasNoRouter(zone: ScopedZone, row: LogicalSwitch): boolean {
+  return listPorts(zone, row).every(({ type }) => type !== "router") && hasAllPorts(zone, row);
+}
+
+/** Checks whether a router port has neither a peer nor a switch port. Returns false until its links are read. */
+export function isDisconnected({ nb }: ScopedZone, { name, peer }: LogicalRouterPort): boolean {
+  const links = nb.find("Logical_Switch_Port", {
+    column: "options",
+    key: ROUTER_PORT_OPTION.name,
+    value: name,
+  });
+  return peer === null && links?.every(({ type }) => type !== "router") === true;
+}
+
+/** Returns the ports of a switch that is an external network, and otherwise null. */
+export function listExternalPorts(zone: ScopedZone, row: LogicalSwitch): LogicalSwitchPort[] | null {
+  const ports = listPorts(zone, row);
+  return !TRANSIT_SWITCH_KEY.has(row) && ports.some(({ type }) => type === "localnet") ? ports : null;
+}
+
+/**
+ * Groups the router ports on an external network by their UUIDs and addresses. A server cannot search `networks` for
+ * an address, because the prefix length and the IPv6 notation can vary.
+ */
+export const indexExternalNeighbors = memoizeByIdentity((zone: ScopedZone) =>
+  memoizeByIdentity((row: LogicalSwitch) => {
+    const names = (listExternalPorts(zone, row) ?? []).flatMap((port) => ROUTER_PORT_OPTION.get(port) ?? []);
+    const ports = names.flatMap((name) => zone.nb.list("Logical_Router_Port", "name", name));
+    return groupByKeys(ports, ({ _uuid, networks }) => [_uuid, ...hostKeys(networks)]);
+  }),
+);
+
+export const listUnroutedSwitches = memoizeByIdentity(({ nb }: ScopedZone): LogicalSwitch[] => {
+  const [links, switches] = [nb.find("Logical_Switch_Port", ROUTER_LINKS), nb.find("Logical_Switch", null)];
+  if (nb.find("Logical_Router_Port", null) === null || links === null || switches === null) return [];
+  const isRouted = (port: LogicalSwitchPort) =>
+    nb.list("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(port) ?? "").length > 0;
+  const routed = new Set(links.filter(isRouted).map(({ _uuid }) => _uuid));
+  return switches.filter(({ ports }) => !ports.some((uuid) => routed.has(uuid)));
+});

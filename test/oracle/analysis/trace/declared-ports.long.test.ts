@@ -1,0 +1,35 @@
+/** Compares `doctor` with real packets for the transit switch ports that IC-NB declares, which need OVN 26.09. */
+import { beforeAll, expect, it } from "vitest";
+import { PacketOracle } from "#test/harness/packets/packet-oracle";
+import { createHost } from "#test/harness/packets/topology";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { listProblems } from "./compare-packets.ts";
+
+let oracle: PacketOracle;
+beforeAll(async () => {
+  oracle = await PacketOracle.start("experimental");
+  return () => oracle.stop();
+}, INSTALL_TIMEOUT_MS);
+
+it.each([
+  ["a gateway", "az2-gw1", 1, []],
+  ["a hypervisor", "az2-gw2", 2, ["IC0413 error in az2"]],
+  ["a misspelled name", "az2-gw9", 1, ["IC0413 error in null"]],
+  ["two gateways", "az2-gw1,az1-gw2", 1, ["IC0413 error in null"]],
+] as const)("a port on %s is reported only if it loses packets", async (_, chassis, host, problems) => {
+  const hosts = [createHost(1, 1, 1), createHost(2, 1, host)].map((one, i) => ({
+    ...one,
+    addresses: [`10.1.1.${i + 1}0`],
+    gatewayMac: "02:00:00:01:01:01",
+  }));
+  const ports = ["ic tsp-add ts1 vm1-1 chassis=az1-gw1", `ic tsp-add ts1 vm2-1 chassis='"${chassis}"'`];
+  const addresses = hosts.map((one) => `ic tsp-set-addr ${one.name} '${one.mac} ${one.addresses[0]}'`);
+  await oracle.deploy({
+    zones: ["az1", "az2"],
+    chassisSettings: { "az2-gw2": { "ovn-is-interconn": "false" } },
+    steps: [["ic ts-add ts1"], ports, addresses],
+    hosts,
+  });
+  const { works } = await oracle.send({ from: "vm1-1", to: "10.1.1.20", protocol: "icmp" });
+  expect([works, await listProblems(oracle, "IC0413")]).toEqual([problems.length === 0, problems]);
+});
