@@ -1,5 +1,5 @@
 /**
- * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes about twenty
+ * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes about thirty
  * minutes on two idle cores. The failover section requires root.
  *
  *     npm run bench [-- --trial]
@@ -9,14 +9,14 @@
  */
 import { writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { ROOT } from "#test/harness/programs/built-programs";
 import { reportCommands } from "./results/commands.ts";
 import { CONTROLLERS } from "./results/comparison.ts";
 import { reportController, reportLogicalFlows } from "./results/controller.ts";
 import { reportDiagnosis } from "./results/diagnosis.ts";
 import { reportFailover } from "./results/failover.ts";
+import { reportLargeZone } from "./results/large-zone.ts";
+import { describeCommit, LARGE_ZONE_TITLE, REPORT_PATH } from "./results/report-file.ts";
 import { runOnce } from "./sync/controller-process.ts";
 import { describeMachine } from "./sync/report.ts";
 
@@ -32,13 +32,8 @@ const sections = {
   "Time to logical flows": () => reportLogicalFlows(scale(10_000), runs),
   "Diagnosis of large deployments": async () => reportDiagnosis(runs, trial),
   "Gateway failover": () => reportFailover(runs),
+  [LARGE_ZONE_TITLE]: async () => reportLargeZone(runs, trial),
 };
-
-function describeCommit(): string {
-  const git = (...args: string[]) => runOnce("git", "-C", ROOT, ...args);
-  const isModified = git("status", "--porcelain", "--", ".", ":!bench/RESULTS.md") !== "";
-  return `${git("rev-parse", "--short", "HEAD")}${isModified ? ", with uncommitted changes" : ""}`;
-}
 
 const introduction = `# Benchmark results
 
@@ -76,4 +71,4 @@ for (const [title, report] of Object.entries(sections)) {
   console.log(`\n${section}\n`);
   console.error(`bench: ${process.uptime().toFixed(0)} s elapsed`);
 }
-if (!trial) writeFileSync(join(ROOT, "bench/RESULTS.md"), `${parts.join("\n\n")}\n`);
+if (!trial) writeFileSync(REPORT_PATH, `${parts.join("\n\n")}\n`);

@@ -13,6 +13,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { requireNetworking } from "#test/e2e/namespaces";
 import { programCommand, ROOT } from "#test/harness/programs/built-programs";
+import { exitWithError } from "./ctl/options.ts";
 import type { FailoverCase } from "./failover/cases.ts";
 import { CASES } from "./failover/cases.ts";
 import { Deployment } from "./failover/deployment.ts";
@@ -45,11 +46,6 @@ const runs = Number(values.runs);
 if (!Number.isInteger(runs) || runs < 1) exitWithError("--runs: expected a positive integer");
 const cases = selectByName("case", CASES, values.case);
 const controllers = selectByName("controller", CONTROLLERS, values.controller);
-
-function exitWithError(message: string): never {
-  console.error(`bench: ${message}`);
-  process.exit(1);
-}
 
 /** Returns the items that have the given names. Returns all items if no names are given. */
 function selectByName<T extends { name: string }>(kind: string, all: readonly T[], names: string[]): T[] {

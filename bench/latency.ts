@@ -17,6 +17,7 @@ import { parseArgs, promisify } from "node:util";
 import { ROOT } from "#test/harness/programs/built-programs";
 import type { WanLink } from "#test/harness/wan/wide-area-network";
 import { DistantDeployment } from "../test/harness/icctl/distant-deployment.ts";
+import { exitWithError, selectEntries } from "./ctl/options.ts";
 import { describeMachine } from "./sync/report.ts";
 
 const COMMAND_TIMEOUT_MS = 600_000;
@@ -76,25 +77,11 @@ const { values } = parseArgs({
   },
 });
 
-function exitWithError(message: string): never {
-  console.error(`bench: ${message}`);
-  process.exit(1);
-}
-
 function parsePositive(option: "rtt" | "rate" | "runs"): number {
   const value = Number(values[option]);
   return value > 0
     ? value
     : exitWithError(`--${option}: expected a positive number, got "${values[option]}"`);
-}
-
-/** Returns the entries that an option names, or all entries if the option is absent. */
-function selectEntries<T>(option: "only" | "builds", all: Readonly<Record<string, T>>): [string, T][] {
-  const names = Object.keys(all);
-  return (values[option]?.split(",") ?? names).map((name) => [
-    name,
-    all[name] ?? exitWithError(`--${option}: unknown name "${name}": expected ${names.join(", ")}`),
-  ]);
 }
 
 async function measure(scenario: Scenario, directory: string): Promise<Measurement> {
@@ -134,8 +121,8 @@ async function measureCells(scenario: Scenario, directory: string): Promise<stri
 }
 
 const [roundTripMs, rate, runs] = [parsePositive("rtt"), parsePositive("rate"), parsePositive("runs")];
-const scenarios = selectEntries("only", SCENARIOS);
-const builds = selectEntries("builds", {
+const scenarios = selectEntries("--only", values.only, SCENARIOS);
+const builds = selectEntries("--builds", values.builds, {
   this: join(ROOT, "bin"),
   ...(values.against === undefined ? {} : { against: join(values.against, "bin") }),
   ovn: "/usr/bin",

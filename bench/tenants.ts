@@ -22,6 +22,7 @@ import { formatShellExports, startSandbox } from "#sandbox/index";
 import { createTenants } from "#sandbox/tenants";
 import type { CommandUnderTest } from "./ctl/measure.ts";
 import { formatUsageCells, listUsageColumns, measureMedianUsage } from "./ctl/measure.ts";
+import { parseCount, selectEntries } from "./ctl/options.ts";
 import { describeMachine } from "./sync/report.ts";
 
 const ZONES = ["az1", "az2", "az3"];
@@ -44,7 +45,7 @@ const { values } = parseArgs({
   options: {
     tenants: { type: "string", default: "100,1000" },
     runs: { type: "string", default: "3" },
-    only: { type: "string", default: Object.keys(COMMANDS).join(",") },
+    only: { type: "string" },
     against: { type: "string" },
     keep: { type: "boolean", default: false },
     "vms-on-gateways": { type: "boolean", default: false },
@@ -52,17 +53,6 @@ const { values } = parseArgs({
 });
 // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");
-
-function exitWithError(message: string): never {
-  console.error(`bench: ${message}`);
-  process.exit(1);
-}
-
-function parseCount(option: string, text: string, minimum: number): number {
-  const count = Number(text);
-  if (Number.isInteger(count) && count >= minimum) return count;
-  return exitWithError(`${option}: expected an integer of at least ${minimum}, got "${text}"`);
-}
 
 async function moveVmsToGateways(zone: string, remotes: string): Promise<void> {
   const client = await OvsdbClient.connect({ remotes, schema: sb });
@@ -123,13 +113,7 @@ async function printTable(sandbox: Sandbox, tenants: number): Promise<void> {
 
 const runs = parseCount("--runs", values.runs, 0);
 const sizes = values.tenants.split(",").map((text) => parseCount("--tenants", text, 1));
-const commands = values.only
-  .split(",")
-  .map(
-    (name) =>
-      COMMANDS[name] ??
-      exitWithError(`--only: unknown command "${name}": expected ${Object.keys(COMMANDS).join(", ")}`),
-  );
+const commands = selectEntries("--only", values.only, COMMANDS).map(([, line]) => line);
 
 for (const tenants of sizes) {
   const sandbox = await startSandbox({

@@ -8,6 +8,7 @@ import { programAt } from "../upstream.ts";
 import { readCpuTimeMs } from "./cpu.ts";
 import type { Servers } from "./databases.ts";
 import type { Dataset } from "./dataset.ts";
+import { readMemory } from "./memory.ts";
 import { StepTimeoutError } from "./row-counter.ts";
 import { RuntimeProbe } from "./runtime-probe.ts";
 import { NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./variant-names.ts";
@@ -21,6 +22,9 @@ const IDLE_WINDOW_MS = 150;
  */
 const MAX_IDLE_CPU_MS = 2;
 const IDLE_TIMEOUT_MS = 120_000;
+
+/** The addresses of the servers that a controller connects to. */
+type ServerRemotes = { readonly [Name in keyof Servers]: { readonly remote: string } };
 
 /** A controller program and its command line. */
 export interface ControllerVariant {
@@ -39,7 +43,10 @@ export interface ControllerVariant {
   prepare?(servers: Servers, dataset: Dataset): Promise<void>;
   /** Returns the first line of `--version`. */
   version(): string;
-  command(servers: Servers, directory: string): { program: string; args: string[]; env?: NodeJS.ProcessEnv };
+  command(
+    servers: ServerRemotes,
+    directory: string,
+  ): { program: string; args: string[]; env?: NodeJS.ProcessEnv };
 }
 
 /**
@@ -124,7 +131,7 @@ export function runOnce(program = "", ...args: readonly string[]): string {
   return execFileSync(program, args, { encoding: "utf8" }).split("\n")[0] ?? "";
 }
 
-function remoteOptions(servers: Servers): string[] {
+function remoteOptions(servers: ServerRemotes): string[] {
   return [
     `--ovnnb-db=${servers.nb.remote}`,
     `--ovnsb-db=${servers.sb.remote}`,
@@ -146,7 +153,7 @@ export class ControllerProcess {
   readonly ended: Promise<never>;
   #gone = false;
 
-  constructor(variant: ControllerVariant, servers: Servers) {
+  constructor(variant: ControllerVariant, servers: ServerRemotes) {
     const { program, args, env } = variant.command(servers, this.directory);
     this.#quietCpu = variant.quietCpu;
     const log = openSync(join(this.directory, "log"), "a");
@@ -196,9 +203,7 @@ export class ControllerProcess {
 
   /** The current and peak resident memory in MiB. */
   get memory(): { now: number; peak: number } {
-    const status = readFileSync(`/proc/${this.pid}/status`, "latin1");
-    const of = (name: string) => Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1]) / 1024;
-    return { now: of("VmRSS"), peak: of("VmHWM") };
+    return readMemory(this.pid);
   }
 
   /** Waits until the process is idle for one interval. */
