@@ -72,6 +72,13 @@ function kind(name: string, include: string | string[], startsPrograms: boolean,
   };
 }
 
+/** Defines the project of the package tests. They share the packages that the global setup builds. */
+function definePackageProject() {
+  const project = kind("package", "test/package/*.test.ts", true, 120_000);
+  project.test.globalSetup.push("test/package/build-packages.ts");
+  return project;
+}
+
 /** The files that take minutes although their project runs late. Started last, they would leave a core idle. */
 const STARTED_FIRST = /\/(docs\/examples|package\/npm-pack|monitoring\/incremental-health)\.test\.ts$/;
 
@@ -120,7 +127,7 @@ export default defineConfig({
       kind("e2e", "test/e2e/**/*.test.ts", true),
       kind("faults", "test/faults/**/*.test.ts", true, 120_000),
       // The package tests boot complete Debian systems, so they run only with `npm run test:package`.
-      ...(process.argv.includes("package") ? [kind("package", "test/package/*.test.ts", false)] : []),
+      ...(process.argv.includes("package") ? [definePackageProject()] : []),
     ],
   },
 });

@@ -26,7 +26,7 @@ needed=(
   usr/bin/ovn-ic-sbctl usr/bin/ovn-northd usr/bin/ovn-ic usr/bin/ovn-trace usr/bin/ovn-controller
   usr/share/ovn/ovn-{nb,sb,ic-nb,ic-sb}.ovsschema
 )
-[[ $kind == ovn ]] || packages+=(systemd) needed+=(usr/lib/systemd/systemd)
+[[ $kind == ovn ]] || packages+=(systemd-sysv openssh-server) needed+=(usr/lib/systemd/systemd usr/sbin/sshd)
 
 say() { printf 'install-ovn: %s\n' "$*" >&2; }
 

@@ -7,7 +7,8 @@
 #   scripts/setup.sh --native    Node.js packages and Bun, to build the executable (for ARCH=arm64 or x64, if set)
 #   scripts/setup.sh --tools     Node.js packages and the tools for `npm run docs` and `scripts/check-runtimes.sh`
 #   scripts/setup.sh --guest     Node.js packages and QEMU, for the kernel test in `npm run test:long`
-#   scripts/setup.sh --package   everything needed to build and test the npm and Debian packages and the Kubernetes files
+#   scripts/setup.sh --release   Node.js packages, Bun for both architectures, debhelper and Helm
+#   scripts/setup.sh --package   everything needed to build and test the packages, the image and the chart
 #
 # With --check as the first argument, it installs nothing and fails with a hint if a dependency is missing.
 #
@@ -58,6 +59,7 @@ test_needs=(
   systemd:systemd-analyze
 )
 package_needs=("${test_needs[@]}" debhelper:dh lintian:lintian debootstrap:debootstrap systemd-container:systemd-nspawn)
+package_needs+=(shellcheck:shellcheck)
 schema_dirs=(${OVN_PKGDATADIR:+"$OVN_PKGDATADIR"} /usr/share/ovn /usr/local/share/ovn)
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -213,19 +215,21 @@ install_bun() {
   install_bun_package "$ARCH" "@oven/bun-linux-${ARCH/arm64/aarch64}" --force --os=linux --cpu="$ARCH"
 }
 
-# Debian has no Kubernetes API server, so the programs come from conda-forge unless they are in PATH.
-install_kubernetes() {
-  local prefix=$PWD/.cache/kubernetes programs=(etcd kube-apiserver kube-controller-manager kubectl)
+# Debian 12 has no Kubernetes API server, Helm or actionlint, so these programs come from conda-forge unless they
+# are in PATH.
+install_conda_programs() {
+  local prefix=$PWD/.cache/conda-forge
+  local programs=(etcd kube-apiserver kube-controller-manager kubectl helm buildah crun actionlint)
   PATH="$prefix/bin:$PATH" type -P "${programs[@]}" >/dev/null && return
   fail_if_checking "${programs[*]}"
   if ! type -P micromamba >/dev/null; then
-    say "cannot install Kubernetes: micromamba not found"
+    say "cannot install programs from conda-forge: micromamba not found"
     say "hint: install micromamba, or add these programs to PATH: ${programs[*]}"
     exit 1
   fi
-  say "installing Kubernetes $kubernetes_version in $prefix"
+  say "installing programs from conda-forge in $prefix"
   micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge \
-    etcd kubernetes-{server,client}="$kubernetes_version" >&2
+    etcd kubernetes-{server,client}="$kubernetes_version" kubernetes-helm buildah crun actionlint >&2
 }
 
 # Two runs at the same time must not install over each other.
@@ -238,8 +242,8 @@ if [[ ${1-} == --check ]]; then
   shift
 fi
 mode=${1-}
-if [[ ! $mode =~ ^(--(npm|demo|native|tools|guest|package))?$ ]]; then
-  say "unknown option $mode: expected --npm, --demo, --native, --tools, --guest or --package"
+if [[ ! $mode =~ ^(--(npm|demo|native|tools|guest|release|package))?$ ]]; then
+  say "unknown option $mode: expected --npm, --demo, --native, --tools, --guest, --release or --package"
   exit 1
 fi
 
@@ -254,10 +258,15 @@ case $mode in
   --native) install_bun ;;
   --tools) for directory in tools/docs tools/package; do install_node_packages "$directory"; done ;;
   --guest) install_debian_packages qemu-system-x86:qemu-system-x86_64 kmod:depmod ;;
+  --release)
+    for arch in x64 arm64; do ARCH=$arch install_bun; done
+    install_debian_packages debhelper:dh
+    type -P helm >/dev/null || install_conda_programs
+    ;;
   --package)
-    install_bun
+    for arch in x64 arm64; do ARCH=$arch install_bun; done
     install_node_packages tools/package
     install_debian_packages "${package_needs[@]}"
-    install_kubernetes
+    install_conda_programs
     ;;
 esac

@@ -9,7 +9,7 @@
 #   all         the checks and both tiers
 #   long        the files that test-long.sh passes
 #   native      the tests that start programs, on the standalone executable
-#   package     the tests of the npm and Debian packages and the Kubernetes files
+#   package     the tests of the packages, the image, the chart and the guides for real hosts
 #
 # A path selects its tests whatever their tier: `npm test -- test/faults`.
 #
@@ -93,6 +93,7 @@ case $suite in
     ;;
   package)
     need scripts/setup.sh --package
+    PATH=$PATH:$PWD/.cache/conda-forge/bin
     projects=(--project package)
     ;;
   *)

@@ -12,10 +12,17 @@ const WITHIN = {
   ],
 };
 
-/** Lists the directories of the installed packages that contain the given modules. */
-function listPackages(paths) {
-  const directories = paths.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []);
-  return [...new Set(directories)].sort();
+/**
+ * Lists the installed packages that contain the given modules.
+ *
+ * @param {string[]} inputs module paths relative to the repository, from esbuild's metafile
+ */
+export function listBundledPackages(inputs) {
+  const directories = inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []);
+  return [...new Set(directories)].sort().map((path) => {
+    const { name, version, license } = JSON.parse(readFileSync(join(root, path, "package.json"), "utf8"));
+    return { path, name, version, license, parts: WITHIN[name] ?? [] };
+  });
 }
 
 /**
@@ -24,13 +31,12 @@ function listPackages(paths) {
  * @param {string[]} inputs module paths relative to the repository, from esbuild's metafile
  */
 export function formatLicenses(inputs) {
-  return listPackages(inputs)
-    .flatMap((path) => {
-      const { name, version, license } = JSON.parse(readFileSync(join(root, path, "package.json"), "utf8"));
+  return listBundledPackages(inputs)
+    .flatMap(({ path, name, version, license, parts }) => {
       const file = readdirSync(join(root, path)).find((entry) => /^licen[cs]e/i.test(entry));
       if (file === undefined) throw new Error(`${path} is bundled, but has no license file`);
       const own = `${name} ${version} (${license})\n\n${readFileSync(join(root, path, file), "utf8").trim()}\n`;
-      const inner = (WITHIN[name] ?? []).map((one) => {
+      const inner = parts.map((one) => {
         const text = readFileSync(join(import.meta.dirname, "licenses", one.file), "utf8").trim();
         return `${one.name}, in ${name} (${one.license})\n\n${text}\n`;
       });

@@ -1,6 +1,7 @@
 // Builds all programs as one executable, dist/native/ovn-ic. The executable contains all dependencies, and needs
 // neither Node.js nor koffi. The other programs (ovn-icctl, ovn-ic-nbctl and ovn-ic-sbctl) are symbolic links
-// to the executable. dist/native/THIRD-PARTY-LICENSES.txt has the licenses of its contents.
+// to the executable. dist/native/THIRD-PARTY-LICENSES.txt has the licenses of its contents, and
+// dist/native/sbom.cdx.json is its software bill of materials.
 //
 // ARCH=arm64 or ARCH=x64 selects the target architecture. The default is the host architecture.
 //
@@ -12,6 +13,7 @@ import { build } from "esbuild";
 import { formatLicenses } from "./licenses.mjs";
 import { buildPage } from "./page.mjs";
 import { BUNDLED, builtIn } from "./programs.mjs";
+import { formatSbom } from "./sbom.mjs";
 
 const root = join(import.meta.dirname, "../..");
 const tools = join(root, "node_modules/.native");
@@ -42,7 +44,7 @@ const compile = { outfile: join(out, "ovn-ic"), ...alone, ...foreign };
 // Split each program into chunks so that a command loads only the code it needs. Each program is bundled
 // separately, because code shared between programs would be split into many small chunks that are slow to
 // load.
-const chunks = join(tools, "chunks");
+const chunks = join(root, "dist/stage-native");
 rmSync(chunks, { recursive: true, force: true });
 const inputs = Object.keys(page.inputs);
 const PROGRAM = /^\.\/([\w-]+)\/main\.ts$/;
@@ -79,9 +81,10 @@ if (!built.success) process.exit(1);
 `;
 rmSync(out, { recursive: true, force: true });
 mkdirSync(out, { recursive: true });
-const file = join(tools, "build.mjs");
+const file = join(chunks, "compile.mjs");
 writeFileSync(file, script);
 execFileSync(bun, ["run", file], { cwd: root, stdio: "inherit" });
+rmSync(chunks, { recursive: true });
 
 for (const name of ["ovn-icctl", "ovn-ic-nbctl", "ovn-ic-sbctl"]) symlinkSync("ovn-ic", join(out, name));
 const runtimeLicenses = ["bun.txt", "lgpl-2.1.txt"].map((name) =>
@@ -89,4 +92,5 @@ const runtimeLicenses = ["bun.txt", "lgpl-2.1.txt"].map((name) =>
 );
 const licenses = [formatLicenses(inputs), ...runtimeLicenses];
 writeFileSync(join(out, "THIRD-PARTY-LICENSES.txt"), licenses.join("\n----\n\n"));
+writeFileSync(join(out, "sbom.cdx.json"), formatSbom(inputs, bun));
 console.log(`dist/native/ovn-ic ${Math.ceil(statSync(join(out, "ovn-ic")).size / 2 ** 20)} MiB`);

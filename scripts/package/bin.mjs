@@ -4,7 +4,7 @@
 //
 //   tar -xzf ovn-ic-tools-VERSION-linux-x64.tar.gz --strip-components=1 -C /usr/local
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, rmSync, statSync } from "node:fs";
+import { mkdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { epoch, layOut, packages, root, version, writeChecksums } from "./layout.mjs";
 
@@ -19,7 +19,7 @@ execFileSync(
   [
     "--create",
     `--file=${join(packages, `${name}.tar.gz`)}`,
-    "--use-compress-program=gzip -9n",
+    "--use-compress-program=gzip --no-name",
     "--format=ustar",
     "--sort=name",
     `--mtime=@${epoch}`,
@@ -33,8 +33,6 @@ execFileSync(
   { stdio: "inherit" },
 );
 rmSync(stage, { recursive: true });
-const executable = `ovn-ic-${version}-${machine}`;
-copyFileSync(join(root, "dist/native/ovn-ic"), join(packages, executable));
-await writeChecksums();
-for (const file of [executable, `${name}.tar.gz`])
-  console.log(`dist/packages/${file} ${Math.ceil(statSync(join(packages, file)).size / 2 ** 20)} MiB`);
+await writeChecksums(packages);
+const file = `${name}.tar.gz`;
+console.log(`dist/packages/${file} ${Math.ceil(statSync(join(packages, file)).size / 2 ** 20)} MiB`);

@@ -20,9 +20,7 @@ if (!existsSync("/usr/bin/dh")) {
 }
 
 if ((process.env.ARCH ?? process.arch) !== process.arch) {
-  console.error(
-    "package:deb makes packages for this kind of machine only: leave ARCH out, or use package:bin",
-  );
+  console.error("package:deb: cannot build for another architecture; unset ARCH, or use package:bin");
   process.exit(1);
 }
 
@@ -69,6 +67,6 @@ const env = { ...process.env, SOURCE_DATE_EPOCH: String(epoch) };
 mkdirSync(packages, { recursive: true });
 execFileSync("debian/rules", ["binary"], { cwd: stage, env, stdio: ["ignore", "ignore", "inherit"] });
 rmSync(stage, { recursive: true });
-await writeChecksums();
+await writeChecksums(packages);
 for (const file of readdirSync(packages).filter((name) => name.includes(`_${debianVersion}_`)))
   console.log(`dist/packages/${file} ${Math.ceil(statSync(join(packages, file)).size / 2 ** 20)} MiB`);

@@ -92,14 +92,14 @@ export function layOut(prefix) {
   copy("dist/native/THIRD-PARTY-LICENSES.txt", "share/doc/ovn-ic-tools/THIRD-PARTY-LICENSES.txt");
 }
 
-/** Writes the checksums of all built packages, for `sha256sum --check SHA256SUMS`. */
-export async function writeChecksums() {
+/** Writes the checksums of all files in `directory`, for `sha256sum --check SHA256SUMS`. */
+export async function writeChecksums(directory) {
   const lines = [];
-  for (const name of readdirSync(packages).sort()) {
+  for (const name of readdirSync(directory).sort()) {
     if (name === "SHA256SUMS") continue;
     const hash = createHash("sha256");
-    await pipeline(createReadStream(join(packages, name)), hash);
+    await pipeline(createReadStream(join(directory, name)), hash);
     lines.push(`${hash.digest("hex")}  ${name}\n`);
   }
-  writeFileSync(join(packages, "SHA256SUMS"), lines.join(""));
+  writeFileSync(join(directory, "SHA256SUMS"), lines.join(""));
 }

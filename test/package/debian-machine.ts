@@ -2,8 +2,10 @@
  * A Debian container in which systemd runs the databases, northd and ovn-ic from the OVN packages. The
  * container has its own network. All changes are discarded when the container stops.
  */
-import { readFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Namespace } from "../e2e/namespaces.ts";
 import { ChildDaemon, runOrThrow } from "../harness/programs/process.ts";
 import { waitUntil } from "../harness/wait.ts";
 
@@ -14,14 +16,42 @@ import { waitUntil } from "../harness/wait.ts";
 const READY =
   "systemctl is-active multi-user.target && ovn-nbctl show && ovn-sbctl show && ovn-ic-nbctl show && ovn-ic-sbctl show";
 
-export class DebianMachine {
-  readonly #container: ChildDaemon;
-  /** The host PID of the container's init process. */
-  readonly #init: number;
+/**
+ * A shell script that runs its arguments in the cgroup `$0`, with only the unified hierarchy mounted. The
+ * host may not run systemd, and several containers would then share one cgroup and one `/run/systemd`.
+ */
+const ENTER_CGROUP = `
+  echo $$ >"$0/cgroup.procs"
+  exec unshare --mount sh -ec '
+    mkdir -p /run/systemd
+    mount -t tmpfs tmpfs /run/systemd
+    umount --recursive --lazy /sys/fs/cgroup
+    mount -t cgroup2 cgroup2 /sys/fs/cgroup
+    exec "$@"' - "$@"`;
 
-  private constructor(container: ChildDaemon, init: number) {
+const ENVIRONMENT = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive"];
+
+/** Creates a child of this process's cgroup in the unified hierarchy, and returns its directory. */
+async function createCgroup(): Promise<string> {
+  const mounts = await runOrThrow(["findmnt", "--types=cgroup2", "--noheadings", "--output=TARGET"]);
+  const parent = /^0::(.*)$/m.exec(readFileSync("/proc/self/cgroup", "utf8"))?.[1] ?? "/";
+  const directory = join(mounts.split("\n")[0] ?? "", parent, `ovn-ic-tools-${randomUUID()}`);
+  mkdirSync(directory);
+  return directory;
+}
+
+export class DebianMachine {
+  /** The container's network, which has only a loopback interface at first. */
+  readonly network: Namespace;
+  readonly #container: ChildDaemon;
+  readonly #cgroup: string;
+  /** The host PID of the container's init process. */
+  #init = 0;
+
+  private constructor(network: Namespace, container: ChildDaemon, cgroup: string) {
+    this.network = network;
     this.#container = container;
-    this.#init = init;
+    this.#cgroup = cgroup;
   }
 
   /**
@@ -30,55 +60,66 @@ export class DebianMachine {
    * @param root the installation, which is not modified
    * @param log the file for console output
    */
-  static async boot(root: string, log: string): Promise<DebianMachine> {
-    const container = new ChildDaemon(
-      [
-        "systemd-nspawn",
-        `--directory=${root}`,
-        "--volatile=overlay",
-        "--boot",
-        "--private-network",
-        // Do not register the container with the host, because the host may not run systemd.
-        "--register=no",
-        "--keep-unit",
-        `--machine=ovn-ic-tools-${process.pid}`,
-        "--console=pipe",
-      ],
-      log,
-      // Use the unified cgroup hierarchy, which Debian sid requires and Debian bookworm also supports.
-      { env: { ...process.env, SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: "1" } },
-    );
-    let machine = new DebianMachine(container, 0);
-    const isUp = async () => {
-      if (!container.running) throw new Error(`the container failed to start: ${readFileSync(log, "utf8")}`);
-      // Look up the PID on every attempt. The first child process of systemd-nspawn only sets up the
-      // container; it is not the container's init process.
-      const children = readFileSync(`/proc/${container.pid}/task/${container.pid}/children`, "utf8");
-      machine = new DebianMachine(container, Number.parseInt(children, 10));
-      return machine.run("sh", "-c", READY).then(
-        () => true,
-        () => false,
-      );
-    };
-    await waitUntil(isUp, "the container is running");
+  static async boot(root: string, log: string, hostname = "localhost"): Promise<DebianMachine> {
+    const [network, cgroup] = await Promise.all([Namespace.make(), createCgroup()]);
+    await network.ip("link set lo up");
+    const nspawn = [
+      "systemd-nspawn",
+      `--directory=${root}`,
+      "--volatile=overlay",
+      "--boot",
+      `--network-namespace-path=/proc/${network.pid}/ns/net`,
+      // Do not register the container with the host, because the host may not run systemd.
+      "--register=no",
+      "--keep-unit",
+      "--machine=ovn-ic-tools",
+      "--console=pipe",
+    ];
+    // Use the unified cgroup hierarchy, which Debian sid requires and Debian bookworm also supports.
+    const env = { ...process.env, SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: "1" };
+    const container = new ChildDaemon(["sh", "-ec", ENTER_CGROUP, cgroup, ...nspawn], log, { env });
+    const machine = new DebianMachine(network, container, cgroup);
+    try {
+      await waitUntil(() => machine.#isReady(log), "the container is running");
+    } catch (error) {
+      await machine.stop();
+      throw error;
+    }
     // Remove policy-rc.d, which was needed only to prevent packages from starting services during the image
     // build.
     await machine.run("rm", "-f", "/usr/sbin/policy-rc.d");
+    await machine.run("hostname", hostname);
     return machine;
   }
 
-  /** Runs a command as root and returns its output. */
-  run(...command: readonly string[]): Promise<string> {
-    return runOrThrow([
+  #isReady(log: string): Promise<boolean> {
+    const { running, pid } = this.#container;
+    if (!running) throw new Error(`the container failed to start: ${readFileSync(log, "utf8")}`);
+    // Look up the PID on every attempt. The first child process of systemd-nspawn only sets up the
+    // container; it is not the container's init process.
+    this.#init = Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8"), 10);
+    return this.run("sh", "-c", READY).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** Wraps a command so that it runs as root in the container. */
+  inside(command: readonly string[]): string[] {
+    return [
       "nsenter",
       `--target=${this.#init}`,
       "--all",
       "env",
       "--ignore-environment",
-      "PATH=/usr/sbin:/usr/bin:/sbin:/bin",
-      "DEBIAN_FRONTEND=noninteractive",
+      ...ENVIRONMENT,
       ...command,
-    ]);
+    ];
+  }
+
+  /** Runs a command as root and returns its output. */
+  run(...command: readonly string[]): Promise<string> {
+    return runOrThrow(this.inside(command));
   }
 
   /** Returns the response to a request for `/metrics` on a loopback port, or the error if the request fails. */
@@ -95,9 +136,12 @@ export class DebianMachine {
   }
 
   /** Kills the container without a shutdown. */
-  stop(): Promise<void> {
-    // Kill the container's init process, because killing systemd-nspawn does not stop the container.
-    if (this.#init > 0) process.kill(this.#init, "SIGKILL");
-    return this.#container.kill();
+  async stop(): Promise<void> {
+    // Killing only systemd-nspawn would not stop the container.
+    writeFileSync(join(this.#cgroup, "cgroup.kill"), "1");
+    const events = join(this.#cgroup, "cgroup.events");
+    await waitUntil(() => readFileSync(events, "utf8").includes("populated 0"), "the container has stopped");
+    await runOrThrow(["find", this.#cgroup, "-depth", "-type", "d", "-delete"]);
+    await this.network.remove();
   }
 }

@@ -1,7 +1,7 @@
 // Tests the Debian package in containers. Each container uses Debian's OVN packages to run a zone.
 
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
@@ -10,13 +10,15 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFin
 import { icSb } from "#core/schema/ic-sb";
 import { nb } from "#core/schema/nb";
 import { joinCtlCommands, splitCommandLine } from "../harness/command-line.ts";
+import { copyCheckout } from "../harness/programs/checkout.ts";
 import { ensureDebianOvn, INSTALL_TIMEOUT_MS } from "../harness/programs/debian.ts";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "../harness/wait.ts";
+import { buildPackages } from "./build-packages.ts";
+import { DEBIAN_PACKAGE, EXECUTABLE, TARBALL } from "./built-packages.ts";
 import { DebianMachine } from "./debian-machine.ts";
 import { createKubeOvnPod } from "./kube-ovn-pod.ts";
 
 const REPOSITORY = join(import.meta.dirname, "../..");
-const PACKAGES = join(REPOSITORY, "dist/packages");
 const INSTALLED_OVN_IC = "/usr/lib/ovn-ic-tools/bin/ovn-ic";
 const CONFIG_FILE = `
 ic = { nb = "unix:/run/ovn/ovn_ic_nb_db.sock", sb = "unix:/run/ovn/ovn_ic_sb_db.sock" }
@@ -26,24 +28,10 @@ const execute = promisify(execFile);
 
 let directory = "";
 /** Two builds of the Debian package. The second has a higher version number. */
-const versions = { first: "", second: "" };
-
-/** Builds a package with `script`, and returns the checksums of all packages. */
-async function buildPackage(script: string): Promise<string> {
-  // Disable package compression, which would take longer than the rest of the test.
-  const env = { ...process.env, DPKG_DEB_COMPRESSOR_LEVEL: "0" };
-  await execute(process.execPath, [join(REPOSITORY, "scripts/package", script)], { env });
-  return readFileSync(join(PACKAGES, "SHA256SUMS"), "utf8");
-}
+const versions = { first: DEBIAN_PACKAGE, second: "" };
 
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), "debian-"));
-  for (const script of ["build.mjs", "build/native.mjs"])
-    await execute(process.execPath, [join(REPOSITORY, "scripts", script)]);
-  rmSync(PACKAGES, { recursive: true, force: true });
-  await buildPackage("deb.mjs");
-  const [name = ""] = readdirSync(PACKAGES).filter((file) => file.endsWith(".deb"));
-  versions.first = join(PACKAGES, name);
   versions.second = join(directory, "second.deb");
   const tree = join(directory, "tree");
   await execute("dpkg-deb", ["--raw-extract", versions.first, tree]);
@@ -53,7 +41,7 @@ beforeAll(async () => {
 }, INSTALL_TIMEOUT_MS);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test("passes lintian", async () => {
+test("passes lintian", { timeout: INSTALL_TIMEOUT_MS }, async () => {
   const { stdout } = await execute("lintian", ["--allow-root", versions.first]);
   expect(stdout).toBe("");
 });
@@ -80,18 +68,30 @@ test("installs the guides, and every file that an installed document links to, u
   expect([...guides, ...targets].filter((path) => !installed.has(path))).toEqual([]);
 });
 
-// Three package builds can exceed the default timeout on a busy machine.
+// Two package builds can exceed the default timeout on a busy machine.
 test("builds reproducibly", { timeout: INSTALL_TIMEOUT_MS }, async () => {
-  const before = await buildPackage("bin.mjs");
-  expect(before.match(/\S+$/gm)).toHaveLength(3);
-  await buildPackage("deb.mjs");
-  expect(await buildPackage("bin.mjs")).toBe(before);
+  const checkout = join(directory, "checkout");
+  copyCheckout(checkout);
+  mkdirSync(join(checkout, "dist"));
+  await execute("cp", ["--archive", dirname(EXECUTABLE), join(checkout, "dist")]);
+  // The copy has no Git history, so the build time comes from the first build.
+  await execute(
+    "tar",
+    ["--extract", `--file=${TARBALL}`, "--wildcards", "*/LICENSE", "--transform=s|.*/||"],
+    {
+      cwd: directory,
+    },
+  );
+  const buildTime = statSync(join(directory, "LICENSE")).mtimeMs / 1000;
+  await buildPackages(checkout, { SOURCE_DATE_EPOCH: String(buildTime) });
+
+  const readChecksums = (root: string) => readFileSync(join(root, "dist/packages/SHA256SUMS"), "utf8");
+  expect(readChecksums(checkout).match(/\S+$/gm)).toHaveLength(2);
+  expect(readChecksums(checkout)).toBe(readChecksums(REPOSITORY));
 });
 
 test("the tarball has the systemd units, except the unit that would override OVN's", async () => {
-  await buildPackage("bin.mjs");
-  const tarball = readdirSync(PACKAGES).find((file) => file.endsWith(".tar.gz")) ?? "";
-  const { stdout } = await execute("tar", ["--list", `--file=${join(PACKAGES, tarball)}`]);
+  const { stdout } = await execute("tar", ["--list", `--file=${TARBALL}`]);
   expect(stdout.match(/(?<=\/lib\/systemd\/system\/).+/g)).toEqual([
     "ovn-ic-gateway-ping.service",
     "ovn-ic-monitor.service",
@@ -333,6 +333,46 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     await machine.run("dpkg", "--remove", "ovn-ic-tools");
     expect(await readAll("ActiveState")).toEqual(new Set(["inactive"]));
     await machine.run("systemctl", "start", "ovn-ic");
+  });
+
+  test("ovn-ic-tools.service runs as another user, and does not change the owner of other daemons' files", async () => {
+    const databases = [
+      ["ovnnb", "--ovnnb-db"],
+      ["ovnsb", "--ovnsb-db"],
+      ["ovn_ic_nb", "--ic-nb-db"],
+      ["ovn_ic_sb", "--ic-sb-db"],
+    ] as const;
+    const options: string[] = [];
+    for (const [index, [server, option]] of databases.entries()) {
+      const port = 6700 + index;
+      const control = `/run/ovn/${server}_db.ctl`;
+      await machine.run("ovn-appctl", "-t", control, "ovsdb-server/add-remote", `ptcp:${port}:127.0.0.1`);
+      options.push(`${option}=tcp:127.0.0.1:${port}`);
+    }
+    writeFileSync(machine.path("/etc/default/ovn-ic"), `OVN_IC_OPTS="${options.join(" ")}"\n`);
+    await machine.run("useradd", "--system", "ovn-ic");
+    const dropIns = "/etc/systemd/system/ovn-ic-tools.service.d";
+    const startWith = async (lines: readonly string[]) => {
+      mkdirSync(machine.path(dropIns), { recursive: true });
+      writeFileSync(machine.path(`${dropIns}/user.conf`), ["[Service]", ...lines, ""].join("\n"));
+      await machine.run("sh", "-c", "systemctl daemon-reload && systemctl restart ovn-ic-tools");
+    };
+    const listFilesOfUser = () => machine.run("find", "/run/ovn", "/var/log/ovn", "-user", "ovn-ic");
+
+    await expect(startWith(["User=ovn-ic"])).rejects.toThrow("ovn-ic-tools.service failed");
+    expect(await listFilesOfUser()).toBe("");
+
+    const unit = readFileSync(join(REPOSITORY, "contrib/systemd/ovn-ic.service"), "utf8");
+    await startWith(unit.match(/(?<=^# {3})\w+=.*/gm) ?? []);
+    const proc = `/proc/${await readProperty("ovn-ic-tools", "MainPID")}`;
+    expect(await machine.run("stat", "--format=%U", proc)).toBe("ovn-ic\n");
+    await waitForLearnedRoute(machine, "10.0.7.0/24");
+    const status = await machine.run("env", "OVN_RUNDIR=/run/ovn-ic", "ovn-appctl", "-t", "ovn-ic", "status");
+    expect(status).toContain("Status: active");
+    expect(await listFilesOfUser()).toBe("");
+
+    await machine.run("rm", "-r", dropIns, "/etc/default/ovn-ic");
+    await machine.run("sh", "-c", "systemctl daemon-reload && systemctl start ovn-ic");
   });
 
   test.each([

@@ -7,7 +7,7 @@ import { ChildDaemon, runOrThrow } from "../harness/programs/process.ts";
 import { waitUntil } from "../harness/wait.ts";
 
 /** The directory in which `scripts/setup.sh --package` installs the programs. */
-const PROGRAM_DIRECTORY = join(import.meta.dirname, "../../.cache/kubernetes/bin");
+const PROGRAM_DIRECTORY = join(import.meta.dirname, "../../.cache/conda-forge/bin");
 /** The servers need fixed ports, so each test process uses its own loopback address. */
 const ADDRESS = `127.${1 + (process.pid % 254)}.${(process.pid >> 8) & 255}.100`;
 const API_PORT = 26443;
@@ -72,6 +72,11 @@ export class KubernetesControlPlane {
    */
   kubectl(...args: readonly string[]): Promise<string> {
     return runOrThrow(["kubectl", ...args, "--warnings-as-errors"], this.#env);
+  }
+
+  /** Runs `helm` as an administrator and returns its output. */
+  helm(...args: readonly string[]): Promise<string> {
+    return runOrThrow(["helm", ...args], this.#env);
   }
 
   /** Writes a temporary file and returns its path. */

@@ -1,13 +1,13 @@
 import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
+import { parse } from "yaml";
 import { copyCheckout } from "#test/harness/programs/checkout";
 
 const run = promisify(execFile);
-const repository = join(import.meta.dirname, "../../..");
 
 /** Copies the working tree into a new repository. */
 async function createCheckout(): Promise<string> {
@@ -16,57 +16,39 @@ async function createCheckout(): Promise<string> {
   copyCheckout(directory);
   const git = (...words: string[]) => run("git", words, { cwd: directory });
   await git("init", "--quiet");
-  await git("config", "user.name", "somebody");
-  await git("config", "user.email", "somebody@example.org");
+  await git("config", "user.name", "Maintainer");
+  await git("config", "user.email", "maintainer@example.org");
   await git("add", "--all");
   await git("commit", "--quiet", "--message", "all");
   return directory;
 }
 
-test("release sets one version everywhere, rejects a dirty tree and warns about a missing repository field", {
+test("release sets one version everywhere and tags it, and rejects an invalid version, a dirty tree and a used tag", {
   timeout: 300_000,
 }, async () => {
   const cwd = await createCheckout();
-  const release = async (...words: string[]): Promise<string> => {
-    try {
-      return (await run("bash", ["scripts/release.sh", ...words], { cwd })).stdout;
-    } catch (error) {
-      return error instanceof Error && "stderr" in error ? String(error.stderr) : String(error);
-    }
-  };
-  expect(await release("next")).toContain("'next' is no version");
+  const release = (version: string) => run("bash", ["scripts/release.sh", version], { cwd });
+  const read = (path: string) => readFileSync(join(cwd, path), "utf8");
+  await expect(release("next")).rejects.toThrow('invalid version "next"');
   writeFileSync(join(cwd, "untracked"), "");
-  expect(await release("0.2.0")).toContain("the working tree is not clean");
+  await expect(release("0.2.0")).rejects.toThrow("the working tree has uncommitted changes");
   rmSync(join(cwd, "untracked"));
 
-  const { stdout, stderr } = await run("bash", ["scripts/release.sh", "0.2.0"], { cwd });
-  expect(stdout).toContain("v0.2.0 is committed and tagged");
-  expect(stderr).toContain("release: warning: package.json has no repository field");
-  expect(readdirSync(join(cwd, "dist/release"))).toEqual([
-    "SHA256SUMS",
-    "ovn-ic-tools-0.2.0.tgz",
-    "ovsdb-client-ts-0.2.0.tgz",
-    "sbom.cdx.json",
-  ]);
-  expect(readFileSync(join(cwd, "CHANGELOG.md"), "utf8")).toMatch(/^## 0\.2\.0: \d{4}-\d\d-\d\d$/m);
-  expect(JSON.parse(readFileSync(join(cwd, "package.json"), "utf8"))).toMatchObject({
+  // After a release, the changelog has no unreleased changes.
+  writeFileSync(join(cwd, "CHANGELOG.md"), "# Changelog\n\n## Unreleased\n\n- A change.\n");
+  await run("git", ["commit", "--quiet", "--all", "--message", "changelog"], { cwd });
+  expect((await release("0.2.0")).stdout).toContain("Committed and tagged v0.2.0.");
+  expect(read("CHANGELOG.md")).toMatch(/^## 0\.2\.0: \d{4}-\d\d-\d\d$/m);
+  expect(JSON.parse(read("package.json"))).toMatchObject({
     version: "0.2.0",
     dependencies: { "ovsdb-client-ts": "0.2.0" },
   });
-  expect((await run("git", ["status", "--porcelain"], { cwd })).stdout).toBe("");
-  expect(await release("0.2.0")).toContain("there is a tag v0.2.0 already");
-});
-
-test("the GitHub workflows pass actionlint", async ({ skip }) => {
-  const prefix = join(repository, ".cache/actionlint");
-  const actionlint = join(prefix, "bin/actionlint");
-  if (!existsSync(actionlint)) {
-    // Debian 12 does not package actionlint.
-    const args = ["create", "--yes", "--prefix", prefix, "--channel", "conda-forge", "actionlint=1.7.12"];
-    const result = await run("micromamba", args).catch((error: Error) => error);
-    if (result instanceof Error) return skip(`cannot install actionlint: ${result.message}`);
-  }
-  const directory = join(repository, ".github/workflows");
-  const files = readdirSync(directory).map((name) => join(directory, name));
-  await run(actionlint, ["-shellcheck=", "-pyflakes=", ...files]);
+  expect(JSON.parse(read("packages/ovsdb-client-ts/package.json"))).toMatchObject({ version: "0.2.0" });
+  expect(parse(read("contrib/helm/ovn-ic-tools/Chart.yaml"))).toMatchObject({
+    version: "0.2.0",
+    appVersion: "0.2.0",
+  });
+  expect((await run("git", ["describe", "--dirty"], { cwd })).stdout).toBe("v0.2.0\n");
+  await expect(release("0.2.0")).rejects.toThrow("tag v0.2.0 already exists");
+  await expect(release("0.2.1")).rejects.toThrow('CHANGELOG.md has no "## Unreleased" section');
 });

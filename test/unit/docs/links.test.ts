@@ -61,3 +61,16 @@ test("the index lists every guide", () => {
   );
   expect(guides.filter((name) => !index.includes(`](${name})`))).toEqual([]);
 });
+
+test("every section of a guide that a message or a help page names exists", () => {
+  const sources = readdirSync(join(ROOT, "src"), { encoding: "utf8", recursive: true })
+    .filter((path) => /\.(ts|md|mdoc)$/.test(path))
+    .map((path) => readFileSync(join(ROOT, "src", path), "utf8"));
+  const references = [...sources.join("\n").matchAll(/"([^"\n]+)"\sin\s(docs\/[\w-]+\.md)/g)];
+  expect(references.length).toBeGreaterThan(0);
+  const missing = references.filter(
+    ([, heading, page = ""]) =>
+      !new RegExp(`^#+ (\\d\\. )?${heading}$`, "m").test(readProse(join(ROOT, page))),
+  );
+  expect(missing.map(([reference]) => reference)).toEqual([]);
+});

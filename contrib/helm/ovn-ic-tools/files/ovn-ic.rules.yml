@@ -1,0 +1,447 @@
+# Alert rules for OVN Interconnection, for Prometheus 2.42 or later. prometheus.yml shows the jobs and labels that they need.
+# Page on the severity `critical`. docs/runbook.md explains each alert, and docs/monitoring.md the setup.
+groups:
+  # Symptoms. `for` outlasts a normal failover, and `keep_firing_for` outlasts a failed scrape or a restart of an exporter.
+  # Several monitors report the same deployment, so their values are combined with `max` or `min`, never with `sum`.
+  - name: ovn-ic-service
+    interval: 2s
+    rules:
+      # Testing for a change, rather than the age, makes the result independent of the monitor's clock.
+      - record: instance:ovn_ic_monitor_current:group
+        expr: >-
+          group by (instance) (ovn_ic_analysis_timestamp_seconds > 0 and changes(ovn_ic_analysis_timestamp_seconds[1m]) > 0)
+
+      # A database is unknown only if no monitor with current results can read it.
+      - record: database:ovn_ic_database_unavailable:group
+        expr: >-
+          group by (az, database, state) (ovn_ic_database_state{state="not-working"} == 1)
+          or min by (az, database, state) (
+            ovn_ic_database_state{state="unknown"} and on (instance) instance:ovn_ic_monitor_current:group
+          ) == 1
+
+      - record: transit_switch:ovn_ic_broken_paths:max
+        expr: max by (transit_switch) (ovn_ic_transit_broken_paths{severity="error"})
+
+      - record: transit_switch:ovn_ic_degraded_paths:max
+        expr: max by (transit_switch) (ovn_ic_transit_broken_paths{severity="warning"})
+
+      - record: transit_switch:ovn_ic_lost_paths:max
+        expr: max by (transit_switch) (ovn_ic_transit_lost_paths)
+
+      - record: name:ovn_ic_tenant_disconnected:group
+        expr: group by (name) (ovn_ic_tenant_fault{state="failed", check=~"zone-without-port|port-without-router"})
+
+      - record: transit_switch:ovn_ic_violated_assertions:max
+        expr: max by (transit_switch, expect) (ovn_ic_violated_assertions)
+
+      # Up to five tenants get an alert each, so that a known fault does not hide a new one. More tenants probably have a
+      # common cause, and share one alert.
+      - alert: OvnIcPathsBroken
+        expr: >-
+          (transit_switch:ovn_ic_broken_paths:max and on () count(transit_switch:ovn_ic_broken_paths:max) <= 5)
+          or on () max(ovn_ic_broken_paths{severity="error"}) > 0
+        for: 10s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones {{ if eq $value 1.0 }}is{{ else }}are{{ end }} broken{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
+          runbook_url: docs/runbook.md#ovnicpathsbroken
+
+      # A disconnected router has no paths, so none is broken. The alerts are combined as in OvnIcPathsBroken.
+      - alert: OvnIcTenantDisconnected
+        expr: >-
+          (name:ovn_ic_tenant_disconnected:group and on () count(name:ovn_ic_tenant_disconnected:group) <= 5)
+          or on () max(sum by (instance) (
+            ovn_ic_doctor_findings{severity="error", check=~"zone-without-port|port-without-router"}
+          ))
+        for: 10s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ with $labels.name }}a transit port of {{ . }} is{{ else }}{{ $value }} transit {{ if eq $value 1.0 }}port is{{ else }}ports are{{ end }}{{ end }} disconnected"
+          runbook_url: docs/runbook.md#ovnictenantdisconnected
+
+      # With two zones, both lose all paths, so all zones share one alert. A deleted port pages as OvnIcTenantDisconnected.
+      - alert: OvnIcZoneCutOff
+        expr: >-
+          count(group by (az) (ovn_ic_zone_cut_off))
+          unless on () (
+            ovn_ic_zone_cut_off
+            and on (az) ovn_ic_doctor_findings{severity="error", check=~"zone-without-port|port-without-router"}
+          )
+        for: 10s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} {{ if eq $value 1.0 }}zone has{{ else }}zones have{{ end }} lost all paths to other zones"
+          runbook_url: docs/runbook.md#ovniczonecutoff
+          description: >-
+            {{ range $i, $z := query "topk(10, group by (az) (ovn_ic_zone_cut_off))" | sortByLabel "az" }}
+            {{- if $i }}, {{ end }}{{ $z.Labels.az }}{{ end }}
+
+      # The alerts are combined as in OvnIcPathsBroken, but for each kind, so that an outage does not hide a leak.
+      - alert: OvnIcAssertionViolated
+        expr: >-
+          (
+            transit_switch:ovn_ic_violated_assertions:max
+            and on (expect) count by (expect) (transit_switch:ovn_ic_violated_assertions:max) <= 5
+          )
+          or on (expect) sum by (expect) (transit_switch:ovn_ic_violated_assertions:max)
+        for: 10s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ if eq $labels.expect "reachable" }}required traffic is stopped{{ else }}forbidden traffic is delivered{{ end }}
+            on {{ or $labels.transit_switch "more than five transit switches" }}
+          runbook_url: docs/runbook.md#ovnicassertionviolated
+
+      # Both ends report a tunnel, so the limit for separate alerts is twice that of OvnIcPathsBroken.
+      - alert: OvnIcTunnelDown
+        expr: >-
+          (
+            group by (gateway, remote_gateway) (ovn_ic_tunnel_state{state="down"} == 1)
+            and on () count(ovn_ic_tunnel_state{state="down"} == 1) <= 10
+          )
+          or on () count(ovn_ic_tunnel_state{state="down"} == 1)
+        for: 6s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            probes {{ with $labels.gateway }}from {{ . }} to {{ $labels.remote_gateway }}{{ else }}on {{ $value }} tunnels{{ end }} get no reply
+          runbook_url: docs/runbook.md#ovnictunneldown
+          description: >-
+            {{ range $i, $t := query "topk(10, ovn_ic_tunnel_state{state='down'} == 1)" | sortByLabel "gateway" }}
+            {{- if $i }}, {{ end }}{{ $t.Labels.gateway }} to {{ $t.Labels.remote_gateway }} in {{ $t.Labels.remote_az }}{{ end }}
+
+      # A standby controller takes over within 10 s. A gateway counts only if it is active, which puts its ports down.
+      # An unbound port, which counts as an overdue change, and an unavailable database have their own alerts.
+      - alert: OvnIcChangesNotPropagating
+        expr: >-
+          (
+            group by (az, component) (
+              ovn_ic_component_state{state="not-working", component!="gateway"} == 1
+              or (ovn_ic_component_state{state="not-working"} == 1 and on (az) ovn_ic_transit_ports{state="down"} > 0)
+            )
+            or on (az) max by (az) (
+              ovn_ic_overdue_changes > 0
+              unless ovn_ic_overdue_changes <= ignoring (code, check, severity) ovn_ic_doctor_findings{check="port-not-bound", severity="error"}
+            )
+          )
+          unless on (az) database:ovn_ic_database_unavailable:group
+          unless on () database:ovn_ic_database_unavailable:group{az=""}
+        for: 16s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "zone {{ $labels.az }} does not apply changes{{ with $labels.component }}: its {{ . }} is not working{{ end }}"
+          runbook_url: docs/runbook.md#ovnicchangesnotpropagating
+
+      # The monitor probes every 10 s, so a probe during a leader election must not be sufficient.
+      - alert: OvnIcDatabaseDown
+        expr: group by (az, database) (database:ovn_ic_database_unavailable:group{state="not-working"})
+        for: 16s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.database }}{{ with $labels.az }} of zone {{ . }}{{ end }} has no quorum or is split"
+          runbook_url: docs/runbook.md#ovnicdatabasedown
+
+      # A monitor that loses its network cannot read any database, so all databases share one alert.
+      - alert: OvnIcDatabaseUnreadable
+        expr: count(database:ovn_ic_database_unavailable:group{state="unknown"})
+        for: 30s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} {{ if eq $value 1.0 }}database is{{ else }}databases are{{ end }} down or unreachable: broken paths cannot be detected"
+          runbook_url: docs/runbook.md#ovnicdatabaseunreadable
+          description: >-
+            {{ range $i, $d := query "topk(10, database:ovn_ic_database_unavailable:group{state='unknown'})" | sortByLabel "az" }}
+            {{- if $i }}, {{ end }}{{ $d.Labels.database }}{{ with $d.Labels.az }} of zone {{ . }}{{ end }}{{ end }}
+
+      - alert: OvnIcMonitorDown
+        expr: absent(instance:ovn_ic_monitor_current:group)
+        for: 1m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "no ovn-icctl monitor has current results: broken paths cannot be detected"
+          runbook_url: docs/runbook.md#ovnicmonitordown
+
+  # Lost redundancy, gaps in the monitoring, and faults that are not errors.
+  - name: ovn-ic-risks
+    interval: 5s
+    rules:
+      # A tenant's own configuration breaks these paths, and may be intended. The alerts are combined as in OvnIcPathsBroken.
+      - alert: OvnIcPathsDegraded
+        expr: >-
+          (transit_switch:ovn_ic_degraded_paths:max and on () count(transit_switch:ovn_ic_degraded_paths:max) <= 5)
+          or on () max(ovn_ic_broken_paths{severity="warning"}) > 0
+        for: 30s
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a tenant's configuration breaks {{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
+          runbook_url: docs/runbook.md#ovnicpathsdegraded
+
+      # The alerts are combined as in OvnIcPathsBroken.
+      - alert: OvnIcPathsLost
+        expr: >-
+          (transit_switch:ovn_ic_lost_paths:max and on () count(transit_switch:ovn_ic_lost_paths:max) <= 5)
+          or on () sum(transit_switch:ovn_ic_lost_paths:max)
+        for: 30s
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones stopped working{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
+          runbook_url: docs/runbook.md#ovnicpathslost
+
+      - alert: OvnIcDatabaseMemberLost
+        expr: >-
+          max by (az, database) (sum without (state) (ovn_ic_database_members{state=~"disconnected|unreachable"})
+            and on (instance, az, database) ovn_ic_database_state{state="working"} == 1) > 0
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.database }}{{ with $labels.az }} of zone {{ . }}{{ end }} has lost {{ $value }} of its servers"
+          runbook_url: docs/runbook.md#ovnicdatabasememberlost
+
+      - alert: OvnIcGatewayNotResponding
+        expr: group by (az, chassis) (ovn_ic_component_state{component="gateway", state="not-working"} == 1)
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "ovn-controller on gateway {{ $labels.chassis }} in zone {{ $labels.az }} is not responding"
+          runbook_url: docs/runbook.md#ovnicgatewaynotresponding
+
+      # One failed controller prevents the failover in all zones, and has its own alert.
+      - alert: OvnIcNoFailover
+        expr: >-
+          max by (az) (ovn_ic_transit_ports{state="no-failover"}) > 0
+          unless on () ovn_ic_component_state{component="controller", state="not-working"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} transit port{{ if ne $value 1.0 }}s{{ end }} in zone {{ $labels.az }} cannot fail over"
+          runbook_url: docs/runbook.md#ovnicnofailover
+
+      # Many zones share a CA, so a certificate is identified by its subject. A controller does not publish its subject.
+      - alert: OvnIcCertificateExpiring
+        expr: >-
+          (
+            min by (role, subject) (ovn_ic_certificate_expiry_timestamp_seconds{role!="controller"})
+            or min by (role, az) (ovn_ic_certificate_expiry_timestamp_seconds{role="controller"})
+          ) < time() + 14 * 86400
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.role }} certificate of {{ or $labels.subject $labels.az }} is valid only until {{ $value | humanizeTimestamp }}"
+          runbook_url: docs/runbook.md#ovniccertificateexpiring
+
+      # The finding already allows for a missed run.
+      - alert: OvnIcCronJobOverdue
+        expr: group by (az) (ovn_ic_doctor_findings{check="cron-job-overdue"})
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the sync from cron in zone {{ $labels.az }} is overdue"
+          runbook_url: docs/runbook.md#ovniccronjoboverdue
+
+      - alert: OvnIcDoctorErrors
+        expr: >-
+          max by (code, check) (sum without (az) (
+            ovn_ic_doctor_findings{severity="error"} or ovn_ic_doctor_findings{check="rbac-not-enforced"}
+          ))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} error{{ if ne $value 1.0 }}s{{ end }} ({{ $labels.check }}): run ovn-icctl doctor --check {{ $labels.code }}"
+          runbook_url: docs/runbook.md#ovnicdoctorerrors
+
+      - alert: OvnIcZoneUnknown
+        expr: >-
+          min by (az) (ovn_ic_zone_state{state="unknown"}) == 1
+          unless on (az) database:ovn_ic_database_unavailable:group
+          unless on () database:ovn_ic_database_unavailable:group{az=""}
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "zone {{ $labels.az }} cannot be fully checked: run ovn-icctl status --zone {{ $labels.az }}"
+          runbook_url: docs/runbook.md#ovniczoneunknown
+
+      # Each failed scrape restarts the `for` period of the other alerts, so intermittent failures count too.
+      - alert: OvnIcMonitorImpaired
+        expr: >-
+          group by (instance) (
+            min_over_time(up{job="ovn-ic-monitor"}[30s]) == 0
+            or (up{job="ovn-ic-monitor"} unless on (instance) instance:ovn_ic_monitor_current:group)
+            or (ovn_ic_database_state{state="unknown"} == 1 unless on (az, database) database:ovn_ic_database_unavailable:group)
+          )
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the monitor on {{ $labels.instance }} is down, is overloaded or cannot read a database"
+          runbook_url: docs/runbook.md#ovnicmonitorimpaired
+
+      - alert: OvnIcTunnelsNotProbed
+        expr: >-
+          group by (instance) (
+            up{job="ovn-ic-gateway-ping"} == 0 or absent(up{job="ovn-ic-gateway-ping"})
+            or ovn_ic_gateway_ping_state{state="unknown"} == 1 or ovn_ic_tunnel_state{state="unknown"} == 1
+          )
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'ovn-icctl gateway ping --watch is not probing on {{ or $labels.instance "any gateway" }}'
+          runbook_url: docs/runbook.md#ovnictunnelsnotprobed
+
+  # The controllers of ovn-ic-tools. A fault that OvnIcChangesNotPropagating pages for is only a warning here.
+  - name: ovn-ic
+    rules:
+      - alert: OvnIcDown
+        expr: up{job="ovn-ic"} == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "ovn-ic on {{ $labels.instance }} is down"
+          runbook_url: docs/runbook.md#ovnicdown
+
+      # Service discovery may remove the `up` series of a dead target, so also match zones that reported
+      # within the last 6 hours.
+      - alert: OvnIcZoneDead
+        expr: >-
+          max by (zone) (up{job="ovn-ic"}) == 0
+          or (group by (zone) (max_over_time(ovn_ic_status[6h])) unless group by (zone) (ovn_ic_status))
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "all ovn-ic instances in zone {{ $labels.zone }} are down: routes are not being advertised or learned"
+          runbook_url: docs/runbook.md#ovniczonedead
+
+      - alert: OvnIcNoActiveInstance
+        expr: max by (zone) (ovn_ic_status == bool 1) == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "zone {{ $labels.zone }} has no active ovn-ic instance: routes are not being advertised or learned"
+          runbook_url: docs/runbook.md#ovnicnoactiveinstance
+
+      - alert: OvnIcSeveralActive
+        expr: count by (zone) (ovn_ic_status == 1) > 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} ovn-ic instances are active in zone {{ $labels.zone }}: check that they use the same SB database"
+          runbook_url: docs/runbook.md#ovnicseveralactive
+
+      # Existing traffic is unaffected, but changes are not propagated.
+      - alert: OvnIcInterconnectionLost
+        expr: max by (zone) (ovn_ic_findings{reason="ic-nb-recreated"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "IC-NB appears to have been reset, so zone {{ $labels.zone }} has suspended writes: run ovn-icctl doctor"
+          runbook_url: docs/runbook.md#ovnicinterconnectionlost
+
+      # Traffic is unaffected, but every zone can change the rows of other zones.
+      - alert: OvnIcRbacLost
+        expr: max(ovn_ic_rbac_lost) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "an IC database no longer enforces RBAC, so zones are not isolated: run ovn-icctl rbac status"
+          runbook_url: docs/runbook.md#ovnicrbaclost
+
+      # Existing traffic is unaffected, but changes are not propagated.
+      - alert: OvnIcRbacNameMismatch
+        expr: max by (zone) (ovn_ic_findings{reason="rbac-name-mismatch"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "zone {{ $labels.zone }} has suspended writes because its name differs from its certificate or IC-SB row: see the ovn-ic log"
+          runbook_url: docs/runbook.md#ovnicrbacnamemismatch
+
+      - alert: OvnIcPaused
+        expr: ovn_ic_status == 2
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "ovn-ic on {{ $labels.instance }} is paused: run ovn-appctl -t ovn-ic resume"
+          runbook_url: docs/runbook.md#ovnicpaused
+
+      - alert: OvnIcDatabaseUnreachable
+        expr: >-
+          ovn_ic_nb_connection_status == 0 or ovn_ic_sb_connection_status == 0
+          or ovn_ic_ic_nb_connection_status == 0 or ovn_ic_ic_sb_connection_status == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "ovn-ic on {{ $labels.instance }} cannot connect to a database"
+          runbook_url: docs/runbook.md#ovnicdatabaseunreachable
+
+      - alert: OvnIcObjectsRefused
+        expr: ovn_ic_problems > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} {{ if eq $value 1.0 }}object fails{{ else }}objects fail{{ end }} to reconcile on {{ $labels.instance }}: see the ovn-ic log"
+          runbook_url: docs/runbook.md#ovnicobjectsrefused
+
+      - alert: OvnIcZoneLags
+        expr: max by (az) (ovn_ic_az_config_lag) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "zone {{ $labels.az }} has not acknowledged the last {{ if eq $value 1.0 }}change{{ else }}{{ $value }} changes{{ end }}: ovn-ic-nbctl --wait=sb will block"
+          runbook_url: docs/runbook.md#ovniczonelags
+
+      - alert: OvnIcTransactionsFail
+        expr: rate(ovn_ic_txn_error_total[5m]) > 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "database servers are rejecting transactions from ovn-ic on {{ $labels.instance }}"
+          runbook_url: docs/runbook.md#ovnictransactionsfail
+
+      - alert: OvnIcConfigErrors
+        expr: max by (zone, reason) (ovn_ic_findings{reason!~"ic-nb-recreated|rbac-name-mismatch"}) > 0
+        for: 15m
+        labels:
+          severity: info
+        annotations:
+          summary: "{{ $value }} likely configuration error{{ if ne $value 1.0 }}s{{ end }} in zone {{ $labels.zone }} ({{ $labels.reason }}): run ovn-icctl sync --dry-run for details"
+          runbook_url: docs/runbook.md#ovnicconfigerrors

@@ -1,0 +1,48 @@
+// The vitest global setup of the package tests. It runs after scripts/build-for-tests.mjs has built the programs.
+
+import { execFile } from "node:child_process";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { DEBIAN_PACKAGE, EXECUTABLE, PACKAGES, TARBALL } from "./built-packages.ts";
+
+const REPOSITORY = join(import.meta.dirname, "../..");
+const execute = promisify(execFile);
+
+/** The inputs of the packages. dist/built-of.json is rewritten whenever the programs are built. */
+const INPUTS = [
+  "dist/built-of.json",
+  "dist/native",
+  "src/commands/native.ts",
+  "scripts/package",
+  "completion",
+  "contrib",
+  "docs",
+  "json-schema",
+  "man",
+  "*.md",
+  "bench/*.md",
+  "packages/*/*.md",
+];
+
+async function arePackagesUpToDate(): Promise<boolean> {
+  if (![EXECUTABLE, TARBALL, DEBIAN_PACKAGE].every((file) => existsSync(file))) return false;
+  const script = `find ${INPUTS.join(" ")} -newer "$1" -o -newer "$2"`;
+  const { stdout } = await execute("sh", ["-c", script, "sh", TARBALL, DEBIAN_PACKAGE], { cwd: REPOSITORY });
+  return stdout === "";
+}
+
+/** Builds the tarball and the Debian package from the executable in `checkout`. */
+export async function buildPackages(checkout: string, variables: NodeJS.ProcessEnv = {}): Promise<void> {
+  // Compressing the Debian package would take longer than testing it.
+  const env = { ...process.env, DPKG_DEB_COMPRESSOR_LEVEL: "0", ...variables };
+  for (const script of ["bin.mjs", "deb.mjs"])
+    await execute(process.execPath, [join(checkout, "scripts/package", script)], { env });
+}
+
+export async function setup(): Promise<void> {
+  if (await arePackagesUpToDate()) return;
+  rmSync(PACKAGES, { recursive: true, force: true });
+  await execute(process.execPath, [join(REPOSITORY, "scripts/build/native.mjs")]);
+  await buildPackages(REPOSITORY);
+}

@@ -1,0 +1,17 @@
+// Checks the GitHub workflows statically. They can run only on GitHub.
+
+import { execFile } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+import { ROOT } from "../harness/programs/built-programs.ts";
+import { runProgram } from "../harness/programs/ic-daemon.ts";
+
+const WORKFLOWS = join(ROOT, ".github/workflows");
+
+test.each(readdirSync(WORKFLOWS))("%s passes actionlint and shellcheck", async (name) => {
+  // actionlint silently skips the shell scripts if shellcheck is missing.
+  await promisify(execFile)("shellcheck", ["--version"]);
+  expect(await runProgram(["actionlint", join(WORKFLOWS, name)])).toMatchObject({ status: 0, stdout: "" });
+});
