@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runPageExamples } from "./run-examples.ts";
 
+/** The guides with sandbox examples. `test/package/production.test.ts` runs the guides for real hosts. */
 const PAGES = [
   "tutorial",
-  "production",
   "operations",
   "gateways",
   "multi-tenant",

@@ -15,13 +15,6 @@ import { waitForControllers } from "./wait-for-controllers.ts";
 /** A command block and its documented output. */
 const EXAMPLE_PATTERN = /^```sh\n(?<commands>.*?)^```\n(?:\n```text\n(?<output>.*?)^```\n)?/gms;
 
-/**
- * The prefix of the fixed server addresses in the documentation. Each test run uses a different prefix
- * instead, to avoid port conflicts.
- */
-const NETWORK = "127.0.1.";
-const OWN_NETWORK = `127.${1 + (process.pid % 254)}.${(process.pid >> 8) & 255}.`;
-
 /** The delimiter around each block's exit status. It consists of characters that no program prints. */
 const SEPARATOR = "\u001e";
 const REPORT_COMMAND = `printf '${SEPARATOR}%s${SEPARATOR}%s${SEPARATOR}%s${SEPARATOR}' "$?" "$OVN_IC_SANDBOX" "$OVN_IC_CONFIG"`;
@@ -82,7 +75,7 @@ async function runBlocks(blocks: readonly string[]): Promise<Outcome[]> {
       `trap '[ -z "$OVN_IC_SANDBOX" ] || ovn-ic sandbox --stop "$OVN_IC_SANDBOX" >/dev/null 2>&1' EXIT\n`,
     );
     for (const commands of blocks) {
-      const block = quoteForShell(commands.replaceAll(NETWORK, OWN_NETWORK));
+      const block = quoteForShell(commands);
       shell.stdin.write(`eval ${block} 2>&1 </dev/null; ${REPORT_COMMAND}\n`);
       let printed = "";
       while (printed.split(SEPARATOR).length < REPORT_COMMAND.split(SEPARATOR).length) {
@@ -91,7 +84,7 @@ async function runBlocks(blocks: readonly string[]): Promise<Outcome[]> {
         printed += value;
       }
       const [output = "", status = "", sandbox, config] = printed.split(SEPARATOR);
-      outcomes.push({ output: output.replaceAll(OWN_NETWORK, NETWORK), status });
+      outcomes.push({ output, status });
       if (sandbox && config) await waitForControllers(sandbox, config);
     }
     return outcomes;
