@@ -2,7 +2,6 @@
  * Tests how the controller handles malformed values from an authorized client. The controller must keep
  * reconciling valid rows, make no unrelated writes, and escape terminal control sequences in its diagnostics.
  */
-import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,6 +12,7 @@ import type { FaultDeployment } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { IS_FULL_RUN } from "../harness/faults/rounds.ts";
 import { programShellCommand } from "../harness/programs/built-programs.ts";
+import { runOnTerminal } from "../harness/programs/terminal.ts";
 
 const TERMINAL_ESCAPES = "\u001b]0;owned\u0007\u001b[2J\u009b31m\n\r\u202e";
 const LONG_STRING = "x".repeat(IS_FULL_RUN ? 10_000_000 : 1_000_000);
@@ -193,8 +193,7 @@ it("skips and reports malformed rows, and keeps reconciling the others", {
     await fillZone(testbed.deployment);
     await expectStillReconciles();
     for (const args of [["--dry-run"], ["--dry-run", "--json"]]) {
-      // Strip the terminal's carriage returns and the progress line.
-      const output = (await runOnTerminal(args)).replaceAll("\r\n", "\n").replaceAll("\r\u001b[K", "");
+      const output = await runSyncOnTerminal(args);
       expect(output).not.toMatch(/[^\n\P{Cc}]|\u202e/u);
       expect(output).toContain("1.2.3.4/33");
     }
@@ -221,7 +220,7 @@ it("skips and reports malformed rows, and keeps reconciling the others", {
  * Runs a command on a terminal. The command connects directly to the databases, because the test proxies
  * parse the malformed rows so slowly that a dry run would time out.
  */
-function runOnTerminal(args: readonly string[]): Promise<string> {
+function runSyncOnTerminal(args: readonly string[]): Promise<string> {
   const { deployment } = testbed;
   const remotes = {
     nb: deployment.remote("az1.nb"),
@@ -231,8 +230,5 @@ function runOnTerminal(args: readonly string[]): Promise<string> {
   };
   const env = { ...toDatabaseEnv(remotes), TERM: "xterm", NO_COLOR: "1" };
   const line = `${programShellCommand("ovn-ic")} sync --timeout=${CONVERGENCE_TIMEOUT_MS / 1000} ${args.join(" ")}`;
-  return new Promise((resolve) => {
-    const options = { env, encoding: "utf8", maxBuffer: 1 << 28 } as const;
-    execFile("script", ["-qec", line, "/dev/null"], options, (_error, stdout) => resolve(stdout));
-  });
+  return runOnTerminal(line, env, 2 * CONVERGENCE_TIMEOUT_MS);
 }

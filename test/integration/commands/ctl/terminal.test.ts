@@ -7,6 +7,7 @@ import type { Server } from "#client/test/fixtures/index";
 import { startStandalone } from "#client/test/fixtures/index";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
+import { runOnTerminal } from "#test/harness/programs/terminal";
 
 /**
  * A color sequence, a C1 control that clears the screen, bidirectional controls, a tab and non-Latin text.
@@ -26,14 +27,9 @@ async function startServer(): Promise<Server> {
   return server;
 }
 
-/** Runs a program on a real terminal. Returns stdout and stderr with their original line endings. */
-async function runOnTerminal(
-  command: readonly string[],
-  env: NodeJS.ProcessEnv = process.env,
-): Promise<string> {
+function runWordsOnTerminal(command: readonly string[], env?: NodeJS.ProcessEnv): Promise<string> {
   const line = command.map((word) => `'${word.replaceAll("'", `'\\''`)}'`).join(" ");
-  const { stdout } = await runProgram(["script", "-qec", line, "/dev/null"], env);
-  return stdout.replaceAll("\r\n", "\n");
+  return runOnTerminal(line, env);
 }
 
 const commands: readonly (readonly string[])[] = [
@@ -50,13 +46,13 @@ const commands: readonly (readonly string[])[] = [
 test("no command writes control sequences to a terminal", async () => {
   const { remote } = await startServer();
   for (const words of commands) {
-    const text = await runOnTerminal([...NBCTL_COMMAND, `--db=${remote}`, ...words]);
+    const text = await runWordsOnTerminal([...NBCTL_COMMAND, `--db=${remote}`, ...words]);
     expect(text, words.join(" ")).not.toMatch(
       /(?![\n\t])[\p{Cc}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/u,
     );
   }
   expect(
-    await runOnTerminal([
+    await runWordsOnTerminal([
       ...NBCTL_COMMAND,
       `--db=${remote}`,
       "--bare",
@@ -68,7 +64,7 @@ test("no command writes control sequences to a terminal", async () => {
   // For comparison, check that OVN's program prints the control sequences unescaped on the same kind of
   // terminal.
   expect(
-    await runOnTerminal([
+    await runWordsOnTerminal([
       ...UPSTREAM_NBCTL_COMMAND,
       `--db=${remote}`,
       "--bare",
@@ -97,7 +93,7 @@ test("batch errors are also escaped on a terminal", async () => {
   const env = { ...process.env, OVN_RUNDIR: directory };
   const batch = join(directory, "batch");
   writeFileSync(batch, `ts-del "x\u009b2J\u200f"\n`);
-  const output = await runOnTerminal([...NBCTL_COMMAND, `--db=${remote}`, `--batch=${batch}`], env);
+  const output = await runWordsOnTerminal([...NBCTL_COMMAND, `--db=${remote}`, `--batch=${batch}`], env);
   expect(output).toContain("x\\x9b2J\\u200f");
   expect(output).not.toContain("\u009b");
 });

@@ -2,7 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { programShellCommand } from "#test/harness/programs/built-programs";
-import { createTempDirectory, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { runOnTerminal } from "#test/harness/programs/terminal";
 import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { listLearnedRoutes, selectRows, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
@@ -310,9 +311,9 @@ test("apply restores an exported port with six gateways without replanning", asy
 test("export escapes control characters on a terminal", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "a\u009b2J\u202ez"]);
-  const { stdout } = await runProgram(
-    ["script", "-qec", `${programShellCommand("ovn-ic")} export`, "/dev/null"],
-    { ...process.env, ...sandbox.env },
-  );
-  expect(stdout).toContain("a\\x9b2J\\u202ez");
+  const output = await runOnTerminal(`${programShellCommand("ovn-ic")} export`, {
+    ...process.env,
+    ...sandbox.env,
+  });
+  expect(output).toContain("a\\x9b2J\\u202ez");
 });

@@ -6,7 +6,8 @@ import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { programShellCommand } from "#test/harness/programs/built-programs";
-import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { OVN_IC_COMMAND } from "#test/harness/programs/ic-daemon";
+import { removeErasedProgress, runOnTerminal } from "#test/harness/programs/terminal";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox } from "#test/harness/zones/zones";
 
@@ -66,21 +67,15 @@ test("a terminal shows the progress of a read while a server hangs", async () =>
   server?.kill("SIGCONT");
   await closed;
   expect(output).toContain(" s)\r\u001b[Kversion: 1");
-}, 30_000);
+  expect(removeErasedProgress(output)).toMatch(/^version: 1/);
+});
 
 test("terminal output is colored, and control characters in names are escaped", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"] });
   await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", 'name="a\\u001b[2Jz"']);
-  const { stdout } = await runProgram(
-    ["script", "-qec", `${programShellCommand("ovn-ic")} status`, "/dev/null"],
-    {
-      ...process.env,
-      ...sandbox.env,
-      TERM: "xterm",
-      NO_COLOR: "",
-    },
-  );
-  expect(stdout).toContain("\u001b[1mNext, for az1 (IC0204):");
-  expect(stdout).toContain("a\\x1b[2Jz");
-  expect(stdout).not.toContain("\u001b[2J");
+  const env = { ...process.env, ...sandbox.env, TERM: "xterm", NO_COLOR: "" };
+  const output = await runOnTerminal(`${programShellCommand("ovn-ic")} status`, env);
+  expect(output).toContain("\u001b[1mNext, for az1 (IC0204):");
+  expect(output).toContain("a\\x1b[2Jz");
+  expect(output).not.toContain("\u001b[2J");
 });

@@ -1,5 +1,4 @@
 import type { ChildProcess } from "node:child_process";
-import { spawn } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startCluster, startProxy } from "#client/test/fixtures/index";
 import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
@@ -10,6 +9,7 @@ import { countTransactions } from "#test/harness/databases/transaction-log";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programShellCommand } from "#test/harness/programs/built-programs";
 import { collectOutput, runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-command";
+import { runOnTerminal } from "#test/harness/programs/terminal";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { addRouter, createTestController, selectRows, startTestSandbox } from "#test/harness/zones/zones";
 
@@ -161,16 +161,11 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 
   it("uses color on a terminal unless disabled", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
-    const onTerminal = async (env: NodeJS.ProcessEnv) => {
+    const onTerminal = (env: NodeJS.ProcessEnv) => {
       const zone = sandbox.azs.get("az1");
       const remotes = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
       const line = `${programShellCommand("ovn-ic")} sync --dry-run`;
-      const child = spawn("script", ["-qec", line, "/dev/null"], {
-        env: { ...process.env, TERM: "xterm", ...remotes, ...env },
-        stdio: ["ignore", "pipe", "pipe"],
-      });
-      onTestFinished(() => void child.kill("SIGKILL"));
-      return (await collectOutput(child)).stdout;
+      return runOnTerminal(line, { ...process.env, TERM: "xterm", ...remotes, ...env });
     };
     const painted = await onTerminal({ NO_COLOR: "" });
     expect(painted).toContain("\u001b[1mOVN_IC_Southbound\u001b[22m");
