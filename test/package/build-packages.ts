@@ -4,9 +4,9 @@ import { execFile } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { ROOT } from "../harness/programs/built-programs.ts";
 import { DEBIAN_PACKAGE, EXECUTABLE, PACKAGES, TARBALL } from "./built-packages.ts";
 
-const REPOSITORY = join(import.meta.dirname, "../..");
 const execute = promisify(execFile);
 
 /** The inputs of the packages. dist/built-of.json is rewritten whenever the programs are built. */
@@ -28,7 +28,7 @@ const INPUTS = [
 async function arePackagesUpToDate(): Promise<boolean> {
   if (![EXECUTABLE, TARBALL, DEBIAN_PACKAGE].every((file) => existsSync(file))) return false;
   const script = `find ${INPUTS.join(" ")} -newer "$1" -o -newer "$2"`;
-  const { stdout } = await execute("sh", ["-c", script, "sh", TARBALL, DEBIAN_PACKAGE], { cwd: REPOSITORY });
+  const { stdout } = await execute("sh", ["-c", script, "sh", TARBALL, DEBIAN_PACKAGE], { cwd: ROOT });
   return stdout === "";
 }
 
@@ -43,6 +43,6 @@ export async function buildPackages(checkout: string, variables: NodeJS.ProcessE
 export async function setup(): Promise<void> {
   if (await arePackagesUpToDate()) return;
   rmSync(PACKAGES, { recursive: true, force: true });
-  await execute(process.execPath, [join(REPOSITORY, "scripts/build/native.mjs")]);
-  await buildPackages(REPOSITORY);
+  await execute(process.execPath, [join(ROOT, "scripts/build/native.mjs")]);
+  await buildPackages(ROOT);
 }

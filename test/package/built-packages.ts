@@ -4,15 +4,15 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { ROOT } from "../harness/programs/built-programs.ts";
 
-const REPOSITORY = join(import.meta.dirname, "../..");
-export const VERSION: string = JSON.parse(readFileSync(join(REPOSITORY, "package.json"), "utf8")).version;
+export const VERSION: string = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).version;
 const debianArchitecture = execFileSync("dpkg", ["--print-architecture"], { encoding: "utf8" }).trim();
 
-export const PACKAGES = join(REPOSITORY, "dist/packages");
+export const PACKAGES = join(ROOT, "dist/packages");
 
 /** The standalone executable for this machine. */
-export const EXECUTABLE = join(REPOSITORY, "dist/native/ovn-ic");
+export const EXECUTABLE = join(ROOT, "dist/native/ovn-ic");
 
 /** The tarball for this machine. Its top directory has the name of the file without `.tar.gz`. */
 export const TARBALL = join(PACKAGES, `ovn-ic-tools-${VERSION}-linux-${process.arch}.tar.gz`);

@@ -10,6 +10,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFin
 import { icSb } from "#core/schema/ic-sb";
 import { nb } from "#core/schema/nb";
 import { joinCtlCommands, splitCommandLine } from "../harness/command-line.ts";
+import { ROOT } from "../harness/programs/built-programs.ts";
 import { copyCheckout } from "../harness/programs/checkout.ts";
 import { ensureDebianOvn, INSTALL_TIMEOUT_MS } from "../harness/programs/debian.ts";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "../harness/wait.ts";
@@ -18,7 +19,6 @@ import { DEBIAN_PACKAGE, EXECUTABLE, TARBALL } from "./built-packages.ts";
 import { DebianMachine } from "./debian-machine.ts";
 import { createKubeOvnPod } from "./kube-ovn-pod.ts";
 
-const REPOSITORY = join(import.meta.dirname, "../..");
 const INSTALLED_OVN_IC = "/usr/lib/ovn-ic-tools/bin/ovn-ic";
 const CONFIG_FILE = `
 ic = { nb = "unix:/run/ovn/ovn_ic_nb_db.sock", sb = "unix:/run/ovn/ovn_ic_sb_db.sock" }
@@ -48,7 +48,7 @@ test("passes lintian", { timeout: INSTALL_TIMEOUT_MS }, async () => {
 
 test("installs each manual page in its section", async () => {
   const { stdout } = await execute("dpkg-deb", ["--contents", versions.first]);
-  const pages = readdirSync(join(REPOSITORY, "man"));
+  const pages = readdirSync(join(ROOT, "man"));
   expect(pages).toContain("ovn-ic-config.5");
   for (const page of pages) expect(stdout).toContain(`/share/man/man${page.slice(-1)}/${page}.gz\n`);
 });
@@ -57,11 +57,11 @@ test("installs the guides, and every file that an installed document links to, u
   const { stdout } = await execute("dpkg-deb", ["--contents", versions.first]);
   const installed = new Set(stdout.match(/(?<=\/usr\/share\/doc\/ovn-ic-tools\/).*[^/\n]/g));
   const isMarkdown = (path: string) => path.endsWith(".md");
-  const guides = readdirSync(join(REPOSITORY, "docs"))
+  const guides = readdirSync(join(ROOT, "docs"))
     .filter(isMarkdown)
     .map((name) => join("docs", name));
   const targets = [...installed].filter(isMarkdown).flatMap((path) => {
-    const links = readFileSync(join(REPOSITORY, path), "utf8").match(/(?<=\]\()[^):#]+(?=[)#])/g) ?? [];
+    const links = readFileSync(join(ROOT, path), "utf8").match(/(?<=\]\()[^):#]+(?=[)#])/g) ?? [];
     return links.map((link) => join(dirname(path), link));
   });
   expect(targets).toEqual(expect.arrayContaining(["bench/RESULTS.md", "contrib/systemd"]));
@@ -87,7 +87,7 @@ test("builds reproducibly", { timeout: INSTALL_TIMEOUT_MS }, async () => {
 
   const readChecksums = (root: string) => readFileSync(join(root, "dist/packages/SHA256SUMS"), "utf8");
   expect(readChecksums(checkout).match(/\S+$/gm)).toHaveLength(2);
-  expect(readChecksums(checkout)).toBe(readChecksums(REPOSITORY));
+  expect(readChecksums(checkout)).toBe(readChecksums(ROOT));
 });
 
 test("the tarball has the systemd units, except the unit that would override OVN's", async () => {
@@ -362,7 +362,7 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     await expect(startWith(["User=ovn-ic"])).rejects.toThrow("ovn-ic-tools.service failed");
     expect(await listFilesOfUser()).toBe("");
 
-    const unit = readFileSync(join(REPOSITORY, "contrib/systemd/ovn-ic.service"), "utf8");
+    const unit = readFileSync(join(ROOT, "contrib/systemd/ovn-ic.service"), "utf8");
     await startWith(unit.match(/(?<=^# {3})\w+=.*/gm) ?? []);
     const proc = `/proc/${await readProperty("ovn-ic-tools", "MainPID")}`;
     expect(await machine.run("stat", "--format=%U", proc)).toBe("ovn-ic\n");
@@ -384,9 +384,9 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
       await machine.run("systemctl", "stop", "ovn-ic");
       const pod = await createKubeOvnPod(machine, protocol, port);
       const lost = await listDeletedRoutes(machine);
-      const recipe = readFileSync(join(REPOSITORY, "contrib/kube-ovn.Containerfile"), "utf8");
+      const recipe = readFileSync(join(ROOT, "contrib/kube-ovn.Containerfile"), "utf8");
       const [, source = "", destination = ""] = /^COPY (\S+) (\S+)$/m.exec(recipe) ?? [];
-      await execute("cp", [join(REPOSITORY, "dist/native", source), machine.path(destination)]);
+      await execute("cp", [join(ROOT, "dist/native", source), machine.path(destination)]);
 
       await pod.startController();
       expect(await pod.run("ovn-appctl", "-t", "ovn-ic", "version")).toContain("(ovn-ic-tools)");
