@@ -23,7 +23,9 @@ const MAX_LISTED = 3;
 /** Six rows of 80 columns. */
 const MAX_COMMAND_LENGTH = 480;
 
-export const UNREACHABLE_IC_HINT = "check that the database servers are running, then retry";
+/** A server without its file starts empty, and OVN's controller then deletes its zone's transit switches. */
+export const UNREACHABLE_IC_HINT =
+  'check that the database servers are running. If the IC database files are lost, do not start the servers; follow "Restoring the IC databases" in docs/production.md';
 
 /** Lists the next steps. The IC databases must work before any other fault can be repaired. */
 export function listNextSteps(status: DeploymentStatus): NextStep[] {

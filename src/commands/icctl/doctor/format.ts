@@ -329,5 +329,7 @@ function formatNextStep(diagnosis: DoctorReport, palette: TerminalPalette): stri
     );
   if (worst !== undefined && worst.severity !== "info")
     return palette.heading(`Next: ${suggestCommand("doctor", "--explain", worst.code)}`);
-  return hasUnreachableDatabase(diagnosis) ? palette.heading(`Next: ${UNREACHABLE_IC_HINT}`) : "";
+  return hasUnreachableDatabase(diagnosis)
+    ? palette.heading(palette.wrap(`Next: ${UNREACHABLE_IC_HINT}`))
+    : "";
 }

@@ -256,9 +256,9 @@ function suggestCommands(
     if (!usesDefaultRemotes || unreachable.length < 2) return [heading(`Next: ${UNREACHABLE_IC_HINT}`)];
     return [
       heading(
-        "Next: if the IC databases run on another host, set OVN_IC_NB_DB and OVN_IC_SB_DB (or --ic-nb-db and --ic-sb-db). Otherwise, start them:",
+        "Next: if the IC databases run on another host, set OVN_IC_NB_DB and OVN_IC_SB_DB (or --ic-nb-db and --ic-sb-db).",
       ),
-      "  /usr/share/ovn/scripts/ovn-ctl start_ic_ovsdb  # with RBAC, add --db-ic-nb-schema and --db-ic-sb-schema",
+      heading(`Otherwise, ${UNREACHABLE_IC_HINT}`),
     ];
   }
   if (zones.length === 0)

@@ -137,6 +137,21 @@ test("no zone is reported healthy while an IC database is unreachable", async ()
   expect(stdout).toMatch(/^Next: check that the database servers are running/m);
 });
 
+test.for(["status", "doctor"])(
+  "%s warns against starting IC servers that have lost their files",
+  async (command) => {
+    const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+    for (const server of ["ic-nb", "ic-sb"]) {
+      await sandbox.processes.get(server)?.stop();
+      const { stdout } = await runOvnIc(sandbox, command);
+      expect(stdout).toContain(
+        'files are lost, do not start the servers; follow "Restoring the IC databases"',
+      );
+      expect(stdout).not.toContain("ovn-ctl");
+    }
+  },
+);
+
 const getEmptyZone = shareSandbox({ azs: ["az1"], northd: false });
 
 test.each<[what: string, args: string[], said: RegExp]>([
