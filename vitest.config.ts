@@ -109,8 +109,9 @@ export default defineConfig({
     // test, which has up to twenty child processes.
     maxWorkers: Math.min(Math.ceil(2.5 * availableParallelism()), 12),
     sequence: { sequencer: LongestFirst },
-    // The timeout is meant only to detect hangs, so it is long enough for a busy machine.
+    // The timeouts are meant only to detect hangs, so they are long enough for a busy machine.
     testTimeout: 120_000,
+    expect: { poll: { timeout: 60_000 } },
     teardownTimeout: 10_000,
     allowOnly: false,
     setupFiles: ["scripts/seed-property-tests.mjs"],

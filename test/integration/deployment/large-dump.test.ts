@@ -116,7 +116,12 @@ test("a large read moves to an up-to-date follower, and never to a lagging or di
   await first.appctl("cluster/failure-test", "stop-raft-rpc");
   await transact({ op: "update", table: "NB_Global", where: [], row: { name: "az1" } });
   expect(await read([first])).toBe(leader.remote);
-  expect(await read([first, second])).toBe(second.remote);
+  // The leader is read if the second follower responds too slowly.
+  await waitUntil(async () => {
+    const remote = await read([first, second]);
+    expect(remote).not.toBe(first.remote);
+    return remote === second.remote;
+  }, "the up-to-date follower is read");
 
   // A member that restarts has the whole log, but is disconnected until it receives a message from the leader.
   await leader.appctl("cluster/failure-test", "stop-raft-rpc");

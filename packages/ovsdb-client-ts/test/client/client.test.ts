@@ -93,7 +93,7 @@ describe("connect", () => {
       const connecting = OvsdbClient.connect({
         remotes: mute.remote,
         schema: zoo,
-        ...(how === "timeout" ? { timeout: 300 } : { signal: abort.signal }),
+        ...(how === "timeout" ? { timeout: 3000 } : { signal: abort.signal }),
       });
       const ended = expect(connecting).rejects.toThrow(how === "timeout" ? /no response yet/ : "enough");
       await asked;

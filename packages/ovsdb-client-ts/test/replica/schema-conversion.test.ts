@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { OvsSchema, Replica, TableRequests } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import {
   NO_ELECTIONS,
   ovsdbClient,
@@ -195,7 +195,7 @@ describe("requests in flight during a schema change", () => {
     });
     more.insert("Barn", { name: "b" });
     await more.commit();
-    await vi.waitFor(() => expect(starting.table("Barn").size).toBe(4));
+    await expect.poll(() => starting.table("Barn").size).toBe(4);
     expect(updates).toHaveLength(2);
   });
 });

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, ROOT, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { EXPIRING_TIMEOUT_SECONDS } from "#test/harness/wait";
 import { claimGatewayPorts, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import {
   attachToSwitch,
@@ -217,7 +218,7 @@ test("an empty plan reports the errors of its own port, but not those of another
   const { run, nbctl, settled } = await startDeployment();
   await nbctl("az2", "lrp-set-enabled", "lr1-ts1", "disabled");
   await settled();
-  expect(await run("attach az2/lr1 ts1 --yes --timeout=1")).toMatchObject({
+  expect(await run(`attach az2/lr1 ts1 --yes --timeout=${EXPIRING_TIMEOUT_SECONDS}`)).toMatchObject({
     stderr: expect.stringContaining("(IC0412)"),
     status: 6,
   });
@@ -329,7 +330,7 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
   const second = await run("attach az2/lr1 ts2 --yes --timeout=5");
   expect(second.stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
   expect(second.status).toBe(6);
-  expect(await run("attach az2/lr1 ts2 --yes --timeout=1")).toMatchObject({
+  expect(await run(`attach az2/lr1 ts2 --yes --timeout=${EXPIRING_TIMEOUT_SECONDS}`)).toMatchObject({
     stderr: expect.stringMatching(/The configured ports have errors:\n {2}az2: .*\(IC0404\)/),
     status: 6,
   });

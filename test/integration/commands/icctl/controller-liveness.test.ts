@@ -6,7 +6,7 @@ import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { expectEventually, waitUntil } from "#test/harness/wait";
+import { EXPIRING_TIMEOUT_SECONDS, expectEventually, waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
 const OLD_RUN = 'external_ids:interconn-cron-last-run="2020-01-01T00:00:00Z"';
@@ -35,14 +35,14 @@ test("status, doctor and wait report a killed ovn-ic, and a snapshot records it"
   const reported = { status: 2, stdout: expect.stringContaining(text) };
   expect(await runOvnIc(sandbox, ...check)).toMatchObject(reported);
   expect(await runOvnIc(sandbox, "status", "-v")).toMatchObject(reported);
-  expect(await runOvnIc(sandbox, "wait", "--all", "--timeout=2")).toMatchObject({
+  expect(await runOvnIc(sandbox, "wait", "--all", `--timeout=${EXPIRING_TIMEOUT_SECONDS}`)).toMatchObject({
     status: 4,
     stderr: "ovn-icctl wait: the controller of zone az1 is not running\n",
   });
   const file = join(createTempDirectory(), "a.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
   expect(await runOvnIc(sandbox, ...check, "--from", file)).toMatchObject(reported);
-}, 60_000);
+});
 
 test("a stopped controller of this project is reported until it is muted, and is unknown without its SB", async () => {
   const { sandbox, az2 } = await startTwoZones();
@@ -62,7 +62,7 @@ test("a stopped controller of this project is reported until it is muted, and is
     status: 1,
     stderr: expect.stringContaining("cannot check zone az1: its SB is not configured"),
   });
-}, 60_000);
+});
 
 test("the sync command that doctor suggests for a cron job finds the zone in the config file", async () => {
   const { sandbox, az2 } = await startTwoZones();
@@ -103,7 +103,7 @@ test("a cron zone is healthy after a probe, and a change that waits for its next
       status: 1,
       stderr: expect.stringContaining("--probe cannot be used with"),
     });
-}, 60_000);
+});
 
 test("attach succeeds in a cron zone, and status and monitor report the change once the job is overdue", async () => {
   const { sandbox, az1, nbctl } = await startTwoZones();
@@ -129,7 +129,7 @@ test("attach succeeds in a cron zone, and status and monitor report the change o
   expect((await monitor.read("ovn_ic_cron_last_run_age_seconds")).az1).toBeGreaterThan(86_400);
   await runSyncCommand(sandbox, "--cron=600");
   await waitUntil(() => monitor.readLog().includes("no longer reported: IC0206"), "the error ends");
-}, 60_000);
+});
 
 test("an overdue job degrades an idle zone, also in a snapshot, and stops wait and attach", async () => {
   const { sandbox, az1, nbctl } = await startTwoZones();
@@ -159,7 +159,7 @@ test("an overdue job degrades an idle zone, also in a snapshot, and stops wait a
   });
   // The age in a snapshot does not grow.
   expect(await readStatus(`--from=${file}`)).toEqual(saved);
-}, 60_000);
+});
 
 test("the record of a job is ignored once OVN's controller has replaced it", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"] });
@@ -169,4 +169,4 @@ test("the record of a job is ignored once OVN's controller has replaced it", asy
   expect(await diagnose()).toContain("warning IC0221");
   await sandbox.startController("az1", "c");
   await waitUntil(async () => (await diagnose()).startsWith("No problems found."), "the finding ends");
-}, 60_000);
+});

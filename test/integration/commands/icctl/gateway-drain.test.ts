@@ -10,7 +10,7 @@ import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { runOrThrow } from "#test/harness/programs/process";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { EXPIRING_TIMEOUT_SECONDS, WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { acknowledgeNbCfg, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import { selectRows, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
 
@@ -191,7 +191,9 @@ test("a drain of a dead gateway is not rolled back, and fails, also when it is r
     ...assignGateways({ gw1: 20, gwb: 10 }),
   );
   const expectPending = async (reason: string) => {
-    const { stdout, status } = await run("gateway drain gw1 --yes --force --timeout 1 --json");
+    const { stdout, status } = await run(
+      `gateway drain gw1 --yes --force --timeout=${EXPIRING_TIMEOUT_SECONDS} --json`,
+    );
     expect(parseJsonOutput(stdout)).toMatchObject({ verification: { result: "pending" } });
     expect(stdout).toContain(reason);
     expect(status).not.toBe(0);
@@ -537,7 +539,7 @@ test("a port moves only to a gateway that responds, and undrain fails until the 
   await sbctl("az1", "destroy", "Chassis_Private", dead);
   await expectUnresponsive("undrain", "gw1");
   await stopClaiming();
-  const undrained = await run("gateway undrain gw1 --yes --force --timeout 1");
+  const undrained = await run(`gateway undrain gw1 --yes --force --timeout=${EXPIRING_TIMEOUT_SECONDS}`);
   expect(undrained.stderr).toContain("gw1 has not taken back port lr1-ts1, which is still active on gwc");
   expect(undrained.status).not.toBe(0);
 });

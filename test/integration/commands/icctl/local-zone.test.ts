@@ -11,7 +11,7 @@ import {
   runOvnIc,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
-import { waitUntil } from "#test/harness/wait";
+import { EXPIRING_TIMEOUT_SECONDS, waitUntil } from "#test/harness/wait";
 import { setGateway, startTwoZones } from "#test/harness/zones/zones";
 
 function getNodeEnv({ env, azs }: Sandbox, zone: string): NodeJS.ProcessEnv {
@@ -71,7 +71,15 @@ test("wait checks a peer only through IC-SB", async () => {
   expect(stdout).toContain("peer az2 is registered; its NB and SB were not checked");
   expect(stdout).toContain("10.0.1.0/24 is advertised to peer az2; its routers were not checked");
   expect(
-    await runIn(sandbox, "az1", "wait", "--any", "--zone=az9", "--route=10.9.0.0/24@az2/lr1", "--timeout=2"),
+    await runIn(
+      sandbox,
+      "az1",
+      "wait",
+      "--any",
+      "--zone=az9",
+      "--route=10.9.0.0/24@az2/lr1",
+      `--timeout=${EXPIRING_TIMEOUT_SECONDS}`,
+    ),
   ).toMatchObject({
     status: 4,
     stderr: containing("10.9.0.0/24 is not advertised to peer az2"),

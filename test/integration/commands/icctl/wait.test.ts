@@ -6,7 +6,7 @@ import { switchToBackupMode } from "#test/harness/databases/backup-mode";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { waitUntil } from "#test/harness/wait";
+import { EXPIRING_TIMEOUT_SECONDS, waitUntil } from "#test/harness/wait";
 import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { shareSandbox } from "#test/harness/zones/shared-sandbox";
 import { selectRows, startTestSandbox, startTwoSyncedZones, startTwoZones } from "#test/harness/zones/zones";
@@ -22,18 +22,25 @@ test("wait returns immediately for a met condition and exits 4 naming an unmet o
   );
   expect(there).toMatchObject({ status: 0, stderr: "" });
   expect(there.stdout).toMatch(
-    /^Ready after \d\.\d s:\n {2}zone az1: the controller and ovn-northd responded; 1 gateway not tested\n {2}zone az2: /,
+    /^Ready after \d+\.\d s:\n {2}zone az1: the controller and ovn-northd responded; 1 gateway not tested\n {2}zone az2: /,
   );
   const [json, late] = await Promise.all([
-    runOvnIc(sandbox, "wait", "--zone=az1", "--gone=az2", "--timeout=2", "--json"),
-    runOvnIc(sandbox, "wait", "--zone=az9", "--gone=az2", "--route=10.9.9.0/24@az2", "--timeout=0.5"),
+    runOvnIc(sandbox, "wait", "--zone=az1", "--gone=az2", `--timeout=${EXPIRING_TIMEOUT_SECONDS}`, "--json"),
+    runOvnIc(
+      sandbox,
+      "wait",
+      "--zone=az9",
+      "--gone=az2",
+      "--route=10.9.9.0/24@az2",
+      `--timeout=${EXPIRING_TIMEOUT_SECONDS}`,
+    ),
   ]);
   expect(parseJsonOutput(json.stdout)).toMatchObject({
     met: false,
     goals: [{ state: "reached" }, { name: "az2 gone", state: "missing" }],
   });
   expect(late.status).toBe(4);
-  expect(late.stdout).toMatch(/^Not ready after \d\.\d s\.\n$/);
+  expect(late.stdout).toMatch(/^Not ready after \d+\.\d s\.\n$/);
   // Each condition is reported once.
   expect(late.stderr.trimEnd().split("\n").sort()).toEqual([
     "ovn-icctl wait: no route to 10.9.9.0/24 in zone az2",
@@ -92,7 +99,7 @@ test("wait exits 4 for a zone and for a route in NB while ovn-northd is stopped"
     "--any",
     "--zone=az1",
     "--route=10.0.2.0/24@az1",
-    "--timeout=2",
+    `--timeout=${EXPIRING_TIMEOUT_SECONDS}`,
   );
   expect(stderr).toContain("ovn-northd of zone az1 is not running\n");
   expect(stderr).toContain("has a route to 10.0.2.0/24, but ovn-northd has not confirmed");
@@ -102,7 +109,12 @@ test("wait exits 4 for a zone and for a route in NB while ovn-northd is stopped"
 test("wait reports a connection that may not increment nb_cfg, and does not succeed", async () => {
   const { sandbox } = await startTwoZones();
   await switchToBackupMode(sandbox.azs.get("az1")?.nb ?? "");
-  const { status, stderr } = await runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", "--timeout=2");
+  const { status, stderr } = await runOvnIc(
+    sandbox,
+    "wait",
+    "--route=10.0.2.0/24@az1",
+    `--timeout=${EXPIRING_TIMEOUT_SECONDS}`,
+  );
   expect(stderr).toMatch(/ovn-northd of zone az1 was not checked: NB: cannot increment nb_cfg: not allowed/);
   expect(status).toBe(1);
 });
@@ -120,7 +132,7 @@ test("a zone that runs from cron is ready when no changes are pending", async ()
 
 test("a transit router port is ready once its zone creates it, without a gateway in IC-SB", async () => {
   const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
-  const wait = () => runOvnIc(sandbox, "wait", "--port=ts1-az1", "--timeout=1");
+  const wait = () => runOvnIc(sandbox, "wait", "--port=ts1-az1", `--timeout=${EXPIRING_TIMEOUT_SECONDS}`);
   expect(await wait()).toMatchObject({ status: 4 });
   await runOvnIc(sandbox, "sbctl", "set", "Port_Binding", "ts1-az1", "type=transit-router-port");
   expect(await wait()).toMatchObject({
@@ -176,7 +188,7 @@ test("wait stops if the route becomes filtered later", async () => {
   const wait = (seconds: number) =>
     runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", `--timeout=${seconds}`);
   const waiting = wait(0);
-  expect(await wait(2)).toMatchObject({ status: 4 });
+  expect(await wait(EXPIRING_TIMEOUT_SECONDS)).toMatchObject({ status: 4 });
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-route-denylist=10.0.0.0/8"], "az1");
   expect(await waiting).toMatchObject({ status: 5, stderr: expect.stringContaining("ic-route-denylist") });
 });

@@ -10,7 +10,7 @@ import { parseJsonOutput } from "#test/harness/json-output";
 import { programShellCommand } from "#test/harness/programs/built-programs";
 import { collectOutput, runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-command";
 import { runOnTerminal } from "#test/harness/programs/terminal";
-import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
+import { EXPIRING_TIMEOUT_SECONDS, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { addRouter, createTestController, selectRows, startTestSandbox } from "#test/harness/zones/zones";
 
 /** Starts `sync --watch` and waits until it is active. */
@@ -127,10 +127,14 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 
   it("reports which database is unreachable", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
-    const result = await runSyncCommand(sandbox, "--timeout=1", "--ic-sb-db=unix:/nonexistent");
+    const result = await runSyncCommand(
+      sandbox,
+      `--timeout=${EXPIRING_TIMEOUT_SECONDS}`,
+      "--ic-sb-db=unix:/nonexistent",
+    );
     expect(result.status).toBe(4);
     expect(result.stderr).toMatch(
-      /^ovn-icctl sync: not connected after 1 seconds: OVN_IC_Southbound \(.*unix:\/nonexistent.*No such file or directory\); nothing was written\n$/,
+      /^ovn-icctl sync: not connected after 4 seconds: OVN_IC_Southbound \(.*unix:\/nonexistent.*No such file or directory\); nothing was written\n$/,
     );
   });
 

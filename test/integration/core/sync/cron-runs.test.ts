@@ -131,7 +131,7 @@ test("--quiet reports a standby that was granted the lock while it was frozen", 
     status: 1,
     stderr: expect.stringContaining("a controller that holds or waits for the zone lock has not responded"),
   });
-}, 60_000);
+});
 
 test("--quiet is silent while OVN's controller, which cannot be challenged, holds the lock", async () => {
   const sandbox = await startZone();
@@ -164,4 +164,4 @@ test("a run does not converge while another zone holds the IC-SB lock and alloca
   expect(await run).toEqual({ status: 0, stdout: "", stderr: "" });
   const key = ["get", "Logical_Switch", "ts10", "other_config:requested-tnl-key"];
   expect(await sandbox.run("ovn-nbctl", key, "az1")).toMatch(/\d/);
-}, 60_000);
+});

@@ -54,7 +54,7 @@ test("more concurrent probes than response locks all get a response, and write n
   for (const { zones } of await Promise.all(probes)) expect(zones).toMatchObject([zone, zone]);
   expect(readSizes()).toEqual(sizes);
   expect(az1.state).toBe("active");
-}, 60_000);
+});
 
 test("a zone without configured databases is probed through IC-SB, and an increment tests ovn-northd", async () => {
   const { sandbox } = await startTwoZones();
@@ -66,7 +66,7 @@ test("a zone without configured databases is probed through IC-SB, and an increm
     { zone: "az2", configIndex: null, controller: RESPONDED, northd: { state: "unknown" } },
   ]);
   expect(zones[0]?.gateways).toMatchObject([{ name: "gw1", liveness: { state: "unknown" } }]);
-}, 60_000);
+});
 
 test("a silent peer fails only a probe with an increment, and only if it has acknowledged one", async () => {
   const { sandbox, az1, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
@@ -98,7 +98,7 @@ test("a silent peer fails only a probe with an increment, and only if it has ack
   expect(await probeLiveness({ ...getTargets(sandbox), zones: [] }, options)).toMatchObject({
     zones: [{ controller: { ...silent, text: expect.stringContaining("cron") } }],
   });
-}, 60_000);
+});
 
 test("a controller that never finishes its route changes responds, and confirms a gateway", async () => {
   const { sandbox, az2, nbctl, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
@@ -117,7 +117,7 @@ test("a controller that never finishes its route changes responds, and confirms 
   expect(await probe({})).toMatchObject(RESPONDED);
   expect(await probe({ awaitedGateways: ["gw1"] })).toMatchObject(RESPONDED);
   expect(await probe({ awaitsBacklog: true, timeout: 1000 })).not.toMatchObject(RESPONDED);
-}, 60_000);
+});
 
 test("a controller that answers only the challenge is not taken for that of a lost zone", async () => {
   await using icNb = await startStandalone({
@@ -155,7 +155,7 @@ test("challengers do not take each other for a responder, and a suspended one bl
     async () => (await late.poll(session, { timeout })) === "answered",
     "a later one is answered",
   );
-}, 60_000);
+});
 
 /** Calls `isLockHeld` on a new connection to an SB. */
 async function probeSbLock(remotes: string, lock: string): Promise<boolean> {
@@ -204,7 +204,7 @@ test("concurrent lock probes find no owner, and a suspended probe does not delay
   // A controller registers its zone only while it holds the zone lock.
   await sandbox.startController("az1", "c");
   expect(await probe(sb)).toBe(true);
-}, 60_000);
+});
 
 test("the zone lock is found on the leader of a clustered SB, and is unknown with only a follower", async () => {
   const cluster = await startCluster({ schema: SCHEMAS.sb, electionTimer: 5000 });
@@ -222,7 +222,7 @@ test("the zone lock is found on the leader of a clustered SB, and is unknown wit
   await (await openSb(remotes)).lock(ZONE_LOCK).acquire();
   expect(await probe(remotes, timeout)).toMatchObject({ state: "working", evidence: "passive" });
   expect(await probe(followers[0] ?? "", timeout)).toMatchObject({ state: "unknown" });
-}, 60_000);
+});
 
 test("a read-only server and relays make a controller unknown, and the hint names the cause", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
@@ -240,7 +240,7 @@ test("a read-only server and relays make a controller unknown, and the hint name
   onTestFinished(() => relay.stop());
   for (const remotes of [relay.remote, `${relay.remote},unix:/nonexistent`])
     expect(await probe(remotes)).toMatchObject(unknown("instead of a relay"));
-}, 60_000);
+});
 
 test("an unconfigured zone whose controller ignores nb_ic_cfg does not stay failed after an increment", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false, schemas: writeNewestSchemas() });
@@ -251,7 +251,7 @@ test("an unconfigured zone whose controller ignores nb_ic_cfg does not stay fail
   });
   const { zones } = await probeLiveness({ ...getTargets(sandbox), zones: [] }, { timeout });
   expect(zones).toMatchObject([{ zone: "az1", controller: { state: "unknown" } }]);
-}, 60_000);
+});
 
 test("a cancelled probe opens no further connection", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
@@ -259,4 +259,4 @@ test("a cancelled probe opens no further connection", async () => {
   const probe = probeLiveness(getTargets(sandbox), { timeout, signal: cancellation.signal });
   cancellation.abort();
   expect((await probe).zones).toMatchObject([{ controller: { text: expect.stringContaining("cancelled") } }]);
-}, 60_000);
+});

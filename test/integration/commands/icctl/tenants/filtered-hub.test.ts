@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { EXPIRING_TIMEOUT_SECONDS } from "#test/harness/wait";
 
 const getSandbox = shareTenants({ tenants: 1 });
 const WAIVER = "join-domains:az1/blue/az1/red";
@@ -36,7 +37,7 @@ test("apply needs a waiver to remove the filter between two tenants of one zone"
     await sandbox.run("ovn-nbctl", ["--wait=sb", ...commands.join(" -- ").split(" ")], "az1");
     writeTenant(name, { "ic-route-filter-learn": "10.99.0.0/24" });
   }
-  const first = await apply("--yes", "--timeout=1");
+  const first = await apply("--yes", `--timeout=${EXPIRING_TIMEOUT_SECONDS}`);
   expect(first.stdout + first.stderr).toContain("Applied");
 
   // The gateways have not claimed the ports, which must not hide the join.

@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { EXPIRING_TIMEOUT_SECONDS } from "#test/harness/wait";
 
 const getSandbox = shareTenants({ tenants: 2 });
 const run = async (command: string) => runOvnIc(await getSandbox(), ...command.split(" "));
@@ -37,7 +38,7 @@ describe("a change between tenants", { timeout: 120_000 }, () => {
       const port = { gateway_chassis: { "az1-gw1": 1 } };
       const routers = { extra: { transit_switches: { [transitSwitch]: port } } };
       writeFileSync(file, JSON.stringify({ version: 1, name: "extra", zones: { az1: { routers } } }));
-      return run(`apply ${file} --prune --force --yes --timeout=1`);
+      return run(`apply ${file} --prune --force --yes --timeout=${EXPIRING_TIMEOUT_SECONDS}`);
     };
     const first = await apply("ts-t1");
     expect(first.stdout + first.stderr).toContain("Applied");
@@ -46,7 +47,9 @@ describe("a change between tenants", { timeout: 120_000 }, () => {
   });
 
   test("attach --allow join-domains --force connects the tenants", async () => {
-    const { stdout } = await run(`${ATTACH} --allow join-domains --force --yes --json --timeout=1`);
+    const { stdout } = await run(
+      `${ATTACH} --allow join-domains --force --yes --json --timeout=${EXPIRING_TIMEOUT_SECONDS}`,
+    );
     expect(parseJsonOutput(stdout)).toMatchObject({
       status: "applied",
       domainJoins: [{ text: JOIN }],

@@ -220,7 +220,7 @@ describe("during continuous changes", () => {
       }
     }
     expect(committed).toEqual(["new", "del"]);
-  }, 30_000);
+  });
 });
 
 it("one rejected row in a full transaction costs less than five times the operations", () => {
