@@ -138,7 +138,9 @@ function formatHeadline(
         ? `${subject}: one unspecified route takes all traffic, and may drop it${because}.`
         : `${subject}: packets are dropped on some paths${because}.`;
     case "unknown":
-      return `${subject}: result unknown${because}.`;
+      return forward.verdict === "reachable"
+        ? `${from} to ${to}: result unknown for the reply${because}.`
+        : `${subject}: result unknown${because}.`;
     case "peer":
       return `${subject}: the local part works in both directions. The part in the peer was not checked.`;
     case "external":

@@ -644,6 +644,15 @@ test.each([
   expect(runTrace(dumps).verdict).toBe(verdict);
 });
 
+test("the verdict does not start with a success if only the reply is unknown", () => {
+  const match = "ip4.src == 10.0.2.0/24 && pkt.mark == 1";
+  const { dumps } = addPolicy(createDeploymentWithVms(), { match, action: "drop" });
+  const names = { source: "vm1", target: "vm2", annotate: (text: string) => text };
+  expect(formatTrace(runTrace(dumps), names, false, PLAIN_PALETTE)).toMatch(
+    /^vm1 \S+ to vm2 \S+: result unknown for the reply: in az1, may be dropped/,
+  );
+});
+
 test("a request that may arrive is not reported as stopped if its reply has no route", () => {
   const { dumps } = addPolicy(createDeploymentWithVms(), { match: "pkt.mark == 1", action: "drop" })
     .drop("az2.nb", "Logical_Router_Static_Route")
