@@ -177,8 +177,7 @@ export class MonitoredDatabase implements DatabaseId {
   status: DumpResult | undefined;
   #client: OvsdbClient | null = null;
   #replica: Replica | null = null;
-  #datapathIds: Replica | undefined;
-  readonly #countedTable: string;
+  #switchIds: Replica | undefined;
   readonly #listener: DeploymentReplicasListener;
   readonly #selection: DatabaseSelection | undefined;
   #lookups: DatabaseLookups;
@@ -199,7 +198,6 @@ export class MonitoredDatabase implements DatabaseId {
   ) {
     this.database = where.database;
     this.zone = where.zone;
-    this.#countedTable = where.database === "nb" ? "Logical_Switch" : "Datapath_Binding";
     this.#listener = listener;
     this.#selection = selection;
     this.#lookups = lookups;
@@ -218,8 +216,8 @@ export class MonitoredDatabase implements DatabaseId {
     ]);
     this.#client = client;
     // The server answers in order, so this replica is complete when the main one is.
-    if (this.zone !== null && this.#countedTable in this.#lookups)
-      this.#datapathIds = client.replica({ [this.#countedTable]: { columns: [] } });
+    if ("Logical_Switch" in this.#lookups)
+      this.#switchIds = client.replica({ Logical_Switch: { columns: [] } });
     const hasBindings =
       this.database === "sb" && (this.#selection === undefined || "MAC_Binding" in this.#selection);
     this.#replica = client.replica({
@@ -272,7 +270,7 @@ export class MonitoredDatabase implements DatabaseId {
    * database counts as unreachable until it is loaded again, because its rows may be out of date.
    */
   async catchUp(servers: DatabaseServers, timeoutMs: number): Promise<void> {
-    await this.#waitOrMarkUnreachable((client, replica) => catchUp(client, replica, servers, timeoutMs));
+    await this.waitOrMarkUnreachable((client, replica) => catchUp(client, replica, servers, timeoutMs));
   }
 
   /** Replaces the lookups of the constructor, and waits for their rows. A failure has the same effect as in `catchUp`. */
@@ -281,7 +279,7 @@ export class MonitoredDatabase implements DatabaseId {
     const acknowledged = this.#replica?.setConditions(this.#buildConditions());
     // An unreachable database is not waited for. It uses the new conditions when it connects.
     acknowledged?.catch(() => {});
-    await this.#waitOrMarkUnreachable(({ session }) =>
+    await this.waitOrMarkUnreachable(({ session }) =>
       pool.read(session, timeoutMs, async (limits) => {
         await waitForConditions(acknowledged, limits);
         await this.#waitForBindings?.(limits);
@@ -289,15 +287,16 @@ export class MonitoredDatabase implements DatabaseId {
     );
   }
 
-  /** The number of switches in an NB, or of datapaths in an SB, that is replicated in part. */
-  get datapathCount(): number {
-    return (this.#wasLoaded && this.#datapathIds?.table(this.#countedTable).size) || 0;
+  /** The UUIDs of all switches of an NB that is replicated in part. */
+  get switchUuids(): string[] {
+    const rows = this.#wasLoaded ? this.#switchIds?.table("Logical_Switch") : undefined;
+    return Array.from(rows ?? [], ({ _uuid }) => _uuid);
   }
 
   /** Stops replicating. The connection stays open. */
   close(): void {
     this.#replica?.close();
-    this.#datapathIds?.close();
+    this.#switchIds?.close();
   }
 
   #buildConditions(): Record<string, Where> {
@@ -309,9 +308,8 @@ export class MonitoredDatabase implements DatabaseId {
     );
   }
 
-  async #waitOrMarkUnreachable(
-    wait: (client: OvsdbClient, replica: Replica) => Promise<void>,
-  ): Promise<void> {
+  /** Runs a request if the database is loaded. A failure has the same effect as in `catchUp`. */
+  async waitOrMarkUnreachable(wait: (client: OvsdbClient, replica: Replica) => Promise<void>): Promise<void> {
     if (this.#client === null || this.#replica === null || !this.#wasLoaded) return;
     try {
       await wait(this.#client, this.#replica);

@@ -1,5 +1,6 @@
 /** Keeps replicas of only the selected routing domains, and follows the domains as they grow. */
 
+import type { OvsdbClient } from "ovsdb-client-ts";
 import type { DeploymentClients, PoolLimits } from "#core/connection/connection-pool";
 import type { DatabaseName } from "#core/model/index";
 import type { ProblemError } from "#core/util/problem";
@@ -11,6 +12,7 @@ import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import type { DeploymentReplicasListener } from "./deployment-replicas.ts";
 import { DeploymentWatcher } from "./deployment-watcher.ts";
+import { readPortsWithInvalidKeys } from "./invalid-port-keys.ts";
 
 /** Each new port resends the conditions of all others. With more ports in a zone, that costs more than it saves. */
 const MAX_MONITORED_PORTS = 10_000;
@@ -97,6 +99,24 @@ export class DomainMonitor {
     });
   }
 
+  /** Adds the ports that block ovn-northd to the interconnection. No monitor condition can match them. */
+  async addPortsWithInvalidKeys(): Promise<void> {
+    if (!this.#selector?.isInterconnection) return;
+    const { pool, timeout } = this.#options;
+    const names: string[] = [];
+    const search = async (client: OvsdbClient) => {
+      const found = await pool.read(client.session, timeout, (limits) =>
+        readPortsWithInvalidKeys(client, limits),
+      );
+      for (const name of found) names.push(name);
+    };
+    const available = this.watcher.replicas.databases.filter(
+      (one) => one.database === "nb" && one.unavailableReason === null,
+    );
+    await Promise.all(available.map((nb) => nb.waitOrMarkUnreachable(search)));
+    if (names.length > 0) await this.addNames(names);
+  }
+
   /** Replicates whole tables of a zone's NB, without adding their rows to the domains. */
   addTables(zone: number, tables: readonly string[]): Promise<void> {
     return this.#enqueue(() => [requestTables("nb", zone, tables)]);
@@ -130,7 +150,7 @@ export class DomainMonitor {
     if (selector === null || (!isForced && this.#complete?.version === version)) return [];
     const { purpose } = this.#options;
     for (const one of replicas.databases)
-      this.#requested(one.database, one.zone).datapathCount = one.datapathCount;
+      this.#requested(one.database, one.zone).switchUuids = one.switchUuids;
     // Unlike a snapshot, the replicas keep their indexes from one search to the next.
     const deployment = replicas.deployment();
     const { rows, missing, error } = collectRows(deployment, selector, this.#requested);

@@ -108,7 +108,8 @@ function findRows(reply: JsonValue | undefined, index: number): readonly JsonVal
   return isJsonObject(result) && Array.isArray(result.rows) ? result.rows : undefined;
 }
 
-function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
+/** Returns the rows of one `select` in the reply to a transaction. */
+export function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
   const rows = findRows(reply, index);
   if (rows !== undefined) return rows;
   const result = Array.isArray(reply) ? reply[index] : undefined;

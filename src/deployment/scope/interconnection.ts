@@ -43,22 +43,21 @@ export function listAttachedRows(zone: ScopedZone, earlier: readonly string[]) {
   const remoteChassis = sb.listAll("Chassis").filter((row) => IS_REMOTE_KEY.get(row));
   const listRemote = (table: "Gateway_Chassis" | "HA_Chassis") =>
     remoteChassis.flatMap(({ name }) => nb.list(table, "chassis_name", name)).map(({ _uuid }) => _uuid);
-  const misplaced = new Set<string>(listRemote("Gateway_Chassis"));
   const misplacedGroups = listRemote("HA_Chassis").flatMap((uuid) =>
     nb.list("HA_Chassis_Group", "ha_chassis", uuid),
   );
-  // A change of a transit port's HA chassis group also moves the other ports of that group.
-  const groups = new Set(
-    switches
-      .flatMap((row) => (TRANSIT_SWITCH_KEY.has(row) ? listPorts(zone, row) : []))
-      .flatMap((link) => nb.list("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(link) ?? ""))
-      .flatMap((port) => port.ha_chassis_group ?? [])
-      .concat(misplacedGroups.map(({ _uuid }) => _uuid)),
-  );
+  const transitPorts = switches
+    .flatMap((row) => (TRANSIT_SWITCH_KEY.has(row) ? listPorts(zone, row) : []))
+    .flatMap((link) => nb.list("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(link) ?? ""));
+  const gatewayRows = new Set<string>([
+    ...listRemote("Gateway_Chassis"),
+    ...misplacedGroups.map(({ _uuid }) => _uuid),
+    // A change of a transit port's gateways also moves the ports that share those rows.
+    ...transitPorts.flatMap(listGatewayRows),
+  ]);
   const isAttachedPort = (port: LogicalRouterPort) =>
     hasKey(port.options, port.external_ids) ||
-    (port.ha_chassis_group !== null && groups.has(port.ha_chassis_group)) ||
-    port.gateway_chassis.some((uuid) => misplaced.has(uuid)) ||
+    listGatewayRows(port).some((uuid) => gatewayRows.has(uuid)) ||
     (hasGatewayChassis(port) && isDisconnected(zone, port));
   const ports = nb.listAll("Logical_Router_Port").filter(isAttachedPort);
   const routes = nb.find("Logical_Router_Static_Route", { column: "external_ids" })?.filter(isLearnedRoute);
@@ -76,14 +75,18 @@ export function listAttachedRows(zone: ScopedZone, earlier: readonly string[]) {
   };
 }
 
+function listGatewayRows({ gateway_chassis, ha_chassis_group }: LogicalRouterPort): readonly string[] {
+  return ha_chassis_group === null ? gateway_chassis : [...gateway_chassis, ha_chassis_group];
+}
+
 /** Lists the switches and routers without an SB datapath, because they can be the only sign of a hung ovn-northd. */
 function listPendingDatapaths({ nb, sb }: ScopedZone): string[] {
   const routers = nb.listAll("Logical_Router").filter(({ enabled }) => enabled !== false);
-  const count = sb.count("Datapath_Binding");
-  if (count === 0 || count >= nb.count("Logical_Switch") + routers.length) return [];
-  const uuids = [...nb.listAll("Logical_Switch"), ...routers].map(({ _uuid }) => _uuid);
-  const made = new Set(sb.find("Datapath_Binding", null)?.map(getDatapathNbUuid) ?? uuids);
-  return uuids.filter((uuid) => !made.has(uuid));
+  const uuids = [...nb.listSwitchUuids(), ...routers.map(({ _uuid }) => _uuid)];
+  const made = new Set(sb.listAll("Datapath_Binding").map(getDatapathNbUuid));
+  const pending = uuids.filter((uuid) => !made.has(uuid));
+  // If SB is empty or belongs to another zone, the attached rows are enough to show that.
+  return pending.length === uuids.length ? [] : pending;
 }
 
 /** Lists the address sets that a zone can advertise or learn. They belong to every routing domain. */

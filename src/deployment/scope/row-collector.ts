@@ -14,7 +14,7 @@ import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import { listStoredAssertions } from "#core/model/assertions";
 import { parsePortGroupSetName } from "#core/model/generated-address-sets";
 import type { DatabaseName, TableOf } from "#core/model/index";
-import { isLearnedRoute, joinKey, listReservations, SCHEMAS } from "#core/model/index";
+import { joinKey, listReservations, SCHEMAS } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/next-hops";
 import { listPortAddresses } from "#core/model/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
@@ -39,6 +39,7 @@ import { listTransitRouterPorts, MAC_BINDING_TABLES } from "../mac-bindings.ts";
 import { listImpliedSwitchNames } from "../port-naming.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
+import { listExternalNeighbors } from "./external-neighbors.ts";
 import { listAttachedRows, listExchangedSetNames, listTransitNames } from "./interconnection.ts";
 import type { RequestedRowsSource } from "./scoped-database.ts";
 import { isDomainTable, ScopedDatabase } from "./scoped-database.ts";
@@ -46,7 +47,6 @@ import type { ScopedZone } from "./scoped-zone.ts";
 import {
   hasAllPorts,
   hasNoRouter,
-  indexExternalNeighbors,
   isDisconnected,
   listExternalPorts,
   listPorts,
@@ -103,7 +103,8 @@ export class RowCollector {
     // Iteration over a Map also visits the entries that are added meanwhile.
     for (const step of this.#steps.values()) {
       step();
-      if (++finished === this.#steps.size) this.#addAssertedRouters();
+      if (++finished === this.#steps.size) this.#addExternalNeighbors();
+      if (finished === this.#steps.size) this.#addAssertedRouters();
     }
     if (!this.#isComplete) return;
     for (const step of this.#bindingSteps) step();
@@ -329,48 +330,18 @@ export class RowCollector {
           ...nb.list("Logical_Router_Port", "peer", port.name),
         ];
         for (const peer of peers) this.#addRouterOf(zone, peer);
-        for (const link of nb.list("Logical_Switch_Port", "options", port.name, ROUTER_PORT_OPTION.name)) {
+        for (const link of nb.list("Logical_Switch_Port", "options", port.name, ROUTER_PORT_OPTION.name))
           this.#addSwitchOf(zone, link);
-          this.#addExternalNeighbors(zone, router, port, link);
-        }
         if (isDisconnected(zone, port) && !REQUESTED_CHASSIS_OPTION.has(port))
           this.#addStrandedSwitches(zone, port);
       }
     });
   }
 
-  /** Adds the routers on an external network that have a router's next hop, one of its own addresses, or an endpoint. */
-  #addExternalNeighbors(
-    zone: ScopedZone,
-    router: LogicalRouter,
-    port: LogicalRouterPort,
-    link: LogicalSwitchPort,
-  ) {
-    const { nb } = zone;
-    const [network] = nb.list("Logical_Switch", "ports", link._uuid);
-    const neighbors = network && indexExternalNeighbors(zone)(network);
-    if (!neighbors?.size) return;
-    const addresses = [
-      ...port.networks,
-      ...(this.#selector.endpoints ?? []).map((text) => text.replace(/^[^/]+\//, "")),
-      ...router.nat.flatMap((uuid) => nb.list("NAT", "_uuid", uuid)).map((row) => row.external_ip),
-      ...router.static_routes
-        .flatMap((uuid) => nb.list("Logical_Router_Static_Route", "_uuid", uuid))
-        .flatMap((route) => (isLearnedRoute(route) ? [] : route.nexthop)),
-      ...router.policies
-        .flatMap((uuid) => nb.list("Logical_Router_Policy", "_uuid", uuid))
-        .flatMap(({ nexthop, nexthops }) => [...nexthops, ...(nexthop === null ? [] : [nexthop])]),
-    ];
-    for (const key of new Set(hostKeys(addresses))) {
-      const address = parseAddress(key);
-      if (address === null || !isOnPortNetwork(port, address)) continue;
-      const natRouterPorts = nb
-        .list("NAT", "external_ip", key)
-        .flatMap(({ _uuid }) => (router.nat.includes(_uuid) ? [] : nb.list("Logical_Router", "nat", _uuid)))
-        .flatMap(({ ports }) => ports);
-      for (const other of [key, ...natRouterPorts].flatMap((one) => neighbors.get(one) ?? []))
-        this.#addRouterOf(zone, other);
-    }
+  #addExternalNeighbors(): void {
+    for (const zone of this.zones)
+      for (const port of listExternalNeighbors(zone, this.zones, this.#selector))
+        this.#addRouterOf(zone, port);
   }
 
   /**

@@ -68,8 +68,8 @@ class RequestedRows {
   readonly #used = new Set<RowLookup | undefined>();
   /** The lookups that the server evaluates. */
   lookups: DatabaseLookups = {};
-  /** See `MonitoredDatabase.datapathCount`. */
-  datapathCount = 0;
+  /** See `MonitoredDatabase.switchUuids`. */
+  switchUuids: readonly string[] = [];
 
   /** Starts with no row of any domain. IC-NB is small, and is read in full. */
   constructor(database: DatabaseName) {
@@ -175,9 +175,9 @@ export class ScopedDatabase<D extends DatabaseName> {
     return this.find(table, null) ?? [];
   }
 
-  /** Counts the switches of NB or the datapaths of SB, including those that have not been read. */
-  count(table: TableOf<D> & ("Logical_Switch" | "Datapath_Binding")): number {
-    return this.#requested?.datapathCount ?? this.#getTable(table).size;
+  /** Lists the UUIDs of all switches, including those that have not been read. */
+  listSwitchUuids(this: ScopedDatabase<"nb">): readonly string[] {
+    return this.#requested?.switchUuids ?? this.listAll("Logical_Switch").map(({ _uuid }) => _uuid);
   }
 
   /** Adds a row to the scope. Returns false if the row was already selected. */

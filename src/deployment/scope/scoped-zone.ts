@@ -1,7 +1,6 @@
 /** Queries on the partly read databases of a zone. Each one also records the rows that it lacks. */
 
-import { groupByKeys, memoizeByIdentity } from "#core/model/index";
-import { hostKeys } from "#core/net/port-addresses";
+import { memoizeByIdentity } from "#core/model/index";
 import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { ScopedDatabase } from "./scoped-database.ts";
@@ -42,18 +41,6 @@ export function listExternalPorts(zone: ScopedZone, row: LogicalSwitch): Logical
   const ports = listPorts(zone, row);
   return !TRANSIT_SWITCH_KEY.has(row) && ports.some(({ type }) => type === "localnet") ? ports : null;
 }
-
-/**
- * Groups the router ports on an external network by their UUIDs and addresses. A server cannot search `networks` for
- * an address, because the prefix length and the IPv6 notation can vary.
- */
-export const indexExternalNeighbors = memoizeByIdentity((zone: ScopedZone) =>
-  memoizeByIdentity((row: LogicalSwitch) => {
-    const names = (listExternalPorts(zone, row) ?? []).flatMap((port) => ROUTER_PORT_OPTION.get(port) ?? []);
-    const ports = names.flatMap((name) => zone.nb.list("Logical_Router_Port", "name", name));
-    return groupByKeys(ports, ({ _uuid, networks }) => [_uuid, ...hostKeys(networks)]);
-  }),
-);
 
 export const listUnroutedSwitches = memoizeByIdentity(({ nb }: ScopedZone): LogicalSwitch[] => {
   const [links, switches] = [nb.find("Logical_Switch_Port", ROUTER_LINKS), nb.find("Logical_Switch", null)];

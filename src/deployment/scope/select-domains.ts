@@ -75,8 +75,9 @@ export function listSelectedMembers(
 ): RoutingDomainMember[] {
   const rows = new RowCollector(deployment, {});
   const { switches = [], routers = [] } = selector;
+  const names = switches.flatMap((text) => rows.listSwitchNames(text));
   return [
-    ...switches.flatMap((name): RoutingDomainMember[] => [
+    ...names.flatMap((name): RoutingDomainMember[] => [
       { kind: "transit-switch", name },
       { kind: "transit-router", name },
     ]),
@@ -163,7 +164,7 @@ export function buildScopedState(
   if (selector.isInterconnection) {
     const omittedDatapaths = rows.zones.map(({ nb }) => {
       const kept = nb.listSelectedIn("Logical_Switch").length + nb.listSelectedIn("Logical_Router").length;
-      return nb.count("Logical_Switch") + nb.listAll("Logical_Router").length - kept;
+      return nb.listSwitchUuids().length + nb.listAll("Logical_Router").length - kept;
     });
     const { icNb, icSb } = shared ?? deployment.rows;
     return new DeploymentState({ ...deployment.dumps, omittedDatapaths }, { ...selected, icNb, icSb });

@@ -138,6 +138,11 @@ async function addManifestRows(
     const groups = [...listKeys("ha_chassis_groups"), ...owned.map(({ name }) => name)];
     await domains?.addNames([...used, ...groups], listKeys("routers"));
   }
+  const assertedRouters = manifests
+    .flatMap((manifest) => Object.values(manifest.transit_switches ?? {}))
+    .flatMap((spec) => spec?.assertions ?? [])
+    .flatMap(({ from, to }) => [from, to]);
+  await domains?.addNames([], assertedRouters);
 }
 
 function buildRequest(

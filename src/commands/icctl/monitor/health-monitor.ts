@@ -182,6 +182,7 @@ export class HealthMonitor {
         timeout: getResponseTimeout(timeout),
         signal,
       });
+    if (includesServers) await this.#domains.addPortsWithInvalidKeys();
     replicas.liveness = liveness;
     this.#mutes = this.#options.readMutes();
     this.#probingSince = null;

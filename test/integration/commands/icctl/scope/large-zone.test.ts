@@ -81,6 +81,19 @@ async function addUnattachedTenants(sandbox: Sandbox): Promise<void> {
     .finally(() => databases.close());
 }
 
+/** Connects routers to an external network until the test ends. Router N gets port `upN` with 203.0.113.N. */
+async function addPublicNetwork(...routers: string[]): Promise<void> {
+  const connect = (router: string, host: number) => [
+    `lrp-add ${router} up${host} 0a:02:00:00:00:0${host} 203.0.113.${host}/24`,
+    `lsp-add public to${host}`,
+    `set Logical_Switch_Port to${host} type=router addresses=router options:router-port=up${host}`,
+  ];
+  await nbctl(...PUBLIC_NETWORK_COMMANDS, ...routers.flatMap((router, i) => connect(router, i + 1)));
+  onTestFinished(async () => {
+    await nbctl("ls-del public", ...routers.map((_, i) => `lrp-del up${i + 1}`));
+  });
+}
+
 beforeAll(async () => {
   await addUnattachedTenants(await getTenants());
   await nbctl(
@@ -151,7 +164,43 @@ describe.sequential("3 attached and 40 other tenants", () => {
     expect(stdout + stderr).toContain("the ports of unattached routers will stay active on az1-gw1");
   });
 
-  test("status fails if a hung ovn-northd has missed only a switch that is not interconnected", async () => {
+  test("gateway drain names another tenant's port that shares the gateway rows of a transit port", async () => {
+    const [port, transitPort] = ["lrp-vpc-u6-net-u6", "lrp-vpc-t1-ts-t1"];
+    const rows = await nbctl(`get Logical_Router_Port ${transitPort} gateway_chassis`);
+    await nbctl(`set Logical_Router_Port ${port} 'gateway_chassis=${rows.trim()}'`);
+    await (await getTenants()).run("ovn-sbctl", ["lsp-bind", `cr-${port}`, "az1-gw1"], "az1");
+    onTestFinished(async () => {
+      await nbctl(`clear Logical_Router_Port ${port} gateway_chassis`);
+    });
+    const { stdout, stderr } = await run("gateway", "drain", "az1-gw1", "--dry-run");
+    expect(stdout + stderr).toContain(`port ${port} will also move`);
+  });
+
+  test("export accepts a transit switch with the name of a zone", async () => {
+    expect(await run("export", "--switch=az1/ts-t1")).toEqual(await run("export", "--switch=ts-t1"));
+  });
+
+  test("status, doctor --fix and the monitor find another tenant's tunnel key that blocks ovn-northd", async () => {
+    const sandbox = await getTenants();
+    const monitor = await startMonitor(sandbox.env, "--interval=1");
+    onTestFinished(async () => {
+      await nbctl("clear Logical_Switch_Port u7-vm1 options");
+    });
+    await sandbox.run("ovn-nbctl", ["lsp-set-options", "u7-vm1", "requested-tnl-key=40000"], "az1");
+    const reported = { status: 2, stdout: expect.stringContaining("u7-vm1"), hasReadBystander: false };
+    expect(await run("status")).toMatchObject(reported);
+    expect(await run("doctor", "--fix", "--dry-run")).toMatchObject(reported);
+    await waitUntil(
+      async () =>
+        Object.keys(await monitor.read("ovn_ic_doctor_findings"))
+          .join()
+          .includes("IC0806"),
+      "the monitor reports the key",
+    );
+  });
+
+  test("status fails if a hung ovn-northd has missed one unattached switch and one deletion", async () => {
+    await nbctl("ls-add early");
     const sandbox = await getTenants();
     const [pid] = [...sandbox.processes].flatMap(([name, { pid }]) => (/az1.*northd/.test(name) ? pid : []));
     process.kill(Number(pid), "SIGSTOP");
@@ -159,7 +208,7 @@ describe.sequential("3 attached and 40 other tenants", () => {
       process.kill(Number(pid), "SIGCONT");
       await nbctl("ls-del late");
     });
-    await sandbox.run("ovn-nbctl", ["ls-add", "late"], "az1");
+    await sandbox.run("ovn-nbctl", ["ls-del", "early", "--", "ls-add", "late"], "az1");
     expect(await run("status", "--timeout=5")).toMatchObject({
       status: 2,
       stdout: expect.stringContaining("ovn-northd has not processed switch late"),
@@ -168,26 +217,52 @@ describe.sequential("3 attached and 40 other tenants", () => {
   });
 
   test("trace follows an external network to another tenant's NAT address and to a duplicate address", async () => {
-    const connect = (router: string, host: number) => [
-      `lrp-add ${router} up${host} 0a:02:00:00:00:0${host} 203.0.113.${host}/24`,
-      `lsp-add public to${host}`,
-      `set Logical_Switch_Port to${host} type=router addresses=router options:router-port=up${host}`,
-    ];
+    await addPublicNetwork("vpc-t3", "vpc-u4", "vpc-u5");
     await nbctl(
-      ...PUBLIC_NETWORK_COMMANDS,
-      ...[connect("vpc-t3", 1), connect("vpc-u4", 2), connect("vpc-u5", 3)].flat(),
       "lr-nat-add vpc-u4 dnat_and_snat 203.0.113.9 10.1.0.12",
       "set Logical_Router_Port up3 networks=203.0.113.1/24",
     );
-    onTestFinished(async () => {
-      await nbctl("ls-del public", "lrp-del up1", "lrp-del up2", "lrp-del up3");
-    });
     const from = `--from=${await takeSnapshot("external")}`;
     for (const target of ["203.0.113.9", "az1/203.0.113.2"]) {
       const stored = await run("trace", "t3-az1-vm1", target, from);
       expect(stored.stdout).toContain("vpc-u4");
       expect(await run("trace", "t3-az1-vm1", target)).toEqual(stored);
     }
+  });
+
+  test.each([
+    ["a backend of a router", "t1-az2-vm1", "10.1.0.99", "203.0.113.2", "lr-lb-add vpc-t1 web"],
+    ["a backend of a switch", "t1-az1-vm1", "10.96.0.1", "203.0.113.2", "ls-lb-add net-t1 web"],
+    ["a VIP", "t1-az1-vm1", "203.0.113.60", "10.1.0.12", "lr-lb-add vpc-u8 web"],
+  ])(
+    "trace follows an external network to %s in another tenant",
+    async (name, source, vip, backend, assign) => {
+      await addPublicNetwork("vpc-t1", "vpc-u8");
+      await nbctl(`lb-add web ${vip}:80 ${backend}:80`, assign, "lrp-set-gateway-chassis up2 az1-gw1");
+      onTestFinished(async () => {
+        await nbctl("lb-del web");
+      });
+      const trace = ["trace", source, vip, "--tcp=80"];
+      const stored = await run(...trace, `--from=${await takeSnapshot(name)}`);
+      expect(stored.stdout).toMatch(/vpc-u8|up2/);
+      expect(await run(...trace)).toEqual(stored);
+    },
+  );
+
+  test("apply refuses a violated assertion about a router that is not interconnected", async () => {
+    await addPublicNetwork("vpc-t1", "vpc-u1");
+    await nbctl("lr-route-add vpc-u1 10.1.0.0/24 203.0.113.1");
+    onTestFinished(async () => {
+      await nbctl("lr-route-del vpc-u1");
+    });
+    const assertions = [{ from: "az1/vpc-u1", to: "az1/vpc-t1", expect: "unreachable" }];
+    const file = join(createTempDirectory(), "manifest.json");
+    writeFileSync(file, JSON.stringify({ version: 1, transit_switches: { "ts-t1": { assertions } } }));
+    expect(await run("apply", file, "--yes")).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(/IC0652.*Nothing was written/s),
+      hasReadBystander: false,
+    });
   });
 
   test("apply attaches a router that is not interconnected, and refuses the name of another tenant's port", async () => {

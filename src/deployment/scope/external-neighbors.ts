@@ -1,0 +1,89 @@
+/** Finds the routers on an external network that own an address which the selected rows use. */
+
+import { groupByKeys, isLearnedRoute, memoizeByIdentity } from "#core/model/index";
+import { isOnPortNetwork } from "#core/model/next-hops";
+import { hostKeys } from "#core/net/port-addresses";
+import { formatAddress, parseAddress } from "#core/net/prefix";
+import { listVipPrefixes, parseVip } from "#core/net/vips";
+import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
+import type { DomainSelector } from "../state/deployment-scope.ts";
+import type { ScopedZone } from "./scoped-zone.ts";
+import { listExternalPorts } from "./scoped-zone.ts";
+
+/** Lists the ports of those routers in a zone, unless they are already selected. */
+export function* listExternalNeighbors(
+  zone: ScopedZone,
+  allZones: readonly ScopedZone[],
+  { endpoints = [], isInterconnection }: DomainSelector,
+): Generator<LogicalRouterPort> {
+  const isSelected = (port: LogicalRouterPort) => zone.nb.isSelected("Logical_Router_Port", port);
+  const networks = zone.nb
+    .listSelectedIn("Logical_Switch")
+    .map((row) => listRouterPorts(zone, row))
+    .filter((ports) => !ports.every(isSelected));
+  if (networks.length === 0) return;
+  const keys = hostKeys([
+    ...endpoints.map((text) => text.replace(/^[^/]+\//, "")),
+    ...listUsedAddresses(zone),
+    ...allZones.flatMap(listBackendAddresses),
+  ]);
+  // The search for VIPs would make each domain that the monitor evaluates depend on all load balancers.
+  const includesVips = isInterconnection || endpoints.length > 0;
+  for (const ports of networks) {
+    const selected = ports.filter(isSelected);
+    // A server cannot search `networks` for an address, because the prefix length and the IPv6 notation can vary.
+    const others = groupByKeys(
+      ports.filter((port) => !isSelected(port)),
+      (port) => [port._uuid, ...hostKeys(port.networks)],
+    );
+    for (const key of keys) {
+      const address = parseAddress(key);
+      if (address === null || !selected.some((port) => isOnPortNetwork(port, address))) continue;
+      const owners = [...findNatOwners(zone, key), ...(includesVips ? findVipOwners(zone, key) : [])];
+      yield* [key, ...owners.flatMap((router) => router.ports)].flatMap((one) => others.get(one) ?? []);
+    }
+  }
+}
+
+/** Returns no ports unless the switch is an external network. */
+function listRouterPorts(zone: ScopedZone, row: LogicalSwitch): LogicalRouterPort[] {
+  const names = (listExternalPorts(zone, row) ?? []).flatMap((port) => ROUTER_PORT_OPTION.get(port) ?? []);
+  return names.flatMap((name) => zone.nb.list("Logical_Router_Port", "name", name));
+}
+
+function listUsedAddresses({ nb }: ScopedZone): string[] {
+  const routes = nb.listSelectedIn("Logical_Router_Static_Route").filter((row) => !isLearnedRoute(row));
+  return [
+    ...nb.listSelectedIn("Logical_Router_Port").flatMap((row) => row.networks),
+    ...nb.listSelectedIn("NAT").flatMap((row) => [row.external_ip, row.logical_ip]),
+    ...nb.listSelectedIn("Logical_Router_Policy").flatMap((row) => [...row.nexthops, row.nexthop ?? ""]),
+    ...routes.map((row) => row.nexthop),
+  ];
+}
+
+function listBackendAddresses({ nb }: ScopedZone): string[] {
+  const lists = nb.listSelectedIn("Load_Balancer").flatMap(({ vips }) => [...vips.values()]);
+  const backends = lists.flatMap((list) => list.split(",")).flatMap((text) => parseVip(text.trim()) ?? []);
+  return backends.map(formatAddress);
+}
+
+function findNatOwners({ nb }: ScopedZone, address: string): LogicalRouter[] {
+  const rules = nb.list("NAT", "external_ip", address).filter((row) => !nb.isSelected("NAT", row));
+  return rules.flatMap(({ _uuid }) => nb.list("Logical_Router", "nat", _uuid));
+}
+
+/** A server cannot search the keys of `vips`, so this reads the whole table. */
+const indexLoadBalancers = memoizeByIdentity(({ nb }: ScopedZone) =>
+  groupByKeys(nb.listAll("Load_Balancer"), (row) => hostKeys(listVipPrefixes(row))),
+);
+
+function findVipOwners(zone: ScopedZone, address: string): LogicalRouter[] {
+  const { nb } = zone;
+  return (indexLoadBalancers(zone).get(address) ?? []).flatMap(({ _uuid }) => [
+    ...nb.list("Logical_Router", "load_balancer", _uuid),
+    ...nb
+      .list("Load_Balancer_Group", "load_balancer", _uuid)
+      .flatMap((group) => nb.list("Logical_Router", "load_balancer_group", group._uuid)),
+  ]);
+}
