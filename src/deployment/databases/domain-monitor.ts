@@ -99,8 +99,11 @@ export class DomainMonitor {
     });
   }
 
-  /** Adds the ports that block ovn-northd to the interconnection. No monitor condition can match them. */
-  async addPortsWithInvalidKeys(): Promise<void> {
+  /**
+   * Adds the rows that no monitor condition matches to the interconnection: ports that block ovn-northd, and switches
+   * that it has missed.
+   */
+  async checkUnattachedRows(): Promise<void> {
     if (!this.#selector?.isInterconnection) return;
     const { pool, timeout } = this.#options;
     const names: string[] = [];
@@ -114,6 +117,7 @@ export class DomainMonitor {
       (one) => one.database === "nb" && one.unavailableReason === null,
     );
     await Promise.all(available.map((nb) => nb.waitOrMarkUnreachable(search)));
+    this.watcher.invalidate();
     if (names.length > 0) await this.addNames(names);
   }
 

@@ -64,7 +64,7 @@ async function replicateDomains(
   }
   try {
     await Promise.all(replicas.databases.map((database) => database.load(pool, timeout)));
-    await domains.addPortsWithInvalidKeys();
+    await domains.checkUnattachedRows();
     await domains.update();
     if (domains.error !== null) throw domains.error;
     return domains.getState() ?? replicas.snapshot();

@@ -1,12 +1,13 @@
 /** Finds the routers on an external network that own an address which the selected rows use. */
 
-import { groupByKeys, isLearnedRoute, memoizeByIdentity } from "#core/model/index";
+import { groupByKeys, isLearnedRoute, memoizeByIdentity, networkKey } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/next-hops";
 import { hostKeys } from "#core/net/port-addresses";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import { listVipPrefixes, parseVip } from "#core/net/vips";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
+import { selectDistinct } from "#core/util/group-by";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
 import { listExternalPorts } from "./scoped-zone.ts";
@@ -31,7 +32,9 @@ export function* listExternalNeighbors(
   // The search for VIPs would make each domain that the monitor evaluates depend on all load balancers.
   const includesVips = isInterconnection || endpoints.length > 0;
   for (const ports of networks) {
-    const selected = ports.filter(isSelected);
+    const subnetPorts = selectDistinct(ports.filter(isSelected), (port) =>
+      port.networks.map(networkKey).join(),
+    );
     // A server cannot search `networks` for an address, because the prefix length and the IPv6 notation can vary.
     const others = groupByKeys(
       ports.filter((port) => !isSelected(port)),
@@ -39,7 +42,7 @@ export function* listExternalNeighbors(
     );
     for (const key of keys) {
       const address = parseAddress(key);
-      if (address === null || !selected.some((port) => isOnPortNetwork(port, address))) continue;
+      if (address === null || !subnetPorts.some((port) => isOnPortNetwork(port, address))) continue;
       const owners = [...findNatOwners(zone, key), ...(includesVips ? findVipOwners(zone, key) : [])];
       yield* [key, ...owners.flatMap((router) => router.ports)].flatMap((one) => others.get(one) ?? []);
     }

@@ -80,13 +80,13 @@ function listGatewayRows({ gateway_chassis, ha_chassis_group }: LogicalRouterPor
 }
 
 /** Lists the switches and routers without an SB datapath, because they can be the only sign of a hung ovn-northd. */
-function listPendingDatapaths({ nb, sb }: ScopedZone): string[] {
+function listPendingDatapaths({ nb, sb }: ScopedZone): readonly string[] {
   const routers = nb.listAll("Logical_Router").filter(({ enabled }) => enabled !== false);
   const uuids = [...nb.listSwitchUuids(), ...routers.map(({ _uuid }) => _uuid)];
   const made = new Set(sb.listAll("Datapath_Binding").map(getDatapathNbUuid));
   const pending = uuids.filter((uuid) => !made.has(uuid));
-  // If SB is empty or belongs to another zone, the attached rows are enough to show that.
-  return pending.length === uuids.length ? [] : pending;
+  // SB has yet to be read, is empty or belongs to another zone. The attached rows are enough to show such a fault.
+  return pending.length === uuids.length ? [] : nb.keepPendingDatapaths(pending);
 }
 
 /** Lists the address sets that a zone can advertise or learn. They belong to every routing domain. */

@@ -70,6 +70,8 @@ class RequestedRows {
   lookups: DatabaseLookups = {};
   /** See `MonitoredDatabase.switchUuids`. */
   switchUuids: readonly string[] = [];
+  /** See `ScopedDatabase.keepPendingDatapaths`. */
+  pendingDatapaths: readonly string[] | null = null;
 
   /** Starts with no row of any domain. IC-NB is small, and is read in full. */
   constructor(database: DatabaseName) {
@@ -91,6 +93,7 @@ class RequestedRows {
     for (const known of this.#tables.values())
       for (const [key, lookup] of known) if (!this.#used.has(lookup)) known.delete(key);
     this.#used.clear();
+    this.pendingDatapaths = null;
   }
 
   /** Also requests the matches of some of `missing`. The next search reports the others again. */
@@ -178,6 +181,16 @@ export class ScopedDatabase<D extends DatabaseName> {
   /** Lists the UUIDs of all switches, including those that have not been read. */
   listSwitchUuids(this: ScopedDatabase<"nb">): readonly string[] {
     return this.#requested?.switchUuids ?? this.listAll("Logical_Switch").map(({ _uuid }) => _uuid);
+  }
+
+  /**
+   * Returns the first list that was passed since the last complete search. A search that followed each new switch
+   * would not end while ovn-northd lags behind a busy CMS.
+   */
+  keepPendingDatapaths(uuids: readonly string[]): readonly string[] {
+    if (this.#requested === undefined) return uuids;
+    this.#requested.pendingDatapaths ??= uuids;
+    return this.#requested.pendingDatapaths;
   }
 
   /** Adds a row to the scope. Returns false if the row was already selected. */

@@ -182,7 +182,7 @@ export class HealthMonitor {
         timeout: getResponseTimeout(timeout),
         signal,
       });
-    if (includesServers) await this.#domains.addPortsWithInvalidKeys();
+    if (includesServers) await this.#domains.checkUnattachedRows();
     replicas.liveness = liveness;
     this.#mutes = this.#options.readMutes();
     this.#probingSince = null;

@@ -115,7 +115,7 @@ export class ChangeSession {
         const error = await findDatabaseError(pool.getServers(database, endpoints[database]), timeout);
         if (error !== null) throw error;
       }
-      await session.domains?.addPortsWithInvalidKeys();
+      await session.domains?.checkUnattachedRows();
       await session.domains?.update();
       void [session.icNb, session.icSb];
       return session;

@@ -9,6 +9,7 @@ import type { Sandbox } from "#sandbox/index";
 import { addChassis } from "#sandbox/layouts/commands";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes } from "#test/harness/databases/names";
+import type { RunningMonitor } from "#test/harness/icctl/monitor";
 import { startMonitor } from "#test/harness/icctl/monitor";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import {
@@ -92,6 +93,11 @@ async function addPublicNetwork(...routers: string[]): Promise<void> {
   onTestFinished(async () => {
     await nbctl("ls-del public", ...routers.map((_, i) => `lrp-del up${i + 1}`));
   });
+}
+
+function waitForFinding(monitor: RunningMonitor, code: string): Promise<void> {
+  const listFindings = async () => Object.keys(await monitor.read("ovn_ic_doctor_findings"));
+  return waitUntil(async () => (await listFindings()).join().includes(code), `the monitor reports ${code}`);
 }
 
 beforeAll(async () => {
@@ -190,18 +196,13 @@ describe.sequential("3 attached and 40 other tenants", () => {
     const reported = { status: 2, stdout: expect.stringContaining("u7-vm1"), hasReadBystander: false };
     expect(await run("status")).toMatchObject(reported);
     expect(await run("doctor", "--fix", "--dry-run")).toMatchObject(reported);
-    await waitUntil(
-      async () =>
-        Object.keys(await monitor.read("ovn_ic_doctor_findings"))
-          .join()
-          .includes("IC0806"),
-      "the monitor reports the key",
-    );
+    await waitForFinding(monitor, "IC0806");
   });
 
-  test("status fails if a hung ovn-northd has missed one unattached switch and one deletion", async () => {
+  test("status and the monitor report that a hung ovn-northd has missed one unattached switch and one deletion", async () => {
     await nbctl("ls-add early");
     const sandbox = await getTenants();
+    const monitor = await startMonitor(sandbox.env, "--interval=1", "--timeout=5");
     const [pid] = [...sandbox.processes].flatMap(([name, { pid }]) => (/az1.*northd/.test(name) ? pid : []));
     process.kill(Number(pid), "SIGSTOP");
     onTestFinished(async () => {
@@ -214,6 +215,7 @@ describe.sequential("3 attached and 40 other tenants", () => {
       stdout: expect.stringContaining("ovn-northd has not processed switch late"),
       hasReadBystander: false,
     });
+    await waitForFinding(monitor, "IC0209");
   });
 
   test("trace follows an external network to another tenant's NAT address and to a duplicate address", async () => {
@@ -315,6 +317,32 @@ describe.sequential("3 attached and 40 other tenants", () => {
     expect(await listLosses()).toContain("IC0655");
     expect(await listLosses()).toEqual(await listLosses(`--from=${await takeSnapshot("lost")}`));
   });
+});
+
+test("a read takes few requests although ovn-northd is stopped and a switch is created during each request", async () => {
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  await addUnattachedTenants(sandbox);
+  await settled();
+  await sandbox.processes.get("az1/northd")?.stop();
+  const config = sandbox.env.OVN_IC_CONFIG ?? "";
+  const creations: Promise<unknown>[] = [];
+  for (const database of ["az1.nb", "az1.sb"] as const) {
+    const target = getSandboxRemotes(sandbox).get(database) ?? "";
+    const proxy = await startProxy({ target });
+    onTestFinished(() => proxy.stop());
+    proxy.onMessage(({ text }) => {
+      if (!text.includes('"monitor_cond_change"')) return;
+      proxy.stall();
+      const name = `new${creations.length}`;
+      const commands = joinCtlCommands(`ls-add ${name}`, `lsp-add ${name} ${name}-vm`);
+      creations.push(nbctl("az1", ...commands).finally(() => proxy.resume()));
+    });
+    writeFileSync(config, readFileSync(config, "utf8").replace(target, proxy.remote));
+  }
+  expect(await runOvnIc(sandbox, "route", "list")).toMatchObject({ status: 0 });
+  expect(await Promise.all(creations)).not.toHaveLength(0);
+  // A read that follows each new switch takes hundreds.
+  expect(creations.length).toBeLessThan(50);
 });
 
 test("attach links an unattached switch to a transit router on the gateway with the fewest ports of all routers", async () => {
