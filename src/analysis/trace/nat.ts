@@ -186,16 +186,24 @@ function reverseDnat(
     const text = `router ${router.name} may not translate the reply of load balancer ${row.name}, because it has options:${SNAT_ZONE_OPTION.name}`;
     return applyConnection(reportUnsupported(trace, routerRef(router), text), table);
   }
-  const isDnatTarget = lookupNatRules(trace, router, port, "logical", "source").some(
-    ({ nat, logical, isStateless }) =>
-      nat.type !== "snat" && !isStateless && isSameAddress(logical, packet.source),
+  if (isBackend && servesLoadBalancers(zone.view, router, port)) return applyConnection(trace, table);
+  const rules = lookupNatRules(trace, router, port, "logical", "source").filter(
+    ({ nat, logical }) => nat.type !== "snat" && isSameAddress(logical, packet.source),
   );
-  if (isDnatTarget || (isBackend && servesLoadBalancers(zone.view, router, port)))
-    return applyConnection(trace, table);
+  if (rules.some(({ isStateless }) => !isStateless))
+    return applyConnection(row ? checkStatelessConflict(trace, rules) : trace, table);
   if (!row || !isBackend || from === null || !hasGatewayChassis(from) || isOldRelease(zone.view))
     return trace;
   const text = `load balancer ${row.name} may not translate a reply that enters through ${from.name}`;
   return applyConnection(requireBehavior(trace, "load-balancer-on-all-gateway-ports", row, text), table);
+}
+
+/** The DNAT rules of one logical address have flows with equal matches and priorities, so either can take a reply. */
+function checkStatelessConflict(trace: TraceState, rules: readonly NatRule[]): TraceState {
+  const row = rules.find(({ isStateless }) => isStateless)?.row;
+  if (row === undefined) return trace;
+  const text = `stateless NAT rule ${row.name} may translate the reply, because a stateful rule has the same logical address`;
+  return reportUnsupported(trace, row, text);
 }
 
 /**

@@ -197,6 +197,17 @@ const CASES: readonly Case[] = [
     ...OUTBOUND,
     verdicts: ALL,
   },
+  ...[
+    { title: "DNAT to a VM that also has stateless NAT is unknown", to: "10.1.1.201", verdicts: UNKNOWN },
+    { title: "stateless NAT to a VM that also has DNAT works", to: "10.1.1.200", verdicts: ALL },
+  ].map((flow) => ({
+    deployment: twoZoneDeployment([
+      "az1 lr-nat-add lr1 dnat 10.1.1.201 10.1.1.10",
+      "az1 --stateless lr-nat-add lr1 dnat_and_snat 10.1.1.200 10.1.1.10",
+    ]),
+    from: "vm2-1",
+    ...flow,
+  })),
   {
     title: "exempted_ext_ips of another VM's stateless NAT makes the verdict unknown before OVN 25.03",
     deployment: twoZoneDeployment([
