@@ -113,6 +113,8 @@ unpack() {
 make_bootable() {
   ((EUID == 0)) || fail "needs root: sudo $0 --bootable $suite $dir"
   type -P debootstrap >/dev/null || fail "needs debootstrap: apt-get install debootstrap"
+  # The maintainer scripts run in the new system, which lacks the caller's temporary directory.
+  unset TMPDIR
   run "base system of Debian $suite" debootstrap --variant=minbase "$suite" "$root" "$mirror"
   # policy-rc.d prevents Debian from starting services.
   printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
