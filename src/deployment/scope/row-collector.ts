@@ -219,8 +219,11 @@ export class RowCollector {
       }
       for (const row of icNb.list("Transit_Router", "name", name)) {
         this.#selectWithReferences(icNb, "Transit_Router", row);
-        for (const port of row.ports.flatMap((uuid) => icNb.list("Transit_Router_Port", "_uuid", uuid)))
+        for (const port of row.ports.flatMap((uuid) => icNb.list("Transit_Router_Port", "_uuid", uuid))) {
           this.#addPortName(port.name);
+          // The controllers delete their copies of a port that has no gateway, but its links remain.
+          for (const zone of this.zones) this.#addLinksTo(zone, port.name);
+        }
         for (const one of icSb.list("Datapath_Binding", "nb_ic_uuid", row._uuid)) datapaths.push(one);
       }
       for (const row of datapaths)
@@ -325,17 +328,20 @@ export class RowCollector {
       const transit = TRANSIT_ROUTER_OPTION.get(router);
       if (transit !== undefined) this.#addTransit(transit);
       for (const port of router.ports.flatMap((uuid) => nb.list("Logical_Router_Port", "_uuid", uuid))) {
-        const peers = [
-          ...(port.peer === null ? [] : nb.list("Logical_Router_Port", "name", port.peer)),
-          ...nb.list("Logical_Router_Port", "peer", port.name),
-        ];
-        for (const peer of peers) this.#addRouterOf(zone, peer);
-        for (const link of nb.list("Logical_Switch_Port", "options", port.name, ROUTER_PORT_OPTION.name))
-          this.#addSwitchOf(zone, link);
+        for (const peer of port.peer === null ? [] : nb.list("Logical_Router_Port", "name", port.peer))
+          this.#addRouterOf(zone, peer);
+        this.#addLinksTo(zone, port.name);
         if (isDisconnected(zone, port) && !REQUESTED_CHASSIS_OPTION.has(port))
           this.#addStrandedSwitches(zone, port);
       }
     });
+  }
+
+  /** Adds the routers and switches that have a port which refers to a router port. */
+  #addLinksTo(zone: ScopedZone, name: string): void {
+    for (const peer of zone.nb.list("Logical_Router_Port", "peer", name)) this.#addRouterOf(zone, peer);
+    for (const link of zone.nb.list("Logical_Switch_Port", "options", name, ROUTER_PORT_OPTION.name))
+      this.#addSwitchOf(zone, link);
   }
 
   #addExternalNeighbors(): void {

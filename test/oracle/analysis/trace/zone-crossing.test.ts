@@ -2,6 +2,7 @@
 import { beforeAll, expect, it } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { TRACE_TABLES } from "#analysis/trace/index";
+import { selectInterconnection } from "#test/harness/analysis/interconnection";
 import { readLabState } from "#test/harness/deployment/lab-state";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
@@ -133,6 +134,8 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
     "ic set Transit_Router_Port tr1-az2 chassis=retired",
   ]);
   await expectLostPath("10.2.1.22", "broken", "tr1-az2");
+  const state = await readLabState(oracle.lab, TRACE_TABLES);
+  expect(analyzeReachability(selectInterconnection(state)).groups).toEqual(analyzeReachability(state).groups);
   await oracle.change(["az2 lsp-del ls-tr1", "ic set Transit_Router_Port tr1-az2 chassis=az2-gw1"]);
   await expectLostPath("10.2.1.22", "broken", "tr1-az2");
 });
