@@ -97,7 +97,8 @@ export function assessReplyObstacle(
   const snat = traced.forward.paths
     .flatMap(({ steps }) => steps)
     .findLast((step) => step.kind === "nat" && step.side === "source" && step.to === address);
-  const assessed = assessObstacle(obstacle, client, snat !== undefined);
+  const certain = obstacle.certain || cutsOffHosts(obstacle, client);
+  const assessed = assessObstacle({ ...obstacle, certain }, client, snat !== undefined);
   if (obstacle.cause !== "no-route" || !obstacle.certain) return assessed;
   if (snat === undefined)
     return assessed.verdict === "broken" && routesToPeerNat(obstacle, client)
@@ -113,6 +114,13 @@ export function assessReplyObstacle(
   const { zone, row } = snat;
   const text = `NAT rule ${row.name} translates the source of the request, and in ${obstacle.zone}, ${obstacle.text}`;
   return { verdict: "broken", cause: "no-route", zone, row, text, fix: showRowFix(zone, row) };
+}
+
+/** Checks whether the client's VMs have lost their router, so that no setting on the path can change the result. */
+function cutsOffHosts({ cause, row }: TraceObstacle, { owner, key }: LocatedNetwork): boolean {
+  if (cause !== "no-switch-port" || owner === null) return false;
+  const port = getEdgeNetworks(owner.view, owner.router).get(key)?.port;
+  return port !== undefined && port._uuid === row?.uuid && hasStrandedHosts(owner.view, port);
 }
 
 /** Checks whether the router that lacks a route has one to any network of the client's router. */

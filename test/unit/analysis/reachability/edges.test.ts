@@ -230,6 +230,13 @@ test.each([
   expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
 });
 
+test("a setting that is not simulated does not hide that the source's switch has lost its router", () => {
+  const fixture = createDeploymentWithVms()
+    .set("az1.nb", "Logical_Switch_Port", "ls1-lr1", { type: "" })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options: { "redirect-type": "bridged" } });
+  expect(summarize(fixture, "10.0.2.0/24")).toMatch(/^broken .*no-switch-port/);
+});
+
 test("a disabled remote port breaks the paths to its zone", () => {
   const fixture = createDeploymentWithVms().set("az1.nb", "Logical_Switch_Port", "ts1-az2", {
     enabled: false,
