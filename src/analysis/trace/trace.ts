@@ -2,7 +2,7 @@
 
 import type { DatabaseName, RowRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
-import { formatAddress, isSameAddress } from "#core/net/prefix";
+import { formatAddress, isMulticast, isSameAddress } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
@@ -76,7 +76,7 @@ export interface TraceResult {
   /** The number of ports in other routing domains that have the target address. 0 unless `to` is null. */
   readonly foreignMatches: number;
   readonly forward: TraceDirection;
-  /** The trace of the reply. The reply is traced even if the request is not delivered. */
+  /** The trace of the reply, even if the request is not delivered. It has no paths for a multicast group. */
   readonly return: TraceDirection;
   /** The components on the paths that are not working. */
   readonly failedComponents: readonly ZoneComponent[];
@@ -113,7 +113,7 @@ export function tracePacket(
       : [...bySameReply].flatMap(([request, group]) =>
           traceReplies(deployment, request, reply, locateClient(deployment, from, group, requests)),
         );
-  const back = needsReply(forward.paths) ? traceBack() : [];
+  const back = !isMulticast(destination) && needsReply(forward.paths) ? traceBack() : [];
   const backward = summarizeDirection(
     reversePacket(deliveries[0]?.packet ?? packet),
     buildPacketPaths(deployment, back, deliveries.length > 0 ? null : to, from),

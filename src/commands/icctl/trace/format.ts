@@ -35,9 +35,10 @@ export function formatTrace(
 ): string {
   const { forward, return: back } = found;
   const next = [forward, back].flatMap((direction) => suggestCommands(direction, palette, names.annotate));
+  const hasReply = found.verdict !== "external" && back.paths.length > 0;
   const rows = [
     ...formatDirectionRows("forward", forward, verbose),
-    ...(found.verdict === "external" ? [] : [[], ...formatDirectionRows("return", back, verbose)]),
+    ...(hasReply ? [[], ...formatDirectionRows("return", back, verbose)] : []),
   ].map((row) => row.map(names.annotate));
   const style = {
     reachable: palette.healthy,

@@ -470,7 +470,7 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
       expect([packets.works, trace.verdict]).toEqual([true, verdict]);
   });
 
-  it("the verdict for a multicast group is unknown", async () => {
+  it("the verdict for a multicast group is unknown, and no reply is traced", async () => {
     const relay = [1, 2].flatMap((n) => [
       `az${n} set Logical_Router lr${n} options:mcast_relay=true`,
       `az${n} set Logical_Router_Port lr${n}-ts1 options:mcast_flood=true`,
@@ -479,7 +479,8 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
       (to): PacketFlow => ({ from: "vm1-1", to, protocol: "udp", port: 80 }),
     );
     const comparisons = await compareFlows(oracle, twoZoneDeployment(relay), flows);
-    expect(comparisons.map(({ trace }) => trace.verdict)).toEqual(["unknown", "unknown"]);
+    const expected = { verdict: "unknown", return: { paths: [] } };
+    expect(comparisons.map(({ trace }) => trace)).toMatchObject([expected, expected]);
   });
 
   it("a peer's NAT address works as a next hop, and gives a warning and an unknown verdict", async () => {
