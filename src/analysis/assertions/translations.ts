@@ -4,12 +4,11 @@ import type { Assertion } from "#core/model/assertions";
 import { joinKey, listLoadBalancers, memoizeByIdentity } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { formatPrefix } from "#core/net/prefix";
-import { parseVip, parseVipPort } from "#core/net/vips";
+import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";
 import type { LoadBalancer } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { ALL_ADDRESSES } from "../reachability/address-space.ts";
 import type { DomainRouter, DomainState } from "../reachability/domains.ts";
-import { splitBackends } from "../trace/load-balancers.ts";
 
 type Service = Pick<Assertion, "protocol" | "port">;
 

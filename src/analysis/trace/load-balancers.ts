@@ -6,7 +6,7 @@ import { isOnPortNetwork } from "#core/model/next-hops";
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
 import { hostKey } from "#core/net/port-addresses";
 import { formatAddress } from "#core/net/prefix";
-import { parseVip, parseVipPort } from "#core/net/vips";
+import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";
 import { DISTRIBUTED_OPTION, STATELESS_NAT_OPTION } from "#core/schema/keys/index";
 import type { LoadBalancer, LogicalRouter, LogicalSwitch } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
@@ -263,8 +263,3 @@ const getPortMappings = memoizeByIdentity(({ ip_port_mappings }: LoadBalancer) =
 );
 
 const toIpKey = (text: string) => hostKey(text.replace(/^\[(.*)\]$/, "$1"));
-
-/** Lists the distinct backends of a VIP. */
-export function splitBackends(text: string): string[] {
-  return [...new Set(text.split(",").map((backend) => backend.trim()))];
-}

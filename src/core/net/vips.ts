@@ -42,3 +42,8 @@ export function listVipPrefixes(loadBalancer: { readonly vips: ReadonlyMap<strin
   const prefixes = [...loadBalancer.vips.keys()].flatMap((key) => parseVip(key) ?? []);
   return [...new Set(prefixes.map(formatPrefix))];
 }
+
+/** Lists the distinct backends of a VIP. */
+export function splitBackends(text: string): string[] {
+  return [...new Set(text.split(",").map((backend) => backend.trim()))];
+}

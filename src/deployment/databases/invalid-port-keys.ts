@@ -2,11 +2,9 @@
 
 import type { OvsdbClient, WaitOptions } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
-import { TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
+import { MAX_PORT_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import { extractRows } from "./read-tables.ts";
 
-/** The limit of `Port_Binding.tunnel_key` (ovn-sb(5)). */
-const MAX_PORT_KEY = 32_767;
 /** Each key costs the server a scan of all ports. Further keys are found after these have been fixed. */
 const MAX_KEYS_PER_SEARCH = 3;
 

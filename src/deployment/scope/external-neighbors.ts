@@ -4,7 +4,7 @@ import { groupByKeys, isLearnedRoute, memoizeByIdentity, networkKey } from "#cor
 import { isOnPortNetwork } from "#core/model/next-hops";
 import { hostKeys } from "#core/net/port-addresses";
 import { formatAddress, parseAddress } from "#core/net/prefix";
-import { listVipPrefixes, parseVip } from "#core/net/vips";
+import { listVipPrefixes, parseVip, splitBackends } from "#core/net/vips";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
 import { selectDistinct } from "#core/util/group-by";
@@ -67,7 +67,7 @@ function listUsedAddresses({ nb }: ScopedZone): string[] {
 
 function listBackendAddresses({ nb }: ScopedZone): string[] {
   const lists = nb.listSelectedIn("Load_Balancer").flatMap(({ vips }) => [...vips.values()]);
-  const backends = lists.flatMap((list) => list.split(",")).flatMap((text) => parseVip(text.trim()) ?? []);
+  const backends = lists.flatMap(splitBackends).flatMap((text) => parseVip(text) ?? []);
   return backends.map(formatAddress);
 }
 

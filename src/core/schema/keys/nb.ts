@@ -117,6 +117,8 @@ const portOrRouterOptions = defineColumn<LogicalSwitchPort | LogicalRouterPort |
 );
 /** The tunnel key of a port or router. The controller copies it from IC-SB. */
 export const TUNNEL_KEY_OPTION = portOrRouterOptions.string("requested-tnl-key");
+/** The largest tunnel key of a port (ovn-sb(5) and ovn-ic-sb(5), `Port_Binding.tunnel_key`). */
+export const MAX_PORT_KEY = 32_767;
 
 const routerOptions = defineColumn<LogicalRouter, "options">("options");
 /** The chassis to which a gateway router is pinned. */

@@ -12,7 +12,7 @@
 import type { ZoneView } from "#core/model/index";
 import { joinKey, sortByTunnelKey } from "#core/model/index";
 import type { DatapathBinding } from "#core/schema/ic-sb";
-import { TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
+import { MAX_PORT_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import type { PlannedOperation } from "./operations.ts";
 
 interface KeyRange {
@@ -24,7 +24,7 @@ interface KeyRange {
 
 const DATAPATH_KEY_RANGE: KeyRange = { min: 16711681, max: 16777215, start: 16711682 };
 const VXLAN_DATAPATH_KEY_RANGE: KeyRange = { min: 1024, max: 4095, start: 1025 };
-const PORT_KEY_RANGE: KeyRange = { min: 1, max: 32767, start: 1 };
+const PORT_KEY_RANGE: KeyRange = { min: 1, max: MAX_PORT_KEY, start: 1 };
 
 /** The `other_config` of an NB switch or the `options` of a router or port; undefined if the row does not exist. */
 type RowOptions = ReadonlyMap<string, string> | undefined;
