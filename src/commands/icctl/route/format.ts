@@ -111,7 +111,8 @@ function formatPathRows(path: RoutePath, verbose: boolean): string[][] {
   const { prefix, source, transitSwitch, advertised, checks } = path;
   const where =
     transitSwitch === null ? formatRouterName(path) : `${formatRouterName(path)} to ${transitSwitch}`;
-  const from = `${networkKey(prefix)}, ${path.isAggregate ? "aggregate" : (path.origin ?? "")} ${source.table} ${source.name || source.uuid}`;
+  const origin = path.isAggregate ? "aggregate" : path.origin;
+  const from = `${networkKey(prefix)}, ${origin ? `${origin} ` : ""}${source.table} ${source.name || source.uuid}`;
   const end = advertised === null ? [] : [["", "advertised", normalizeRouteName(advertised.name)]];
   const [first] = listFailedRules(checks);
   const rows = [[where, "from", from], ...formatRuleRows(checks, first, verbose), ...end];
