@@ -55,7 +55,7 @@ export async function* runMutations(
   for await (const { recording, ...drawn } of recordCases(testbed, cases)) {
     if (recording !== null) {
       expectPathsOfEveryPair(recording.after);
-      expectSameInterconnection(recording.after, drawn.description);
+      expectSameInterconnection(recording.after, `seed ${drawn.seed}: ${drawn.description}`);
     }
     yield { ...drawn, ...(recording === null ? DROPPED : judgeMutation(recording)) };
   }
