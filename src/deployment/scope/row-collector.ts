@@ -39,6 +39,7 @@ import { listTransitRouterPorts, MAC_BINDING_TABLES } from "../mac-bindings.ts";
 import { listImpliedSwitchNames } from "../port-naming.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
+import { expandTransitName, listTenantSwitches } from "../transit-names.ts";
 import { listExternalNeighbors } from "./external-neighbors.ts";
 import { listAttachedRows, listExchangedSetNames, listTransitNames } from "./interconnection.ts";
 import type { RequestedRowsSource } from "./scoped-database.ts";
@@ -92,7 +93,8 @@ export class RowCollector {
     this.#selector = selector;
     if (selector.isInterconnection) this.#addInterconnection(selector.datapaths ?? []);
     for (const text of selector.switches ?? [])
-      for (const name of this.listSwitchNames(text)) this.#addTransit(name);
+      for (const name of [...expandTransitName(deployment, text), ...listTenantSwitches(deployment, text)])
+        this.#addTransit(name);
     const { routers = [], endpoints = [] } = selector;
     for (const text of [...routers, ...endpoints]) this.#addNamedRouters(text);
     for (const text of endpoints) this.#addNamedPorts(text);
@@ -131,11 +133,6 @@ export class RowCollector {
       const byUuid = UUID_PATTERN.test(name) ? zone.nb.list("Logical_Router", "_uuid", name) : [];
       return (exact.length > 0 ? exact : [...neutron, ...byUuid]).map((router) => [zone, router] as const);
     });
-  }
-
-  /** Lists the names that `[ZONE/]SWITCH` can stand for. Each zone's copy of a transit switch has the same name. */
-  listSwitchNames(text: string): string[] {
-    return [...new Set([text, ...this.#splitZone(text).map(([, name]) => name)])];
   }
 
   #splitZone(text: string): (readonly [ScopedZone, string])[] {

@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { resolveTransitName } from "#deployment/transit-names";
 import { attachRouter } from "#operations/attach/attach-router";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { parseRouterArgument } from "../shared/change/router-argument.ts";
@@ -62,10 +63,11 @@ export function attachCommand(): Command {
   );
 }
 
-function runAttach(target: string, transit: string, options: AttachOptions): Promise<number> {
+function runAttach(target: string, ts: string, options: AttachOptions): Promise<number> {
   return withChangeSession(
     options,
     async (session) => {
+      const transit = resolveTransitName(session.deployment(), ts);
       const spec = { ...parseRouterArgument(session, target), transit, ...toAttachSettings(options) };
       const { result, exitStatus } = await runOperation("attach", options, (run) =>
         attachRouter(session, spec, run),
@@ -74,6 +76,6 @@ function runAttach(target: string, transit: string, options: AttachOptions): Pro
         return exitStatus;
       return reportRoutePropagation(session, { zone: result.zone, router: result.router }, transit, options);
     },
-    { domains: { switches: [transit], routers: [target] } },
+    { domains: { switches: [ts], routers: [target] } },
   );
 }

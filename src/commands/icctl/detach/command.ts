@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { runSubcommand } from "#commands/shared/output";
+import { resolveTransitName } from "#deployment/transit-names";
 import { detachRouter } from "#operations/attach/detach-router";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
@@ -23,13 +24,15 @@ export function detachCommand(): Command {
   );
 }
 
-function runDetach(target: string, transit: string, options: DetachOptions): Promise<number> {
+function runDetach(target: string, ts: string, options: DetachOptions): Promise<number> {
   const { routerPort } = options;
   return runInSession(
     "detach",
     options,
-    (session, run) =>
-      detachRouter(session, { ...parseRouterArgument(session, target), transit, routerPort }, run),
-    { domains: { switches: [transit], routers: [target] } },
+    (session, run) => {
+      const transit = resolveTransitName(session.deployment(), ts);
+      return detachRouter(session, { ...parseRouterArgument(session, target), transit, routerPort }, run);
+    },
+    { domains: { switches: [ts], routers: [target] } },
   );
 }

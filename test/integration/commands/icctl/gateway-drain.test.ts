@@ -65,8 +65,10 @@ test("commands accept the names of gateways, ports, routers and switches with th
   expect(await run("gateway undrain az1/gw1 --yes")).toMatchObject({ stderr: "", status: 0 });
   const router = `az1/${(await nbctl("az1", "get", "Logical_Router", "lr1", "_uuid")).trim()}`;
   const names = "--router-port=az1/lr1-ts1 --switch-port=az1/ts1-az1 --gateway=az1/gw1:2 --gateway=az1/gwb:1";
-  expect(await run(`attach ${router} ts1 ${names} --yes`)).toMatchObject({ stdout: "No changes.\n" });
-  expect((await run("detach az1/lr1 ts1 --router-port=az1/lr1-ts1 --dry-run")).stdout).toContain("ts1-az1");
+  expect(await run(`attach ${router} az1/ts1 ${names} --yes`)).toMatchObject({ stdout: "No changes.\n" });
+  expect((await run("detach az1/lr1 az1/ts1 --router-port=az1/lr1-ts1 --dry-run")).stdout).toContain(
+    "ts1-az1",
+  );
   expect(await run("wait --port=az1/ts1-az1")).toMatchObject({ status: 0 });
   expect((await run("wait --port=az2/ts1-az1 --timeout=1")).status).not.toBe(0);
   expect((await run("gateway list --switch=az1/ts1")).stdout).toContain("lr1-ts1 on ts1");

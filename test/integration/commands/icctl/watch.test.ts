@@ -80,7 +80,7 @@ test("watch reports that it waits for an unknown switch or router", async () => 
 test("watch --switch reports the routers of one tenant, and --router=!ROUTER the others", async () => {
   const sandbox = await getTenants();
   const others = await startWatch(sandbox, "--verbose", "--router=!az1/vpc-t2");
-  const { lines, says, end } = await startWatch(sandbox, "--switch=ts-t2");
+  const { lines, says, end } = await startWatch(sandbox, "--switch=az1/ts-t2");
   for (const router of ["vpc-t1", "vpc-t2"])
     await sandbox.run(
       "ovn-nbctl",

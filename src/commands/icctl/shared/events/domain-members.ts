@@ -4,6 +4,7 @@ import type { RoutingDomainMember } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findTenantDomain } from "#deployment/tenant-domains";
+import { listNamedMembers } from "#deployment/transit-names";
 
 /**
  * The transit switches, transit routers and logical routers in the routing domains of some named objects. A member
@@ -63,11 +64,10 @@ export class DomainMembers {
     return this.#routerKeys.has(joinKey(zone, name)) || this.#transitNames.has(name);
   }
 
-  *#listNamedObjects({ loadedZones }: DeploymentState): Generator<RoutingDomainMember> {
-    for (const name of this.#switches)
-      for (const kind of ["transit-switch", "transit-router"] as const) yield { kind, name };
+  *#listNamedObjects(deployment: DeploymentState): Generator<RoutingDomainMember> {
+    for (const text of this.#switches) yield* listNamedMembers(deployment, text);
     for (const text of this.#routers)
-      for (const { name: zone, view } of loadedZones.values())
+      for (const { name: zone, view } of deployment.loadedZones.values())
         for (const name of listLocalNames(zone, text))
           for (const { _uuid: uuid } of findRoutersByName(view.nb.Logical_Router, name))
             yield { kind: "router", zone, uuid };
