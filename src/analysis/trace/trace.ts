@@ -113,10 +113,12 @@ export function tracePacket(
       : [...bySameReply].flatMap(([request, group]) =>
           traceReplies(deployment, request, reply, locateClient(deployment, from, group, requests)),
         );
-  const back = !isMulticast(destination) && needsReply(forward.paths) ? traceBack() : [];
+  const back = needsReply(forward.paths) ? traceBack() : [];
   const backward = summarizeDirection(
     reversePacket(deliveries[0]?.packet ?? packet),
-    buildPacketPaths(deployment, back, deliveries.length > 0 ? null : to, from),
+    isMulticast(destination)
+      ? []
+      : buildPacketPaths(deployment, back, deliveries.length > 0 ? null : to, from),
   );
   return {
     verdict:

@@ -13,12 +13,6 @@ import { DOMAIN_SELECTOR } from "../state/deployment-scope.ts";
 import type { DeploymentRows } from "../state/deployment-state.ts";
 import { DEPLOYMENT, DeploymentState, isPeer, listUnavailableDatabases } from "../state/deployment-state.ts";
 import { listMemberTenantPorts, uniteTenants } from "../tenant-domains.ts";
-import {
-  expandTransitName,
-  listNamedMembers,
-  listTenantRouters,
-  listTenantSwitches,
-} from "../transit-names.ts";
 import { RowCollector } from "./row-collector.ts";
 import type { RequestedRowsSource } from "./scoped-database.ts";
 
@@ -81,8 +75,12 @@ export function listSelectedMembers(
 ): RoutingDomainMember[] {
   const rows = new RowCollector(deployment, {});
   const { switches = [], routers = [] } = selector;
+  const names = switches.flatMap((text) => rows.listSwitchNames(text));
   return [
-    ...switches.flatMap((text) => listNamedMembers(deployment, text)),
+    ...names.flatMap((name): RoutingDomainMember[] => [
+      { kind: "transit-switch", name },
+      { kind: "transit-router", name },
+    ]),
     ...routers
       .flatMap((text) => rows.findRouters(text))
       .map(([zone, { _uuid }]): RoutingDomainMember => ({ kind: "router", zone: zone.name, uuid: _uuid })),
@@ -212,15 +210,9 @@ function findUnknownSwitchError(deployment: DeploymentState, text: string, rows:
     zones.some(
       ({ nb }) => nb.list("Logical_Switch", "other_config", name, TRANSIT_SWITCH_KEY.name).length > 0,
     );
-  if (expandTransitName(deployment, text).some(exists) || !deployment.isAvailable("icNb")) return null;
-  const [shared] = listTenantSwitches(deployment, text);
-  if (shared === undefined)
-    return createUnknownNameError("transit switch or transit router", text, known.sort());
-  if (listTenantRouters(deployment, text).length > 0) return null;
-  return new ProblemError(toPrintable(`no readable zone has a router of tenant "${text}"`), {
-    code: "not-found",
-    hints: [{ parts: ["select all tenants with ", { option: "switches", values: [shared] }] }],
-  });
+  return rows.listSwitchNames(text).some(exists) || !deployment.isAvailable("icNb")
+    ? null
+    : createUnknownNameError("transit switch or transit router", text, known.sort());
 }
 
 function findUnknownRouterError(deployment: DeploymentState, text: string, rows: RowCollector) {

@@ -238,10 +238,7 @@ test("a disabled port fails only its own tenant, and does not block another tena
     });
 });
 
-test.each([
-  ["--router=az1/vpc-t1", "--router=az1/vpc-t2"],
-  ["--switch=shared/t1", "--switch=shared/t2"],
-])("%s omits the other tenants and their faults", async (healthy, failed) => {
+test("--router omits the other tenants and their faults", async () => {
   const snapshot = join(createTempDirectory(), "before.json");
   expect(await icctl("snapshot", "save", snapshot)).toMatchObject({ status: 0 });
   await disableTenant2("az2");
@@ -256,22 +253,14 @@ test.each([
     "export",
   ];
   for (const words of [...commands.map((command) => command.split(" ")), ["snapshot", "diff", snapshot]]) {
-    const { status, stdout } = await icctl(...words, healthy);
+    const { status, stdout } = await icctl(...words, "--router=az1/vpc-t1");
     expect
       .soft({ status, stdout }, words.join(" "))
       .toEqual({ status: 0, stdout: expect.not.stringMatching(/\bt[23]\b|broken/) });
   }
-  expect(await icctl("status", failed)).toMatchObject({
+  expect(await icctl("status", "--router=az1/vpc-t2")).toMatchObject({
     status: 2,
     stdout: expect.stringMatching(/^shared\/t2 has failed/),
-  });
-});
-
-test("status --switch with a tag that no router has is an error", async () => {
-  expect(await icctl("status", "--switch=shared/t9")).toMatchObject({
-    status: 1,
-    stdout: "",
-    stderr: expect.stringMatching(/router of tenant "shared\/t9"\nhint: .* --switch.shared\n$/),
   });
 });
 

@@ -53,6 +53,13 @@ test("the suggested fix unblocks the path, and a snapshot gives the same result"
     });
 });
 
+test("a trace to a multicast group prints no return path", async () => {
+  const { sandbox } = await startTwoZones();
+  const { stdout } = await runOvnIc(sandbox, "trace", "az1/lr1", "239.0.1.68");
+  expect(stdout).toContain("result unknown");
+  expect(stdout).not.toContain("return");
+});
+
 test("trace gives no verdict for missing data or ambiguous arguments", async () => {
   const { sandbox, az2 } = await startTwoZones();
   const refused = async (...args: string[]) => {
