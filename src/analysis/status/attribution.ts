@@ -2,6 +2,7 @@
 
 import { splitEnd } from "#core/model/assertions";
 import { isFaultOfKind } from "#core/model/faults";
+import { selectDistinct } from "#core/util/group-by";
 import { hasTransit } from "#deployment/domain-rows";
 import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
@@ -23,7 +24,8 @@ import {
 import { countAssertions, evaluateAssertions } from "../assertions/assertions.ts";
 import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
-import type { DoctorReport } from "../doctor/run-checks.ts";
+import { getProblemState } from "../doctor/index.ts";
+import type { DoctorReport, SkippedChecks } from "../doctor/run-checks.ts";
 import { findIntendedSwitch } from "../fixes/former-switches.ts";
 import type { PathGroup } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
@@ -154,14 +156,15 @@ export function omitOtherTenants(
     const own = tenants.filter((one) => one.transit === transit);
     return own.length === 0 || own.some((one) => !selection?.excludesTenant(one));
   };
-  const problems = attributeProblems(deployment, report.problems)
-    .filter(
-      ({ isTenantFault, transits, tenants }) =>
-        !isTenantFault ||
-        transits.length === 0 ||
-        transits.some((name) => isSelected(name) && isOfSelectedTag(name, tenants)),
-    )
-    .map(({ problem }) => problem);
+  const isShown = ({ isTenantFault, transits, tenants }: AttributedProblem) =>
+    !isTenantFault ||
+    transits.length === 0 ||
+    transits.some((name) => isSelected(name) && isOfSelectedTag(name, tenants));
+  const attributed = attributeProblems(deployment, report.problems);
+  const problems = attributed.filter(isShown).map(({ problem }) => problem);
+  const gaps = attributed
+    .filter((one) => !isShown(one))
+    .flatMap((one) => listUnknownTagGaps(deployment, one));
   const isOfOtherTenant = (end: string) =>
     selection?.excludesRouter(splitEnd(end).zone, splitEnd(end).router);
   const own =
@@ -175,12 +178,30 @@ export function omitOtherTenants(
     ...(selection && report.paths && { paths: countByVerdict(listSelectedPaths(deployment)) }),
     ...(own && { assertions: countAssertions(own) }),
     problems,
-    skipped: report.skipped.filter(
+    skipped: [...report.skipped, ...selectDistinct(gaps, ({ reason }) => reason)].filter(
       ({ transit, tag }) =>
         transit === undefined ||
         (isSelected(transit) && (tag === undefined || !selection?.excludesTenant({ transit, tag }))),
     ),
   };
+}
+
+/**
+ * A faulty port whose tag cannot be read may belong to any tenant of its switch, so none is known to be healthy. The
+ * finding itself stays omitted, because its fix could change the rows of another tenant.
+ */
+function listUnknownTagGaps(
+  deployment: DeploymentState,
+  { problem, tenants }: AttributedProblem,
+): SkippedChecks[] {
+  if (getProblemState(problem) === "healthy") return [];
+  const { zone, code, rows } = problem;
+  const ports = rows.flatMap((row) => listRowTenantPorts(deployment, row));
+  return tenants.flatMap(({ transit, tag }) => {
+    if (tag !== null || ports.some((port) => port.transit === transit && port.routerPort)) return [];
+    const reason = `a port on ${transit} has a fault (${code}), and its tenant is unknown; check the whole switch`;
+    return { zone, transit, reason, failed: false, checks: [code] };
+  });
 }
 
 /** Omits the transit datapaths and the tenants by tag that `--switch` and `--router` do not select. */
