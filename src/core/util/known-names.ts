@@ -42,7 +42,7 @@ export function createUnknownNameError(
   name: string,
   known: readonly string[],
 ): ProblemError {
-  const closest = findClosestMatch(name, known);
+  const closest = findIntendedName(name, known);
   const listed = known.length > MAX_LISTED_NAMES ? [...known.slice(0, MAX_LISTED_NAMES), "..."] : known;
   const hint =
     closest !== undefined
@@ -61,7 +61,13 @@ export function createUnknownNameError(
  * command that creates the object.
  */
 export function formatCreationHint(name: string, known: Iterable<string>, create: readonly string[]): string {
-  const closest = findClosestMatch(name, known);
+  const closest = findIntendedName(name, known);
   const check = closest === undefined ? "check the name." : `did you mean "${toPrintable(closest)}"?`;
   return `${check} To create ${toPrintable(name)} instead, run ${shellQuote(create)}`;
+}
+
+/** Finds a known name that is similar to `name`, or else a part of it, as `ts1` is of the tenant `ts1/red`. */
+export function findIntendedName(name: string, known: Iterable<string>): string | undefined {
+  const names = [...known];
+  return findClosestMatch(name, names) ?? name.split("/").find((part) => names.includes(part));
 }

@@ -39,7 +39,7 @@ import { listTransitRouterPorts, MAC_BINDING_TABLES } from "../mac-bindings.ts";
 import { listImpliedSwitchNames } from "../port-naming.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
-import { expandTransitName, listTenantSwitches } from "../transit-names.ts";
+import { expandTransitName } from "../transit-names.ts";
 import { listExternalNeighbors } from "./external-neighbors.ts";
 import { listAttachedRows, listExchangedSetNames, listTransitNames } from "./interconnection.ts";
 import type { RequestedRowsSource } from "./scoped-database.ts";
@@ -93,8 +93,7 @@ export class RowCollector {
     this.#selector = selector;
     if (selector.isInterconnection) this.#addInterconnection(selector.datapaths ?? []);
     for (const text of selector.switches ?? [])
-      for (const name of [...expandTransitName(deployment, text), ...listTenantSwitches(deployment, text)])
-        this.#addTransit(name);
+      for (const name of expandTransitName(deployment, text)) this.#addTransit(name);
     const { routers = [], endpoints = [] } = selector;
     for (const text of [...routers, ...endpoints]) this.#addNamedRouters(text);
     for (const text of endpoints) this.#addNamedPorts(text);

@@ -13,6 +13,7 @@ import { DOMAIN_SELECTOR } from "../state/deployment-scope.ts";
 import type { DeploymentRows } from "../state/deployment-state.ts";
 import { DEPLOYMENT, DeploymentState, isPeer, listUnavailableDatabases } from "../state/deployment-state.ts";
 import { listMemberTenantPorts, uniteTenants } from "../tenant-domains.ts";
+import { expandTransitName, listNamedTransits } from "../transit-names.ts";
 import { RowCollector } from "./row-collector.ts";
 import type { RequestedRowsSource } from "./scoped-database.ts";
 
@@ -75,12 +76,8 @@ export function listSelectedMembers(
 ): RoutingDomainMember[] {
   const rows = new RowCollector(deployment, {});
   const { switches = [], routers = [] } = selector;
-  const names = switches.flatMap((text) => rows.listSwitchNames(text));
   return [
-    ...names.flatMap((name): RoutingDomainMember[] => [
-      { kind: "transit-switch", name },
-      { kind: "transit-router", name },
-    ]),
+    ...switches.flatMap((text) => listNamedTransits(deployment, text)),
     ...routers
       .flatMap((text) => rows.findRouters(text))
       .map(([zone, { _uuid }]): RoutingDomainMember => ({ kind: "router", zone: zone.name, uuid: _uuid })),
@@ -210,7 +207,7 @@ function findUnknownSwitchError(deployment: DeploymentState, text: string, rows:
     zones.some(
       ({ nb }) => nb.list("Logical_Switch", "other_config", name, TRANSIT_SWITCH_KEY.name).length > 0,
     );
-  return rows.listSwitchNames(text).some(exists) || !deployment.isAvailable("icNb")
+  return expandTransitName(deployment, text).some(exists) || !deployment.isAvailable("icNb")
     ? null
     : createUnknownNameError("transit switch or transit router", text, known.sort());
 }

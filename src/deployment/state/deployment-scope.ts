@@ -4,7 +4,7 @@ import { is } from "#core/util/arguments";
 
 /** Selects the routing domains that contain any of the named objects. */
 export interface DomainSelector {
-  /** Transit switches or transit routers, as `[ZONE/]NAME`. `SWITCH/TAG` selects the routers of a tenant by tag. */
+  /** Transit switches or transit routers, as `[ZONE/]NAME`. */
   readonly switches?: readonly string[] | undefined;
   /** Logical routers, as `[ZONE/]ROUTER`. ROUTER is a name in NB, a name in Neutron or a UUID. */
   readonly routers?: readonly string[] | undefined;

@@ -3,7 +3,7 @@
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import { findClosestMatch } from "#core/util/nearest";
+import { findIntendedName } from "#core/util/known-names";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { requireAddressPool } from "../ipam/reservations.ts";
@@ -48,7 +48,7 @@ export function planLeftoverRemoval(context: AttachmentContext, link: RouterLink
 
 /** Returns a hint with the row name that is closest to a misspelled name, if there is one. */
 export function suggestClosestName(name: string, rows: Iterable<{ readonly name: string }>): string[] {
-  const closest = findClosestMatch(
+  const closest = findIntendedName(
     name,
     Array.from(rows, (row) => row.name),
   );

@@ -52,10 +52,10 @@ export function requireAddressPool(
   return { ts, pool: new AddressPool(ts, [...registered, ...declared]) };
 }
 
-/** The tables that the functions of this module need. Reservations do not affect forwarding in any zone. */
+/** The tables for reservations and for `ZONE/SWITCH`. Reservations do not affect forwarding in any zone. */
 export const IPAM_TABLES: IcTableSelection = {
   icNb: { Transit_Switch: true, Transit_Switch_Port: true },
-  icSb: { Port_Binding: true },
+  icSb: { Availability_Zone: true, Port_Binding: true },
 };
 
 /** A request for addresses on a transit switch. */

@@ -2,6 +2,7 @@ import { Command } from "commander";
 import { formatTextTable } from "#commands/shared/format/table";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";
+import { resolveTransitName } from "#deployment/transit-names";
 import {
   IPAM_TABLES,
   listAllocations,
@@ -49,20 +50,28 @@ export function ipamCommand(): Command {
     );
 }
 
-async function runNext(transitSwitch: string, options: IpamOptions): Promise<number> {
-  const reserve = (session: ChangeSession) =>
-    runOperation("ipam next", { ...options, yes: true, omit: "all" }, (run) =>
+async function runNext(ts: string, options: IpamOptions): Promise<number> {
+  const reserve = async (session: ChangeSession) => {
+    const transitSwitch = resolveTransitName(session.deployment(), ts);
+    const { result } = await runOperation("ipam next", { ...options, yes: true, omit: "all" }, (run) =>
       reserveAddresses(session, { transitSwitch, owner: options.owner }, run),
     );
-  const { addresses, mac } = (await withChangeSession(options, reserve, { icTables: IPAM_TABLES })).result;
+    return { ...result, transitSwitch };
+  };
+  const { transitSwitch, addresses, mac } = await withChangeSession(options, reserve, {
+    icTables: IPAM_TABLES,
+  });
   if (options.json === true) printJson("ipam next", { transitSwitch, addresses, mac });
   else print(`${[mac, ...addresses].join(" ")}\n`);
   return options.dryRun === true ? EXIT_STATUS.findings : EXIT_STATUS.ok;
 }
 
-async function runList(name: string, options: IpamOptions): Promise<number> {
-  const list = async (session: ChangeSession) => listAllocations(session, name);
-  const { networks, allocations } = await withChangeSession(options, list, { icTables: IPAM_TABLES });
+async function runList(ts: string, options: IpamOptions): Promise<number> {
+  const list = async (session: ChangeSession) => {
+    const name = resolveTransitName(session.deployment(), ts);
+    return { name, ...listAllocations(session, name) };
+  };
+  const { name, networks, allocations } = await withChangeSession(options, list, { icTables: IPAM_TABLES });
   if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, allocations });
   else {
     const rows = allocations.map(({ address, owner, reserved, managedBy }) => [
@@ -76,8 +85,10 @@ async function runList(name: string, options: IpamOptions): Promise<number> {
   return EXIT_STATUS.ok;
 }
 
-async function runFree(transitSwitch: string, addressOrOwner: string, options: IpamOptions): Promise<number> {
-  const release = (session: ChangeSession, run: ChangeOptions) =>
-    releaseAddresses(session, { transitSwitch, addressOrOwner }, run);
+async function runFree(ts: string, addressOrOwner: string, options: IpamOptions): Promise<number> {
+  const release = (session: ChangeSession, run: ChangeOptions) => {
+    const transitSwitch = resolveTransitName(session.deployment(), ts);
+    return releaseAddresses(session, { transitSwitch, addressOrOwner }, run);
+  };
   return runInSession("ipam free", options, release, { icTables: IPAM_TABLES });
 }

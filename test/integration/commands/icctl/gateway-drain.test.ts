@@ -72,7 +72,16 @@ test("commands accept the names of gateways, ports, routers and switches with th
   expect(await run("wait --port=az1/ts1-az1")).toMatchObject({ status: 0 });
   expect((await run("wait --port=az2/ts1-az1 --timeout=1")).status).not.toBe(0);
   expect((await run("gateway list --switch=az1/ts1")).stdout).toContain("lr1-ts1 on ts1");
+  expect((await run("ipam list az1/ts1")).stdout).toMatch(/^ts1: /);
   expect(await run(`trace ${router} az2/lr1`)).toMatchObject({ stderr: "" });
+});
+
+test("--switch=az1/ts1 selects only the switch with that whole name if it exists", async () => {
+  const { sandbox, run } = await startDeployment(...assignGateways({ gw1: 1 }));
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "az1/ts1"]);
+  const { stdout } = await run("export --switch=az1/ts1");
+  expect(stdout).toContain("az1/ts1");
+  expect(stdout).not.toContain("lr1");
 });
 
 test("draining two of three gateways moves the port in the other zone, and undraining restores the rows", async () => {

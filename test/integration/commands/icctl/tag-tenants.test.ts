@@ -264,6 +264,30 @@ test("--router omits the other tenants and their faults", async () => {
   });
 });
 
+test.each(["status --switch", "ipam list", "attach --dry-run az1/vpc-t1", "detach --dry-run az1/vpc-t1"])(
+  "%s with the name of a tenant suggests its switch",
+  async (command) => {
+    expect((await icctl(...command.split(" "), "shared/t1")).stderr).toContain('did you mean "shared"?');
+  },
+);
+
+test("a switch port without a router port makes a selected tenant unknown, and is not shown", async () => {
+  await change(
+    "az2",
+    [
+      "lsp-add shared orphan",
+      "set Logical_Switch_Port orphan type=router addresses=router options:router-port=deleted",
+    ],
+    ["lsp-del orphan"],
+  );
+  expect(await readJson("status", "--router=az1/vpc-t1")).toMatchObject({
+    transits: [{ name: "shared" }, { name: "shared/t1", state: "unknown" }],
+  });
+  const { stdout } = await icctl("doctor", "--router=az1/vpc-t1");
+  expect(stdout.replace(/\s+/g, " ")).toContain("its tenant is unknown");
+  expect(stdout).not.toContain("orphan");
+});
+
 /** Stores assertions on the shared switch until the test ends. */
 async function applyAssertions(...assertions: object[]): Promise<void> {
   const apply = (transit_switches: object) =>

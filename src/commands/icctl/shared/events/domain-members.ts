@@ -4,7 +4,7 @@ import type { RoutingDomainMember } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findTenantDomain } from "#deployment/tenant-domains";
-import { listNamedMembers } from "#deployment/transit-names";
+import { listNamedTransits } from "#deployment/transit-names";
 
 /**
  * The transit switches, transit routers and logical routers in the routing domains of some named objects. A member
@@ -65,7 +65,7 @@ export class DomainMembers {
   }
 
   *#listNamedObjects(deployment: DeploymentState): Generator<RoutingDomainMember> {
-    for (const text of this.#switches) yield* listNamedMembers(deployment, text);
+    for (const text of this.#switches) yield* listNamedTransits(deployment, text);
     for (const text of this.#routers)
       for (const { name: zone, view } of deployment.loadedZones.values())
         for (const name of listLocalNames(zone, text))
