@@ -150,7 +150,8 @@ export class DummyChassis {
   }
 
   get isControllerRunning(): boolean {
-    return this.#daemons.get("ovn-controller")?.running ?? false;
+    // The control connection closes, and its requests fail, before Node.js reports the exit of the process.
+    return this.#connections.has("ovn-controller") && this.#daemons.get("ovn-controller")?.running === true;
   }
 
   async stop(): Promise<void> {
