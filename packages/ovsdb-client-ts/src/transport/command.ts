@@ -5,6 +5,7 @@ import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Writable } from "node:stream";
+import { setImmediate } from "node:timers";
 import type { ByteStream } from "./byte-stream.ts";
 import { describeSocketError } from "./socket-errors.ts";
 import { acquireStartSlot } from "./start-slots.ts";
@@ -134,6 +135,8 @@ function waitForExit(child: ChildProcessWithoutNullStreams): Promise<Error> {
       const lines = stderr.trim().replace(/[\r\n]+/g, "; ");
       resolve(new Error(`the command ${outcome}${lines === "" ? "" : `: ${lines}`}`));
     };
-    child.once("close", report).once("exit", () => setTimeout(report, OUTPUT_DRAIN_MS).unref());
+    child.once("close", report);
+    // If the event loop was blocked, output may be waiting. It is read before setImmediate runs.
+    child.once("exit", () => setTimeout(() => setImmediate(report), OUTPUT_DRAIN_MS).unref());
   });
 }

@@ -1,7 +1,12 @@
+import type { ChildProcess } from "node:child_process";
+import { execFileSync } from "node:child_process";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { OvsdbClient } from "../../src/index.ts";
 import { startStandalone } from "../fixtures/index.ts";
 import { zoo } from "../fixtures/zoo.ts";
+import { createTestDirectory } from "../session/helpers.ts";
 
 const connect = (command: string[], remotes = "command:db") =>
   OvsdbClient.connect({ remotes, commands: { db: command }, schema: zoo, retry: false });
@@ -27,6 +32,23 @@ test.each([
   [["true", "secret\0"], /an argument contains a NUL character$/],
 ])("reports the failure of %j", async (command, message) => {
   await expect(connect(command)).rejects.toThrow(message);
+});
+
+test("reports the standard error that arrives while the event loop is blocked after the exit", async () => {
+  const written = join(createTestDirectory(), "written");
+  // The last sleep outlasts the time for which the client waits for output.
+  const block = () =>
+    execFileSync("sh", ["-c", 'until [ -e "$0" ]; do sleep 0.05; done; sleep 0.3', written]);
+  const onSpawn = (message: unknown) => {
+    unsubscribe("child_process", onSpawn);
+    // The cast is safe because Node.js documents the messages of this channel.
+    (message as { process: ChildProcess }).process.once("exit", () => setImmediate(block));
+  };
+  subscribe("child_process", onSpawn);
+  const command = ["sh", "-c", '(sleep 0.1; echo rejected >&2; touch "$0") & exit 1', written];
+  await expect(connect(command)).rejects.toThrow(/status 1: rejected$/);
+  // The directory must outlive a pending call of `block`.
+  await new Promise(setImmediate);
 });
 
 test.each(["command:true", "command:constructor"])("the remote %s alone runs nothing", async (remote) => {
