@@ -5,7 +5,7 @@ import type { DeploymentState } from "./state/deployment-state.ts";
 
 /**
  * Lists the names that `[ZONE/]NAME` can stand for. A name can itself contain a slash, so the whole text comes first.
- * If IC-NB has any of the names, only the first of those is listed.
+ * If a name exists in IC-NB, the list contains only the first existing name.
  */
 export function expandTransitName({ ic, zones }: DeploymentState, text: string): string[] {
   const { transitSwitchByName, transitRouterByName } = ic.icNbIndexes;
