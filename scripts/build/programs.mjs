@@ -92,11 +92,21 @@ async function buildProgram(name, entry, define) {
   return { name, bytes, outputs, inputs: metafile.inputs };
 }
 
+function defineConstants(page) {
+  return { ...builtIn(), __OVN_IC_PAGE__: JSON.stringify(JSON.stringify(page.parts)) };
+}
+
+/** Builds the process in which the tests run subcommands, with the same options as the programs. */
+export async function buildCommandHost() {
+  const define = defineConstants(await buildPage(builtIn()));
+  await buildProgram("command-host", "test/harness/programs/command-host-main.ts", define);
+}
+
 /** Builds all programs. @returns the name and the size in bytes of each program */
 export async function buildPrograms() {
   const since = Date.now();
   const page = await buildPage(builtIn());
-  const define = { ...builtIn(), __OVN_IC_PAGE__: JSON.stringify(JSON.stringify(page.parts)) };
+  const define = defineConstants(page);
   const built = await Promise.all(
     Object.entries(programs).map(([name, entry]) => buildProgram(name, entry, define)),
   );

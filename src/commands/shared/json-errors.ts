@@ -13,11 +13,7 @@ interface CommandFailure {
   readonly hints: readonly string[];
 }
 
-let failure: CommandFailure = {
-  kind: "failed",
-  message: "the command failed; see standard error",
-  hints: [],
-};
+let failure: CommandFailure | undefined;
 
 /** Records the thrown value or the message for the error document. The caller reports it on standard error. */
 export function recordFailure(kind: CommandFailure["kind"], error: unknown): void {
@@ -38,6 +34,7 @@ export function requestsJson(words: readonly string[]): boolean {
  * @param command the full name of the subcommand, such as `az drain`
  */
 export function installJsonErrorHandlers(command: string): void {
+  recordFailure("failed", "the command failed; see standard error");
   const onExit = (exitStatus: number) => {
     if (exitStatus !== 0) writeStdio(1, formatJsonOutput(command, { error: { ...failure, exitStatus } }));
   };

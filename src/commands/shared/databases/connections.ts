@@ -20,7 +20,10 @@ export function manageConnections(command: Command): Command {
       const measuresSilence = action.getOptionValueSource("timeout") !== "cli";
       current = { pool: new ConnectionPool({ timeout, maxMessageSize, measuresSilence }), timeout };
     })
-    .hook("postAction", () => current?.pool.close());
+    .hook("postAction", async () => {
+      await current?.pool.close();
+      current = null;
+    });
 }
 
 /** Like `getConnections`, for reads that can also open connections of their own. */

@@ -1,0 +1,53 @@
+/**
+ * The entry point of a command host: a process that runs one `ovn-icctl` command after another. A command ends
+ * when its own process would exit, which is when the event loop is empty. If it calls `process.exit`, the host exits.
+ */
+import type { EventEmitter } from "node:events";
+import { once } from "node:events";
+import { readdirSync, statSync } from "node:fs";
+import { runCommandLine } from "#commands/ovn-ic/program";
+import { findSubcommand } from "#commands/ovn-ic/subcommands";
+import { installUncaughtExceptionHandler } from "#commands/shared/errors";
+import { formatError } from "#commands/shared/hints";
+import { TERMINATION_SIGNALS } from "#commands/shared/termination-signals";
+import { writeStdio } from "#daemon/stdio";
+import type { CommandRequest } from "./command-host-protocol.ts";
+import { formatTrailer } from "./command-host-protocol.ts";
+
+const processEvents: EventEmitter = process;
+
+function countOpenSockets(): number {
+  const isSocket = (descriptor: string) =>
+    statSync(`/proc/self/fd/${descriptor}`, { throwIfNoEntry: false })?.isSocket();
+  return readdirSync("/proc/self/fd").filter(isSocket).length;
+}
+
+function replaceEnvironment(env: NodeJS.ProcessEnv): void {
+  for (const name of Object.keys(process.env)) delete process.env[name];
+  Object.assign(process.env, env);
+}
+
+async function runCommand({ args, env }: CommandRequest): Promise<void> {
+  const socketsAtStart = countOpenSockets();
+  replaceEnvironment(env);
+  installUncaughtExceptionHandler(`ovn-icctl ${args[0]}`);
+  runCommandLine(findSubcommand(args[0]), args).catch((error: unknown) => {
+    writeStdio(2, `ovn-icctl: ${formatError(error)}\n`);
+    process.exit(1);
+  });
+  process.channel?.unref();
+  await once(process, "beforeExit");
+  // An unreferenced connection could hold a lock, so it must close as it does at the end of a process.
+  if (countOpenSockets() > socketsAtStart) process.exit();
+  process.channel?.ref();
+
+  processEvents.emit("exit", process.exitCode ?? 0);
+  for (const event of ["exit", "uncaughtException", ...TERMINATION_SIGNALS]) processEvents.removeAllListeners(event);
+  const trailer = formatTrailer(Number(process.exitCode ?? 0));
+  process.exitCode = undefined;
+  writeStdio(1, trailer);
+  writeStdio(2, trailer);
+}
+
+process.on("message", runCommand);
+process.on("disconnect", () => process.exit());

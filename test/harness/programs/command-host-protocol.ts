@@ -1,0 +1,22 @@
+/** The messages between a test (command-host.ts) and a command host (command-host-main.ts). */
+
+/** The IPC message that starts a command. */
+export interface CommandRequest {
+  /** The arguments of `ovn-icctl`. */
+  readonly args: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+}
+
+/**
+ * Returns the text that a host writes to stdout and stderr when a command has ended. An IPC message could
+ * overtake the command's output.
+ */
+export function formatTrailer(status: number): string {
+  return `\0exit status ${status}\0`;
+}
+
+/** Splits the output of a command from its trailer. Returns null if the trailer has not arrived. */
+export function splitTrailer(text: string): { output: string; status: number } | null {
+  const match = /\0exit status (\d+)\0$/.exec(text);
+  return match && { output: text.slice(0, match.index), status: Number(match[1]) };
+}
