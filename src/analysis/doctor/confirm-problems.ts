@@ -1,5 +1,7 @@
 /** Supplies a `ProblemTracker` with observations, for a command that has no replicas. */
 import { setTimeout as delay } from "node:timers/promises";
+import type { Clock } from "#core/util/clock";
+import { REAL_CLOCK } from "#core/util/clock";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "./framework/check.ts";
@@ -11,6 +13,8 @@ interface ConfirmOptions extends TrackerOptions {
   readonly checks: readonly DoctorCheck[];
   /** How long a change may be pending, in milliseconds. */
   readonly timeout: number;
+  /** Default: real time. */
+  readonly clock?: Clock;
   /** Reads the databases again. The result must keep the liveness of `before`. */
   readonly readAgain: (before: DeploymentDumps) => Promise<DeploymentState>;
 }
@@ -31,18 +35,19 @@ const MAX_PROPAGATION_STEPS = 4;
  * the timeout has expired. Without pending changes, the databases are not read again.
  */
 export async function confirmProblems(first: DeploymentState, options: ConfirmOptions): Promise<Diagnosis> {
-  const { checks, timeout, readAgain } = options;
+  const { checks, timeout, readAgain, clock = REAL_CLOCK } = options;
   const tracker = new ProblemTracker(timeout, options);
   let now = performance.now();
   const deadline = now + timeout;
   let latest = { deployment: first, ...tracker.observe(first, checks, now) };
+  const readTime = clock.startWait({ name: "changes", timeout, listPending: () => [...latest.awaited] });
   const waitForChanges = async (keys: readonly string[]) => {
     let interval = FIRST_INTERVAL_MS;
     while (keys.some((key) => latest.awaited.has(key))) {
-      await delay(Math.max(0, Math.min(interval, deadline - performance.now())));
+      await delay(Math.max(0, Math.min(interval, deadline - readTime())));
       interval = Math.min(2 * interval, MAX_INTERVAL_MS);
       // Read the clock first: only an observation that starts after the deadline proves a delay.
-      now = performance.now();
+      now = readTime();
       const deployment = await readAgain(latest.deployment.dumps);
       // A database that is briefly unreadable would make its findings disappear.
       if (now < deadline && countReadable(deployment) < countReadable(latest.deployment)) continue;

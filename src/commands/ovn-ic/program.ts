@@ -1,18 +1,22 @@
 import { Command } from "commander";
 import { formatHintLines } from "#commands/shared/hints";
+import type { Clock } from "#core/util/clock";
 import { ProblemError } from "#core/util/problem";
 import { setSuggestedConfig } from "#core/util/suggested-commands";
+import { setCommandClock } from "../shared/command-clock.ts";
 import { installJsonErrorHandlers, recordFailure, requestsJson } from "../shared/json-errors.ts";
 import { print } from "../shared/output.ts";
 import { addHelpFooter, formatMainHelp } from "./help.ts";
 import type { Subcommand } from "./subcommands.ts";
 import { loadCommand, SUBCOMMANDS } from "./subcommands.ts";
 
-/** Parses the arguments of the process, and runs the subcommand. */
+/** Parses the arguments of the process, and runs the subcommand. Its waits use `clock`, or else real time. */
 export async function runCommandLine(
   subcommand: Subcommand | undefined,
   words: readonly string[],
+  clock?: Clock,
 ): Promise<void> {
+  setCommandClock(clock);
   const program = await createProgram(subcommand);
   program.hook("preAction", (_, action) =>
     setSuggestedConfig(action.optsWithGlobals<{ config?: string }>().config ?? null),

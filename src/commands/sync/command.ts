@@ -8,6 +8,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
 import { selectPalette } from "../shared/colors.ts";
+import { getCommandClock } from "../shared/command-clock.ts";
 import { formatHintLines } from "../shared/hints.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, print } from "../shared/output.ts";
@@ -72,7 +73,8 @@ async function runPass(options: SyncCommandOptions, signals: TerminationSignals)
     printSyncWarning(text);
   };
   const { zoneOptions } = resolveSyncZone(options, process.env);
-  const common = { ...zoneOptions, timeout: toTimeoutMs(options.timeout), onProgress, onWarning };
+  const clock = getCommandClock();
+  const common = { ...zoneOptions, timeout: toTimeoutMs(options.timeout), clock, onProgress, onWarning };
   const mode = options.cron === undefined ? "once" : "cron";
   const cronInterval = options.cron === true ? undefined : options.cron;
   try {

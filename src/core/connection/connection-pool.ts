@@ -8,6 +8,8 @@ import type { OvsSchema, Session, SessionOptions, WaitOptions } from "ovsdb-clie
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
 import { SCHEMAS } from "../model/index.ts";
+import type { Clock } from "../util/clock.ts";
+import { REAL_CLOCK } from "../util/clock.ts";
 import type { DatabaseName } from "../util/default-remotes.ts";
 import { ProblemError } from "../util/problem.ts";
 import { checkForSplit } from "./cluster-guard.ts";
@@ -37,6 +39,8 @@ interface PoolOptions extends Omit<ConnectionLimits, "pool"> {
   readonly measuresSilence?: boolean;
   /** The delay between the connection attempts of a data client. Default: that of the OVSDB client. */
   readonly backoff?: SessionOptions["backoff"];
+  /** Default: real time. */
+  readonly clock?: Clock | undefined;
 }
 
 interface DataClientOptions {
@@ -71,6 +75,8 @@ export interface DeploymentClients {
 }
 
 export class ConnectionPool {
+  /** The clock of the sessions, waits and probes that use these connections. */
+  readonly clock: Clock;
   readonly #options: PoolOptions;
   readonly #servers = new Map<string, DatabaseServers>();
   readonly #dataClients = new Map<DatabaseServers, OvsdbClient>();
@@ -80,6 +86,7 @@ export class ConnectionPool {
 
   constructor(options: PoolOptions) {
     this.#options = options;
+    this.clock = options.clock ?? REAL_CLOCK;
   }
 
   /** Aborted when a data client first finds a split. The reason is a `ProblemError` that names the servers. */

@@ -69,7 +69,8 @@ export async function probeController(
     context.isPeer && !context.increment
       ? Math.min(options.timeout, options.pool.allowForDistance(PEER_RESPONSE_TIMEOUT_MS))
       : options.timeout;
-  const controller = await settle([context.nb, context.sb, context.icSb], { ...options, timeout }, () =>
+  const name = `${context.awaitedGateways?.length ? "move in" : "controller"} ${context.zone}`;
+  const controller = await settle(name, [context.nb, context.sb, context.icSb], { ...options, timeout }, () =>
     probe.observe(),
   ).finally(() => probe.end());
   const [{ activeController }, { cronJob }] = [probe, context];

@@ -1,7 +1,7 @@
 /** Probes the processes that turn a zone's NB into flows: ovn-northd, and ovn-controller on each gateway. */
 
 import type { ComponentLiveness } from "#core/connection/component-liveness";
-import type { ProbeLimits } from "#core/connection/database-servers";
+import type { PoolLimits } from "#core/connection/connection-pool";
 import { LeaderError } from "#core/connection/leader-error";
 import { isLockHeld } from "#core/connection/lock-probes";
 import { IS_INTERCONN_KEY, IS_REMOTE_KEY } from "#core/schema/keys/index";
@@ -27,7 +27,9 @@ export function observeStoppedProcess(
   });
 }
 
-interface DataPlaneOptions extends ProbeLimits {
+interface DataPlaneOptions extends PoolLimits {
+  /** The zone's name; null if it has none. */
+  readonly zone: string | null;
   /** The names of the gateways to probe. Default: all. */
   readonly gateways?: readonly string[] | undefined;
 }
@@ -45,7 +47,7 @@ export async function probeDataPlane(
       : [];
   const acknowledged = earlier instanceof LeaderError ? [] : earlier.map(({ nb_cfg }) => nb_cfg);
   const { observe } = await requestSbCfg(nb, increment, options, acknowledged);
-  const northd = settle([nb, sb], options, async () => {
+  const northd = settle(`northd ${options.zone}`, [nb, sb], options, async () => {
     const acknowledgement = await observe();
     const { liveness } = acknowledgement;
     if (liveness.state === "working" && increment) return acknowledgement;
@@ -99,7 +101,7 @@ async function probeGateways(
     .map(({ name }) => name)
     .filter((name) => options.gateways?.includes(name) !== false);
   const probes = names.sort().map(async (name) => {
-    const liveness = await settle([sb], options, async () => {
+    const liveness = await settle(`gateway ${name}`, [sb], options, async () => {
       const where = [["name", "==", name]] as const;
       const [row] = await sb.run((client) => client.select("Chassis_Private", { where, ...limits }));
       return row === undefined

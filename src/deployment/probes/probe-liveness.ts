@@ -145,7 +145,7 @@ async function probeDeployment(
             },
             limits,
           ),
-      probeDataPlane(nb, sb, increment, { ...limits, gateways }),
+      probeDataPlane(nb, sb, increment, { ...limits, zone, gateways }),
     ]);
     return [{ zone, configIndex, ...controller, ...dataPlane }];
   };

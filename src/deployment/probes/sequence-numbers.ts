@@ -108,5 +108,5 @@ export async function waitForLogicalFlows(
 ): Promise<ComponentLiveness> {
   const nb = new LeaderClient("nb", target, options);
   const { observe } = await requestSbCfg(nb, true, options);
-  return settle([nb], options, observe);
+  return settle(`flows ${target.remotes}`, [nb], options, observe);
 }

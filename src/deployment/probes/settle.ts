@@ -1,6 +1,7 @@
 /** Repeats an observation until its result is final, so that a short delay is not reported as a fault. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import type { PoolLimits } from "#core/connection/connection-pool";
 import type { ProbeLimits } from "#core/connection/database-servers";
 import { LeaderError } from "#core/connection/leader-error";
 import type { DatabaseName } from "#core/util/default-remotes";
@@ -22,19 +23,24 @@ const MAX_POLL_INTERVAL_MS = 200;
  * A leader change disconnects the component too, so the timeout then starts again, but only once. After
  * another change, the component's silence proves nothing and the result is `unknown`.
  *
+ * @param name the component, such as `northd az1`
  * @param databases the connections that `observe` uses
  */
 export async function settle(
+  name: string,
   databases: readonly Pick<LeaderClient<DatabaseName>, "label" | "changedAt">[],
-  { timeout, signal }: ProbeLimits,
+  { pool, timeout, signal }: PoolLimits,
   observe: () => Promise<LivenessObservation>,
 ): Promise<ComponentLiveness> {
-  const start = performance.now();
+  let pending: string[] = [];
+  const readTime = pool.clock.startWait({ name, timeout, listPending: () => pending });
+  const start = readTime();
   for (let interval = FIRST_POLL_INTERVAL_MS; ; interval = Math.min(2 * interval, MAX_POLL_INTERVAL_MS)) {
     // Read the clock first: after a pause of this process, the last observation must follow the deadline.
-    const now = performance.now();
+    const now = readTime();
     const { liveness, isPending = false } = await observe().catch(observeLeaderError);
     if (!isPending) return liveness;
+    pending = [liveness.text];
     if (signal?.aborted) return unknown("was not checked: the probe was cancelled", "run the command again");
     const changed = databases.find(({ changedAt }) => now < changedAt + timeout);
     if (changed === undefined && now >= start + timeout) return liveness;

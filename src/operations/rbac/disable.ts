@@ -5,6 +5,7 @@ import type { JsonObject } from "ovsdb-client-ts";
 import { reduceSchema } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION } from "#core/schema/keys/index";
 import { requireArguments } from "#core/util/arguments";
+import { REAL_CLOCK } from "#core/util/clock";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { Problem } from "#core/util/problem";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "../pipeline/index.ts";
@@ -100,10 +101,13 @@ async function waitForClientsToLeave(
   connection: RbacConnection,
   waitMs: number,
 ): Promise<Problem[]> {
-  const deadline = performance.now() + waitMs;
+  let problems: Problem[] = [];
+  const wait = { name: "RBAC clients", timeout: waitMs, listPending: () => problems.map(({ text }) => text) };
+  const readTime = (connection.pool?.clock ?? REAL_CLOCK).startWait(wait);
+  const deadline = readTime() + waitMs;
   for (let states = initial; ; ) {
-    const problems = await findConnectedZones(states, connection);
-    if (problems.length === 0 || performance.now() >= deadline) return problems;
+    problems = await findConnectedZones(states, connection);
+    if (problems.length === 0 || readTime() >= deadline) return problems;
     await interruptibleSleep(POLL_INTERVAL_MS, connection.pool?.closedSignal);
     states = await Promise.all(states.map(({ database }) => database.read()));
   }

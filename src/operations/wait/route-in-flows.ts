@@ -1,6 +1,7 @@
 /** Extends a wait for a route in NB until ovn-northd has added the route to the logical flows. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import type { Clock } from "#core/util/clock";
 import { describeZoneComponent } from "#deployment/liveness/zone-components";
 import type { FlowBarrier } from "../pipeline/verify/flow-barrier.ts";
 import type { WaitCondition, WaitResult } from "./wait-conditions.ts";
@@ -11,19 +12,30 @@ const REPORT_DELAY_MS = 5000;
 const RETRY_INTERVAL_MS = 2000;
 
 /** Returns a condition that is met when `inNb` is met and the barrier has been passed since then. */
-export function requireLogicalFlows(inNb: WaitCondition, zone: string, barrier: FlowBarrier): WaitCondition {
+export function requireLogicalFlows(
+  inNb: WaitCondition,
+  zone: string,
+  barrier: FlowBarrier,
+  clock: Clock,
+): WaitCondition {
   /** The confirmation of the route. It is discarded if the route disappears. */
   let current: { northd: ComponentLiveness | null; isSlow: boolean } | null = null;
   const confirm = async (listener: () => void, isSubscribed: () => boolean) => {
     const own: NonNullable<typeof current> = { northd: null, isSlow: false };
     const isCurrent = () => current === own && isSubscribed();
     current = own;
-    setTimeout(() => {
+    const notice = {
+      name: "flow notice",
+      timeout: REPORT_DELAY_MS,
+      isNotice: true,
+      listPending: () => [zone],
+    };
+    const cancelNotice = clock.startTimer(notice, () => {
       own.isSlow = true;
       if (isCurrent()) listener();
-    }, REPORT_DELAY_MS).unref();
+    });
     while (isCurrent()) {
-      const northd = await barrier();
+      const northd = await barrier().finally(cancelNotice);
       if (!isCurrent()) return;
       own.northd = northd;
       listener();

@@ -6,6 +6,7 @@ import type { ConnectionPool, IcClients } from "#core/connection/connection-pool
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import { createUnconfiguredZoneError } from "#core/connection/endpoints";
 import { readZoneName } from "#core/connection/zone-name";
+import type { Clock } from "#core/util/clock";
 import { requireKnownNames } from "#core/util/known-names";
 import { ProblemError } from "#core/util/problem";
 import { readRegisteredZones } from "#deployment/databases/read-names";
@@ -49,6 +50,7 @@ export interface WaitOptions {
   /** The time limit in milliseconds. */
   readonly timeout: number;
   readonly signal: AbortSignal;
+  readonly clock: Clock;
   /** Returns why the configuration prevents a condition from being met, or null. Called periodically. */
   findUnsatisfiableReason(): Promise<string | null>;
   /** Receives the status of an unmet condition whenever it changes. */
@@ -94,7 +96,7 @@ export async function buildWaitConditions(
     const barrier = barriers.get(zone) ?? createFlowBarrier(nb, { pool, timeout, signal });
     barriers.set(zone, barrier);
     const inNb = routePresentCondition(pool.open("nb", nb, { retry: true }), prefix, zone, router);
-    routeConditions.push(requireLogicalFlows(inNb, zone, barrier));
+    routeConditions.push(requireLogicalFlows(inNb, zone, barrier, pool.clock));
   }
   const readiness = new ZoneReadiness(endpoints, [...names], { pool, timeout, signal });
   return [
@@ -147,7 +149,7 @@ const MAX_RECHECK_INTERVAL_MS = 60_000;
  */
 export function waitForConditions(
   goals: readonly WaitCondition[],
-  { any, timeout, signal, findUnsatisfiableReason, onUnmet }: WaitOptions,
+  { any, timeout, signal, clock, findUnsatisfiableReason, onUnmet }: WaitOptions,
 ): Promise<WaitOutcome> {
   return new Promise((resolve, reject) => {
     const lastMessages = new Map<WaitCondition, string>();
@@ -178,11 +180,14 @@ export function waitForConditions(
       if (isHopeless || (isTimeUp && !isProbing)) finish("timeout");
     };
     const giveUp = () => finish("timeout");
-    const timeUp = () => {
-      // Report unresponsive databases even if the grace period has not ended.
+    const endGracePeriod = () => {
       inGracePeriod = false;
-      isTimeUp = true;
       evaluateGoals();
+    };
+    const timeUp = () => {
+      isTimeUp = true;
+      // Report unresponsive databases even if the timeout is shorter than the grace period.
+      endGracePeriod();
     };
     const after = (milliseconds: number, work: () => void) => {
       const timer = setTimeout(work, milliseconds);
@@ -200,12 +205,12 @@ export function waitForConditions(
         if (!any) finish("unsatisfiable");
       }, reject);
     };
-    after(CONNECT_GRACE_MS, () => {
-      inGracePeriod = false;
-      evaluateGoals();
-      checkSatisfiable(2 * CONNECT_GRACE_MS);
-    });
-    after(timeout, timeUp);
+    const listPending = () =>
+      goals.map((goal) => goal.evaluate()).flatMap(({ state, text }) => (state === "reached" ? [] : text));
+    const notice = { name: "connection notice", timeout: CONNECT_GRACE_MS, isNotice: true, listPending };
+    cleanups.push(clock.startTimer(notice, endGracePeriod));
+    after(CONNECT_GRACE_MS, () => checkSatisfiable(2 * CONNECT_GRACE_MS));
+    cleanups.push(clock.startTimer({ name: "wait", timeout, listPending }, timeUp));
     signal.addEventListener("abort", giveUp);
     cleanups.push(() => signal.removeEventListener("abort", giveUp));
     for (const goal of goals) cleanups.push(goal.subscribe(evaluateGoals));

@@ -4,6 +4,7 @@ import type { DoctorCheck, DoctorReport, Mute, MuteState } from "#analysis/docto
 import { applyMutes, confirmProblems, runChecks } from "#analysis/doctor/index";
 import { omitOtherTenants, selectTransitStatuses } from "#analysis/status/attribution";
 import type { DeploymentStatus } from "#analysis/status/status";
+import { getCommandClock } from "#commands/shared/command-clock";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -45,6 +46,7 @@ export async function readAndDiagnose(
     checks,
     verbose,
     timeout: getResponseTimeout(toTimeoutMs(options.timeout)),
+    clock: getCommandClock(),
     baseline,
     readAgain,
     selectShown: (one) => hideMuted(one).diagnosis.problems,

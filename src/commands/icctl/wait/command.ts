@@ -82,6 +82,7 @@ async function runWait(options: WaitCommandOptions): Promise<number> {
       throw new CommandError("nothing to wait for: use --zone, --all, --route, --port or --gone");
     const end = await waitForConditions(goals, {
       ...limits,
+      clock: pool.clock,
       any: options.any === true,
       findUnsatisfiableReason: () => findUnsatisfiableReason(options).finally(() => showProgress("Waiting")),
       onUnmet: (text) => writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`),

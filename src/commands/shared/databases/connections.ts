@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import type { ConnectionLimits, PoolLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
+import { getCommandClock } from "../command-clock.ts";
 import { toTimeoutMs } from "../seconds.ts";
 
 let current: PoolLimits | null = null;
@@ -18,7 +19,8 @@ export function manageConnections(command: Command): Command {
       }>();
       const timeout = seconds === undefined ? DEFAULT_TIMEOUT_MS : toTimeoutMs(seconds);
       const measuresSilence = action.getOptionValueSource("timeout") !== "cli";
-      current = { pool: new ConnectionPool({ timeout, maxMessageSize, measuresSilence }), timeout };
+      const clock = getCommandClock();
+      current = { pool: new ConnectionPool({ timeout, maxMessageSize, measuresSilence, clock }), timeout };
     })
     .hook("postAction", async () => {
       await current?.pool.close();

@@ -9,6 +9,8 @@ import type { Diagnostic } from "#core/model/index";
 import { IC_NB_RESET_REASON } from "#core/model/index";
 import { isTimeoutReason } from "#core/util/abort-reason";
 import { is, requireArguments } from "#core/util/arguments";
+import type { Clock } from "#core/util/clock";
+import { REAL_CLOCK } from "#core/util/clock";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { FindingTracker } from "../controller/finding-tracker.ts";
@@ -51,6 +53,8 @@ export interface SimulateZoneOptions extends ZoneOptions {
   readonly onWarning?: ((text: string) => void) | undefined;
   /** Called five times a second with one line of text that describes the progress. */
   readonly onProgress?: ((text: string) => void) | undefined;
+  /** @internal Default: real time. */
+  readonly clock?: Clock | undefined;
 }
 
 const SIMULATE_OPTIONS = is.object<SimulateZoneOptions>({
@@ -58,6 +62,7 @@ const SIMULATE_OPTIONS = is.object<SimulateZoneOptions>({
   timeout: is.number,
   onWarning: is.function,
   onProgress: is.function,
+  clock: is.internal,
 });
 
 /** Options of `syncZone`. */
@@ -136,7 +141,8 @@ class SyncPass {
   readonly #timeout: number;
   readonly #signal: AbortSignal;
   /** Includes the time for the checks that precede the reconciliation. */
-  readonly #deadline: AbortSignal;
+  readonly #deadline: number;
+  readonly #clock: Clock;
   readonly #transactions: PlannedTransaction[] = [];
   readonly #notes = new Map<string, Diagnostic>();
   readonly #findings = new FindingTracker();
@@ -154,7 +160,8 @@ class SyncPass {
     this.#options = options;
     this.#timeout = timeout;
     this.#signal = signal;
-    this.#deadline = AbortSignal.timeout(this.#timeout);
+    this.#deadline = performance.now() + timeout;
+    this.#clock = options.clock ?? REAL_CLOCK;
   }
 
   async reconcile(): Promise<SyncResult> {
@@ -175,7 +182,7 @@ class SyncPass {
     const isDone = () => isStandby() || controller.settled || controller.stuck;
     return this.#run(controller, async (signal) => {
       await controller.waitUntil(isDone, signal);
-      await waitForBindings(controller, signal);
+      await waitForBindings(controller, this.#clock, signal);
       // Writes to a distant server can outlast the wait for the bindings.
       while (!isDone()) await controller.waitUntil(isDone, signal);
       const outcome = decideOutcome(controller);
@@ -253,17 +260,32 @@ class SyncPass {
     work: (signal: AbortSignal) => Promise<SyncOutcome>,
   ): Promise<SyncResult> {
     const { onProgress } = this.#options;
-    const timers = [
-      setTimeout(() => reportUnavailableDatabases(controller, this.#warn), CONNECT_WARNING_DELAY_MS),
-      onProgress && setInterval(() => onProgress(this.#describeProgress(controller)), PROGRESS_INTERVAL_MS),
-    ];
+    const listPending = () => controller.listUnavailableDatabases();
+    const notice = {
+      name: "connection notice",
+      timeout: CONNECT_WARNING_DELAY_MS,
+      isNotice: true,
+      listPending,
+    };
+    const cancelNotice = this.#clock.startTimer(notice, () =>
+      reportUnavailableDatabases(controller, this.#warn),
+    );
+    const deadline = new AbortController();
+    const timeout = this.#deadline - performance.now();
+    if (timeout <= 0) deadline.abort();
+    const wait = { name: "sync", timeout: Math.max(0, timeout), listPending };
+    const cancelDeadline = this.#clock.startTimer(wait, () => deadline.abort());
+    const progressTimer =
+      onProgress && setInterval(() => onProgress(this.#describeProgress(controller)), PROGRESS_INTERVAL_MS);
     try {
-      const { code, ...outcome } = await this.#waitForOutcome(controller, work);
+      const { code, ...outcome } = await this.#waitForOutcome(controller, deadline.signal, work);
       const result = this.#buildResult(controller, outcome);
       if (code !== undefined) throw new SyncError(result, { code });
       return result;
     } finally {
-      for (const timer of timers) clearTimeout(timer);
+      cancelNotice();
+      cancelDeadline();
+      clearInterval(progressTimer);
       this.#findings.clear();
       await controller.close();
     }
@@ -271,9 +293,9 @@ class SyncPass {
 
   async #waitForOutcome(
     controller: Controller,
+    deadline: AbortSignal,
     work: (signal: AbortSignal) => Promise<SyncOutcome>,
   ): Promise<SyncOutcome> {
-    const deadline = this.#deadline;
     const unusable = signalUnusableRemotes(controller);
     try {
       return await work(AbortSignal.any([deadline, this.#signal, unusable]));

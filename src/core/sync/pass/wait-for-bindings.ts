@@ -4,6 +4,7 @@
 import type { ZoneView } from "#core/model/index";
 import { summarizeMissingDatapaths } from "#core/model/index";
 import { NORTHD_VERSION_OPTION } from "#core/schema/keys/index";
+import type { Clock } from "#core/util/clock";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { Controller } from "../controller/index.ts";
 
@@ -32,9 +33,15 @@ export function describeMissingBindings({ view }: Controller): string | null {
 }
 
 /** Waits until all bindings exist and the controller has written the resulting changes. */
-export async function waitForBindings(controller: Controller, signal: AbortSignal): Promise<void> {
+export async function waitForBindings(
+  controller: Controller,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<void> {
   const deadline = new AbortController();
-  const timer = setTimeout(() => deadline.abort(), BINDING_TIMEOUT_MS);
+  const listPending = () => [(controller.settled && describeMissingBindings(controller)) || "changes remain"];
+  const wait = { name: "bindings", timeout: BINDING_TIMEOUT_MS, listPending };
+  const cancelTimer = clock.startTimer(wait, () => deadline.abort());
   const isDone = () =>
     controller.state === "standby" ||
     controller.stuck ||
@@ -44,6 +51,6 @@ export async function waitForBindings(controller: Controller, signal: AbortSigna
   } catch (error) {
     if (!deadline.signal.aborted) throw error;
   } finally {
-    clearTimeout(timer);
+    cancelTimer();
   }
 }

@@ -19,6 +19,7 @@ import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { requestAndRelease } from "#core/connection/lock-probes";
 import { isLeader } from "#core/connection/server-connection";
 import { ConflictError } from "#core/model/database-edit";
+import type { Clock } from "#core/util/clock";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
@@ -87,7 +88,7 @@ export async function acquireWriterLock(
     poolsInUse.delete(pool);
     if (pool !== shared) await pool.close();
   };
-  const turn = new QueueTurn(options);
+  const turn = new QueueTurn(options, (shared ?? pool).clock);
   try {
     for (;;) {
       const session = await findLeader(pool.getServers("icNb", icNb), turn.remainingMs, signal);
@@ -113,19 +114,24 @@ export async function acquireWriterLock(
 
 /** The time for which a client waits behind one holder. */
 class QueueTurn {
+  /** Whether the server has queued the request. */
+  isQueued = false;
+  readonly #readTime: () => number;
   readonly #timeout: number;
   #start = performance.now();
   /** The limit keeps the total wait finite. */
   #restartsLeft: number;
 
-  constructor({ timeout, isUrgent }: WriterLockOptions) {
+  constructor({ timeout, isUrgent }: WriterLockOptions, clock: Clock) {
+    const listPending = () => (this.isQueued ? ["another client holds it"] : []);
+    this.#readTime = clock.startWait({ name: "writer lock", timeout, listPending });
     this.#timeout = timeout;
     this.#restartsLeft = isUrgent ? 0 : PROGRESS_LOCKS.length;
   }
 
   /** At least 1, because a timeout of 0 is unlimited. */
   get remainingMs(): number {
-    return Math.max(1, this.#start + this.#timeout - performance.now());
+    return Math.max(1, this.#start + this.#timeout - this.#readTime());
   }
 
   get isOver(): boolean {
@@ -133,7 +139,7 @@ class QueueTurn {
   }
 
   restart(): void {
-    if (this.#restartsLeft-- > 0) this.#start = performance.now();
+    if (this.#restartsLeft-- > 0) this.#start = this.#readTime();
   }
 }
 
@@ -160,6 +166,7 @@ async function waitInQueue(
   const progress = isUrgent ? null : await acquireProgressLock(session, options);
   // A disconnect also counts, because it resets the queue.
   const unsubscribe = progress?.onChange((held) => held || turn.restart());
+  turn.isQueued = true;
   onWaiting();
   try {
     while (!lock.held)

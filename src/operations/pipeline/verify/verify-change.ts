@@ -107,11 +107,20 @@ export async function verifyChange(
   const effects = outcome && outcome.diff.added.size + outcome.diff.removed.size;
   const prediction = effects === null ? "none" : effects === 0 ? "empty" : "effects";
   const mayBeReverted = request.findRevert !== undefined;
-  let progress = startVerification({ deadline, isWritten, prediction, mayBeReverted }, performance.now());
+  const listPending = () => {
+    const { pending, errors, unclaimed } = facts.recheck ?? facts.rows;
+    return [...pending, ...errors, ...unclaimed].map(({ zone, text }) => (zone ? `${zone}: ${text}` : text));
+  };
+  const readTime = session.pool.clock.startWait({
+    name: "verification",
+    timeout: options.timeout,
+    listPending,
+  });
+  let progress = startVerification({ deadline, isWritten, prediction, mayBeReverted }, readTime());
   while (progress.action !== "finish") {
     facts = { ...facts, ...(await perform(progress.action)) };
     const input = { facts, version, distanceMs: session.pool.allowForDistance(0), isAborted: signal.aborted };
-    progress = advanceVerification(progress, input, performance.now());
+    progress = advanceVerification(progress, input, readTime());
   }
   return buildVerification(facts);
 }
