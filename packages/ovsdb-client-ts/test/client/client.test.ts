@@ -2,7 +2,8 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { ClientOptions, Lock, Replica } from "ovsdb-client-ts";
 import { OvsdbClient, TimeoutError } from "ovsdb-client-ts";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { stopClientClock } from "../fixtures/fake-timers.ts";
 import type { Server } from "../fixtures/index.ts";
 import {
   makeCertificates,
@@ -79,6 +80,7 @@ describe("connect", () => {
     await expect(OvsdbClient.connect({ ...nowhere, timeout: 50 })).rejects.toThrow(TimeoutError);
     const aborted = AbortSignal.abort(new Error("enough"));
     await expect(OvsdbClient.connect({ ...nowhere, signal: aborted })).rejects.toThrow("enough");
+    stopClientClock();
     // The proxy stalls the connection when the client requests the schema, so the client never gets a reply.
     for (const how of ["timeout", "signal"] as const) {
       const mute = await proxy();
@@ -97,6 +99,7 @@ describe("connect", () => {
       });
       const ended = expect(connecting).rejects.toThrow(how === "timeout" ? /no response yet/ : "enough");
       await asked;
+      if (how === "timeout") vi.advanceTimersByTime(3000);
       abort.abort(new Error("enough"));
       await ended;
     }

@@ -16,7 +16,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 process.on("unhandledRejection", (error) => console.log("unhandled", error));
 const remotes = process.argv[2];
 const moment = process.argv[3];
-const options = { remotes, database: "Zoo", probeInterval: 1000 };
+const options = { remotes, database: "Zoo", probeInterval: 60_000 };
 const nowhere = { ...options, remotes: remotes + ".nowhere" };
 switch (moment) {
   case "never started": {

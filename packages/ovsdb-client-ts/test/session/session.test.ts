@@ -1,10 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate as yieldToIo } from "node:timers/promises";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Connection } from "../../src/jsonrpc/connection.ts";
 import { Session } from "../../src/session/session.ts";
 import type { Log } from "../../src/session/types.ts";
 import { ConnectionError, TimeoutError } from "../../src/support/errors.ts";
+import { stopClientClock } from "../fixtures/fake-timers.ts";
 import {
   makeCertificates,
   openBlackholePort,
@@ -116,8 +118,11 @@ describe("waiting", () => {
   });
 
   test("whenUp times out with the last error and honors the abort signal", async () => {
+    stopClientClock();
     const session = startSession({ remotes: "unix:/none/none" });
     const waiting = session.whenUp({ timeout: 100 });
+    while (session.lastError === null) await yieldToIo();
+    vi.advanceTimersByTime(100);
     await expect(waiting).rejects.toBeInstanceOf(TimeoutError);
     await expect(waiting).rejects.toThrow(
       "Test: not connected within 100 ms: unix:/none/none: No such file or directory",
@@ -278,14 +283,21 @@ describe("reconnecting", () => {
     const server = await startTestServer();
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
+    stopClientClock();
     const session = startSession({ remotes: proxy.remote, probeInterval: 1000 });
     const it = attachRecorder(session);
-    await session.whenUp();
+    const connection = await session.whenUp();
+    await session.request("list_dbs", []);
     const echoes: string[] = [];
     proxy.onMessage((message) => {
       if (message.text.includes('"echo"') && message.from === "client") echoes.push(message.text);
     });
-    await vi.waitFor(() => expect(echoes.length).toBeGreaterThanOrEqual(2), TIMEOUT_MS);
+    for (let round = 0; round < 3; round++) {
+      const { bytesReceived } = connection;
+      vi.advanceTimersByTime(1001);
+      while (session.connected && connection.bytesReceived === bytesReceived) await yieldToIo();
+    }
+    expect(echoes.length).toBeGreaterThanOrEqual(2);
     expect(it.events).toEqual(["up"]);
   });
 
