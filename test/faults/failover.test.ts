@@ -17,7 +17,7 @@ import { startZoneProxies } from "../harness/faults/zone-proxies.ts";
 import { createRandom, SEED } from "../harness/random.ts";
 import { testIf } from "../harness/test-if.ts";
 import { HOUR_MS } from "../harness/wait.ts";
-import { addProbedRemote, DEFAULT_PROBE_MS, setProbeInterval } from "./inactivity-probes.ts";
+import { addTcpRemotes, DEFAULT_PROBE_MS, setProbeInterval } from "./inactivity-probes.ts";
 
 /** The databases in which controllers hold locks. The servers of these databases must detect dead clients. */
 const LOCK_DATABASES = ["az1.sb", "ic.sb"] as const;
@@ -27,15 +27,20 @@ const LOCK_DATABASES = ["az1.sb", "ic.sb"] as const;
  */
 const PROBE_INTERVALS_MS = IS_FULL_RUN ? [1000, DEFAULT_PROBE_MS] : [1000];
 
+/** Each instance connects to its own listeners, so that the servers can probe one instance alone. */
+const SERVER_ADDRESSES = ["127.0.0.1", "127.0.0.2"] as const;
+
 /** A controller instance whose transactions are counted. */
 class FailoverInstance {
+  readonly serverAddress: string;
   readonly zoneProxies: ZoneProxies;
   readonly #command: readonly string[] | undefined;
   process: DaemonInstance;
   /** The number of transactions sent. */
   sent = 0;
 
-  constructor(zoneProxies: ZoneProxies, command?: readonly string[]) {
+  constructor(serverAddress: string, zoneProxies: ZoneProxies, command?: readonly string[]) {
+    this.serverAddress = serverAddress;
     this.zoneProxies = zoneProxies;
     this.#command = command;
     this.process = new DaemonInstance(zoneProxies.remotes, deployment.sandbox.dir, { command });
@@ -62,15 +67,18 @@ const random = createRandom(SEED);
 
 beforeAll(async () => {
   deployment = await FaultDeployment.start();
-  const probing = new Map<FaultDatabaseId, string>();
-  for (const database of LOCK_DATABASES) probing.set(database, await addProbedRemote(deployment, database));
+  const listen = async (database: FaultDatabaseId) =>
+    [database, await addTcpRemotes(deployment, database, SERVER_ADDRESSES)] as const;
+  const listeners = new Map(await Promise.all(LOCK_DATABASES.map(listen)));
   model = new DesiredState(ZONES);
   cms = new FakeCms(model, (database) => deployment.remote(database));
-  const zoneProxies = () =>
-    startZoneProxies("az1", (database) => probing.get(database) ?? deployment.remote(database), true);
-  active = new FailoverInstance(await zoneProxies());
+  const startInstance = async (address: string) => {
+    const getRemote = (id: FaultDatabaseId) => listeners.get(id)?.get(address) ?? deployment.remote(id);
+    return new FailoverInstance(address, await startZoneProxies("az1", getRemote, true));
+  };
+  active = await startInstance(SERVER_ADDRESSES[0]);
   await active.process.active;
-  standby = new FailoverInstance(await zoneProxies());
+  standby = await startInstance(SERVER_ADDRESSES[1]);
   await standby.process.waitForState("standby");
 });
 afterAll(async () => {
@@ -126,6 +134,11 @@ function expectNoWritesSince(before: number): void {
   else if (active.sent > before) standbyWrites.push(`wrote while not active: ${active.sent - before} times`);
 }
 
+/** Sets the probe interval for the faulty instance. A healthy instance would miss short probes on a busy machine. */
+function probeActiveInstance(intervalMs: number): Promise<void> {
+  return setProbeInterval(deployment, LOCK_DATABASES, active.serverAddress, intervalMs);
+}
+
 function swapRoles(): void {
   [active, standby] = [standby, active];
 }
@@ -179,11 +192,12 @@ it.each(PROBE_INTERVALS_MS)(
   },
   async (probe) => {
     const durations: number[] = [];
-    await setProbeInterval(deployment, LOCK_DATABASES, probe);
     for (let round = 0; round < scaleRounds(1, 20); round++) {
       active.process.signal("SIGSTOP");
+      await probeActiveInstance(probe);
       durations.push(await measureTimeToServe());
       const before = active.sent;
+      await probeActiveInstance(0);
       active.process.signal("SIGCONT");
       await active.process.waitForState("standby");
       await measureTimeToServe();
@@ -205,7 +219,6 @@ it.each(PROBE_INTERVALS_MS)(
   },
   async (probe) => {
     const durations: number[] = [];
-    await setProbeInterval(deployment, LOCK_DATABASES, probe);
     for (let round = 0; round < scaleRounds(2, 20); round++) {
       const { proxies } = active.zoneProxies;
       const taken = standby.process.waitForState("active");
@@ -214,6 +227,7 @@ it.each(PROBE_INTERVALS_MS)(
       // failure.
       const everything = round % 2 === 1;
       for (const name of everything ? DATABASE_NAMES : (["sb"] as const)) proxies[name].stall();
+      await probeActiveInstance(probe);
       await taken;
       // Do not start counting transactions until this point, because transactions sent before the failover
       // may still arrive through the stalled connections.
@@ -221,6 +235,7 @@ it.each(PROBE_INTERVALS_MS)(
       await measureTimeToServe(everything);
       durations.push(performance.now() - began);
       expectNoWritesSince(before);
+      await probeActiveInstance(0);
       for (const name of DATABASE_NAMES) proxies[name].resume();
       await active.process.waitForState("standby");
       before = active.sent;
@@ -254,7 +269,7 @@ testIf(!IS_UPSTREAM)(
   async () => {
     await standby.process.stop();
     const ours = active;
-    const c = new FailoverInstance(standby.zoneProxies, ["ovn-ic"]);
+    const c = new FailoverInstance(standby.serverAddress, standby.zoneProxies, ["ovn-ic"]);
     await c.process.waitForState("standby");
     standby = c;
     const durations: number[] = [];
