@@ -8,12 +8,6 @@ import { setTimeout as delay } from "node:timers/promises";
 export const WAIT_TIMEOUT_MS = 60_000;
 
 /**
- * The `--timeout` of a command that is expected to time out. The option also limits the reads and commits that
- * precede the wait, and those must succeed on a busy machine.
- */
-export const EXPIRING_TIMEOUT_SECONDS = 4;
-
-/**
  * The timeout for fault tests. It is long because these tests can be configured to inject each fault many
  * times.
  */

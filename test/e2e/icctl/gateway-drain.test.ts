@@ -1,6 +1,7 @@
 // Checks `gateway drain` and `gateway undrain` with real packets. The number of lost packets depends on the
 // machine's load, so `npm run bench -- drain` measures it instead of this test.
 import { expect, it, onTestFinished } from "vitest";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { runProgram } from "#test/harness/programs/ic-daemon";
 import { runOrThrow } from "#test/harness/programs/process";
@@ -50,10 +51,11 @@ it(
     expect(await getRemoteBinding(sandbox)).toBe("gw1b");
     // BFD stays up without ovn-controller, so gw1b would release the port and no gateway would claim it.
     await gw1a.killController();
-    const undrain = [...programCommand("ovn-icctl"), "gateway", "undrain", "gw1a", "--yes", "--timeout=2"];
-    await expect(runOrThrow(undrain, env)).rejects.toThrow(
-      "ovn-controller on gateway gw1a is not responding",
-    );
+    const undrain = [...programCommand("ovn-icctl"), "gateway", "undrain", "gw1a", "--yes"];
+    expect(await expireWaits(/^gateway gw1a:/, () => runProgram(undrain, env))).toMatchObject({
+      stderr: expect.stringContaining("ovn-controller on gateway gw1a is not responding"),
+      status: 1,
+    });
     await gw1a.kill();
     await expectPingOnlyThrough(gw1b, [gw1b]);
   },
@@ -73,16 +75,17 @@ it(
       waitUntil(() => isReachable(vm2.namespace, vm1.address), "vm2 reaches vm1", DATAPLANE_TIMEOUT_MS);
     expect(await run("gateway drain gw1a")).toMatchObject({ status: 0 });
     await sandbox.processes.get("az2/ovn-ic")?.stop();
+    const silentPeer = /^(controller|move in) az2:/;
 
-    expect(await run("gateway undrain gw1a --timeout=15")).toMatchObject({ status: 4 });
+    expect(await expireWaits(silentPeer, () => run("gateway undrain gw1a"))).toMatchObject({ status: 4 });
     expect(await run("gateway drain gw1a --allow unreachable-zone=az2")).toMatchObject({ status: 0 });
     await waitForPing();
 
     await run("gateway undrain gw1a --allow unreachable-zone=az2");
-    const attach = "attach az1/lr1 ts1 --timeout=15 --gateway gw1b:20 --gateway";
+    const attach = "attach az1/lr1 ts1 --gateway gw1b:20 --gateway";
     expect(await run(`${attach} gw1a:10 --allow unreachable-zone=az2`)).toMatchObject({ status: 0 });
-    expect(await run(`${attach} gw1a:30`)).toMatchObject({ status: 1 });
-    expect(await run(`${attach} gw1a:30 --force`)).toMatchObject({
+    expect(await expireWaits(silentPeer, () => run(`${attach} gw1a:30`))).toMatchObject({ status: 1 });
+    expect(await expireWaits(silentPeer, () => run(`${attach} gw1a:30 --force`))).toMatchObject({
       stderr: expect.stringContaining("Rolled back"),
       status: 4,
     });

@@ -9,7 +9,7 @@ import { dumpDeployment } from "#deployment/databases/dump-deployment";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { getSchemaPath } from "#test/harness/faults/controller-under-test";
 import { fillDisk } from "#test/harness/faults/fill-disk";
-import { HOUR_MS } from "#test/harness/wait";
+import { HOUR_MS, WAIT_TIMEOUT_MS } from "#test/harness/wait";
 
 // A cluster member leaves its cluster after a failed write.
 
@@ -39,12 +39,12 @@ it.each([
       icSb: { remotes: icSb.remote, tls: {} },
       zones: [],
     };
-    const probe = async (liveness: LivenessMode) =>
-      computeStatus(new DeploymentState(await dumpDeployment(endpoints, { timeout: 3000, liveness }))).ic;
+    const probe = async (liveness: LivenessMode, timeout = WAIT_TIMEOUT_MS) =>
+      computeStatus(new DeploymentState(await dumpDeployment(endpoints, { timeout, liveness }))).ic;
     expect(await probe("increment")).toMatchObject({ databases: { icSb: { model, writeTest: "passed" } } });
     fillDisk(join(disk, "filler"));
     expect(await probe("passive")).toMatchObject({ databases: { icSb: { writeTest: "not-tested" } } });
-    expect(await probe("increment")).toMatchObject({
+    expect(await probe("increment", model === "clustered" ? 3000 : WAIT_TIMEOUT_MS)).toMatchObject({
       state: "failed",
       code,
       databases: { icSb: { liveness: { state: "not-working", text: expect.stringContaining(text) } } },

@@ -11,10 +11,15 @@ import { installUncaughtExceptionHandler } from "#commands/shared/errors";
 import { formatError } from "#commands/shared/hints";
 import { TERMINATION_SIGNALS } from "#commands/shared/termination-signals";
 import { writeStdio } from "#daemon/stdio";
-import type { CommandRequest } from "./command-host-protocol.ts";
+import { createTestClock } from "../test-clock.ts";
+import type { CommandRequest, SerializedPattern } from "./command-host-protocol.ts";
 import { formatTrailer } from "./command-host-protocol.ts";
 
 const processEvents: EventEmitter = process;
+/** The patterns of the running command's clock. */
+let patterns: RegExp[] = [];
+
+const parsePattern = ({ source, flags }: SerializedPattern) => new RegExp(source, flags);
 
 function countOpenSockets(): number {
   const isSocket = (descriptor: string) =>
@@ -27,11 +32,12 @@ function replaceEnvironment(env: NodeJS.ProcessEnv): void {
   Object.assign(process.env, env);
 }
 
-async function runCommand({ args, env }: CommandRequest): Promise<void> {
+async function runCommand({ args, env, expiringWaits }: CommandRequest): Promise<void> {
   const socketsAtStart = countOpenSockets();
   replaceEnvironment(env);
   installUncaughtExceptionHandler(`ovn-icctl ${args[0]}`);
-  runCommandLine(findSubcommand(args[0]), args).catch((error: unknown) => {
+  patterns = expiringWaits.map(parsePattern);
+  runCommandLine(findSubcommand(args[0]), args, createTestClock(patterns)).catch((error: unknown) => {
     writeStdio(2, `ovn-icctl: ${formatError(error)}\n`);
     process.exit(1);
   });
@@ -42,12 +48,15 @@ async function runCommand({ args, env }: CommandRequest): Promise<void> {
   process.channel?.ref();
 
   processEvents.emit("exit", process.exitCode ?? 0);
-  for (const event of ["exit", "uncaughtException", ...TERMINATION_SIGNALS]) processEvents.removeAllListeners(event);
+  for (const event of ["exit", "uncaughtException", ...TERMINATION_SIGNALS])
+    processEvents.removeAllListeners(event);
   const trailer = formatTrailer(Number(process.exitCode ?? 0));
   process.exitCode = undefined;
   writeStdio(1, trailer);
   writeStdio(2, trailer);
 }
 
-process.on("message", runCommand);
+process.on("message", (message: CommandRequest | SerializedPattern) =>
+  "args" in message ? runCommand(message) : patterns.push(parsePattern(message)),
+);
 process.on("disconnect", () => process.exit());

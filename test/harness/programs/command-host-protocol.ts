@@ -1,10 +1,15 @@
 /** The messages between a test (command-host.ts) and a command host (command-host-main.ts). */
 
+/** A pattern of a test clock. As an IPC message, it is added to the clock of the running command. */
+export type SerializedPattern = Pick<RegExp, "source" | "flags">;
+
 /** The IPC message that starts a command. */
 export interface CommandRequest {
   /** The arguments of `ovn-icctl`. */
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
+  /** The patterns of the command's test clock. */
+  readonly expiringWaits: readonly SerializedPattern[];
 }
 
 /**

@@ -7,6 +7,7 @@ import { fork } from "node:child_process";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { findSubcommand } from "#commands/ovn-ic/subcommands";
+import { listExpiringWaits } from "../expiring-waits.ts";
 import { IS_NATIVE, programCommand, ROOT } from "./built-programs.ts";
 import type { CommandRequest } from "./command-host-protocol.ts";
 import { splitTrailer } from "./command-host-protocol.ts";
@@ -15,8 +16,8 @@ import type { ProgramResult } from "./process.ts";
 /** scripts/build-for-tests.mjs builds this file from command-host-main.ts. */
 const HOST_SCRIPT = join(ROOT, "dist/command-host/main.mjs");
 
-/** `sandbox` starts copies of its own program, and `wait` always ends its process. */
-const SUBCOMMANDS_WITH_OWN_PROCESS = ["sandbox", "wait"];
+/** `sandbox` starts copies of its own program. */
+const SUBCOMMANDS_WITH_OWN_PROCESS = ["sandbox"];
 
 /** Limits the memory that remains in use after a test has run many commands at once. */
 const MAX_IDLE_HOSTS = 4;
@@ -24,23 +25,36 @@ const MAX_IDLE_HOSTS = 4;
 /** The hosts that wait for a command. They exit with the test process. */
 const idleHosts: ChildProcess[] = [];
 
+const serializePattern = ({ source, flags }: RegExp) => ({ source, flags });
+
 /** Returns the request for a command line, or null if the command needs a process of its own. */
 export function toCommandRequest(command: readonly string[], env: NodeJS.ProcessEnv): CommandRequest | null {
   const startsWith = (prefix: readonly string[]) => prefix.every((word, i) => command[i] === word);
   const program = [programCommand("ovn-icctl"), programCommand("ovn-ic")].find(startsWith);
-  if (program === undefined || IS_NATIVE || env.NODE_OPTIONS !== process.env.NODE_OPTIONS) return null;
+  if (program === undefined || env.NODE_OPTIONS !== process.env.NODE_OPTIONS) return null;
+  const expiringWaits = listExpiringWaits()
+    .filter((one) => one instanceof RegExp)
+    .map(serializePattern);
+  // The executable cannot receive a clock.
+  if (IS_NATIVE && listExpiringWaits().length === 0) return null;
   const args = command.slice(program.length);
   const [name = ""] = args;
   if (findSubcommand(name)?.load === undefined || SUBCOMMANDS_WITH_OWN_PROCESS.includes(name)) return null;
-  return { args, env };
+  return { args, env, expiringWaits };
 }
 
 /** Runs a command in an idle or new host. The host is killed after `timeout` milliseconds. */
 export async function runInCommandHost(request: CommandRequest, timeout: number): Promise<ProgramResult> {
-  const host = idleHosts.pop() ?? fork(HOST_SCRIPT, { execArgv: [], silent: true });
+  // `wait` always ends its process, which would discard the compiled code of an idle host.
+  const idle = request.args[0] === "wait" ? undefined : idleHosts.pop();
+  const host = idle ?? fork(HOST_SCRIPT, { execArgv: [], silent: true });
   const timer = setTimeout(() => host.kill("SIGKILL"), timeout);
   host.send(request);
+  let isRunning = true;
+  for (const later of listExpiringWaits().filter((one) => one instanceof Promise))
+    void later.then((pattern) => isRunning && host.connected && host.send(serializePattern(pattern)));
   const [stdout, stderr] = await Promise.all([readOutput(host, host.stdout), readOutput(host, host.stderr)]);
+  isRunning = false;
   clearTimeout(timer);
   if (host.connected && idleHosts.length < MAX_IDLE_HOSTS) idleHosts.push(host);
   else host.kill();

@@ -4,13 +4,17 @@ import { spawn } from "node:child_process";
 import { onTestFinished } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { programCommand } from "./built-programs.ts";
+import { runProgram } from "./ic-daemon.ts";
+
+function getZoneEnv(sandbox: Sandbox): NodeJS.ProcessEnv {
+  const zone = sandbox.azs.get("az1");
+  return { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
+}
 
 export function startSyncCommand(sandbox: Sandbox, args: readonly string[]): ChildProcess {
-  const zone = sandbox.azs.get("az1");
-  const env = { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
   const [file, ...words] = programCommand("ovn-icctl");
   const child = spawn(file, [...words, "sync", ...args], {
-    env,
+    env: getZoneEnv(sandbox),
     stdio: ["ignore", "pipe", "pipe"],
   });
   onTestFinished(() => void child.kill("SIGKILL"));
@@ -18,7 +22,7 @@ export function startSyncCommand(sandbox: Sandbox, args: readonly string[]): Chi
 }
 
 export async function runSyncCommand(sandbox: Sandbox, ...args: string[]) {
-  return collectOutput(startSyncCommand(sandbox, args));
+  return runProgram([...programCommand("ovn-icctl"), "sync", ...args], getZoneEnv(sandbox));
 }
 
 export async function collectOutput(

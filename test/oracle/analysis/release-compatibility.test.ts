@@ -1,5 +1,6 @@
 /** Runs the incompatible pairs of releases with OVN's controller, and checks the findings against their real effect. */
 import { expect, onTestFinished, test } from "vitest";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { Lab } from "#test/harness/lab/lab";
 import { ATTACHED_TOPOLOGY, attachCommands, routerCommands } from "#test/harness/lab/topology";
@@ -142,7 +143,9 @@ test("OVN's controller from sid on an IC-SB of 25.03 is a warning, and an error 
 test("a controller that cannot acknowledge nb_ic_cfg in an IC-SB of 25.03 confirms the conflict", async () => {
   const { run, useOvnControllerIn } = await startZones("25.03.0", "sid", "ovn-ic-tools");
   await useOvnControllerIn("az2");
-  const { stdout } = await run("status --probe --timeout 3");
+  const { stdout } = await expireWaits(isAtLeast("sid", "26.09") ? [] : /^(controller az2|changes):/, () =>
+    run("status --probe"),
+  );
   expect(stdout).toMatch(isAtLeast("sid", "26.09") ? /az2 +degraded/ : /az2 +FAILED .*no column nb_ic_uuid/);
 });
 

@@ -1,5 +1,6 @@
 /** The columns of the liveness table for the commands that report health. */
 import { expect } from "vitest";
+import { expireWaits } from "#test/harness/expiring-waits";
 import type { ComponentFault, Evidence } from "#test/harness/icctl/liveness/component-faults";
 import { hasSilentControllers } from "#test/harness/icctl/liveness/component-faults";
 import type { LivenessTestbed } from "#test/harness/icctl/liveness/liveness-testbed";
@@ -7,31 +8,30 @@ import { STANDBY_GATEWAY, ZONES } from "#test/harness/icctl/liveness/liveness-te
 import type { CommandReport } from "./command-reports.ts";
 import { runDoctor, runStatus, runWait } from "./command-reports.ts";
 
-/**
- * The values of `--timeout` for successive runs of a command, in seconds. A command waits this long for a faulty
- * component. On a busy machine, a healthy component can miss the first limit too.
- */
-export const TIMEOUTS_SECONDS = [3, 10, 40] as const;
+/** The `--timeout` of a command. A component has a third of it to respond. */
+export const TIMEOUT_OPTION = "--timeout=40";
 
-/**
- * Repeats a command with longer timeouts until `isLate` returns false, and returns the last report.
- *
- * @param isLate checks whether a healthy component may have needed more time
- */
-export async function runWithGrowingTimeout(
-  run: (timeoutOption: string) => Promise<CommandReport>,
-  isLate: (report: CommandReport) => boolean,
-): Promise<CommandReport> {
-  const [first, ...others] = TIMEOUTS_SECONDS;
-  let report = await run(`--timeout=${first}`);
-  for (const seconds of others) if (isLate(report)) report = await run(`--timeout=${seconds}`);
-  return report;
+/** Selects the waits that a fault blocks. If a report must state a cause, they last until the cause is known. */
+export function listBlockedWaits(fault: ComponentFault | null, testbed: LivenessTestbed): RegExp[] {
+  if (fault === null) return [];
+  const cause = `(?=.*(${getKnownCause(fault, testbed)?.source ?? ""}))`;
+  // No controller can acknowledge a sequence number without IC-SB.
+  if (fault.component === "IC-SB") return [/^controller .*nb_ic_cfg/, new RegExp(`^wait: ${cause}IC-SB`)];
+  const [kind, name] = fault.component.split(" ");
+  return [
+    new RegExp(`^${fault.component}: ${cause}`),
+    new RegExp(`^wait: ${cause}.*${kind} (of zone )?${name}`),
+  ];
+}
+
+/** OVN's controller does not publish the cause of its own faults. */
+function getKnownCause(fault: ComponentFault, { setup }: LivenessTestbed): RegExp | undefined {
+  return fault.component === "IC-SB" || setup.controller === "ovn-ic-tools" ? fault.cause : undefined;
 }
 
 /** Checks whether a report names the faulty component, no other component, and the cause if it is known. */
 export function namesFault(report: CommandReport, fault: ComponentFault, testbed: LivenessTestbed): boolean {
-  const knowsCause = fault.component === "IC-SB" || testbed.setup.controller === "ovn-ic-tools";
-  const statesCause = !knowsCause || (fault.cause?.test(report.problems) ?? true);
+  const statesCause = getKnownCause(fault, testbed)?.test(report.problems) ?? true;
   return report.blamed.join() === fault.component && statesCause;
 }
 
@@ -48,11 +48,7 @@ async function checkColumn(
   run: (timeoutOption: string) => Promise<CommandReport>,
 ): Promise<string> {
   if (fault !== null && available.includes(fault.getEvidence(testbed.setup))) {
-    // A run that succeeds has missed the fault, and is never repeated.
-    const report = await runWithGrowingTimeout(
-      run,
-      (one) => one.exitStatus !== 0 && !namesFault(one, fault, testbed),
-    );
+    const report = await expireWaits(listBlockedWaits(fault, testbed), () => run(TIMEOUT_OPTION));
     expect(report.exitStatus, report.transcript).not.toBe(0);
     expect(report.blamed, report.transcript).toEqual([fault.component]);
     expect(namesFault(report, fault, testbed), report.transcript).toBe(true);
@@ -60,11 +56,7 @@ async function checkColumn(
   }
   const isUnknown = available.includes("write") && hasSilentControllers(testbed.setup);
   const unknown = isUnknown ? ZONES.map((zone) => `controller ${zone}`) : [];
-  const report = await runWithGrowingTimeout(
-    run,
-    (one) =>
-      one.blamed.length > 0 || one.unknown.length > unknown.length || (one.exitStatus !== 0 && !isUnknown),
-  );
+  const report = await run(TIMEOUT_OPTION);
   expect(report, report.transcript).toMatchObject({ blamed: [], unknown });
   if (isUnknown) return "unknown";
   expect(report.exitStatus, report.transcript).toBe(0);

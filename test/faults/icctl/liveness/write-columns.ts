@@ -1,5 +1,6 @@
 /** The columns of the liveness table for the commands that write. Both commands drain a part of az1. */
 import { expect } from "vitest";
+import { expireWaits } from "#test/harness/expiring-waits";
 import type { Component, ComponentFault } from "#test/harness/icctl/liveness/component-faults";
 import { hasSilentControllers } from "#test/harness/icctl/liveness/component-faults";
 import type { LivenessTestbed, Reachability } from "#test/harness/icctl/liveness/liveness-testbed";
@@ -8,7 +9,7 @@ import { networkPrefix } from "#test/harness/packets/topology";
 import { expectEventually } from "#test/harness/wait";
 import type { CommandReport } from "./command-reports.ts";
 import { runChange } from "./command-reports.ts";
-import { namesFault, runWithGrowingTimeout, TIMEOUTS_SECONDS } from "./read-columns.ts";
+import { listBlockedWaits, namesFault, TIMEOUT_OPTION } from "./read-columns.ts";
 
 export interface WriteColumn {
   readonly command: readonly string[];
@@ -85,26 +86,21 @@ async function runAndCheckDecision(
   fault: ComponentFault | null,
   { command, required, repaired }: WriteColumn,
 ): Promise<CommandReport> {
-  const run = (timeoutOption: string) => runChange(testbed, ...command, timeoutOption);
-  const [, medium, long] = TIMEOUTS_SECONDS;
+  const blocked = listBlockedWaits(fault, testbed);
+  if (fault?.component === "controller az2") blocked.push(/^verification: (az2\b|.*but zone az2 has)/);
+  const report = await expireWaits(blocked, () => runChange(testbed, ...command, TIMEOUT_OPTION));
   if (fault === null || repaired.includes(fault.component)) {
-    const report = await run(`--timeout=${long}`);
     const result = hasSilentControllers(testbed.setup) ? "unverified" : "verified";
     expect(report, report.transcript).toMatchObject({ exitStatus: 0, result });
     return report;
   }
   if (fault.getEvidence(testbed.setup) === "none") {
-    const report = await run(`--timeout=${medium}`);
     expect(report.unknown, report.transcript).toContain(fault.component);
     return report;
   }
-  if (!required.includes(fault.component)) return run(`--timeout=${medium}`);
-  const isRefused = ({ result = "refused" }: CommandReport) => result === "refused";
-  const report = await runWithGrowingTimeout(
-    run,
-    (one) => isRefused(one) && !namesFault(one, fault, testbed),
-  );
-  expect(isRefused(report) && !(await isDrained(testbed)), report.transcript).toBe(true);
+  if (!required.includes(fault.component)) return report;
+  const isRefused = (report.result ?? "refused") === "refused";
+  expect(isRefused && !(await isDrained(testbed)), report.transcript).toBe(true);
   expect(report.exitStatus, report.transcript).not.toBe(0);
   expect(namesFault(report, fault, testbed), report.transcript).toBe(true);
   return report;

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Certificates, Server } from "#client/test/fixtures/index";
 import { makeCertificates, makeTempDirectory, startStandalone } from "#client/test/fixtures/index";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { builtProgramRunner } from "#test/oracle/commands/ctl/implementation";
 
@@ -82,24 +83,22 @@ test.each(["nb", "sb"] as const)("ovn-ic-%sctl: --ssl-check-name", async (which)
 });
 
 test.each([
-  [
-    "ovn-ic sync",
-    ["sync", "--once", "--timeout", "3"],
-    ["--ic-nb-db", "--ic-sb-db", "--ovnnb-db", "--ovnsb-db"],
-  ],
+  ["ovn-ic sync", ["sync", "--once"], ["--ic-nb-db", "--ic-sb-db", "--ovnnb-db", "--ovnsb-db"]],
 ] as const)("%s: --ssl-check-name", async (_, words, databases) => {
   const remotes = databases.map((option) => `${option}=${remote}`);
   const run = (...more: string[]) =>
-    runProgram([
-      ...OVN_IC_COMMAND,
-      ...words,
-      ...remotes,
-      ...clientTlsOptions,
-      "-C",
-      pki.ca,
-      "--ssl-check-name",
-      ...more,
-    ]);
+    expireWaits(/^sync: .*certificate/, () =>
+      runProgram([
+        ...OVN_IC_COMMAND,
+        ...words,
+        ...remotes,
+        ...clientTlsOptions,
+        "-C",
+        pki.ca,
+        "--ssl-check-name",
+        ...more,
+      ]),
+    );
   expect((await run("--ssl-server-name=localhost")).stderr).not.toContain("certificate");
   const { stderr, status } = await run("--ssl-server-name=db.example.org");
   expect(stderr).toContain(HOSTNAME_MISMATCH_MESSAGE);

@@ -4,9 +4,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, ROOT, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { EXPIRING_TIMEOUT_SECONDS } from "#test/harness/wait";
 import { claimGatewayPorts, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import {
   attachToSwitch,
@@ -16,6 +16,7 @@ import {
   startTwoZones,
 } from "#test/harness/zones/zones";
 
+const UNCLAIMED_PORT = /^verification: .*not claimed/;
 const NO_CHANGES = { stdout: "No changes.\n", stderr: "", status: 0 };
 
 /** Starts two connected zones whose transit ports are bound to gateways. */
@@ -170,7 +171,7 @@ test("a stopped controller refuses a change, and gives exit status 4 if the chan
 test("a drain of a zone needs ovn-northd only in the other zones, and is pending until their flows change", async () => {
   const { sandbox, run, nbctl } = await startDeployment();
   const readVerification = async (line: string) => {
-    const { stdout, status } = await run(`${line} --yes --json`);
+    const { stdout, status } = await expireWaits(/^flows .*\/az1\//, () => run(`${line} --yes --json`));
     return { status, output: parseJsonOutput(stdout) };
   };
   const northd = sandbox.processes.get("az1/northd");
@@ -218,7 +219,11 @@ test("an empty plan reports the errors of its own port, but not those of another
   const { run, nbctl, settled } = await startDeployment();
   await nbctl("az2", "lrp-set-enabled", "lr1-ts1", "disabled");
   await settled();
-  expect(await run(`attach az2/lr1 ts1 --yes --timeout=${EXPIRING_TIMEOUT_SECONDS}`)).toMatchObject({
+  expect(
+    await expireWaits(/^verification: az2: router port lr1-ts1 is disabled/, () =>
+      run("attach az2/lr1 ts1 --yes"),
+    ),
+  ).toMatchObject({
     stderr: expect.stringContaining("(IC0412)"),
     status: 6,
   });
@@ -232,7 +237,7 @@ test("a command waits for its own route tag, also if it is repeated, but not for
   expect(await run("attach az1/lr1 ts1 --yes")).toEqual(NO_CHANGES);
   await nbctl("az2", "lr-route-del", "lr1", "172.16.0.0/16");
   for (const line of ["attach az2/lr1 ts1 --tag=red --force", "attach az2/lr1 ts1 --tag=red"])
-    expect((await run(`${line} --yes`)).stderr, line).toContain(
+    expect((await expireWaits(/^verification: az2: /, () => run(`${line} --yes`))).stderr, line).toContain(
       "az2: Route 10.0.2.0/24 via 169.254.100.2 has not been updated",
     );
 });
@@ -268,7 +273,9 @@ test("a multicast MAC address is refused", async () => {
 test("a new MAC address that a stopped controller has not copied gives exit status 4", async () => {
   const { run, az2 } = await startDeployment();
   await az2.close();
-  const { stderr, status } = await run("attach az1/lr1 ts1 --mac=02:00:00:aa:aa:aa --yes --force");
+  const { stderr, status } = await expireWaits(/^verification: az2: /, () =>
+    run("attach az1/lr1 ts1 --mac=02:00:00:aa:aa:aa --yes --force"),
+  );
   expect(stderr).toContain("Applied, but not in effect yet:\n  az2: the controller is not running\n");
   expect(status).toBe(4);
 });
@@ -301,10 +308,10 @@ test("an unclaimed port is an error if its route is more specific than a route i
   await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-filter-learn=192.168.0.0/16");
   await nbctl("az1", "lr-route-add", "lr1", "10.0.2.0/23", "169.254.100.2");
   await settled();
-  await run("attach az1/lr1 ts2 --advertise=192.168.0.0/16 --yes");
+  await expireWaits(UNCLAIMED_PORT, () => run("attach az1/lr1 ts2 --advertise=192.168.0.0/16 --yes"));
   await claimGatewayPorts(sandbox, "az1", "gw1");
   await settled();
-  const { stdout, stderr, status } = await run("attach az2/lr1 ts2 --yes --timeout=5");
+  const { stdout, stderr, status } = await expireWaits(UNCLAIMED_PORT, () => run("attach az2/lr1 ts2 --yes"));
   expect(stdout).toContain("az1 learns 1 route via ts2: 10.0.2.0/24");
   expect(stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
   expect(status).toBe(6);
@@ -327,10 +334,10 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
   // Both zones now send half of their traffic through ts2.
   await claimGatewayPorts(sandbox, "az1", "gw1");
   await settled();
-  const second = await run("attach az2/lr1 ts2 --yes --timeout=5");
+  const second = await expireWaits(UNCLAIMED_PORT, () => run("attach az2/lr1 ts2 --yes"));
   expect(second.stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
   expect(second.status).toBe(6);
-  expect(await run(`attach az2/lr1 ts2 --yes --timeout=${EXPIRING_TIMEOUT_SECONDS}`)).toMatchObject({
+  expect(await expireWaits(UNCLAIMED_PORT, () => run("attach az2/lr1 ts2 --yes"))).toMatchObject({
     stderr: expect.stringMatching(/The configured ports have errors:\n {2}az2: .*\(IC0404\)/),
     status: 6,
   });

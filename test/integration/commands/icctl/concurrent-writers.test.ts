@@ -6,7 +6,9 @@ import { expect, onTestFinished, test } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import * as library from "#operations/index";
 import { WRITER_LOCK } from "#operations/pipeline/commit/writer-lock";
+import { ChangeSession } from "#operations/pipeline/session/session";
 import { joinCtlCommands } from "#test/harness/command-line";
+import { createExpiringLimits, expireWaits } from "#test/harness/expiring-waits";
 import { OVN_ICCTL_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
@@ -80,13 +82,13 @@ test("a command reports that it waits for the lock, and ends on a timeout or SIG
   expect(stderr).toBe(`${waiting}ovn-icctl az drain: interrupted while waiting for the writer lock\n`);
 
   const [timedOut, dryRun] = await Promise.all([
-    run("az drain az1 --yes --timeout=2"),
+    expireWaits(/^writer lock:/, () => run("az drain az1 --yes")),
     run("az drain az1 --dry-run"),
   ]);
-  expect(timedOut.stderr).toMatch(/another command still holds it after 2 s\n.*resume or kill it\n/);
+  expect(timedOut.stderr).toMatch(/another command still holds it after 30 s\n.*resume or kill it\n/);
   expect([timedOut.status, dryRun.status]).toEqual([1, 2]);
 
-  const forced = await run("az drain az1 --yes --force --timeout=2");
+  const forced = await expireWaits(/^writer lock:/, () => run("az drain az1 --yes --force"));
   expect(forced.stderr).toContain("continuing because of --force");
   await waitUntil(async () => (await listLearnedRoutes(sandbox, "az2")).length === 0, "az1 is drained");
 });
@@ -140,10 +142,9 @@ test.each([
   const onCommitted = () =>
     void execFileSync("ovn-nbctl", [`--db=${sandbox.azs.get("az1")?.nb}`, "lr-route-del", "lr1"]);
   const spec = { ...link, zone: "az2", learn: [prefix] };
-  const { verification } = await library.attachRouter(session, spec, {
-    timeout: 3000,
-    reporter: { onCommitted },
-  });
+  const limits = createExpiringLimits(/^verification: .*which was not planned/);
+  await using expiring = await ChangeSession.open(session.endpoints, limits);
+  const { verification } = await library.attachRouter(expiring, spec, { reporter: { onCommitted } });
   expect(verification).toMatchObject({
     result: "failed",
     problems: [{ text: "az1 loses 1 route via ts1, which was not planned" }],

@@ -1,12 +1,13 @@
 // Tests how the commands report a zone without a running controller.
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { startMonitor } from "#test/harness/icctl/monitor";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { EXPIRING_TIMEOUT_SECONDS, expectEventually, waitUntil } from "#test/harness/wait";
+import { expectEventually, waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
 const OLD_RUN = 'external_ids:interconn-cron-last-run="2020-01-01T00:00:00Z"';
@@ -35,7 +36,11 @@ test("status, doctor and wait report a killed ovn-ic, and a snapshot records it"
   const reported = { status: 2, stdout: expect.stringContaining(text) };
   expect(await runOvnIc(sandbox, ...check)).toMatchObject(reported);
   expect(await runOvnIc(sandbox, "status", "-v")).toMatchObject(reported);
-  expect(await runOvnIc(sandbox, "wait", "--all", `--timeout=${EXPIRING_TIMEOUT_SECONDS}`)).toMatchObject({
+  expect(
+    await expireWaits(/^wait: the controller of zone az1 is not running/, () =>
+      runOvnIc(sandbox, "wait", "--all"),
+    ),
+  ).toMatchObject({
     status: 4,
     stderr: "ovn-icctl wait: the controller of zone az1 is not running\n",
   });
@@ -149,7 +154,9 @@ test("an overdue job degrades an idle zone, also in a snapshot, and stops wait a
   const saved = await readStatus(`--from=${file}`);
   expect(saved).toMatchObject({ zones: [overdue] });
 
-  expect(await runOvnIc(sandbox, "wait", "--zone=az1", "--timeout=5")).toMatchObject({
+  expect(
+    await expireWaits(/^wait: .* is overdue/, () => runOvnIc(sandbox, "wait", "--zone=az1")),
+  ).toMatchObject({
     status: 4,
     stderr: expect.stringContaining("the sync from cron in zone az1 is overdue"),
   });

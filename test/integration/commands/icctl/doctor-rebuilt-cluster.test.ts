@@ -2,6 +2,7 @@
 import { renameSync } from "node:fs";
 import { expect, test } from "vitest";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox } from "#test/harness/zones/zones";
@@ -34,7 +35,7 @@ test("IC0206 suggests a conditional restart of OVN's controller after IC-SB is r
   await waitForGateway(1);
   await rebuild(true);
   await addGateway(2);
-  const { stdout } = await runOvnIc(sandbox, "doctor", "--check=IC0206", "--timeout=5");
+  const { stdout } = await expireWaits(/^changes:/, () => runOvnIc(sandbox, "doctor", "--check=IC0206"));
   expect(stdout).toMatch(/# if IC-NB is not empty .*"stale data".*relays.*\n.*ovn-ctl restart_ic/);
 
   await getProcess("az1/ovn-ic").stop();

@@ -5,14 +5,20 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
+import type { WaitPattern } from "#test/harness/expiring-waits";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { runOrThrow } from "#test/harness/programs/process";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { EXPIRING_TIMEOUT_SECONDS, WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { acknowledgeNbCfg, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import { selectRows, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
+
+const SILENT_GW1 = /^gateway gw1:/;
+const SILENT_PEER = /^(controller|move in) az2:/;
+const LAGGING_AZ2 = /^verification: (az2: |.*but zone az2 has)/;
 
 /** Starts two connected zones, and runs the `ovn-nbctl` commands that assign the gateways of az1. */
 async function startDeployment(...commands: string[]) {
@@ -31,9 +37,10 @@ async function startDeployment(...commands: string[]) {
   return {
     ...zones,
     stopClaiming,
-    run: (line: string) => runOvnIc(sandbox, ...line.split(" ")),
+    run: (line: string, ...expiring: WaitPattern[]) =>
+      expireWaits(expiring, () => runOvnIc(sandbox, ...line.split(" "))),
     /** Runs a command for which az2 is a peer. */
-    runInAz1: (line: string) => {
+    runInAz1: (line: string, ...expiring: WaitPattern[]) => {
       const { nb, sb } = sandbox.azs.get("az1") ?? {};
       const env = {
         ...process.env,
@@ -42,7 +49,9 @@ async function startDeployment(...commands: string[]) {
         OVN_NB_DB: nb,
         OVN_SB_DB: sb,
       };
-      return runProgram([...programCommand("ovn-icctl"), ...line.split(" ")], env);
+      return expireWaits(expiring, () =>
+        runProgram([...programCommand("ovn-icctl"), ...line.split(" ")], env),
+      );
     },
     readPriorities: async (table: string) =>
       Object.fromEntries(await selectRows(sandbox, "az1.nb", table, "chassis_name,priority")),
@@ -70,7 +79,7 @@ test("commands accept the names of gateways, ports, routers and switches with th
     "ts1-az1",
   );
   expect(await run("wait --port=az1/ts1-az1")).toMatchObject({ status: 0 });
-  expect((await run("wait --port=az2/ts1-az1 --timeout=1")).status).not.toBe(0);
+  expect((await run("wait --port=az2/ts1-az1", /^wait: .*ts1-az1/)).status).not.toBe(0);
   expect((await run("gateway list --switch=az1/ts1")).stdout).toContain("lr1-ts1 on ts1");
   expect((await run("ipam list az1/ts1")).stdout).toMatch(/^ts1: /);
   expect(await run(`trace ${router} az2/lr1`)).toMatchObject({ stderr: "" });
@@ -203,7 +212,9 @@ test("a drain of a dead gateway is not rolled back, and fails, also when it is r
   );
   const expectPending = async (reason: string) => {
     const { stdout, status } = await run(
-      `gateway drain gw1 --yes --force --timeout=${EXPIRING_TIMEOUT_SECONDS} --json`,
+      "gateway drain gw1 --yes --force --json",
+      SILENT_GW1,
+      new RegExp(`^verification: (az\\d: |${reason})`),
     );
     expect(parseJsonOutput(stdout)).toMatchObject({ verification: { result: "pending" } });
     expect(stdout).toContain(reason);
@@ -213,7 +224,7 @@ test("a drain of a dead gateway is not rolled back, and fails, also when it is r
   await stopClaiming();
   await sbctl("az1", "create", "Chassis_Private", "name=gw1");
   await expectPending("port lr1-ts1 is still active on drained gateway gw1");
-  expect((await run("doctor")).stdout.replace(/\s+/g, " ")).toContain("do not shut down gw1");
+  expect((await run("doctor", SILENT_GW1)).stdout.replace(/\s+/g, " ")).toContain("do not shut down gw1");
   await az2.close();
   await sbctl("az1", ...joinCtlCommands("lsp-unbind cr-lr1-ts1", "lsp-bind cr-lr1-ts1 gwb"));
   expect(await expectPending("port ts1-az1 is on gateway gwb, but zone az2 has gw1")).toMatch(
@@ -242,7 +253,7 @@ test("a port does not move away from the gateway that a zone without a controlle
     await expectRefusal(line, "error: az2: the controller is not running");
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
 
-  const forced = await run("gateway drain gw1 --yes --force");
+  const forced = await run("gateway drain gw1 --yes --force", LAGGING_AZ2);
   expect(forced.stderr).toContain(
     "Rolled back, because the change did not take effect in time:\n" +
       "  restored the gateway settings of port ts1-az1, because zone az2 still used gateway gw1; gw1 is not drained\n",
@@ -253,7 +264,7 @@ test("a port does not move away from the gateway that a zone without a controlle
 
   // If gw1 does not respond, the drain needs no other zone, and the port stays on gwb.
   await sbctl("az1", "create", "Chassis_Private", "name=gw1");
-  expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject({
+  expect(await run("gateway drain gw1 --yes", SILENT_GW1, LAGGING_AZ2)).toMatchObject({
     stderr: expect.stringContaining("warning: az2: the controller is not running"),
     status: 4,
   });
@@ -276,15 +287,19 @@ test("with a zone that runs from cron, only an undrain moves a port without a wa
       stderr: expect.stringMatching(/error: az2: the zone runs from cron.*--allow cron-zone=az2/s),
       status: 1,
     });
-  expect(await run("gateway drain gw1 --yes --allow cron-zone=az2 --timeout 3")).toMatchObject({ status: 4 });
+  expect(await run("gateway drain gw1 --yes --allow cron-zone=az2", LAGGING_AZ2)).toMatchObject({
+    status: 4,
+  });
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 0, gwb: 10 });
   await sync();
-  expect(await run("gateway undrain gw1 --yes")).toMatchObject({
+  expect(await run("gateway undrain gw1 --yes", LAGGING_AZ2)).toMatchObject({
     stderr: expect.stringContaining("ovn-icctl gateway drain gw1 --allow cron-zone=az2"),
     status: 4,
   });
   await sync();
-  expect(await run("attach az1/lr1 ts1 --gateway gwb --yes --allow cron-zone=az2")).toMatchObject({
+  expect(
+    await run("attach az1/lr1 ts1 --gateway gwb --yes --allow cron-zone=az2", LAGGING_AZ2),
+  ).toMatchObject({
     stderr: expect.stringContaining("still bound to its old gateway gw1"),
     status: 4,
   });
@@ -302,11 +317,11 @@ test("with a stopped peer, attach and apply are refused, and a forced move gets 
   await az2.close();
   const attach = "attach az1/lr1 ts1 --gateway gwc:30 --gateway gwb:5";
   for (const line of [attach, `apply ${file}`]) {
-    expect(await run(`${line} --yes --timeout 3`)).toMatchObject({
+    expect(await run(`${line} --yes`, SILENT_PEER)).toMatchObject({
       stderr: expect.stringContaining("--allow unreachable-zone=az2"),
       status: 1,
     });
-    expect(await run(`${line} --yes --force --timeout 3`)).toMatchObject({
+    expect(await run(`${line} --yes --force`, SILENT_PEER)).toMatchObject({
       stderr: expect.stringMatching(/Rolled back.*az2: the move is not confirmed/s),
       status: 4,
     });
@@ -315,7 +330,7 @@ test("with a stopped peer, attach and apply are refused, and a forced move gets 
 
   // A move off a failed gateway is neither refused nor rolled back.
   await sbctl("az1", "create", "Chassis_Private", "name=gw1");
-  expect(await run(`${attach} --yes --timeout 3`)).toMatchObject({
+  expect(await run(`${attach} --yes`, SILENT_PEER, SILENT_GW1)).toMatchObject({
     stderr: expect.stringContaining(
       "attach az1/lr1 ts1 --gateway gw1:20 --gateway gwb:10 --allow unreachable-zone=az2",
     ),
@@ -334,9 +349,8 @@ test("an acknowledgement that is ahead of a restored IC-NB does not count as the
     });
   const { nb, sb } = sandbox.azs.get("az1") ?? {};
   const env = { ...process.env, ...sandbox.env, OVN_IC_CONFIG: "/dev/null", OVN_NB_DB: nb, OVN_SB_DB: sb };
-  const { stdout } = await runProgram(
-    [...programCommand("ovn-icctl"), "status", "--probe", "--json", "--timeout=3"],
-    env,
+  const { stdout } = await expireWaits(SILENT_PEER, () =>
+    runProgram([...programCommand("ovn-icctl"), "status", "--probe", "--json"], env),
   );
   expect(stdout).toContain("is not responding (nb_ic_cfg 1000, expected 1001)");
 });
@@ -349,7 +363,7 @@ test("a rollback restores the HA chassis group of a port", async () => {
     "set Logical_Router_Port lr1-ts1 ha_chassis_group=@g",
   );
   await az2.close();
-  expect(await run("attach az1/lr1 ts1 --gateway gwc --yes --force")).toMatchObject({
+  expect(await run("attach az1/lr1 ts1 --gateway gwc --yes --force", LAGGING_AZ2)).toMatchObject({
     stderr: expect.stringContaining("restored the gateway settings of port ts1-az1"),
     status: 4,
   });
@@ -384,14 +398,14 @@ test("a drain or undrain succeeds only if each peer confirms it or is waived", a
   // The peer responds, but does not follow.
   await nbctl("az2", "--wait=sb", "set", "Logical_Switch_Port", "ts1-az1", "options:requested-chassis=gw1");
   await settled();
-  expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject({
+  expect(await run("gateway drain gw1 --yes", /^move in az2:/)).toMatchObject({
     stderr: expect.stringMatching(/Rolled back.*az2: the move is not confirmed/s),
     status: 4,
   });
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
 
   await az2.close();
-  expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject({
+  expect(await run("gateway drain gw1 --yes", SILENT_PEER)).toMatchObject({
     stderr: expect.stringContaining("--allow unreachable-zone=az2"),
     status: 1,
   });
@@ -400,14 +414,17 @@ test("a drain or undrain succeeds only if each peer confirms it or is waived", a
     status: 0,
   };
   expect(await run("gateway drain gw1 --yes --allow unreachable-zone=az2")).toMatchObject(warned);
-  const undrained = await run("gateway undrain gw1 --yes --timeout 3");
+  const undrained = await run("gateway undrain gw1 --yes", SILENT_PEER);
   expect(undrained.stderr).toMatch(/warning: az2: traffic .* may be lost.*az2: the move is not confirmed/s);
   expect(undrained.stderr).toContain("ovn-icctl gateway drain gw1 --allow unreachable-zone=az2");
   expect(undrained.status).toBe(4);
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
-  expect(await run("gateway undrain gw1 --yes --timeout 3")).toMatchObject({ status: 4 });
+  expect(await run("gateway undrain gw1 --yes", SILENT_PEER)).toMatchObject({ status: 4 });
   await sbctl("az1", "create", "Chassis_Private", "name=gw1");
-  expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject({ ...warned, status: 4 });
+  expect(await run("gateway drain gw1 --yes", SILENT_PEER, SILENT_GW1)).toMatchObject({
+    ...warned,
+    status: 4,
+  });
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 0, gwb: 10 });
 }, 180_000);
 
@@ -437,12 +454,20 @@ test.for([
       az2,
     } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
     await (when === "before" ? stopClaiming() : az2.close());
-    const draining = run("gateway drain gw1 --yes --force --timeout 4");
-    const wait = { timeout: WAIT_TIMEOUT_MS };
-    await expect.poll(() => readPriorities("Gateway_Chassis"), wait).toEqual({ gw1: 0, gwb: 10 });
-    if (when === "after")
-      await az1.waitUntil(() => az1.view.icSbIndexes.portByName.get("ts1-az1")?.gateway === "gwb");
-    for (const name of ["ic-sb", "ic-nb"]) await sandbox.processes.get(name)?.stop();
+    const loseIcSb = async () => {
+      const wait = { timeout: WAIT_TIMEOUT_MS };
+      await expect.poll(() => readPriorities("Gateway_Chassis"), wait).toEqual({ gw1: 0, gwb: 10 });
+      if (when === "after")
+        await az1.waitUntil(() => az1.view.icSbIndexes.portByName.get("ts1-az1")?.gateway === "gwb");
+      for (const name of ["ic-sb", "ic-nb"]) await sandbox.processes.get(name)?.stop();
+    };
+    const afterLoss = loseIcSb().then(() => /^(verification|move in az2):/);
+    const draining = run(
+      "gateway drain gw1 --yes --force",
+      afterLoss,
+      ...(when === "after" ? [/^controller az2:/] : []),
+    );
+    await afterLoss;
     expect(await draining).toMatchObject({ stderr: expect.stringContaining(text), status });
     if (when === "after")
       expect(await run("gateway undrain gw1 --yes")).toMatchObject({
@@ -530,7 +555,7 @@ test("a port moves only to a gateway that responds, and undrain fails until the 
     const before = await readPriorities("Gateway_Chassis");
     // This acknowledgement precedes the request, as after a restore of NB.
     await sbctl("az1", "create", "Chassis_Private", `name=${gateway}`, "nb_cfg=1000");
-    expect(await run(`gateway ${verb} gw1 --yes --timeout 3`)).toMatchObject({
+    expect(await run(`gateway ${verb} gw1 --yes`, new RegExp(`^gateway ${gateway}:`))).toMatchObject({
       stderr: expect.stringContaining(`error: az1: ovn-controller on gateway ${gateway} is not responding`),
       status: 1,
     });
@@ -550,7 +575,7 @@ test("a port moves only to a gateway that responds, and undrain fails until the 
   await sbctl("az1", "destroy", "Chassis_Private", dead);
   await expectUnresponsive("undrain", "gw1");
   await stopClaiming();
-  const undrained = await run(`gateway undrain gw1 --yes --force --timeout=${EXPIRING_TIMEOUT_SECONDS}`);
+  const undrained = await run("gateway undrain gw1 --yes --force", /^verification: /);
   expect(undrained.stderr).toContain("gw1 has not taken back port lr1-ts1, which is still active on gwc");
   expect(undrained.status).not.toBe(0);
 });

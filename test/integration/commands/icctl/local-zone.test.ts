@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { startMonitor } from "#test/harness/icctl/monitor";
 import { parseJsonOutput } from "#test/harness/json-output";
 import {
@@ -11,7 +12,7 @@ import {
   runOvnIc,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
-import { EXPIRING_TIMEOUT_SECONDS, waitUntil } from "#test/harness/wait";
+import { waitUntil } from "#test/harness/wait";
 import { setGateway, startTwoZones } from "#test/harness/zones/zones";
 
 function getNodeEnv({ env, azs }: Sandbox, zone: string): NodeJS.ProcessEnv {
@@ -71,14 +72,8 @@ test("wait checks a peer only through IC-SB", async () => {
   expect(stdout).toContain("peer az2 is registered; its NB and SB were not checked");
   expect(stdout).toContain("10.0.1.0/24 is advertised to peer az2; its routers were not checked");
   expect(
-    await runIn(
-      sandbox,
-      "az1",
-      "wait",
-      "--any",
-      "--zone=az9",
-      "--route=10.9.0.0/24@az2/lr1",
-      `--timeout=${EXPIRING_TIMEOUT_SECONDS}`,
+    await expireWaits(/^wait: .*is not (registered|advertised)/, () =>
+      runIn(sandbox, "az1", "wait", "--any", "--zone=az9", "--route=10.9.0.0/24@az2/lr1"),
     ),
   ).toMatchObject({
     status: 4,
@@ -90,12 +85,13 @@ test("with schemas before 24.03, a silent peer is unknown only if it has respond
   const { sandbox, az2, settled } = await startTwoZones();
   for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await settled();
-  const probe = (timeout: number) =>
-    runIn(sandbox, "az1", "status", "--probe", "--zone=az2", "--fail-on=warning", `--timeout=${timeout}`);
-  const wait = (timeout: number) => runIn(sandbox, "az1", "wait", "--zone=az2", `--timeout=${timeout}`);
-  expect(await wait(30)).toMatchObject({ status: 0, stdout: containing("its controller responded") });
+  const probe = () => runIn(sandbox, "az1", "status", "--probe", "--zone=az2", "--fail-on=warning");
+  const wait = () => runIn(sandbox, "az1", "wait", "--zone=az2");
+  expect(await wait()).toMatchObject({ status: 0, stdout: containing("its controller responded") });
   await az2.close();
-  const [lost, waited] = await Promise.all([probe(10), wait(10)]);
+  const [lost, waited] = await expireWaits([/^controller az2:/, /^wait: .*an earlier probe/], () =>
+    Promise.all([probe(), wait()]),
+  );
   expect(waited).toMatchObject({ status: 1, stderr: containing("has responded to an earlier probe") });
   expect(lost).toMatchObject({ status: 2, stdout: containing("# contact the operator of az2") });
   expect(lost.stdout).toMatch(/^.*az2 \(peer\) did not respond to the probe, and may have failed/);
@@ -105,11 +101,11 @@ test("with schemas before 24.03, a silent peer is unknown only if it has respond
   const records = await sandbox.run("ovn-ic-nbctl", ["get", "IC_NB_Global", ".", "external_ids"]);
   const [key = ""] = /interconn-responder-[\w-]+/.exec(records) ?? [];
   await sandbox.run("ovn-ic-nbctl", ["remove", "IC_NB_Global", ".", "external_ids", key]);
-  expect(await wait(30)).toMatchObject({
+  expect(await wait()).toMatchObject({
     status: 0,
     stderr: containing("warning: the controller of zone az2"),
   });
-  const silent = await probe(30);
+  const silent = await probe();
   expect(silent.stdout).toMatch(/^.*az2 is a peer that did not respond to the probe\./);
   expect(silent.status).toBe(0);
 }, 120_000);

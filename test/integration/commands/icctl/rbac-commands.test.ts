@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { getRestrictedAccess } from "#sandbox/index";
 import { formatTlsArgs } from "#sandbox/rbac";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { expectEventually } from "#test/harness/wait";
 import { createTestController, selectRows, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
@@ -54,7 +55,9 @@ test("apply does not verify a new transit switch while all controllers are restr
   await expectEventually(async () => controller.view.options.get("ovn-ic-rbac-restricted"), "true");
   const manifest = join(sandbox.dir, "manifest.json");
   writeFileSync(manifest, JSON.stringify({ version: 1, transit_switches: { ts1: {} } }));
-  const { status, stdout, stderr } = await runOvnIc(sandbox, "apply", "--yes", "--timeout=3", manifest);
+  const { status, stdout, stderr } = await expireWaits(/^verification: .*no tunnel key/, () =>
+    runOvnIc(sandbox, "apply", "--yes", manifest),
+  );
   expect(stdout + stderr).toContain("no tunnel key has been allocated for transit switch ts1");
   expect(status).toBe(4);
 });

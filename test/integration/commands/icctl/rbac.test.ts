@@ -17,6 +17,7 @@ import { chooseRestrictedPorts, formatTlsArgs } from "#sandbox/rbac";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";
 import { getSelectedRows, insert, namedUuid, selectAll, transact } from "#test/harness/databases/transact";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import {
   createTempDirectory,
@@ -250,7 +251,7 @@ test("disable refuses a restricted zone or listener, and succeeds right after th
     async () => (await rbac("status")).stdout.split("\n\n")[0],
     "RBAC is enabled. IC-SB access, as last reported by the controllers:\n  Limited to own rows: zone az1",
   );
-  expect(await rbac("disable", "--yes", "--timeout=2")).toMatchObject({
+  expect(await expireWaits(/^RBAC clients:/, () => rbac("disable", "--yes"))).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("az1: the controller uses a restricted listener"),
   });

@@ -1,12 +1,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { switchToBackupMode } from "#test/harness/databases/backup-mode";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { EXPIRING_TIMEOUT_SECONDS, waitUntil } from "#test/harness/wait";
+import { waitUntil } from "#test/harness/wait";
 import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { shareSandbox } from "#test/harness/zones/shared-sandbox";
 import { selectRows, startTestSandbox, startTwoSyncedZones, startTwoZones } from "#test/harness/zones/zones";
@@ -25,14 +27,11 @@ test("wait returns immediately for a met condition and exits 4 naming an unmet o
     /^Ready after \d+\.\d s:\n {2}zone az1: the controller and ovn-northd responded; 1 gateway not tested\n {2}zone az2: /,
   );
   const [json, late] = await Promise.all([
-    runOvnIc(sandbox, "wait", "--zone=az1", "--gone=az2", `--timeout=${EXPIRING_TIMEOUT_SECONDS}`, "--json"),
-    runOvnIc(
-      sandbox,
-      "wait",
-      "--zone=az9",
-      "--gone=az2",
-      "--route=10.9.9.0/24@az2",
-      `--timeout=${EXPIRING_TIMEOUT_SECONDS}`,
+    expireWaits(/^wait: zone az2 is still registered/, () =>
+      runOvnIc(sandbox, "wait", "--zone=az1", "--gone=az2", "--json"),
+    ),
+    expireWaits(/^wait: (no route|zone az2 is still registered|zone az9 is not registered)/, () =>
+      runOvnIc(sandbox, "wait", "--zone=az9", "--gone=az2", "--route=10.9.9.0/24@az2"),
     ),
   ]);
   expect(parseJsonOutput(json.stdout)).toMatchObject({
@@ -93,13 +92,9 @@ test("wait names a frozen ovn-northd and a silent gateway, and succeeds with one
 test("wait exits 4 for a zone and for a route in NB while ovn-northd is stopped", async () => {
   const { sandbox } = await startTwoZones();
   await sandbox.processes.get("az1/northd")?.stop();
-  const { status, stderr } = await runOvnIc(
-    sandbox,
-    "wait",
-    "--any",
-    "--zone=az1",
-    "--route=10.0.2.0/24@az1",
-    `--timeout=${EXPIRING_TIMEOUT_SECONDS}`,
+  const { status, stderr } = await expireWaits(
+    [/^flows /, /^wait: .*(is not running|has not confirmed)/],
+    () => runOvnIc(sandbox, "wait", "--any", "--zone=az1", "--route=10.0.2.0/24@az1"),
   );
   expect(stderr).toContain("ovn-northd of zone az1 is not running\n");
   expect(stderr).toContain("has a route to 10.0.2.0/24, but ovn-northd has not confirmed");
@@ -109,11 +104,8 @@ test("wait exits 4 for a zone and for a route in NB while ovn-northd is stopped"
 test("wait reports a connection that may not increment nb_cfg, and does not succeed", async () => {
   const { sandbox } = await startTwoZones();
   await switchToBackupMode(sandbox.azs.get("az1")?.nb ?? "");
-  const { status, stderr } = await runOvnIc(
-    sandbox,
-    "wait",
-    "--route=10.0.2.0/24@az1",
-    `--timeout=${EXPIRING_TIMEOUT_SECONDS}`,
+  const { status, stderr } = await expireWaits(/^wait: .*cannot increment nb_cfg/, () =>
+    runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1"),
   );
   expect(stderr).toMatch(/ovn-northd of zone az1 was not checked: NB: cannot increment nb_cfg: not allowed/);
   expect(status).toBe(1);
@@ -132,7 +124,7 @@ test("a zone that runs from cron is ready when no changes are pending", async ()
 
 test("a transit router port is ready once its zone creates it, without a gateway in IC-SB", async () => {
   const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
-  const wait = () => runOvnIc(sandbox, "wait", "--port=ts1-az1", `--timeout=${EXPIRING_TIMEOUT_SECONDS}`);
+  const wait = () => expireWaits(/^wait: .*ts1-az1/, () => runOvnIc(sandbox, "wait", "--port=ts1-az1"));
   expect(await wait()).toMatchObject({ status: 4 });
   await runOvnIc(sandbox, "sbctl", "set", "Port_Binding", "ts1-az1", "type=transit-router-port");
   expect(await wait()).toMatchObject({
@@ -188,7 +180,9 @@ test("wait stops if the route becomes filtered later", async () => {
   const wait = (seconds: number) =>
     runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", `--timeout=${seconds}`);
   const waiting = wait(0);
-  expect(await wait(EXPIRING_TIMEOUT_SECONDS)).toMatchObject({ status: 4 });
+  expect(await expireWaits(/^wait: no route/, () => wait(60))).toMatchObject({ status: 4 });
+  // No event shows that the first diagnosis is over. If it is late, the test still passes, but covers no repetition.
+  await delay(2000);
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-route-denylist=10.0.0.0/8"], "az1");
   expect(await waiting).toMatchObject({ status: 5, stderr: expect.stringContaining("ic-route-denylist") });
 });

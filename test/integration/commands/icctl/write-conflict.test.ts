@@ -1,5 +1,6 @@
 // `status` while another client reverts the writes of the controller.
 import { expect, test } from "vitest";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { setGateway, startTwoZones } from "#test/harness/zones/zones";
@@ -17,9 +18,13 @@ test("status names the client that keeps deleting a learned route, until the rou
   const deleting = deleteRoutes();
   try {
     await expect
-      .poll(async () => (await runOvnIc(sandbox, "status", "--timeout=5")).stdout.replace(/\s+/g, " "), {
-        timeout: WAIT_TIMEOUT_MS,
-      })
+      .poll(
+        async () =>
+          (await expireWaits(/^changes:/, () => runOvnIc(sandbox, "status"))).stdout.replace(/\s+/g, " "),
+        {
+          timeout: WAIT_TIMEOUT_MS,
+        },
+      )
       .toContain("az1 delays a repair, because another client keeps deleting or changing its rows");
   } finally {
     isDeleting = false;

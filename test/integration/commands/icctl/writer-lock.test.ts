@@ -14,6 +14,8 @@ import { catchUp } from "#deployment/databases/catch-up";
 import * as library from "#operations/index";
 import { acquireWriterLock, WRITER_LOCK } from "#operations/pipeline/commit/writer-lock";
 import { planChange } from "#operations/pipeline/plan/plan-change";
+import { ChangeSession } from "#operations/pipeline/session/session";
+import { createExpiringLimits } from "#test/harness/expiring-waits";
 import { OVN_ICCTL_COMMAND } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 
@@ -96,8 +98,10 @@ test("a forced change takes no progress lock, so that no client can extend its w
       timeout: WAIT_TIMEOUT_MS,
     });
   };
-  const options = { force: true, timeout: 2000, reporter: { onLock } };
-  const result = await library.reserveAddresses(await openSession(remote), { transitSwitch: "ts1" }, options);
+  const options = { force: true, reporter: { onLock } };
+  const { endpoints } = await openSession(remote);
+  await using session = await ChangeSession.open(endpoints, createExpiringLimits(/^writer lock:/));
+  const result = await library.reserveAddresses(session, { transitSwitch: "ts1" }, options);
   expect([result.status, await isProgressLockHeld]).toEqual(["applied", false]);
 });
 

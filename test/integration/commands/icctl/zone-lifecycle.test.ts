@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
@@ -299,7 +300,7 @@ test("adopt and decommission use IC-SB to detect the controller of an unconfigur
     stderr: expect.stringContaining("its controller was not checked"),
   });
   expect(await readSequenceNumber()).toEqual(before);
-  expect(await az("decommission", "az2", "--yes", "--timeout=3")).toMatchObject({
+  expect(await expireWaits(/^controller az2:/, () => az("decommission", "az2", "--yes"))).toMatchObject({
     status: 0,
     stderr: expect.stringContaining("its controller is assumed to be stopped"),
   });

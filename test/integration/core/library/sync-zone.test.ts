@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { DatabaseOptions } from "#core/index";
 import { createController, SyncError, simulateZone, syncZone } from "#core/index";
 import type { Sandbox } from "#sandbox/index";
+import { createTestClock } from "#test/harness/test-clock";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import {
   addRouter,
@@ -67,7 +68,8 @@ test("a pass has not converged while the remote port of an interrupted pass has 
   await waitForRemotePort(sandbox);
   abort.abort();
   expect(await interrupted).toMatchObject({ status: "not-converged" });
-  expect(await syncZone(inAz1(sandbox))).toMatchObject({
+  const clock = createTestClock([/^bindings: ovn-northd/]);
+  expect(await syncZone({ ...inAz1(sandbox), clock })).toMatchObject({
     status: "not-converged",
     message: expect.stringContaining("ovn-northd has not created a binding for remote port ts1-az2"),
   });
@@ -86,7 +88,8 @@ test("while a controller is active, a pass returns standby and writes nothing", 
 
 test.each(Object.entries({ syncZone, simulateZone }))("%s names an unreachable database", async (_, run) => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
-  const pass = run({ environment: sandbox.env, remotes: { icSb: MISSING }, timeout: 500 });
+  const clock = createTestClock([/^sync: OVN_IC_Southbound .*No such file/]);
+  const pass = run({ environment: sandbox.env, remotes: { icSb: MISSING }, clock });
   await expect(pass).rejects.toBeInstanceOf(SyncError);
   await expect(pass).rejects.toMatchObject({
     name: "SyncError",

@@ -6,11 +6,12 @@ import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { isSbLockHeld } from "#test/harness/databases/locks";
 import { countTransactions } from "#test/harness/databases/transaction-log";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programShellCommand } from "#test/harness/programs/built-programs";
 import { collectOutput, runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-command";
 import { runOnTerminal } from "#test/harness/programs/terminal";
-import { EXPIRING_TIMEOUT_SECONDS, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
+import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { addRouter, createTestController, selectRows, startTestSandbox } from "#test/harness/zones/zones";
 
 /** Starts `sync --watch` and waits until it is active. */
@@ -127,14 +128,12 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 
   it("reports which database is unreachable", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
-    const result = await runSyncCommand(
-      sandbox,
-      `--timeout=${EXPIRING_TIMEOUT_SECONDS}`,
-      "--ic-sb-db=unix:/nonexistent",
+    const result = await expireWaits(/^sync: OVN_IC_Southbound .*No such file/, () =>
+      runSyncCommand(sandbox, "--ic-sb-db=unix:/nonexistent"),
     );
     expect(result.status).toBe(4);
     expect(result.stderr).toMatch(
-      /^ovn-icctl sync: not connected after 4 seconds: OVN_IC_Southbound \(.*unix:\/nonexistent.*No such file or directory\); nothing was written\n$/,
+      /^ovn-icctl sync: not connected after 60 seconds: OVN_IC_Southbound \(.*unix:\/nonexistent.*No such file or directory\); nothing was written\n$/,
     );
   });
 

@@ -7,6 +7,7 @@ import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import type { Sandbox } from "#sandbox/index";
 import { isSbLockHeld } from "#test/harness/databases/locks";
 import { countTransactions } from "#test/harness/databases/transaction-log";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-command";
 import { waitUntil } from "#test/harness/wait";
@@ -148,7 +149,9 @@ test("a run does not converge while another zone holds the IC-SB lock and alloca
   holder.start();
   await waitUntil(() => holder.settled && holder.holdsIcLock, "az2 holds the IC-SB lock");
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts9"]);
-  expect(await runSyncCommand(sandbox, "--cron=60", "--quiet")).toMatchObject({
+  expect(
+    await expireWaits(/^bindings: .*tunnel key/, () => runSyncCommand(sandbox, "--cron=60", "--quiet")),
+  ).toMatchObject({
     status: 4,
     stderr: expect.stringContaining("has not allocated a tunnel key for transit switch ts9"),
   });

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 
 test("reports and abandons a database larger than --max-message-size", async () => {
@@ -16,7 +17,9 @@ test("reports and abandons a database larger than --max-message-size", async () 
   }
   const remotes = ["ic-nb", "ic-sb", "ovnnb", "ovnsb"].map((name) => `--${name}-db=${server.remote}`);
   const sync = (...args: string[]) =>
-    runProgram([...OVN_IC_COMMAND, "sync", "--dry-run", "--timeout=3", ...remotes, ...args]);
+    expireWaits(/^sync: .*exceeds the limit/, () =>
+      runProgram([...OVN_IC_COMMAND, "sync", "--dry-run", ...remotes, ...args]),
+    );
   expect(await sync("--max-message-size=1")).toMatchObject({
     status: 4,
     stderr: expect.stringContaining("message exceeds the limit of 1048576 bytes"),

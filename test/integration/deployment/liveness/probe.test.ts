@@ -7,6 +7,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { Session } from "ovsdb-client-ts/internal";
 import { startCluster, startRelay, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
+import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { Challenge, isLockHeld } from "#core/connection/lock-probes";
 import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
 import { getIcSbChallengeLocks, SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
@@ -17,6 +18,7 @@ import { openSession } from "#operations/pipeline/session/open-session";
 import { isControllerResponding } from "#operations/zone/lost-zone";
 import type { Sandbox } from "#sandbox/index";
 import { switchToBackupMode } from "#test/harness/databases/backup-mode";
+import { createExpiringLimits } from "#test/harness/expiring-waits";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
@@ -70,16 +72,17 @@ test("a zone without configured databases is probed through IC-SB, and an increm
 
 test("a silent peer fails only a probe with an increment, and only if it has acknowledged one", async () => {
   const { sandbox, az1, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
-  const probe = async (increment: boolean, limit: number, ...zones: string[]) =>
-    (
-      await probeLiveness({ ...getTargets(sandbox), zones: [] }, { timeout: limit, increment, zones })
-    ).zones.map(({ controller }) => controller);
+  const probe = async (increment: boolean, limits: ConnectionLimits, ...zones: string[]) =>
+    (await probeLiveness({ ...getTargets(sandbox), zones: [] }, { ...limits, increment, zones })).zones.map(
+      ({ controller }) => controller,
+    );
   const silent = { state: "unknown", isUntestable: true };
   await az1.close();
-  expect(await probe(true, timeout, "az2")).toMatchObject([RESPONDED]);
+  expect(await probe(true, { timeout }, "az2")).toMatchObject([RESPONDED]);
   await az2.waitUntil(() => az2.settled);
   await az2.close();
-  expect(await probe(true, 2000, "az1", "az2")).toMatchObject([
+  const expiring = createExpiringLimits(/^controller az[12]:/);
+  expect(await probe(true, expiring, "az1", "az2")).toMatchObject([
     silent,
     { state: "not-working", text: expect.stringContaining("is not responding (nb_ic_cfg") },
   ]);
@@ -88,13 +91,13 @@ test("a silent peer fails only a probe with an increment, and only if it has ack
   onTestFinished(() => frozen.close());
   frozen.start();
   await frozen.lock(getIcSbChallengeLocks("az1").request).acquire();
-  expect(await probe(false, timeout, "az1", "az2")).toMatchObject([silent, silent]);
+  expect(await probe(false, { timeout }, "az1", "az2")).toMatchObject([silent, silent]);
   // A zone that runs from cron publishes this key, and OVN's controller does not remove it.
   await sandbox.run("ovn-ic-sbctl", ["set", "Gateway", "gw2", "external_ids:interconn-grace-seconds=300"]);
-  expect(await probe(true, 2000, "az2")).toMatchObject([
+  expect(await probe(true, expiring, "az2")).toMatchObject([
     { state: "not-working", text: expect.stringContaining("may run from cron") },
   ]);
-  const options = { timeout: 2000, increment: true, zones: ["az2"], allowsCronPeers: true };
+  const options = { ...expiring, increment: true, zones: ["az2"], allowsCronPeers: true };
   expect(await probeLiveness({ ...getTargets(sandbox), zones: [] }, options)).toMatchObject({
     zones: [{ controller: { ...silent, text: expect.stringContaining("cron") } }],
   });
@@ -116,7 +119,8 @@ test("a controller that never finishes its route changes responds, and confirms 
     ).zones[0]?.controller;
   expect(await probe({})).toMatchObject(RESPONDED);
   expect(await probe({ awaitedGateways: ["gw1"] })).toMatchObject(RESPONDED);
-  expect(await probe({ awaitsBacklog: true, timeout: 1000 })).not.toMatchObject(RESPONDED);
+  const expiring = createExpiringLimits(/^controller az2: .*nb_ic_cfg/);
+  expect(await probe({ awaitsBacklog: true, ...expiring })).not.toMatchObject(RESPONDED);
 });
 
 test("a controller that answers only the challenge is not taken for that of a lost zone", async () => {
@@ -212,16 +216,22 @@ test("the zone lock is found on the leader of a clustered SB, and is unknown wit
   const leader = await cluster.leader();
   const followers = cluster.members.filter((member) => member !== leader).map(({ remote }) => remote);
   const remotes = [...followers, leader.remote].join();
-  const probe = async (sb: string, limit: number) => {
+  const probe = async (sb: string, limits: ConnectionLimits = { timeout }) => {
     const missing = toTarget("unix:/nonexistent");
     const zones = [{ name: "az1", nb: null, sb: toTarget(sb) }];
-    return (await probeLiveness({ icNb: missing, icSb: missing, zones }, { timeout: limit })).zones[0]
-      ?.controller;
+    return (await probeLiveness({ icNb: missing, icSb: missing, zones }, limits)).zones[0]?.controller;
   };
-  await waitUntil(async () => (await probe(remotes, 500))?.state === "not-working", "no controller is found");
+  const expiring = createExpiringLimits(/^(controller|northd) az1: is not running/);
+  await waitUntil(
+    async () => (await probe(remotes, expiring))?.state === "not-working",
+    "no controller is found",
+  );
   await (await openSb(remotes)).lock(ZONE_LOCK).acquire();
-  expect(await probe(remotes, timeout)).toMatchObject({ state: "working", evidence: "passive" });
-  expect(await probe(followers[0] ?? "", timeout)).toMatchObject({ state: "unknown" });
+  expect(await probe(remotes, createExpiringLimits(/^northd az1:/))).toMatchObject({
+    state: "working",
+    evidence: "passive",
+  });
+  expect(await probe(followers[0] ?? "")).toMatchObject({ state: "unknown" });
 });
 
 test("a read-only server and relays make a controller unknown, and the hint names the cause", async () => {

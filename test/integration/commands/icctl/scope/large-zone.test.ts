@@ -9,6 +9,7 @@ import type { Sandbox } from "#sandbox/index";
 import { addChassis } from "#sandbox/layouts/commands";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes } from "#test/harness/databases/names";
+import { expireWaits } from "#test/harness/expiring-waits";
 import type { RunningMonitor } from "#test/harness/icctl/monitor";
 import { startMonitor } from "#test/harness/icctl/monitor";
 import { shareTenants } from "#test/harness/icctl/tenants";
@@ -210,7 +211,7 @@ describe.sequential("3 attached and 40 other tenants", () => {
       await nbctl("ls-del late");
     });
     await sandbox.run("ovn-nbctl", ["ls-del", "early", "--", "ls-add", "late"], "az1");
-    expect(await run("status", "--timeout=5")).toMatchObject({
+    expect(await expireWaits(/^changes:/, () => run("status"))).toMatchObject({
       status: 2,
       stdout: expect.stringContaining("ovn-northd has not processed switch late"),
       hasReadBystander: false,

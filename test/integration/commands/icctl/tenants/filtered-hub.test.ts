@@ -2,10 +2,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { EXPIRING_TIMEOUT_SECONDS } from "#test/harness/wait";
 
 const getSandbox = shareTenants({ tenants: 1 });
 const WAIVER = "join-domains:az1/blue/az1/red";
@@ -37,7 +37,7 @@ test("apply needs a waiver to remove the filter between two tenants of one zone"
     await sandbox.run("ovn-nbctl", ["--wait=sb", ...commands.join(" -- ").split(" ")], "az1");
     writeTenant(name, { "ic-route-filter-learn": "10.99.0.0/24" });
   }
-  const first = await apply("--yes", `--timeout=${EXPIRING_TIMEOUT_SECONDS}`);
+  const first = await expireWaits(/^verification: .*not claimed/, () => apply("--yes"));
   expect(first.stdout + first.stderr).toContain("Applied");
 
   // The gateways have not claimed the ports, which must not hide the join.

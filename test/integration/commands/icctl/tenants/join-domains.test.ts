@@ -2,10 +2,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { EXPIRING_TIMEOUT_SECONDS } from "#test/harness/wait";
 
 const getSandbox = shareTenants({ tenants: 2 });
 const run = async (command: string) => runOvnIc(await getSandbox(), ...command.split(" "));
@@ -38,7 +38,7 @@ describe("a change between tenants", { timeout: 120_000 }, () => {
       const port = { gateway_chassis: { "az1-gw1": 1 } };
       const routers = { extra: { transit_switches: { [transitSwitch]: port } } };
       writeFileSync(file, JSON.stringify({ version: 1, name: "extra", zones: { az1: { routers } } }));
-      return run(`apply ${file} --prune --force --yes --timeout=${EXPIRING_TIMEOUT_SECONDS}`);
+      return expireWaits(/^verification: .*not claimed/, () => run(`apply ${file} --prune --force --yes`));
     };
     const first = await apply("ts-t1");
     expect(first.stdout + first.stderr).toContain("Applied");
@@ -47,8 +47,8 @@ describe("a change between tenants", { timeout: 120_000 }, () => {
   });
 
   test("attach --allow join-domains --force connects the tenants", async () => {
-    const { stdout } = await run(
-      `${ATTACH} --allow join-domains --force --yes --json --timeout=${EXPIRING_TIMEOUT_SECONDS}`,
+    const { stdout } = await expireWaits(/^verification:/, () =>
+      run(`${ATTACH} --allow join-domains --force --yes --json`),
     );
     expect(parseJsonOutput(stdout)).toMatchObject({
       status: "applied",
