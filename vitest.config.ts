@@ -4,6 +4,7 @@ import { defineConfig } from "vitest/config";
 import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
 import { useCompiledModules } from "./scripts/build/test-modules.mjs";
+import { V8_OPTIONS } from "./test/harness/programs/v8-options.ts";
 import { listFilesOutsideTier } from "./test/tiers.ts";
 
 // The custom export condition "source" resolves `ovsdb-client-ts` to its sources.
@@ -36,16 +37,6 @@ process.env.OVSDB_TEST_SEED ??= "1";
 const USES_COMPILED_MODULES =
   process.argv.includes("run") && !process.argv.some((word) => word.startsWith("--coverage"));
 
-/** The test files that use module mocks. These files cannot share a process with other test files. */
-const REPLACING = [
-  "test/oracle/commands/ctl/differential.test.ts",
-  "test/oracle/commands/ctl/generated.test.ts",
-  "test/oracle/operations/change/*.test.ts",
-  "test/oracle/analysis/platforms/*.test.ts",
-  "test/oracle/analysis/public-setups/*.test.ts",
-  "test/oracle/analysis/settings/unknown-settings.test.ts",
-];
-
 /** The test files that this run omits. A file `*.long.test.ts` runs only if the command line names it. */
 const OMITTED = [
   ...listFilesOutsideTier(process.env.OVSDB_TEST_TIER ?? "all"),
@@ -53,20 +44,18 @@ const OMITTED = [
 ];
 
 /**
- * Defines a test project. Test files share worker processes to avoid reloading modules. Files that use module
- * mocks run in separate processes, and cannot use the compiled modules.
- * If `startsPrograms` is true, the programs are built before the tests run.
+ * Defines a test project. The files of a project share worker processes, so that each worker loads and compiles the
+ * sources only once. If `startsPrograms` is true, the programs are built before the tests run.
  */
-function kind(name: string, include: string | string[], startsPrograms: boolean, hookTimeout = 30_000) {
+function defineProject(name: string, include: string, startsPrograms: boolean) {
   return {
     extends: true as const,
-    plugins: include === REPLACING || !USES_COMPILED_MODULES ? [] : [useCompiledModules],
+    plugins: USES_COMPILED_MODULES ? [useCompiledModules] : [],
     test: {
       name,
-      include: [include].flat(),
-      exclude: include === REPLACING ? OMITTED : [...OMITTED, ...REPLACING],
-      hookTimeout,
-      isolate: include === REPLACING,
+      include: [include],
+      exclude: OMITTED,
+      isolate: false,
       globalSetup: startsPrograms ? ["scripts/build-for-tests.mjs"] : [],
     },
   };
@@ -74,24 +63,26 @@ function kind(name: string, include: string | string[], startsPrograms: boolean,
 
 /** Defines the project of the package tests. They share the packages that the global setup builds. */
 function definePackageProject() {
-  const project = kind("package", "test/package/*.test.ts", true, 120_000);
+  const project = defineProject("package", "test/package/*.test.ts", true);
   project.test.globalSetup.push("test/package/build-packages.ts");
   return project;
 }
 
-/** The files that take minutes although their project runs late. Started last, they would leave a core idle. */
-const STARTED_FIRST = /\/(docs\/examples|package\/npm-pack|monitoring\/incremental-health)\.test\.ts$/;
+/** The files that take minutes although their directory runs late. Started last, they would leave a core idle. */
+const STARTED_FIRST = /\/(docs\/examples|package\/npm-pack)\.test\.ts$/;
 
 /**
- * Runs slow projects first, so that no CPU core is idle at the end of the run. Within a project, files run in
+ * Runs slow directories first, so that no CPU core is idle at the end of the run. Within a directory, files run in
  * name order. Sorting by size would run all the short files at the same time and waste CPU, because those
  * files mostly wait for timers.
  */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]) {
-    const kinds = ["client", "oracle", "oracle-in-process", "e2e", "faults", "integration", "unit"];
+    const directories = ["packages", "test/oracle", "test/e2e", "test/faults", "test/integration", "test/unit"];
     const place = ({ project, moduleId }: TestSpecification) =>
-      STARTED_FIRST.test(moduleId) ? -1 : kinds.indexOf(project.name);
+      STARTED_FIRST.test(moduleId)
+        ? -1
+        : directories.findIndex((directory) => moduleId.startsWith(`${project.config.root}/${directory}/`));
     return files.toSorted((a, b) => place(a) - place(b) || (a.moduleId < b.moduleId ? -1 : 1));
   }
 }
@@ -102,31 +93,26 @@ export default defineConfig({
   define: { __OVN_IC_TOOLS_VERSION__: JSON.stringify(version) },
   test: {
     pool: "forks",
-    // Making V8 optimize less eagerly saves 2 to 3% of CPU time. Node.js versions after 20 do not have this
-    // option.
-    execArgv: process.versions.node.startsWith("20.") ? ["--interrupt-budget=800000"] : [],
+    execArgv: V8_OPTIONS,
     // Many tests wait for timers, so fewer workers would leave the cores idle. More would only slow down each
     // test, which has up to twenty child processes.
     maxWorkers: Math.min(Math.ceil(2.5 * availableParallelism()), 12),
     sequence: { sequencer: LongestFirst },
     // The timeouts are meant only to detect hangs, so they are long enough for a busy machine.
     testTimeout: 120_000,
+    hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
     teardownTimeout: 10_000,
     allowOnly: false,
-    setupFiles: ["scripts/seed-property-tests.mjs"],
+    setupFiles: ["scripts/seed-property-tests.mjs", "scripts/restore-environment.mjs"],
     globalSetup: ["scripts/build/test-modules.mjs"],
     server: { deps: { external: [/\/dist\/test-modules\//] } },
     // Reuse transformed modules across projects and runs.
     experimental: { fsModuleCache: true },
     projects: [
-      kind("client", "packages/ovsdb-client-ts/test/**/*.test.ts", false),
-      kind("unit", "test/unit/**/*.test.ts", false),
-      kind("integration", "test/integration/**/*.test.ts", true),
-      kind("oracle", "test/oracle/**/*.test.ts", true),
-      kind("oracle-in-process", REPLACING, true),
-      kind("e2e", "test/e2e/**/*.test.ts", true),
-      kind("faults", "test/faults/**/*.test.ts", true, 120_000),
+      defineProject("client", "packages/ovsdb-client-ts/test/**/*.test.ts", false),
+      defineProject("unit", "test/unit/**/*.test.ts", false),
+      defineProject("programs", "test/{oracle,e2e,faults,integration}/**/*.test.ts", true),
       // The package tests boot complete Debian systems, so they run only with `npm run test:package`.
       ...(process.argv.includes("package") ? [definePackageProject()] : []),
     ],

@@ -89,7 +89,7 @@ case $suite in
     need node scripts/build.mjs
     need node scripts/build/native.mjs
     export OVSDB_TEST_NATIVE=1
-    projects=(--project integration --project 'oracle*' --project faults --project e2e)
+    projects=(--project programs)
     ;;
   package)
     need scripts/setup.sh --package

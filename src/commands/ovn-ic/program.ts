@@ -1,4 +1,4 @@
-import { Command } from "commander";
+import { Command, CommanderError } from "commander";
 import { formatHintLines } from "#commands/shared/hints";
 import type { Clock } from "#core/util/clock";
 import { ProblemError } from "#core/util/problem";
@@ -25,6 +25,11 @@ export async function runCommandLine(
   try {
     await program.parseAsync(words, { from: "user" });
   } catch (error) {
+    if (error instanceof CommanderError) {
+      // Commander has printed the help or the usage error.
+      process.exitCode = error.exitCode;
+      return;
+    }
     recordFailure("failed", error);
     throw error;
   }
@@ -64,6 +69,7 @@ function configureSubcommand(command: Command, path: string): Command {
 function configureErrors(command: Command, name: string): void {
   const hints = [`run \`${name} --help\` for usage`];
   command
+    .exitOverride()
     .configureOutput({
       writeOut: print,
       outputError: (text, write) => {

@@ -1,11 +1,10 @@
 /**
- * The entry point of a command host: a process that runs one `ovn-icctl` command after another. A command ends
+ * The entry point of a command host: a process that runs one command after another. A command ends
  * when its own process would exit, which is when the event loop is empty. If it calls `process.exit`, the host exits.
  */
 import type { EventEmitter } from "node:events";
 import { once } from "node:events";
 import { readdirSync, statSync } from "node:fs";
-import { runCommandLine } from "#commands/ovn-ic/program";
 import { findSubcommand } from "#commands/ovn-ic/subcommands";
 import { installUncaughtExceptionHandler } from "#commands/shared/errors";
 import { formatError } from "#commands/shared/hints";
@@ -32,13 +31,28 @@ function replaceEnvironment(env: NodeJS.ProcessEnv): void {
   Object.assign(process.env, env);
 }
 
-async function runCommand({ args, env, expiringWaits }: CommandRequest): Promise<void> {
+/** Does the work of the program's entry point, and sets `process.exitCode`. */
+async function runProgram({ program, args, expiringWaits }: CommandRequest): Promise<void> {
+  if (program === "ovn-icctl") {
+    installUncaughtExceptionHandler(`${program} ${args[0]}`);
+    patterns = expiringWaits.map(parsePattern);
+    const { runCommandLine } = await import("#commands/ovn-ic/program");
+    return runCommandLine(findSubcommand(args[0]), args, createTestClock(patterns));
+  }
+  installUncaughtExceptionHandler(program);
+  const { runProgram: runCtl } = await import("#commands/ctl/main");
+  const ctl =
+    program === "ovn-ic-nbctl"
+      ? (await import("#commands/nbctl/program")).nbctl
+      : (await import("#commands/sbctl/program")).sbctl;
+  process.exitCode = await runCtl(ctl, args, process.env);
+}
+
+async function runCommand(request: CommandRequest): Promise<void> {
   const socketsAtStart = countOpenSockets();
-  replaceEnvironment(env);
-  installUncaughtExceptionHandler(`ovn-icctl ${args[0]}`);
-  patterns = expiringWaits.map(parsePattern);
-  runCommandLine(findSubcommand(args[0]), args, createTestClock(patterns)).catch((error: unknown) => {
-    writeStdio(2, `ovn-icctl: ${formatError(error)}\n`);
+  replaceEnvironment(request.env);
+  runProgram(request).catch((error: unknown) => {
+    writeStdio(2, `${request.program}: ${formatError(error)}\n`);
     process.exit(1);
   });
   process.channel?.unref();

@@ -5,7 +5,7 @@ export type SerializedPattern = Pick<RegExp, "source" | "flags">;
 
 /** The IPC message that starts a command. */
 export interface CommandRequest {
-  /** The arguments of `ovn-icctl`. */
+  readonly program: "ovn-icctl" | "ovn-ic-nbctl" | "ovn-ic-sbctl";
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   /** The patterns of the command's test clock. */

@@ -1,5 +1,5 @@
 /**
- * Runs `ovn-icctl` commands in reusable processes. In a small deployment, a new process spends most of its CPU
+ * Runs commands in reusable processes. In a small deployment, a new process spends most of its CPU
  * time on loading and compiling code.
  */
 import type { ChildProcess } from "node:child_process";
@@ -11,6 +11,7 @@ import { listExpiringWaits } from "../expiring-waits.ts";
 import { IS_NATIVE, programCommand, ROOT } from "./built-programs.ts";
 import type { CommandRequest } from "./command-host-protocol.ts";
 import { splitTrailer } from "./command-host-protocol.ts";
+import { V8_OPTIONS } from "./v8-options.ts";
 import type { ProgramResult } from "./process.ts";
 
 /** scripts/build-for-tests.mjs builds this file from command-host-main.ts. */
@@ -22,8 +23,16 @@ const SUBCOMMANDS_WITH_OWN_PROCESS = ["sandbox"];
 /** Limits the memory that remains in use after a test has run many commands at once. */
 const MAX_IDLE_HOSTS = 4;
 
-/** The hosts that wait for a command. They exit with the test process. */
-const idleHosts: ChildProcess[] = [];
+interface CommandHost {
+  readonly child: ChildProcess;
+  commandCount: number;
+}
+
+/**
+ * The hosts that wait for a command. The last has run the most commands, and is therefore the fastest. They exit
+ * with the test process.
+ */
+const idleHosts: CommandHost[] = [];
 
 const serializePattern = ({ source, flags }: RegExp) => ({ source, flags });
 
@@ -40,25 +49,36 @@ export function toCommandRequest(command: readonly string[], env: NodeJS.Process
   const args = command.slice(program.length);
   const [name = ""] = args;
   if (findSubcommand(name)?.load === undefined || SUBCOMMANDS_WITH_OWN_PROCESS.includes(name)) return null;
-  return { args, env, expiringWaits };
+  return { program: "ovn-icctl", args, env, expiringWaits };
 }
 
 /** Runs a command in an idle or new host. The host is killed after `timeout` milliseconds. */
 export async function runInCommandHost(request: CommandRequest, timeout: number): Promise<ProgramResult> {
   // `wait` always ends its process, which would discard the compiled code of an idle host.
   const idle = request.args[0] === "wait" ? undefined : idleHosts.pop();
-  const host = idle ?? fork(HOST_SCRIPT, { execArgv: [], silent: true });
-  const timer = setTimeout(() => host.kill("SIGKILL"), timeout);
-  host.send(request);
+  const host = idle ?? startHost();
+  const { child } = host;
+  const timer = setTimeout(() => child.kill("SIGKILL"), timeout);
+  child.send(request);
   let isRunning = true;
-  for (const later of listExpiringWaits().filter((one) => one instanceof Promise))
-    void later.then((pattern) => isRunning && host.connected && host.send(serializePattern(pattern)));
-  const [stdout, stderr] = await Promise.all([readOutput(host, host.stdout), readOutput(host, host.stderr)]);
+  for (const later of listExpiringWaits().filter((pattern) => pattern instanceof Promise))
+    void later.then((pattern) => isRunning && child.connected && child.send(serializePattern(pattern)));
+  const [stdout, stderr] = await Promise.all([readOutput(child, child.stdout), readOutput(child, child.stderr)]);
   isRunning = false;
   clearTimeout(timer);
-  if (host.connected && idleHosts.length < MAX_IDLE_HOSTS) idleHosts.push(host);
-  else host.kill();
+  if (child.connected) releaseHost(host);
   return { stdout: stdout.output, stderr: stderr.output, status: stdout.status };
+}
+
+function startHost(): CommandHost {
+  return { child: fork(HOST_SCRIPT, { execArgv: V8_OPTIONS, silent: true }), commandCount: 0 };
+}
+
+function releaseHost(host: CommandHost): void {
+  host.commandCount++;
+  idleHosts.push(host);
+  idleHosts.sort((a, b) => a.commandCount - b.commandCount);
+  if (idleHosts.length > MAX_IDLE_HOSTS) idleHosts.shift()?.child.kill();
 }
 
 /** Reads a stream until the command ends or its host exits. */

@@ -13,12 +13,11 @@ import { checkZoneViews } from "#test/harness/analysis/zone-view";
 import { readLabState } from "#test/harness/deployment/lab-state";
 import { parseJsonOutput } from "#test/harness/json-output";
 import type { ControllerImplementation } from "#test/harness/lab/lab";
-import { OVN_ICCTL_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import type { DeployedZone, ZoneSetup } from "#test/oracle/operations/change/deployment";
 import { Deployment } from "#test/oracle/operations/change/deployment";
-import { runIcctl } from "#test/oracle/operations/change/in-process";
+import { runIcctl } from "#test/harness/programs/ic-daemon";
 import { LAYOUT_FAULTS } from "./faults.ts";
 
 const PLATFORMS: readonly PlatformName[] = ["kube-ovn", "incus", "neutron"];
@@ -41,10 +40,7 @@ interface DoctorReport {
 
 /** Runs a command that must succeed without reporting a problem, and returns the command's output. */
 async function runWithoutAlarm(...args: string[]): Promise<string> {
-  // The `wait` command terminates its own process, so the command cannot run in the test process.
-  const { status, stdout, stderr } = await (args[0] === "wait"
-    ? runProgram([...OVN_ICCTL_COMMAND, ...args])
-    : runIcctl(args));
+  const { status, stdout, stderr } = await runIcctl(args);
   const errors = stderr
     // OVN's controller gives no evidence before 24.03, and `wait` reports that.
     .replace(/^ovn-icctl wait: warning: .* gives no other evidence .*\n/gm, "")

@@ -1,5 +1,5 @@
 /** Checks `status` and `attach` for false alarms on deployments that other projects have published. */
-import { describe, vi } from "vitest";
+import { describe } from "vitest";
 import { selectReleases } from "#test/harness/select-releases";
 import { KUBE_OVN } from "./setups/kube-ovn.ts";
 import { KUBE_OVN_OPENSTACK } from "./setups/kube-ovn-openstack.ts";
@@ -11,11 +11,6 @@ import { ROUTE_TABLES } from "./setups/route-tables.ts";
 import { TAGGED_TENANTS } from "./setups/tagged-tenants.ts";
 import { TWO_PLANES } from "./setups/two-planes.ts";
 import { testPublicSetups } from "./suite.ts";
-
-vi.mock("#daemon/stdio", async (importOriginal) => ({
-  ...(await importOriginal<object>()),
-  writeStdio: (await import("#test/oracle/operations/change/captured-output")).captureOutput,
-}));
 
 const SETUPS = [
   OVN_TUTORIAL,

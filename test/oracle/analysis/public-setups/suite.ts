@@ -12,7 +12,7 @@ import { parseJsonOutput } from "#test/harness/json-output";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
-import { runIcctl } from "#test/oracle/operations/change/in-process";
+import { runIcctl } from "#test/harness/programs/ic-daemon";
 import { storeAssertionsCommand } from "../assertions/tenant-group.ts";
 import type { PublicSetup, RouterLink } from "./setup.ts";
 import { getPortNames, linkCommands, portOptionCommands } from "./setup.ts";

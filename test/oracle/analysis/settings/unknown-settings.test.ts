@@ -7,14 +7,9 @@ import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
 import { waitUntil } from "#test/harness/wait";
-import { runIcctl } from "#test/oracle/operations/change/in-process";
+import { runIcctl } from "#test/harness/programs/ic-daemon";
 import { compareDeployedFlows } from "../trace/compare-packets.ts";
 import { SETTINGS_DEPLOYMENT } from "./layout.ts";
-
-vi.mock("#daemon/stdio", async (importOriginal) => ({
-  ...(await importOriginal<object>()),
-  writeStdio: (await import("#test/oracle/operations/change/captured-output")).captureOutput,
-}));
 
 describe.each(selectReleases("sid"))("OVN %s", (release) => {
   let oracle: PacketOracle;

@@ -11,7 +11,8 @@ import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
 import type { CtlOutput } from "./implementation.ts";
-import { builtProgramRunner, createUpstreamRunner } from "./implementation.ts";
+import { hostedRunner } from "./hosted-runner.ts";
+import { createUpstreamRunner } from "./implementation.ts";
 import { findRelease } from "./release.ts";
 import { RpcConnection } from "./rpc.ts";
 
@@ -37,13 +38,13 @@ const upstream =
   };
 
 const direct: RunnerFactory = async (which, environment) => (words) =>
-  builtProgramRunner(which, words, environment);
+  hostedRunner(which, words, environment);
 
 const batch: RunnerFactory = async (which, environment) => {
   const file = join(makeTempDirectory(), "lines");
   return (words) => {
     writeFileSync(file, words.join(" "));
-    return builtProgramRunner(which, ["--batch", file], environment);
+    return hostedRunner(which, ["--batch", file], environment);
   };
 };
 

@@ -1,7 +1,7 @@
 // Runs each case with both OVN's program and this project's program, starting from the same database
 // contents. The output, errors, exit status and resulting database must be equal.
 
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { splitCommandLine } from "#test/harness/command-line";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
@@ -13,10 +13,8 @@ import { grammarCases } from "./cases-grammar.ts";
 import { icCommandCases } from "./cases-ic-commands.ts";
 import { newerCases } from "./cases-newer.ts";
 import { ComparisonPool } from "./comparison-pool.ts";
-import { createSamplingRunner } from "./in-process.ts";
+import { createSamplingRunner } from "./hosted-runner.ts";
 import { normalizeRowOrder } from "./row-order.ts";
-
-vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 
 const CASE_GROUPS = {
   grammar: grammarCases,

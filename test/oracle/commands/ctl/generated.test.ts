@@ -1,12 +1,12 @@
 // Runs generated command lines with both this project's programs and OVN's, and compares the results. A
-// sample of the command lines uses the built programs, and the rest run in the test process. OVSDB_TEST_SEED
+// sample of the command lines uses the built programs, and the rest run in command hosts. OVSDB_TEST_SEED
 // sets the random seed, and OVSDB_TEST_LINES sets the number of command lines (default 400). Each release
 // gets a fixed share of that number.
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { parseSchema } from "ovsdb-client-ts";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { makeTempDirectory } from "#client/test/fixtures/index";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
@@ -18,22 +18,20 @@ import { databases } from "./fixture.ts";
 import type { GeneratedLine } from "./generator.ts";
 import { lineArbitrary } from "./generator.ts";
 import { builtProgramRunner } from "./implementation.ts";
-import { inProcessRunner } from "./in-process.ts";
+import { hostedRunner } from "./hosted-runner.ts";
 import { findRelease } from "./release.ts";
 import type { CtlResult } from "./result.ts";
 import { anyOrder } from "./row-order.ts";
-
-vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 
 const count = Number(process.env.OVSDB_TEST_LINES ?? 400);
 
 const shares = selectReleases("sid", "23.03.1").flatMap((release) =>
   isAtLeast(release, "26.03")
     ? [
-        { release, runner: "in process", share: 0.65 },
+        { release, runner: "hosted", share: 0.65 },
         { release, runner: "published", share: 0.05 },
       ]
-    : [{ release, runner: "in process", share: 0.3 }],
+    : [{ release, runner: "hosted", share: 0.3 }],
 );
 
 let pools: readonly ComparisonPool[] = [];
@@ -41,7 +39,7 @@ let pools: readonly ComparisonPool[] = [];
 beforeAll(async () => {
   pools = await Promise.all(
     shares.map(({ release, runner }) =>
-      ComparisonPool.start(release, runner === "published" ? builtProgramRunner : inProcessRunner, 2),
+      ComparisonPool.start(release, runner === "published" ? builtProgramRunner : hostedRunner, 2),
     ),
   );
 }, INSTALL_TIMEOUT_MS);

@@ -13,7 +13,8 @@ import { selectReleases } from "#test/harness/select-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases, FIXTURE_UUIDS, getFixtureOperations } from "./fixture.ts";
 import type { CtlRunner } from "./implementation.ts";
-import { builtProgramRunner, createUpstreamRunner } from "./implementation.ts";
+import { hostedRunner } from "./hosted-runner.ts";
+import { createUpstreamRunner } from "./implementation.ts";
 import { findRelease } from "./release.ts";
 import { RpcConnection } from "./rpc.ts";
 
@@ -192,11 +193,11 @@ function createSenders(which: IcDatabaseKind, environment: Environment): Readonl
   const file = join(makeTempDirectory(), "lines");
   const batch: Send = async (lines) => {
     writeFileSync(file, lines.map((line) => `${toArgs(which, line).slice(1).join(" ")}\n`).join(""));
-    const { stderr, status } = await builtProgramRunner(which, ["--dry-run", "--batch", file], environment);
+    const { stderr, status } = await hostedRunner(which, ["--dry-run", "--batch", file], environment);
     expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
   };
   return new Map([
-    ["direct", createSequentialSender(builtProgramRunner, which, environment)],
+    ["direct", createSequentialSender(hostedRunner, which, environment)],
     ["--batch", batch],
   ]);
 }

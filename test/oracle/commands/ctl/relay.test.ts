@@ -9,7 +9,8 @@ import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
-import { builtProgramRunner, createUpstreamRunner } from "./implementation.ts";
+import { hostedRunner } from "./hosted-runner.ts";
+import { createUpstreamRunner } from "./implementation.ts";
 import type { ReleaseFiles } from "./release.ts";
 import { findRelease } from "./release.ts";
 
@@ -54,7 +55,7 @@ test.each([
     const [c, ours] = await Promise.all(
       [true, false].map(async (isOracle) => {
         const { files, server, relay, environment } = await start(which, release);
-        const run = isOracle ? createUpstreamRunner(files) : builtProgramRunner;
+        const run = isOracle ? createUpstreamRunner(files) : hostedRunner;
         const answers: [line: string, answer: object][] = [];
         const uuid = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
         for (const line of LINES[which]) {
@@ -90,7 +91,7 @@ test("batch mode also rejects a relay", async () => {
   const file = join(directory, "lines");
   writeFileSync(file, "ts-add a\n");
   const error = (stderr: string) => ({ stdout: "", stderr, status: 1 });
-  expect(await builtProgramRunner("nb", ["--batch", file], there)).toEqual(
+  expect(await hostedRunner("nb", ["--batch", file], there)).toEqual(
     error(`ovn-ic-nbctl: ${file}:1: ${refused}`),
   );
 });

@@ -9,7 +9,7 @@ import { Choices } from "./choices.ts";
 import type { Deployment, ZoneSetup } from "./deployment.ts";
 import type { Flow, FlowPath, FlowTracer } from "./flows.ts";
 import { formatPaths, getArrivalSource, listFlows } from "./flows.ts";
-import { runIcctl } from "./in-process.ts";
+import { runIcctl } from "#test/harness/programs/ic-daemon";
 import { findNamingImpact, isNamedByPaths } from "./named-by-impact.ts";
 import type { Step, StepContext, StepKind } from "./steps.ts";
 import { exportManifest, STEP_GENERATORS, WEIGHTED_STEP_KINDS } from "./steps.ts";
