@@ -22,8 +22,6 @@ import { buildTenantFixture, getTenantNames, releasePort } from "../doctor/tenan
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
 const TIMEOUT_MS = 10_000;
-/** The cases that exhaust the tunnel keys have about 3,000 transit switches. */
-const CASE_TIMEOUT_MS = 600_000;
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
@@ -120,7 +118,6 @@ test.each(CASES)(
     expect(broken).toBe(paths?.broken ?? 0);
     expect(follower.change(buildDeployment()).incremental.health).toEqual(healthy);
   },
-  CASE_TIMEOUT_MS,
 );
 
 const addRouter =

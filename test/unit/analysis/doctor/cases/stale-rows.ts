@@ -13,7 +13,10 @@ const vxlanMode = (keys: string) => (fixture: DeploymentFixture) =>
     fixture.set("az1.nb", "Logical_Switch", "ts1", { other_config: { "ic-vxlan_mode": "false" } }),
   );
 
-/** Enables VXLAN mode, allocates tunnel keys to some switches, and adds a switch that has no key yet. */
+/** Each switch is a routing domain, which some tests analyze separately, so the datapaths share their switches. */
+const DELETED_SWITCH_COUNT = 100;
+
+/** Enables VXLAN mode, allocates tunnel keys to some datapaths, and adds a switch that has no key yet. */
 const vxlanSwitches = (others: number) => (fixture: DeploymentFixture) =>
   fixture
     .set("ic.nb", "IC_NB_Global", "", { options: { vxlan_mode: "true" } })
@@ -23,7 +26,7 @@ const vxlanSwitches = (others: number) => (fixture: DeploymentFixture) =>
     .add(
       "ic.sb",
       "Datapath_Binding",
-      ...Array.from({ length: others }, (_, i) => ({ transit_switch: `ts${i + 2}`, tunnel_key: 1024 + i })),
+      ...Array.from({ length: others }, (_, i) => ({ transit_switch: `ts${(i % DELETED_SWITCH_COUNT) + 2}`, tunnel_key: 1024 + i })),
     );
 
 /** Adds the transit switch ts2, which has `key` in IC-SB and a local key in the zones. */
