@@ -1,13 +1,15 @@
 // Builds the published files.
 //
-//   node scripts/build.mjs              libraries and programs
-//   node scripts/build.mjs --programs   only the programs
+//   node scripts/build.mjs               libraries and programs
+//   node scripts/build.mjs --libraries   only the libraries
+//   node scripts/build.mjs --programs    only the programs, if they are out of date
 //
 // - The TypeScript compiler writes the libraries to packages/ovsdb-client-ts/dist and dist/lib.
 // - build/programs.mjs writes each program to dist/NAME.
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { isBuilt } from "./build/freshness.mjs";
 import { buildPrograms } from "./build/programs.mjs";
 
 const root = join(import.meta.dirname, "..");
@@ -46,12 +48,15 @@ function resolveAliases(directory) {
   }
 }
 
-if (!process.argv.includes("--programs")) {
+const [option] = process.argv.slice(2);
+if (option !== "--programs") {
   // Build the OVSDB client first, because the core library's type declarations import the client's
   // declarations.
   buildLibrary("packages/ovsdb-client-ts", "packages/ovsdb-client-ts/dist");
   buildLibrary("tsconfig.lib.json", "dist/lib");
   resolveAliases(join(root, "dist/lib"));
 }
+if (option === undefined || (option === "--programs" && !isBuilt())) {
 for (const { name, bytes } of await buildPrograms())
   console.log(`dist/${name} ${Math.ceil(bytes / 1024)} kB`);
+}

@@ -72,6 +72,7 @@ prefetch_releases() {
   done
 }
 
+# vitest builds the programs if they are out of date.
 projects=()
 case $suite in
   check)
@@ -81,12 +82,12 @@ case $suite in
   fast | remainder | all | long)
     need scripts/setup.sh
     (($# > 0)) || prefetch_releases
-    need node scripts/build.mjs
+    need node scripts/build.mjs --libraries
     ;;
   native)
     need scripts/setup.sh
     need scripts/setup.sh --native
-    need node scripts/build.mjs
+    need node scripts/build.mjs --libraries
     need node scripts/build/native.mjs
     export OVSDB_TEST_NATIVE=1
     projects=(--project programs)

@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { build } from "esbuild";
 import { formatLicenses } from "./licenses.mjs";
 import { buildPage } from "./page.mjs";
-import { BUNDLED, builtIn } from "./programs.mjs";
+import { BUNDLED, builtIn, defineConstants } from "./programs.mjs";
 import { formatSbom } from "./sbom.mjs";
 
 const root = join(import.meta.dirname, "../..");
@@ -37,7 +37,7 @@ const foreign =
       };
 
 const page = await buildPage(builtIn());
-const define = { ...builtIn(), __OVN_IC_PAGE__: JSON.stringify(JSON.stringify(page.parts)) };
+const define = defineConstants(page);
 // By default, Bun loads environment variables and code from the working directory.
 const alone = { autoloadDotenv: false, autoloadBunfig: false };
 const compile = { outfile: join(out, "ovn-ic"), ...alone, ...foreign };

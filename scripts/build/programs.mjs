@@ -92,7 +92,8 @@ async function buildProgram(name, entry, define) {
   return { name, bytes, outputs, inputs: metafile.inputs };
 }
 
-function defineConstants(page) {
+/** Returns the compile-time constants, including the web UI. */
+export function defineConstants(page) {
   return { ...builtIn(), __OVN_IC_PAGE__: JSON.stringify(JSON.stringify(page.parts)) };
 }
 
