@@ -20,6 +20,9 @@ const HOST_SCRIPT = join(ROOT, "dist/command-host/main.mjs");
 /** `sandbox` starts copies of its own program. */
 const SUBCOMMANDS_WITH_OWN_PROCESS = ["sandbox"];
 
+/** Node.js reads these variables only when a process starts. */
+const STARTUP_VARIABLES = ["NODE_OPTIONS", "NODE_V8_COVERAGE"];
+
 /** Limits the memory that remains in use after a test has run many commands at once. */
 const MAX_IDLE_HOSTS = 4;
 
@@ -40,9 +43,9 @@ const serializePattern = ({ source, flags }: RegExp) => ({ source, flags });
 export function toCommandRequest(command: readonly string[], env: NodeJS.ProcessEnv): CommandRequest | null {
   const startsWith = (prefix: readonly string[]) => prefix.every((word, i) => command[i] === word);
   const program = [programCommand("ovn-icctl"), programCommand("ovn-ic")].find(startsWith);
-  if (program === undefined || env.NODE_OPTIONS !== process.env.NODE_OPTIONS) return null;
+  if (program === undefined || STARTUP_VARIABLES.some((name) => env[name] !== process.env[name])) return null;
   const expiringWaits = listExpiringWaits()
-    .filter((one) => one instanceof RegExp)
+    .filter((pattern) => pattern instanceof RegExp)
     .map(serializePattern);
   // The executable cannot receive a clock.
   if (IS_NATIVE && listExpiringWaits().length === 0) return null;
