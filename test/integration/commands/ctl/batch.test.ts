@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { startStandalone } from "#client/test/fixtures/index";
 import { programCommand } from "#test/harness/programs/built-programs";
 import type { CtlProcessResult } from "./programs.ts";
-import { nbctl } from "./programs.ts";
+import { nbctlInHost } from "./programs.ts";
 
 async function startServer() {
   const server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
@@ -23,7 +23,7 @@ function writeTempFile(text: string): string {
 }
 
 async function listSwitchNames(remote: string): Promise<string[]> {
-  const { stdout } = await nbctl(remote, "ts-list");
+  const { stdout } = await nbctlInHost(remote, "ts-list");
   return stdout
     .split("\n")
     .filter((line) => line !== "")
@@ -69,7 +69,7 @@ test("batch lines run in order, see earlier changes and print on commit", async 
     ].join("\n"),
   );
   // --bare is a global option, so it is rejected inside a batch line.
-  const { stdout, stderr, status } = await nbctl(remote, "--batch", path);
+  const { stdout, stderr, status } = await nbctlInHost(remote, "--batch", path);
   expect(stdout).toBe('"#e"\n"b c"\n"ts 2"\n');
   expect(stderr).toBe(
     `ovn-ic-nbctl: ${path}:8: option '--bare' is not allowed in a batch line; pass it on the command line\n`,
@@ -81,18 +81,18 @@ test("batch lines run in order, see earlier changes and print on commit", async 
 test("global options apply to every batch line", async () => {
   const { remote } = await startServer();
   const path = writeTempFile("ts-add ts1\nts-add ts2 -- ts-add ts3\n");
-  expect(await nbctl(remote, "--batch", path, "--dry-run")).toMatchObject({ status: 0, stderr: "" });
+  expect(await nbctlInHost(remote, "--batch", path, "--dry-run")).toMatchObject({ status: 0, stderr: "" });
   expect(await listSwitchNames(remote)).toEqual([]);
-  expect((await nbctl(remote, "--oneline", `--batch=${path}`)).stdout).toBe("\n\n\n");
+  expect((await nbctlInHost(remote, "--oneline", `--batch=${path}`)).stdout).toBe("\n\n\n");
   const list = writeTempFile("--columns=name find Transit_Switch name=ts1\nlist Transit_Switch ts2\n");
-  const { stdout } = await nbctl(remote, "-f", "csv", "--no-headings", "--batch", list);
+  const { stdout } = await nbctlInHost(remote, "-f", "csv", "--no-headings", "--batch", list);
   expect(stdout).toMatch(/^ts1\n[-0-9a-f]{36},.*ts2.*\n$/);
 });
 
 test("a batch stops at the first error and keeps earlier commits", async () => {
   const { remote } = await startServer();
   const path = writeTempFile("ts-add ts1\nts-add ts1\nts-add ts2\n");
-  expect(await nbctl(remote, "--batch", path)).toEqual({
+  expect(await nbctlInHost(remote, "--batch", path)).toEqual({
     stdout: "",
     stderr: `ovn-ic-nbctl: ${path}:2: ts1: a transit switch with this name already exists\n`,
     status: 1,
@@ -118,7 +118,7 @@ test("--batch --keep-going reports each line that fails, with its number, and ru
     "ts-add ts5",
   ];
   const path = writeTempFile(lines.join("\r\n"));
-  const { stderr, status } = await nbctl(remote, "--batch", path, "--keep-going");
+  const { stderr, status } = await nbctlInHost(remote, "--batch", path, "--keep-going");
   expect(status).toBe(1);
   expect(stderr.split("\n")).toEqual([
     `ovn-ic-nbctl: ${path}:3: unterminated ' quote at character 8`,
@@ -140,21 +140,21 @@ test("--batch --single-transaction is atomic and reports the failing line", asyn
   const failing = writeTempFile(
     "ts-add ts1\n\nts-add ts2 -- ts-add ts3\nts-add ts4 -- ts-add ts1\nts-add ts5\n",
   );
-  expect(await nbctl(remote, "--batch", failing, "--single-transaction")).toMatchObject({
+  expect(await nbctlInHost(remote, "--batch", failing, "--single-transaction")).toMatchObject({
     stderr: `ovn-ic-nbctl: ${failing}:4: ts1: a transit switch with this name already exists\n`,
     status: 1,
   });
   const unknownTable = writeTempFile("ts-add ts1\nts-add ts2\nlist Nothing\n");
-  expect((await nbctl(remote, "--batch", unknownTable, "--single-transaction")).stderr).toBe(
+  expect((await nbctlInHost(remote, "--batch", unknownTable, "--single-transaction")).stderr).toBe(
     `ovn-ic-nbctl: ${unknownTable}:3: unknown table "Nothing"\n`,
   );
   const unfinished = writeTempFile("ts-add ts1\nts-add 'ts2\n");
-  expect((await nbctl(remote, "--batch", unfinished, "--single-transaction")).stderr).toContain(
+  expect((await nbctlInHost(remote, "--batch", unfinished, "--single-transaction")).stderr).toContain(
     `${unfinished}:2: unterminated`,
   );
   expect(await listSwitchNames(remote)).toEqual([]);
   const good = writeTempFile("ts-add ts1\nts-add ts2\nget Transit_Switch ts2 name\n");
-  expect(await nbctl(remote, "--batch", good, "--single-transaction")).toMatchObject({
+  expect(await nbctlInHost(remote, "--batch", good, "--single-transaction")).toMatchObject({
     stdout: "ts2\n",
     stderr: "",
     status: 0,
@@ -181,15 +181,15 @@ test("a batch reads more tables on demand, and sees the writes of another client
   const { stderr, status } = await batchFromStdin(remote, async (write, output) => {
     write("ts-add ts0 -- get Transit_Switch ts0 name\n");
     expect(await output()).toBe("ts0\n");
-    await nbctl(remote, "ts-add", "ts1", "--", "set-connection", "ptcp:0:127.0.0.1");
+    await nbctlInHost(remote, "ts-add", "ts1", "--", "set-connection", "ptcp:0:127.0.0.1");
     write("wait-until Transit_Switch ts1 -- get Transit_Switch ts1 name\n");
     expect(await output()).toBe("ts1\n");
     write("get-connection\n");
     expect(await output()).toBe("ptcp:0:127.0.0.1\n");
-    await nbctl(remote, "set", "Transit_Switch", "ts1", "other_config:a=b");
+    await nbctlInHost(remote, "set", "Transit_Switch", "ts1", "other_config:a=b");
     write("wait-until Transit_Switch ts1 other_config:a=b -- get Transit_Switch ts1 other_config\n");
     expect(await output()).toBe("{a=b}\n");
-    await nbctl(remote, "ts-del", "ts1", "--", "ts-add", "ts2");
+    await nbctlInHost(remote, "ts-del", "ts1", "--", "ts-add", "ts2");
     write("wait-until Transit_Switch ts2 -- get Transit_Switch ts1 name\n");
   });
   expect(stderr).toContain('no row "ts1"');
@@ -206,7 +206,7 @@ test("a 2,000-line batch gives the same state and output as unbatched commands",
   ];
   const all = Array.from({ length: 500 }, (_, i) => commands(i)).flat();
   expect(all).toHaveLength(2000);
-  const batch = await nbctl(one.remote, "--batch", writeTempFile(all.join("\n")));
+  const batch = await nbctlInHost(one.remote, "--batch", writeTempFile(all.join("\n")));
   expect(batch).toMatchObject({ stderr: "", status: 0 });
   // Join the commands into long command lines, because 2,000 processes would take minutes.
   let stdout = "";
@@ -214,13 +214,13 @@ test("a 2,000-line batch gives the same state and output as unbatched commands",
     const words = all
       .slice(at, at + 200)
       .flatMap((line) => ["--", ...line.replace("'a b'", "a\0b").split(" ")]);
-    const ended = await nbctl(other.remote, ...words.map((word) => word.replace("\0", " ")));
+    const ended = await nbctlInHost(other.remote, ...words.map((word) => word.replace("\0", " ")));
     expect(ended).toMatchObject({ stderr: "", status: 0 });
     stdout += ended.stdout;
   }
   expect(batch.stdout).toBe(stdout);
   const state = ["-f", "csv", "--columns=name,external_ids,other_config", "list", "Transit_Switch"];
-  const sorted = async (remote: string) => (await nbctl(remote, ...state)).stdout.split("\n").sort();
+  const sorted = async (remote: string) => (await nbctlInHost(remote, ...state)).stdout.split("\n").sort();
   expect(await sorted(one.remote)).toEqual(await sorted(other.remote));
 }, 120_000);
 
@@ -231,7 +231,7 @@ test("a batch accepts a 1 MB line and a line with 5,000 commands", async () => {
   const path = writeTempFile(
     `ts-add ts1\nset Transit_Switch ts1 external_ids:a="${value}"\n${many}\nget Transit_Switch ts1 external_ids:a\n`,
   );
-  const { stdout, stderr, status } = await nbctl(remote, "--batch", path);
+  const { stdout, stderr, status } = await nbctlInHost(remote, "--batch", path);
   expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
   expect(stdout.trim()).toBe(value);
   expect(await listSwitchNames(remote)).toHaveLength(5001);
@@ -241,12 +241,12 @@ test("an empty batch does nothing, and an unreadable batch is an error", async (
   const remote = "unix:/nonexistent/socket";
   const empty = writeTempFile("\n  \n# nothing\n");
   const done = { stdout: "", stderr: "", status: 0, signal: null };
-  expect(await nbctl(remote, "--batch", empty)).toEqual(done);
-  expect(await nbctl(remote, "--batch", empty, "--single-transaction")).toEqual(done);
-  const { stderr, status } = await nbctl(remote, "--batch", "/nonexistent/lines");
+  expect(await nbctlInHost(remote, "--batch", empty)).toEqual(done);
+  expect(await nbctlInHost(remote, "--batch", empty, "--single-transaction")).toEqual(done);
+  const { stderr, status } = await nbctlInHost(remote, "--batch", "/nonexistent/lines");
   expect(status).toBe(1);
   expect(stderr).toMatch(/^ovn-ic-nbctl: \/nonexistent\/lines: .*no such file.*\n$/);
-  expect(await nbctl(remote, "--batch", writeTempFile("ts-list\n"))).toMatchObject({
+  expect(await nbctlInHost(remote, "--batch", writeTempFile("ts-list\n"))).toMatchObject({
     stderr: expect.stringMatching(
       /lines:1: unix:\/nonexistent\/socket: database connection failed \(No such file/,
     ),
@@ -265,7 +265,7 @@ test.each([
   [["--batch", "-", "--may-exist"], 'unexpected argument "--may-exist"'],
   [["--batch"], "option '--batch' requires an argument"],
 ])("%j is refused", async (words, message) => {
-  const { stderr, status } = await nbctl("unix:/nonexistent/socket", ...words);
+  const { stderr, status } = await nbctlInHost("unix:/nonexistent/socket", ...words);
   expect(status).toBe(1);
   expect(stderr).toContain(message);
 });
@@ -274,10 +274,12 @@ test("OVN's option abbreviations stay unambiguous", async () => {
   const { remote } = await startServer();
   // The abbreviation `--ba` would be ambiguous if `--batch` could be abbreviated.
   const words = ["--ba", "--columns=name", "list", "Transit_Switch"];
-  expect(await nbctl(remote, ...words)).toMatchObject({ stderr: "", status: 0 });
-  const { stderr } = await nbctl(remote, "--p", "ts-list");
+  expect(await nbctlInHost(remote, ...words)).toMatchObject({ stderr: "", status: 0 });
+  const { stderr } = await nbctlInHost(remote, "--p", "ts-list");
   expect(stderr).toBe("ovn-ic-nbctl: option '--p' is ambiguous; possibilities: '--private-key' '--pretty'\n");
-  expect((await nbctl(remote, "--batc", "-")).stderr).toBe("ovn-ic-nbctl: unrecognized option '--batc'\n");
+  expect((await nbctlInHost(remote, "--batc", "-")).stderr).toBe(
+    "ovn-ic-nbctl: unrecognized option '--batc'\n",
+  );
 });
 
 test("a batch reports the line at which the connection was lost", async () => {

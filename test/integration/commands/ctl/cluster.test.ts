@@ -18,7 +18,7 @@ import {
 import { icNb } from "#core/schema/ic-nb";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { waitUntil } from "#test/harness/wait";
-import { nbctl } from "./programs.ts";
+import { nbctl, nbctlInHost } from "./programs.ts";
 
 const SHELLS = 4;
 const full = process.env.OVSDB_TEST_FULL === "1";
@@ -209,7 +209,7 @@ test(
 async function cutAtCommit(how: "cutWhen" | "cutBefore" = "cutWhen") {
   const server = await startStandalone({ schema });
   onTestFinished(() => server.stop());
-  await nbctl(server.remote, "ts-add", "common");
+  await nbctlInHost(server.remote, "ts-add", "common");
   const proxy = await startProxy({ target: server.remote });
   onTestFinished(() => proxy.stop());
   const cut = proxy[how](
@@ -235,7 +235,7 @@ test.each([
   const ended = await nbctl(proxy.remote, ...line);
   await cut;
   expect(ended).toMatchObject({ stdout: "", stderr, status: stderr === "" ? 0 : 1 });
-  const { stdout } = await nbctl(
+  const { stdout } = await nbctlInHost(
     server.remote,
     "--columns=name,external_ids,other_config",
     "list",
@@ -243,10 +243,10 @@ test.each([
   );
   const direct = await startStandalone({ schema });
   onTestFinished(() => direct.stop());
-  await nbctl(direct.remote, "ts-add", "common");
-  await nbctl(direct.remote, ...line);
+  await nbctlInHost(direct.remote, "ts-add", "common");
+  await nbctlInHost(direct.remote, ...line);
   const rows = (text: string) => text.trim().split("\n\n").sort();
-  const expected = await nbctl(
+  const expected = await nbctlInHost(
     direct.remote,
     "--columns=name,external_ids,other_config",
     "list",
@@ -264,7 +264,7 @@ test("a transaction that never reached the server is sent on the next connection
     stderr: "",
     status: 0,
   });
-  const { stdout } = await nbctl(
+  const { stdout } = await nbctlInHost(
     server.remote,
     "--bare",
     "--columns=name",

@@ -5,7 +5,7 @@ import type { ForwardedMessage } from "#client/test/fixtures/index";
 import { startProxy, startStandalone, transact } from "#client/test/fixtures/index";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
-import { startCtl } from "./programs.ts";
+import { runCtlInHost } from "#test/harness/programs/ic-daemon";
 
 const SWITCHES = 400;
 
@@ -24,7 +24,7 @@ async function startObservedServer(program: "ovn-ic-nbctl" | "ovn-ic-sbctl") {
   proxy.onMessage((message) => messages.push(message));
   return async (...args: string[]) => {
     messages.length = 0;
-    const { stdout, stderr, status } = await startCtl(program, proxy.remote, ...args).ended;
+    const { stdout, stderr, status } = await runCtlInHost(program, [`--db=${proxy.remote}`, ...args]);
     expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
     const received = messages.filter(({ from }) => from === "server").map(({ text }) => text);
     return { stdout, received: received.join("\n"), sent: messages.filter(({ from }) => from === "client") };

@@ -6,7 +6,7 @@ import type { Server } from "#client/test/fixtures/index";
 import { startStandalone } from "#client/test/fixtures/index";
 import { icNb } from "#core/schema/ic-nb";
 import { splitCommandLine } from "#test/harness/command-line";
-import { nbctl } from "./programs.ts";
+import { nbctlInHost } from "./programs.ts";
 
 let server: Server;
 
@@ -21,7 +21,7 @@ const mac = "00:00:00:00:00:01";
 /** Runs command lines in order and checks their output. The expected error messages omit the program name. */
 async function expectLines(lines: readonly (readonly [string, string])[]): Promise<void> {
   for (const [line, output] of lines) {
-    const { stdout, stderr, status } = await nbctl(server.remote, ...splitCommandLine(line));
+    const { stdout, stderr, status } = await nbctlInHost(server.remote, ...splitCommandLine(line));
     const printed = status === 0 ? `${stderr}${stdout}` : `${stderr.replace(/^ovn-ic-nbctl: /, "")}${stdout}`;
     const uuids = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
     expect({ line, said: printed.replace(uuids, "UUID").trimEnd() }).toEqual({ line, said: output });
@@ -127,13 +127,13 @@ test("creates, shows and deletes transit switch ports", async () => {
 test("commands fail without writing if the schema lacks their tables", async () => {
   const old = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
   onTestFinished(() => old.stop());
-  const { status, stderr } = await nbctl(old.remote, "ts-add", "x", "--", "tr-add", "tr0");
+  const { status, stderr } = await nbctlInHost(old.remote, "ts-add", "x", "--", "tr-add", "tr0");
   expect({ status, stderr }).toEqual({
     status: 1,
     stderr:
       "ovn-ic-nbctl: the database (OVN_IC_Northbound 1.0.0) lacks table Transit_Router; upgrade its schema to OVN 26.03 or newer\n",
   });
-  expect(await nbctl(old.remote, "ts-list", "--", "tr-list")).toMatchObject({
+  expect(await nbctlInHost(old.remote, "ts-list", "--", "tr-list")).toMatchObject({
     status: 0,
     stdout: "",
     stderr: "",

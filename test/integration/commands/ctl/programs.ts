@@ -1,6 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { programCommand } from "#test/harness/programs/built-programs";
+import { runCtlInHost } from "#test/harness/programs/ic-daemon";
 
 export interface CtlProcessResult {
   readonly stdout: string;
@@ -44,4 +45,15 @@ export function startCtl(
 /** Runs `ovn-ic-nbctl` and waits for it to exit. */
 export function nbctl(remote: string, ...args: string[]): Promise<CtlProcessResult> {
   return startCtl("ovn-ic-nbctl", remote, ...args).ended;
+}
+
+/**
+ * Runs `ovn-ic-nbctl` in a command host. Tests of signals, timeouts and simultaneous starts need `nbctl`.
+ *
+ * @throws Error if a signal ends the command.
+ */
+export async function nbctlInHost(remote: string, ...args: string[]): Promise<CtlProcessResult> {
+  const result = await runCtlInHost("ovn-ic-nbctl", [`--db=${remote}`, ...args]);
+  if (result.status === null) throw new Error(`${args.join(" ")} was ended by a signal: ${result.stderr}`);
+  return { ...result, signal: null };
 }

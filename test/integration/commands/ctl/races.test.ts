@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
 import { startCluster, startRewritingProxy, startStandalone, transact } from "#client/test/fixtures/index";
-import { nbctl, startCtl } from "./programs.ts";
+import { nbctl, nbctlInHost, startCtl } from "./programs.ts";
 
 const schema = "/usr/share/ovn/ovn-ic-nb.ovsschema";
 const database = "OVN_IC_Northbound";
@@ -18,7 +18,7 @@ test("exactly one concurrent ts-add of the same name succeeds", async () => {
   expect(all.filter(({ status }) => status === 0)).toHaveLength(1);
   const exists = "ovn-ic-nbctl: ts1: a transit switch with this name already exists\n";
   for (const { stderr } of all.filter(({ status }) => status !== 0)) expect(stderr).toBe(exists);
-  expect((await nbctl(remote, "ts-list")).stdout.split("\n")).toHaveLength(2);
+  expect((await nbctlInHost(remote, "ts-list")).stdout.split("\n")).toHaveLength(2);
 });
 
 test.each([
@@ -35,7 +35,7 @@ test.each([
   onTestFinished(() => filter.stop());
   const words = Array.from({ length: 120 }, (_, n) => ["--", ...options, "ts-add", `ts${n}`]).flat();
   expect(await nbctl(filter.remote, ...words)).toMatchObject({ stderr });
-  expect((await nbctl(remote, "ts-list")).stdout.match(/\n/g)).toHaveLength(switches);
+  expect((await nbctlInHost(remote, "ts-list")).stdout.match(/\n/g)).toHaveLength(switches);
 });
 
 test("concurrent updates to different keys of a map are all kept", async () => {
@@ -48,7 +48,7 @@ test("concurrent updates to different keys of a map are all kept", async () => {
   expect(all.map(({ status, stderr }) => ({ status, stderr }))).toEqual(
     keys.map(() => ({ status: 0, stderr: "" })),
   );
-  const { stdout } = await nbctl(remote, "get", "Transit_Switch", "ts1", "other_config");
+  const { stdout } = await nbctlInHost(remote, "get", "Transit_Switch", "ts1", "other_config");
   expect(stdout).toBe(`{${keys.map((key) => `${key}=x`).join(", ")}}\n`);
 });
 
@@ -56,7 +56,7 @@ test("concurrent commands create a single IC_NB_Global row", async () => {
   const { remote } = await startServer();
   const all = await Promise.all(Array.from({ length: 6 }, () => nbctl(remote, "show")));
   expect(all.map(({ status }) => status)).toEqual(all.map(() => 0));
-  expect((await nbctl(remote, "--bare", "--columns=_uuid", "list", "IC_NB_Global")).stdout).toMatch(
+  expect((await nbctlInHost(remote, "--bare", "--columns=_uuid", "list", "IC_NB_Global")).stdout).toMatch(
     /^\S+\n$/,
   );
 });
@@ -84,10 +84,20 @@ test("wait-until resumes when the record appears, and later commands see it", as
 
 test("a line of several commands is one transaction, with the line as its comment", async () => {
   const server = await startServer();
-  const { status } = await nbctl(server.remote, "ts-add", "a", "--", "ts-add", "b", "--", "ts-add", "a");
+  const { status } = await nbctlInHost(
+    server.remote,
+    "ts-add",
+    "a",
+    "--",
+    "ts-add",
+    "b",
+    "--",
+    "ts-add",
+    "a",
+  );
   expect(status).toBe(1);
-  expect((await nbctl(server.remote, "ts-list")).stdout).toBe("");
-  await nbctl(server.remote, "ts-add", "a", "--", "ts-add", "b c");
+  expect((await nbctlInHost(server.remote, "ts-list")).stdout).toBe("");
+  await nbctlInHost(server.remote, "ts-add", "a", "--", "ts-add", "b c");
   const [result] = await transact(server.remote, database, {
     op: "select",
     table: "Transit_Switch",

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
 import { icNb } from "#core/schema/ic-nb";
-import { nbctl, startCtl } from "./programs.ts";
+import { nbctl, nbctlInHost, startCtl } from "./programs.ts";
 
 async function startServer(schema: string | object = icNb) {
   const server = await startStandalone({ schema });
@@ -30,30 +30,30 @@ test("--wait prints on commit and exits when IC-SB has caught up", async () => {
   );
   expect(first?.toString()).toMatch(/^[0-9a-f-]{36}\n$/);
   expect(child.exitCode).toBe(null);
-  expect((await nbctl(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("1\n");
+  expect((await nbctlInHost(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("1\n");
   await setSbIcCfg(remote, 1);
   expect(await ended).toMatchObject({ status: 0, stderr: "" });
 });
 
 test("--wait skips the increment and the wait for a no-op, but sync does not", async () => {
   const { remote } = await startServer();
-  await nbctl(remote, "ts-add", "ts1");
+  await nbctlInHost(remote, "ts-add", "ts1");
   expect(await nbctl(remote, "--wait=sb", "--may-exist", "ts-add", "ts1")).toMatchObject({
     status: 0,
     stderr: "",
   });
-  expect((await nbctl(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("0\n");
+  expect((await nbctlInHost(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("0\n");
   expect(await nbctl(remote, "sync")).toMatchObject({ status: 0, stdout: "", stderr: "" });
   expect((await nbctl(remote, "-vinfo", "sync")).stderr).toContain(
     '"sync" command has no effect without --wait',
   );
   expect(await nbctl(remote, "--dry-run", "--wait=sb", "sync")).toMatchObject({ status: 0, stderr: "" });
-  expect((await nbctl(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("0\n");
+  expect((await nbctlInHost(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("0\n");
   const waiting = await nbctl(remote, "-t", "1", "--wait=sb", "sync");
   expect(waiting.signal).toBe("SIGALRM");
   await setSbIcCfg(remote, 5);
   expect(await nbctl(remote, "--wait=sb", "sync")).toMatchObject({ status: 0, stderr: "" });
-  expect((await nbctl(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("2\n");
+  expect((await nbctlInHost(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("2\n");
 });
 
 test("--wait=sb fails without writing if the schema has no sequence numbers", async () => {
@@ -65,5 +65,5 @@ test("--wait=sb fails without writing if the schema has no sequence numbers", as
       "ovn-ic-nbctl: --wait=sb: the database (OVN_IC_Northbound 1.0.0) lacks column nb_ic_cfg of table IC_NB_Global; " +
       "upgrade its schema\n",
   });
-  expect((await nbctl(remote, "ts-list")).stdout).toBe("");
+  expect((await nbctlInHost(remote, "ts-list")).stdout).toBe("");
 });
