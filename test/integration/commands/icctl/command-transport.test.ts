@@ -13,7 +13,10 @@ import { createTempDirectory, OVN_ICCTL_COMMAND, runProgram } from "#test/harnes
 import { waitForProcessExit } from "#test/harness/programs/process";
 import { startSshd } from "#test/harness/programs/sshd";
 import { waitUntil } from "#test/harness/wait";
-import { listLearnedRoutes, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
+import { shareSandbox } from "#test/harness/zones/shared-sandbox";
+import { listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
+
+const getEmptyZone = shareSandbox({ azs: ["az1"], northd: false });
 
 function writeConfig(config: object) {
   const file = join(createTempDirectory(), "config.toml");
@@ -43,7 +46,7 @@ test("reads and changes a deployment through ssh", async () => {
 });
 
 test("reports the standard error of a failed command, and omits it from a support bundle", async () => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sandbox = await getEmptyZone();
   const viaSsh = await startSshAccess();
   const broken = viaSsh("unix:/s3cret");
   const { run } = writeConfig({
@@ -76,7 +79,7 @@ const FAILING_COMMANDS = Object.entries({
 test.each(FAILING_COMMANDS)(
   "a support bundle omits the arguments of a command that %s",
   async (kind, argv) => {
-    const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+    const sandbox = await getEmptyZone();
     const failing = { command: [...argv, MARKER] };
     const { icNb, icSb } = sandbox;
     const { nb = "", sb = "" } = sandbox.azs.get("az1") ?? {};
@@ -104,7 +107,7 @@ test.each(FAILING_COMMANDS)(
 );
 
 test("reads 12 zones through one sshd with the default MaxStartups", async () => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sandbox = await getEmptyZone();
   const viaSsh = await startSshAccess("daemon");
   const { nb, sb } = sandbox.azs.get("az1") ?? {};
   const zones = Array.from({ length: 12 }, (_, i) => [`az${i + 1}`, { nb: viaSsh(nb), sb: viaSsh(sb) }]);
@@ -141,7 +144,7 @@ test("zones that are queued behind a hanging host for longer than the timeout ar
 }, 120_000);
 
 test("a host key that is rejected for all databases is printed once on each stream", async () => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sandbox = await getEmptyZone();
   const [ssh = "", ...args] = await startSshd();
   const rejected = { command: [ssh, "-oUserKnownHostsFile=/dev/null", "-oBatchMode=yes", ...args] };
   const zones = { az1: { nb: rejected, sb: [rejected, rejected] }, az2: { nb: rejected, sb: rejected } };
