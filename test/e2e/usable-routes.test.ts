@@ -10,7 +10,7 @@ import { expect, it, onTestFinished } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "../harness/command-line.ts";
 import { programCommand } from "../harness/programs/built-programs.ts";
-import { runOrThrow } from "../harness/programs/process.ts";
+import { runSuccessfully } from "../harness/programs/ic-daemon.ts";
 import { waitUntil } from "../harness/wait.ts";
 import { IS_CORE_ONLY } from "../layers.ts";
 import type { Namespace } from "./namespaces.ts";
@@ -117,7 +117,7 @@ it(
     const expectExplained = async (prefix: string, reason: string) => {
       if (IS_CORE_ONLY) return;
       const command = [...programCommand("ovn-icctl"), "route", "explain", prefix];
-      expect(await runOrThrow(command, { ...process.env, ...sandbox.env })).toContain(reason);
+      expect(await runSuccessfully(command, { ...process.env, ...sandbox.env })).toContain(reason);
     };
     await waitForGateway("gw1a");
     await waitForAllFlows(ALL_ROUTES);

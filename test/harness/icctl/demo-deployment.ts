@@ -20,8 +20,12 @@ const ZONES_BY_SWITCH = {
 export const DEMO_ZONES = ZONES_BY_SWITCH.backbone;
 type DemoZone = (typeof DEMO_ZONES)[number];
 
-/** Starts the deployment. The programs must be built. */
-export async function startDemoDeployment(): Promise<Sandbox> {
+/**
+ * Starts the deployment. The programs must be built.
+ *
+ * @param run runs a command, and throws if it fails. By default, each command starts a process.
+ */
+export async function startDemoDeployment(run = runOrThrow): Promise<Sandbox> {
   const sandbox = await startSandbox({ azs: DEMO_ZONES, routes: true });
   try {
     await sandbox.run(
@@ -29,13 +33,13 @@ export async function startDemoDeployment(): Promise<Sandbox> {
       joinCtlCommands(...Object.keys(ZONES_BY_SWITCH).map((name) => `ts-add ${name}`)),
     );
     await Promise.all(DEMO_ZONES.map((zone) => addRouter(sandbox, zone)));
-    await syncAllZones(sandbox);
+    await syncAllZones(sandbox, run);
     await Promise.all(DEMO_ZONES.map((zone) => attachToSwitches(sandbox, zone)));
     // The Madrid zone filters out routes from the Stockholm zone. Madrid also lacks a gateway on one of the
     // transit switches.
     const deny = "options:ic-route-denylist=10.6.0.0/16";
     await sandbox.run("ovn-nbctl", ["--wait=sb", "set", "NB_Global", ".", deny], "mad1");
-    for (let round = 0; round < 3; round++) await syncAllZones(sandbox);
+    for (let round = 0; round < 3; round++) await syncAllZones(sandbox, run);
     return sandbox;
   } catch (error) {
     await sandbox.stop();
@@ -44,10 +48,10 @@ export async function startDemoDeployment(): Promise<Sandbox> {
 }
 
 /** Runs one sync in each zone. */
-export async function syncAllZones(sandbox: Sandbox): Promise<void> {
+async function syncAllZones(sandbox: Sandbox, run: typeof runOrThrow): Promise<void> {
   for (const zone of DEMO_ZONES) {
     const env = { ...process.env, ...sandbox.env, ...getZoneEnv(sandbox, zone) };
-    await runOrThrow([...programCommand("ovn-icctl"), "sync"], env);
+    await run([...programCommand("ovn-icctl"), "sync"], env);
   }
 }
 

@@ -2,9 +2,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect } from "vitest";
+import { afterAll, beforeAll } from "vitest";
 import type { Sandbox } from "#sandbox/index";
-import { OVN_IC_COMMAND, runProgram } from "../programs/ic-daemon.ts";
+import { OVN_IC_COMMAND, runSuccessfully } from "../programs/ic-daemon.ts";
 import { WAIT_TIMEOUT_MS } from "../wait.ts";
 import { startDemoDeployment } from "./demo-deployment.ts";
 
@@ -22,11 +22,9 @@ export function useDemoDeployment(): DemoDeployment {
   const directory = mkdtempSync(join(tmpdir(), "ic-demo-deployment-"));
   const snapshot = join(directory, "cities.snap");
   beforeAll(async () => {
-    sandbox = await startDemoDeployment();
+    sandbox = await startDemoDeployment(runSuccessfully);
     const env = { ...process.env, ...sandbox.env };
-    expect(await runProgram([...OVN_IC_COMMAND, "snapshot", "save", snapshot], env)).toMatchObject({
-      status: 0,
-    });
+    await runSuccessfully([...OVN_IC_COMMAND, "snapshot", "save", snapshot], env);
   }, 2 * WAIT_TIMEOUT_MS);
   afterAll(async () => {
     await sandbox?.stop();

@@ -22,7 +22,7 @@ import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
-import { runProgram } from "#test/harness/programs/ic-daemon";
+import { OVN_ICCTL_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 
 /** The SB tables that are loaded. ovn-northd derives the others from NB. */
@@ -116,7 +116,8 @@ export class FixTestbed {
     const stopClaiming = isChange ? await followGatewayPriorities(this.#lab.sandbox, "az1") : undefined;
     const { env, azs } = this.#lab.sandbox;
     const place = azs.get(zone ?? "");
-    const { stdout, stderr, status } = await runProgram(isChange ? [...argv, "--yes"] : argv, {
+    const command = argv[0] === "ovn-icctl" ? [...OVN_ICCTL_COMMAND, ...argv.slice(1)] : argv;
+    const { stdout, stderr, status } = await runProgram(isChange ? [...command, "--yes"] : command, {
       ...process.env,
       ...env,
       ...(place && getZoneEnv(place)),

@@ -52,9 +52,14 @@ describe("help", () => {
     expect((await run("--version")).stdout).toMatch(/^ovn-icctl \d/);
   });
 
+  test.each(["status", "az", "az drain"])("help %s prints the same text as --help", async (path) => {
+    const words = path.split(" ");
+    expect(await run("help", ...words)).toEqual(await run(...words, "--help"));
+  });
+
   test.each(COMMANDS)("%s has a summary, two valid examples and a manual page", async (path, command) => {
     const words = path.split(" ");
-    const { stdout, status } = await run("help", ...words);
+    const { stdout, status } = await run(...words, "--help");
     expect(status).toBe(0);
     expect(stdout.split("\n")[2]).toBe(command.description());
     const texts = [command, ...command.registeredArguments, ...command.options].map((item) =>

@@ -1,12 +1,29 @@
 // Compares doctor's routing checks with ovn-trace on the layouts of kube-ovn and Incus.
 import { expect, test } from "vitest";
 import { PLATFORM_LAYOUTS } from "#sandbox/layouts/index";
-import { programShellCommand } from "#test/harness/programs/built-programs";
-import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
-import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { startExampleSandbox } from "#test/harness/icctl/example-sandbox";
+import { OVN_ICCTL_COMMAND, runProgram, runSuccessfully } from "#test/harness/programs/ic-daemon";
 
-const OVN_IC = programShellCommand("ovn-ic");
 const NBCTL = "in_az1 ovn-nbctl --wait=sb";
+
+/**
+ * Runs each step, followed by the shell command `trace` and by doctor. Returns the output of each step. A step
+ * consists of shell commands that are joined by `&&`. The arguments of `ovn-icctl` must not be quoted.
+ */
+async function runSteps(env: NodeJS.ProcessEnv, steps: readonly string[], trace: string): Promise<string[]> {
+  const outputs: string[] = [];
+  for (const step of steps) {
+    let output = "";
+    for (const line of [...step.split(/\s+&&\s+/), trace]) {
+      const [program, ...args] = line.split(" ");
+      const command = program === "ovn-icctl" ? [...OVN_ICCTL_COMMAND, ...args] : ["sh", "-c", line];
+      output += await runSuccessfully(command, env);
+    }
+    const doctor = await runProgram([...OVN_ICCTL_COMMAND, "doctor"], env);
+    outputs.push(output + doctor.stdout);
+  }
+  return outputs;
+}
 
 /**
  * Runs each step of a platform's example, and returns two results per step. The first result indicates
@@ -17,25 +34,19 @@ async function observeSteps(platform: "kube-ovn" | "incus", steps: readonly stri
   const layout = PLATFORM_LAYOUTS[platform];
   const [{ vm }, peer] = [layout.describeZone("az1", 1), layout.describeZone("az2", 2)];
   const flow = `inport=="${vm.name}" && eth.src==${vm.mac} && eth.dst==${vm.routerMac} && ip4.src==${vm.addresses[0]} && ip4.dst==${peer.vm.addresses[0]} && ip.ttl==64`;
-  const observe = `in_az1 ovn-trace --summary '${flow}'; ${OVN_IC} doctor; echo END-OF-STEP`;
-  const script = steps.map((step) => `${step} || exit 1; ${observe}`).join("\n");
-  const sandbox = [...OVN_IC_COMMAND, "sandbox", `--example=${platform}`];
-  const { stdout, stderr, status } = await runProgram([...sandbox, "--", "bash", "-c", script]);
-  expect(status, stdout + stderr).toBe(0);
-  return stdout
-    .split("END-OF-STEP")
-    .slice(0, -1)
-    .map((text) => [
-      text.includes(`ingress(dp="${layout.transitSwitch}"`),
-      ...(text.match(/^(?:error|warning) IC06\d\d/gm) ?? []),
-    ]);
+  const trace = `in_az1 ovn-trace --summary '${flow}'`;
+  const outputs = await runSteps(await startExampleSandbox(platform), steps, trace);
+  return outputs.map((text) => [
+    text.includes(`ingress(dp="${layout.transitSwitch}"`),
+    ...(text.match(/^(?:error|warning) IC06\d\d/gm) ?? []),
+  ]);
 }
 
 test("attach succeeds on kube-ovn, and doctor reports pod traffic that bypasses the transit switch", async () => {
   const results = await observeSteps("kube-ovn", [
     "true",
-    `${NBCTL} lr-policy-del ovn-cluster 29500 && ${OVN_IC} detach az1/ovn-cluster ts --yes &&
-      ${OVN_IC} attach az1/ovn-cluster ts --yes`,
+    `${NBCTL} lr-policy-del ovn-cluster 29500 && ovn-icctl detach az1/ovn-cluster ts --yes &&
+      ovn-icctl attach az1/ovn-cluster ts --yes`,
     // The sandbox's ovn-northd lacks kube-ovn's patch for src-ip routes, which the vendor key implies.
     `${NBCTL} remove Logical_Router ovn-cluster external_ids vendor &&
       ${NBCTL} lr-policy-del ovn-cluster -- --policy=src-ip lr-route-add ovn-cluster 10.16.0.11 100.64.0.2`,
@@ -71,20 +82,13 @@ test("doctor reports the address conflicts that attach refuses, as errors only i
       in_az2 ovn-nbctl --wait=sb remove Logical_Router_Port lrp-lr2-ts1 networks 10.0.1.8/28 &&
       ${NBCTL} set Logical_Router_Port lrp-lr1-ts1 'mac="01:00:5e:00:00:01"'`,
   ];
-  const observe = `in_az1 ovn-trace --minimal '${flow}'; in_az2 ovn-trace --minimal '${reply}'; ${OVN_IC} doctor; echo END-OF-STEP`;
-  const script = steps.map((step) => `${step} || exit 1; ${observe}`).join("\n");
-  const sandbox = [...OVN_IC_COMMAND, "sandbox", "--example"];
-  const command = [...sandbox, "--", "bash", "-c", script];
-  const { stdout, stderr, status } = await runProgram(command, process.env, 2 * WAIT_TIMEOUT_MS);
-  expect(status, stdout + stderr).toBe(0);
-  const results = stdout
-    .split("END-OF-STEP")
-    .slice(0, -1)
-    .map((text) => [
-      [1, 2].every((n) => new RegExp(`^output\\("lsp-ts1-lr${n}"\\)`, "m").test(text)),
-      ...(text.match(/^\w+ IC0\d+|breaks \d+ paths?/gm) ?? []),
-    ]);
-  expect(results, stdout).toEqual([
+  const trace = `in_az1 ovn-trace --minimal '${flow}'; in_az2 ovn-trace --minimal '${reply}'`;
+  const outputs = await runSteps(await startExampleSandbox(), steps, trace);
+  const results = outputs.map((text) => [
+    [1, 2].every((n) => new RegExp(`^output\\("lsp-ts1-lr${n}"\\)`, "m").test(text)),
+    ...(text.match(/^\w+ IC0\d+|breaks \d+ paths?/gm) ?? []),
+  ]);
+  expect(results, outputs.join("")).toEqual([
     [true, "note IC0423"],
     [false, "error IC0423", "breaks 2 paths"],
     [true, "note IC0308"],

@@ -1,8 +1,14 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { programShellCommand } from "#test/harness/programs/built-programs";
-import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { startExampleSandbox } from "#test/harness/icctl/example-sandbox";
+import {
+  createTempDirectory,
+  OVN_IC_COMMAND,
+  runOvnIc,
+  runProgram,
+  runSuccessfully,
+} from "#test/harness/programs/ic-daemon";
 import { shareSandbox } from "#test/harness/zones/shared-sandbox";
 import {
   setGateway,
@@ -77,54 +83,36 @@ test("status does not count the pending changes of a stopped controller as advic
   expect((await runOvnIc(sandbox, "status")).stdout).not.toContain("Advice:");
 });
 
+/** Runs `ovn-icctl` commands in a new example sandbox, and returns their output. Each command must succeed. */
+async function runInExample(...lines: string[]): Promise<string> {
+  const env = await startExampleSandbox();
+  let stdout = "";
+  for (const line of lines) stdout += await runSuccessfully([...OVN_IC_COMMAND, ...line.split(" ")], env);
+  return stdout;
+}
+
 test("a fresh deployment gets no note and no next step", async () => {
-  const ovnIc = programShellCommand("ovn-ic");
-  const script = `${ovnIc} status && ${ovnIc} route list && ${ovnIc} doctor`;
-  const { stdout, status } = await runProgram([
-    ...OVN_IC_COMMAND,
-    "sandbox",
-    "--example",
-    "--",
-    "sh",
-    "-c",
-    script,
-  ]);
+  const stdout = await runInExample("status", "route list", "doctor");
   expect(stdout).toMatch(/^Both zones are healthy\.$/m);
   expect(stdout).toMatch(
     /\nNo problems found\.\n\nPaths between zones: 2 reachable\.\nNot tested: 4 components, the underlay \(use -v\)\.\n$/,
   );
   expect(stdout).not.toContain("Next");
-  expect(status).toBe(0);
 });
 
-test.each(["kube-ovn", "incus", "neutron"])("status reports the %s example as healthy", async (platform) => {
-  const status = [...OVN_IC_COMMAND, "status"];
-  const { stdout } = await runProgram([
-    ...OVN_IC_COMMAND,
-    "sandbox",
-    `--example=${platform}`,
-    "--",
-    ...status,
-  ]);
-  expect(stdout).toMatch(/^Both zones are healthy\.$/m);
-});
+test.each(["kube-ovn", "incus", "neutron"] as const)(
+  "status reports the %s example as healthy",
+  async (platform) => {
+    const { stdout } = await runProgram([...OVN_IC_COMMAND, "status"], await startExampleSandbox(platform));
+    expect(stdout).toMatch(/^Both zones are healthy\.$/m);
+  },
+);
 
 test("status and doctor accept a zone without transit ports", async () => {
-  const ovnIc = programShellCommand("ovn-ic");
-  const script = `${ovnIc} detach --yes az2/lr2 ts1 && ${ovnIc} status && ${ovnIc} doctor`;
-  const { stdout, status } = await runProgram([
-    ...OVN_IC_COMMAND,
-    "sandbox",
-    "--example",
-    "--",
-    "sh",
-    "-c",
-    script,
-  ]);
+  const stdout = await runInExample("detach --yes az2/lr2 ts1", "status", "doctor");
   expect(stdout).toMatch(
     /^1 zone is healthy; az2 is not attached to a transit switch\.$[\s\S]*^No problems found/m,
   );
-  expect(status).toBe(0);
 });
 
 test("no zone is reported healthy while an IC database is unreachable", async () => {
