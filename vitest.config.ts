@@ -23,6 +23,10 @@ for (const name of Object.keys(process.env)) {
 // processes that the tests start. Only the package tests need the certificates, to contact a registry.
 if (!process.argv.includes("package")) delete process.env.NODE_EXTRA_CA_CERTS;
 
+// OVN's programs allocate many small objects. A larger allocator cache saves up to 30% of their CPU time. See
+// "Memory Allocation Tunables" in the manual of the GNU C Library.
+process.env.GLIBC_TUNABLES ??= "glibc.malloc.tcache_count=10000";
+
 // A temporary directory that is removed after the run. The path is short because the directory contains Unix
 // sockets. The directory must be accessible to programs that run as other users.
 const directory = mkdtempSync("/tmp/t-");
