@@ -95,11 +95,6 @@ const NEXTHOP_NETWORK_FIX: ReleaseRange = {
   source: "commit c03bda692",
 };
 
-const DISABLED_ROUTER_FIX: ReleaseRange = {
-  since: ["24.03.7", "25.03.2", "25.09.1", "26.03.0"],
-  source: "commit ddc020051",
-};
-
 /** The behaviors of OVN's controller that this project's controller also has. */
 export const CONTROLLER_BEHAVIORS = {
   /** An advertised route names its router in `external_ids:lr-id`, so the routers of a zone learn from each other. */
@@ -130,10 +125,11 @@ export const CONTROLLER_BEHAVIORS = {
   "checks-nexthop-network": NEXTHOP_NETWORK_FIX,
   /** The advertised routes of a zone's last port on a transit switch are deleted with the port. */
   "withdraws-routes-of-deleted-ports": NEXTHOP_NETWORK_FIX,
-  /** The learned routes of a disabled router are not reinserted in an endless loop. */
-  "stable-routes-on-disabled-router": DISABLED_ROUTER_FIX,
-  /** A disabled router learns no routes. Until commit f452d37ef, after 26.03.2, a race can leave its old routes. */
-  "disabled-router-learns-nothing": DISABLED_ROUTER_FIX,
+  /** A disabled router learns no routes. */
+  "disabled-router-learns-nothing": {
+    since: ["24.03.7", "25.03.2", "25.09.1", "26.03.0"],
+    source: "OVN's history",
+  },
   /** The controller creates transit routers and their ports. */
   "transit-routers": { since: ["26.03.0"], source: "ovn-ic-nb(5), Transit_Router" },
   /** A static route with the next hop `discard` is advertised. */
@@ -148,6 +144,8 @@ export const CONTROLLER_BEHAVIORS = {
   "withdraws-link-local-routes": { since: ["26.09.0"], source: COMPARISON },
   /** A switch port of type `router` is registered in IC-SB even without `options:router-port`. */
   "registers-port-without-router-port": { since: ["26.09.0"], source: COMPARISON },
+  /** One of the bugs that create copies of learned routes is fixed. */
+  "fewer-route-copies": { since: ["24.03.7", "25.03.2", "25.09.1", "26.03.0"], source: "OVN's history" },
   /** Duplicates of a learned route are deleted. */
   "deletes-duplicate-learned-routes": { since: [], source: COMPARISON },
   /** The learned routes of a router are deleted when its last transit port is deleted or loses its address. */
@@ -160,8 +158,6 @@ export const CONTROLLER_BEHAVIORS = {
   "withdraws-invalid-routes": { since: [], source: COMPARISON },
   /** The discard route of an aggregate is not advertised. */
   "withholds-aggregate-discard-routes": { since: [], source: AGGREGATE_EXTENSION },
-  /** A prefix in ::ffff:0:0/96 is advertised as IPv6, instead of as an invalid IPv4 prefix. */
-  "ipv4-mapped-prefixes": { since: [], source: COMPARISON },
   /** Columns that OVN writes only when it inserts a row are kept up to date. */
   "updates-all-columns": { since: [], source: COMPARISON },
 } as const satisfies Record<string, ReleaseRange>;

@@ -77,12 +77,15 @@ test.each(Object.entries(REPEATED_ROWS))("twice as many %s at most double the wo
   expect(quadratic.filter(([name]) => !SCANS_PER_PATH[kind]?.test(name))).toEqual([]);
 });
 
-test("600 copies of a learned route are one path and one warning", () => {
+test.each([
+  ["25.03.1", "; upgrade OVN's ovn-ic to 25.03.2, which fixes one cause"],
+  ["25.03.2", ""],
+])("600 copies of a learned route are one path and one warning on OVN %s", (release, advice) => {
   const { dumps } = setRoutes(
     createDeploymentWithVms(),
     "keep",
     ...Array(599).fill(LEARNED_COLUMNS),
-  ).runOvnController("az1", "25.03.1");
+  ).runOvnController("az1", release);
   const { forward } = runTrace(dumps);
   expect(summarizeVerdict(forward)).toBe("reachable -");
   expect(forward.paths[0]?.steps[1]).toMatchObject({ route: { tie: null } });
@@ -91,7 +94,7 @@ test("600 copies of a learned route are one path and one warning", () => {
     {
       code: "IC0657",
       severity: "warning",
-      text: "router lr1 has 600 copies of route 10.0.2.1/24 via 169.254.100.2",
+      text: `router lr1 has 600 copies of route 10.0.2.1/24 via 169.254.100.2${advice}`,
     },
   ]);
 });

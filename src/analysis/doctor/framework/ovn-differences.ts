@@ -69,10 +69,6 @@ const DIFFERENCES: readonly Difference[] = [
   },
   { behavior: "withholds-aggregate-discard-routes", matches: isAdvertisedAggregateDiscard },
   {
-    behavior: "ipv4-mapped-prefixes",
-    matches: ({ action, name }) => action === "insert" && name.startsWith("::ffff:"),
-  },
-  {
     behavior: "router-id-in-routes",
     matches: ({ table, action, columns }) =>
       table === "Route" &&

@@ -1,6 +1,9 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { groupEqualRows } from "#analysis/routing/row-copies";
 import { listStaticRoutes, routerRef } from "#core/model/index";
+import { findNextChange } from "#core/model/releases";
+import { LEARNED_ROUTE_KEY } from "#core/schema/keys/index";
+import { detectController } from "#deployment/controller-release";
 import { findRoutingDomain } from "#deployment/routing-domains";
 
 export const routeCopies = defineCheck({
@@ -9,15 +12,19 @@ export const routeCopies = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a router has several copies of a route",
-  *findIn({ name: zone, view }, _planned, deployment) {
+  *findIn(loaded, _planned, deployment) {
+    const { name: zone, view } = loaded;
     for (const router of view.nb.Logical_Router) {
       const groups = groupEqualRows(listStaticRoutes(view, router), ({ ip_prefix }) => ip_prefix);
       const [equal = [], ...others] = groups.filter(({ length }) => length > 1);
       if (!equal[0] || !findRoutingDomain(deployment, { kind: "router", zone, uuid: router._uuid })) continue;
       const more = others.length > 0 ? ` (${others.length + 1} routes have copies)` : "";
+      const release = LEARNED_ROUTE_KEY.has(equal[0]) && detectController(loaded).release;
+      const fixed = release && findNextChange(release, "fewer-route-copies");
+      const advice = fixed ? `; upgrade OVN's ovn-ic to ${fixed}, which fixes one cause` : "";
       yield {
         zone,
-        text: `router ${router.name} has ${equal.length} copies of route ${equal[0].ip_prefix} via ${equal[0].nexthop}${more}`,
+        text: `router ${router.name} has ${equal.length} copies of route ${equal[0].ip_prefix} via ${equal[0].nexthop}${more}${advice}`,
         rows: [routerRef(router)],
         fix: [],
       };

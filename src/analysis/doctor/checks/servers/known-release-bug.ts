@@ -3,18 +3,13 @@ import type { Finding } from "#analysis/fixes/finding";
 import { hasStatefulAcls } from "#analysis/trace/acls";
 import { createLagId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
-import { getZoneFilter, nbGlobalRef, routerRef, switchRef } from "#core/model/index";
+import { getZoneFilter, nbGlobalRef, switchRef } from "#core/model/index";
 import { NORTHD_BEHAVIORS } from "#core/model/release-table";
 import type { Behavior } from "#core/model/releases";
 import { findNextChange, getNorthdVersion, versionHasBehavior } from "#core/model/releases";
 import { findPortSwitch } from "#core/model/switch-ports";
 import { findMarkedTransitSwitch, listAttachedRouters } from "#core/model/transit-ports";
-import {
-  ADVERTISE_OPTION,
-  BLACKLIST_OPTION,
-  LEARN_OPTION,
-  TRANSIT_SWITCH_KEY,
-} from "#core/schema/keys/index";
+import { ADVERTISE_OPTION, BLACKLIST_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { detectController } from "#deployment/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
@@ -30,18 +25,6 @@ interface KnownBug {
 }
 
 const KNOWN_BUGS: readonly KnownBug[] = [
-  {
-    fixed: "stable-routes-on-disabled-router",
-    text: "reinserts the learned routes of a disabled router in an endless loop",
-    rows: ({ view }) =>
-      LEARN_OPTION.get(view)
-        ? [...view.nb.Logical_Router]
-            .filter(
-              ({ _uuid: uuid, enabled }) => enabled === false && view.icSbIndexes.portByRouter.has(uuid),
-            )
-            .map(routerRef)
-        : [],
-  },
   {
     fixed: "ipv6-deny-list-matches-address",
     text: "matches IPv6 deny list entries incorrectly, and denies unrelated IPv6 prefixes of equal or greater length",
