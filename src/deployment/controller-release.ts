@@ -78,7 +78,7 @@ export function lacksRouterId(route: Route): boolean {
   return ROUTE_SOURCE_KEY.has(route) && !ROUTE_ROUTER_KEY.has(route);
 }
 
-/** OVN's controller advertises a link-local next hop if the transit port has no IPv6 address. */
+/** Checks whether a controller has advertised a route with a link-local next hop. */
 export function hasLinkLocalNexthop(route: Route): boolean {
   const address =
     ROUTE_SOURCE_KEY.has(route) && route.nexthop.includes(":") ? parseAddress(route.nexthop) : null;

@@ -98,10 +98,7 @@ const indexAdvertisablePrefixes = memoizePerPass((view: ZoneView, router: Logica
   return { all, byNetwork: groupByKeys(all, (text) => [networkKey(text)]), connected };
 });
 
-/**
- * Adds the existing IC-SB row to a candidate route that has no valid next hop. The row can exist because
- * OVN's controller advertises an IPv6 prefix even if the transit port has no IPv6 address.
- */
+/** Adds the existing IC-SB row, if there is one, to a candidate route that has no valid next hop. */
 function attachExistingRoute(view: ZoneView, candidate: AdvertisedCandidate): AdvertisedCandidate {
   const { advertisement } = candidate;
   const { transitSwitch, prefix, source } = advertisement;

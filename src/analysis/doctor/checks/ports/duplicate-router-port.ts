@@ -9,10 +9,6 @@ import {
   switchPortRef,
 } from "#core/model/index";
 
-/**
- * If a router has several ports on one transit switch, OVN's ovn-ic learns a copy of each route for every
- * port.
- */
 export const duplicateRouterPort = defineCheck({
   code: "IC0411",
   name: "duplicate-router-port",

@@ -206,8 +206,7 @@ function checkLoadBalancerLearning({ view, route }: RouteOffer): RouteRejection 
 
 /**
  * Checks whether a local static route prevents a router from learning an advertised route to the same
- * network. By default, the prefixes are compared as strings, as in OVN. In strict mode, a local route to
- * 10.0.1.0/24 also suppresses an advertised route to 10.0.1.1/24.
+ * network. By default, the prefixes are compared as strings. In strict mode, they are compared as networks.
  */
 function suppresses(view: ZoneView, local: { readonly ip_prefix: string }, advertised: Route): boolean {
   return local.ip_prefix === advertised.ip_prefix || isStrict(view);

@@ -142,7 +142,7 @@ interface RouteParsers {
 
 /**
  * Returns the parsers for the routes that are offered to a port. By default, they are as lenient as OVN's. A
- * column that a guard inspects is parsed strictly, so that the guard and northd read the same value.
+ * column that a guard inspects is parsed strictly.
  */
 export const getRouteParsers = memoizePerPass((view: ZoneView, port: TransitPort): RouteParsers => {
   const { protectConnected, checkNexthop, minLength } = getRouteGuards(view, port);
