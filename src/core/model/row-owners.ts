@@ -1,7 +1,6 @@
 /**
- * Row ownership under RBAC. The server checks that a client writes only rows that have the client's name in
- * the owner column, but cannot check which zone such a row refers to. A row whose owner and zone differ is
- * called misowned. `ZoneView` hides misowned rows, so that one zone cannot impersonate another.
+ * Row ownership under RBAC. A row whose owner and zone differ is called misowned. `ZoneView` hides misowned
+ * rows.
  */
 import type { Change, ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { Encap, Gateway } from "../schema/ic-sb.ts";

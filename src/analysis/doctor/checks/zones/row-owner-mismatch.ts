@@ -21,7 +21,7 @@ export const rowOwnerMismatch = defineCheck({
       const problem = describeMisownership(owner, zone);
       yield {
         zone: null,
-        text: `${owner} has published ${summarizeRows(all)} ${problem}: such rows are ignored, except by OVN's controller`,
+        text: `${owner} has published ${summarizeRows(all)} ${problem}: ovn-ic-tools ignores such rows`,
         rows,
         key: [owner, zone],
         fix: rows.map(({ table, uuid }) => icSbctlFix("--if-exists", "destroy", table, uuid)),

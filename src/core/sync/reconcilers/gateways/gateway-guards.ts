@@ -188,9 +188,8 @@ export function isTunnelEndpointFree(
 }
 
 /**
- * Finds this zone's Encap row for a tunnel endpoint if only misowned gateways refer to the row. Such a row has
- * outlived its own gateway. It must be reused, because endpoints are unique and this zone cannot remove the
- * references.
+ * Finds this zone's Encap row for a tunnel endpoint if the row has outlived its gateway. The row must be reused,
+ * because endpoints are unique.
  */
 export function findSurvivingEncap(view: ControllerView, { type, ip }: TunnelEndpoint): IcEncap | undefined {
   if (!view.hasRbac) return undefined;

@@ -69,8 +69,7 @@ function isAdministrative(view: ZoneView): boolean {
  * every controller ignores the row and no other restricted zone may delete it. Such a row results when OVN's
  * controller takes over a port and leaves the owner unchanged.
  *
- * An administrative controller also evicts the misowned rows of other zones, because they can occupy a third
- * zone's unique keys or keep its rows alive. This does not require the IC-SB lock, which any zone can steal.
+ * An administrative controller also evicts the misowned rows of other zones, even without the IC-SB lock.
  */
 function selectAction(view: ZoneView, row: ZoneTableRow): "claim" | "delete" | "evict" | null {
   if (!view.hasRbac || view.zone === null) return null;
