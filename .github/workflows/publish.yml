@@ -1,5 +1,5 @@
-# Builds a release from its tag, and publishes the files to npm, to the repository's container registry and as a
-# GitHub release. Only the build job runs the code of dependencies, and it cannot publish.
+# Tests and builds a release from its tag, and publishes the files to npm, to the repository's container registry
+# and as a GitHub release. Only the test and build jobs run the code of dependencies, and they cannot publish.
 name: publish
 on:
   push:
@@ -13,7 +13,13 @@ defaults:
     shell: bash
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+    permissions:
+      contents: read
+
   build:
+    needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -7,6 +7,8 @@ on:
   schedule:
     - cron: "43 2 * * 0"
   workflow_dispatch:
+  # publish.yml runs the tests on a release's tag.
+  workflow_call:
 
 permissions:
   contents: read
@@ -65,6 +67,28 @@ jobs:
         with:
           node-version: 20
       - run: npm run test:native
+
+  # The packages, the image, the chart, the release build and the guides for real hosts.
+  package:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    container:
+      image: debian:bookworm
+      # The tests boot containers, and an init process must reap their orphans.
+      options: --privileged --init
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      # The packages take their timestamps from Git, and the checkout belongs to the runner's user.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ca24e82dfde87f5bc2914462 # v2.0.7
+        with:
+          init-shell: none
+      - run: npm run test:package
 
   # The randomized tests with more cases and a new seed for each run, and the comparisons on all four OVN releases.
   long:
