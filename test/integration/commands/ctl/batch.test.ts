@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { startStandalone } from "#client/test/fixtures/index";
 import { programCommand } from "#test/harness/programs/built-programs";
 import type { CtlProcessResult } from "./programs.ts";
-import { nbctlInHost } from "./programs.ts";
+import { nbctl, nbctlInHost } from "./programs.ts";
 
 async function startServer() {
   const server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
@@ -206,7 +206,7 @@ test("a 2,000-line batch gives the same state and output as unbatched commands",
   ];
   const all = Array.from({ length: 500 }, (_, i) => commands(i)).flat();
   expect(all).toHaveLength(2000);
-  const batch = await nbctlInHost(one.remote, "--batch", writeTempFile(all.join("\n")));
+  const batch = await nbctl(one.remote, "--batch", writeTempFile(all.join("\n")));
   expect(batch).toMatchObject({ stderr: "", status: 0 });
   // Join the commands into long command lines, because 2,000 processes would take minutes.
   let stdout = "";

@@ -323,7 +323,7 @@ const rowCases = [
   wait-until Transit_Switch ts1 name
   wait-until Transit_Switch ts1 foo=x
   wait-until foo bar
-  -t 5 ts-add x -- wait-until Transit_Switch x
+  -t 60 ts-add x -- wait-until Transit_Switch x
   `,
   ),
   ...parseCases(

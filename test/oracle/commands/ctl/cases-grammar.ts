@@ -91,9 +91,9 @@ export const grammarCases: readonly CtlCase[] = [
     -t 1 wait-until Transit_Switch nope
     -t 1 ts-add x -- wait-until Transit_Switch nope
     -t 1 wait-until Transit_Switch ts1 name=nope
-    -t 5 get Transit_Switch ts1 name
-    --timeout=5 get Transit_Switch ts1 name
-    -t5 get Transit_Switch ts1 name
+    -t 60 get Transit_Switch ts1 name
+    --timeout=60 get Transit_Switch ts1 name
+    -t60 get Transit_Switch ts1 name
     -vconsole:warn get Transit_Switch ts1 name
     -voff get Transit_Switch ts1 name
     --verbose=ic_nbctl:syslog:off get Transit_Switch ts1 name

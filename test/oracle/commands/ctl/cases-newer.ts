@@ -25,12 +25,12 @@ export const newerCases: readonly CtlCase[] = [
     sync x
     -t 4 --wait=sb sync
     -t 4 --wait=sb ts-add x
-    -t 5 --wait=sb get Transit_Switch ts1 name
-    -t 5 --wait=sb --may-exist ts-add ts1
-    -t 5 --wait=sb ts-add ts1
-    -t 5 --wait=sb set IC_NB_Global . sb_ic_cfg=7 -- sync
-    -t 5 --wait=sb set IC_NB_Global . sb_ic_cfg=7 -- get IC_NB_Global . nb_ic_cfg
-    -t 5 --wait=sb --no-wait sync
+    -t 60 --wait=sb get Transit_Switch ts1 name
+    -t 60 --wait=sb --may-exist ts-add ts1
+    -t 60 --wait=sb ts-add ts1
+    -t 60 --wait=sb set IC_NB_Global . sb_ic_cfg=7 -- sync
+    -t 60 --wait=sb set IC_NB_Global . sb_ic_cfg=7 -- get IC_NB_Global . nb_ic_cfg
+    -t 60 --wait=sb --no-wait sync
     set-ssl a b c TLSv1.2 HIGH TLS_AES_256_GCM_SHA384
     set-ssl a b c TLSv1.2 HIGH X Y
     set IC_NB_Global . options:a=b

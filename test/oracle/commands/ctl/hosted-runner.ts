@@ -10,7 +10,8 @@ const TIMEOUT_OPTION = /^(-t|--timeout)/;
 
 /** Runs a command in a command host, unless it has a timeout. */
 export const hostedRunner: CtlRunner = async (which, args, environment) => {
-  if (args.some((word) => TIMEOUT_OPTION.test(word))) return builtProgramRunner(which, args, environment);
+  const hasTimeout = "OVS_CTL_TIMEOUT" in environment || args.some((word) => TIMEOUT_OPTION.test(word));
+  if (hasTimeout) return builtProgramRunner(which, args, environment);
   const { stdout, stderr, status } = await runCtlInHost(databases[which].program, args, environment);
   if (status === null) throw new Error(`${JSON.stringify(args)} was ended by a signal: ${stderr}`);
   return { stdout, stderr, status };
