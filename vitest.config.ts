@@ -82,7 +82,14 @@ const STARTED_FIRST = /\/(docs\/examples|package\/npm-pack)\.test\.ts$/;
  */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]) {
-    const directories = ["packages", "test/oracle", "test/e2e", "test/faults", "test/integration", "test/unit"];
+    const directories = [
+      "packages",
+      "test/oracle",
+      "test/e2e",
+      "test/faults",
+      "test/integration",
+      "test/unit",
+    ];
     const place = ({ project, moduleId }: TestSpecification) =>
       STARTED_FIRST.test(moduleId)
         ? -1

@@ -57,6 +57,6 @@ if (option !== "--programs") {
   resolveAliases(join(root, "dist/lib"));
 }
 if (option === undefined || (option === "--programs" && !isBuilt())) {
-for (const { name, bytes } of await buildPrograms())
-  console.log(`dist/${name} ${Math.ceil(bytes / 1024)} kB`);
+  for (const { name, bytes } of await buildPrograms())
+    console.log(`dist/${name} ${Math.ceil(bytes / 1024)} kB`);
 }

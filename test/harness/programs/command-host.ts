@@ -11,8 +11,8 @@ import { listExpiringWaits } from "../expiring-waits.ts";
 import { IS_NATIVE, programCommand, ROOT } from "./built-programs.ts";
 import type { CommandRequest } from "./command-host-protocol.ts";
 import { splitTrailer } from "./command-host-protocol.ts";
-import { V8_OPTIONS } from "./v8-options.ts";
 import type { ProgramResult } from "./process.ts";
+import { V8_OPTIONS } from "./v8-options.ts";
 
 /** scripts/build-for-tests.mjs builds this file from command-host-main.ts. */
 const HOST_SCRIPT = join(ROOT, "dist/command-host/main.mjs");
@@ -66,7 +66,10 @@ export async function runInCommandHost(request: CommandRequest, timeout: number)
   let isRunning = true;
   for (const later of listExpiringWaits().filter((pattern) => pattern instanceof Promise))
     void later.then((pattern) => isRunning && child.connected && child.send(serializePattern(pattern)));
-  const [stdout, stderr] = await Promise.all([readOutput(child, child.stdout), readOutput(child, child.stderr)]);
+  const [stdout, stderr] = await Promise.all([
+    readOutput(child, child.stdout),
+    readOutput(child, child.stderr),
+  ]);
   isRunning = false;
   clearTimeout(timer);
   if (child.connected) releaseHost(host);

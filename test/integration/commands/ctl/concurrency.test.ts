@@ -10,8 +10,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
 import { readTransactionLog } from "#test/harness/databases/transaction-log";
-import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { runCtlInHost } from "#test/harness/programs/ic-daemon";
+import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { nbctl } from "./programs.ts";
 
 const SHELLS = 20;
@@ -134,7 +134,13 @@ async function runCommandLoop(number: number, remote: string, outcomes: Reported
     const kind = pickRandom(next, LINE_FACTORIES);
     const line = { id, ...kind(id, pickRandom(next, SHARED), mine) };
     const started = Date.now();
-    const { status, stderr } = await runCtlInHost("ovn-ic-nbctl", [`--db=${remote}`, ...line.words, "--", "comment", id]);
+    const { status, stderr } = await runCtlInHost("ovn-ic-nbctl", [
+      `--db=${remote}`,
+      ...line.words,
+      "--",
+      "comment",
+      id,
+    ]);
     outcomes.push({ line, started, ended: Date.now(), status, stderr });
   }
 }

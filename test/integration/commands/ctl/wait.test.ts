@@ -50,7 +50,9 @@ test("--wait skips the increment and the wait for a no-op, but sync does not", a
   expect(await nbctl(remote, "--dry-run", "--wait=sb", "sync")).toMatchObject({ status: 0, stderr: "" });
   expect((await nbctlInHost(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("0\n");
   const waiting = startCtl("ovn-ic-nbctl", remote, "--wait=sb", "sync");
-  await expect.poll(async () => (await nbctlInHost(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("1\n");
+  await expect
+    .poll(async () => (await nbctlInHost(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout)
+    .toBe("1\n");
   // The comparison with OVN tests the timeout that raises this signal.
   waiting.process.kill("SIGALRM");
   expect((await waiting.ended).signal).toBe("SIGALRM");

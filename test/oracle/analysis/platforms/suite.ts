@@ -13,11 +13,11 @@ import { checkZoneViews } from "#test/harness/analysis/zone-view";
 import { readLabState } from "#test/harness/deployment/lab-state";
 import { parseJsonOutput } from "#test/harness/json-output";
 import type { ControllerImplementation } from "#test/harness/lab/lab";
+import { runIcctl } from "#test/harness/programs/ic-daemon";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import type { DeployedZone, ZoneSetup } from "#test/oracle/operations/change/deployment";
 import { Deployment } from "#test/oracle/operations/change/deployment";
-import { runIcctl } from "#test/harness/programs/ic-daemon";
 import { LAYOUT_FAULTS } from "./faults.ts";
 
 const PLATFORMS: readonly PlatformName[] = ["kube-ovn", "incus", "neutron"];

@@ -10,9 +10,9 @@ import { checkZoneViews, listAddedAlarms } from "#test/harness/analysis/zone-vie
 import { readLabState } from "#test/harness/deployment/lab-state";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
+import { runIcctl } from "#test/harness/programs/ic-daemon";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
-import { runIcctl } from "#test/harness/programs/ic-daemon";
 import { storeAssertionsCommand } from "../assertions/tenant-group.ts";
 import type { PublicSetup, RouterLink } from "./setup.ts";
 import { getPortNames, linkCommands, portOptionCommands } from "./setup.ts";

@@ -4,10 +4,10 @@ import { getSandboxConfigPath } from "#sandbox/directory";
 import { parseJsonOutput } from "#test/harness/json-output";
 import type { PacketFlow } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
+import { runIcctl } from "#test/harness/programs/ic-daemon";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
 import { waitUntil } from "#test/harness/wait";
-import { runIcctl } from "#test/harness/programs/ic-daemon";
 import { compareDeployedFlows } from "../trace/compare-packets.ts";
 import { SETTINGS_DEPLOYMENT } from "./layout.ts";
 

@@ -12,8 +12,8 @@ import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releas
 import { selectReleases } from "#test/harness/select-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases, FIXTURE_UUIDS, getFixtureOperations } from "./fixture.ts";
-import type { CtlRunner } from "./implementation.ts";
 import { hostedRunner } from "./hosted-runner.ts";
+import type { CtlRunner } from "./implementation.ts";
 import { createUpstreamRunner } from "./implementation.ts";
 import { findRelease } from "./release.ts";
 import { RpcConnection } from "./rpc.ts";

@@ -3,10 +3,10 @@
  * meant to repair.
  */
 import { writeFileSync } from "node:fs";
+import { runIcctl } from "#test/harness/programs/ic-daemon";
 import type { Choices } from "./choices.ts";
 import type { DeployedZone, Deployment } from "./deployment.ts";
 import { SPARE_SWITCH } from "./deployment.ts";
-import { runIcctl } from "#test/harness/programs/ic-daemon";
 import type { ManifestNode } from "./manifest-edits.ts";
 import { editManifest } from "./manifest-edits.ts";
 

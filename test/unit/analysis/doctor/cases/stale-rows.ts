@@ -26,7 +26,10 @@ const vxlanSwitches = (others: number) => (fixture: DeploymentFixture) =>
     .add(
       "ic.sb",
       "Datapath_Binding",
-      ...Array.from({ length: others }, (_, i) => ({ transit_switch: `ts${(i % DELETED_SWITCH_COUNT) + 2}`, tunnel_key: 1024 + i })),
+      ...Array.from({ length: others }, (_, i) => ({
+        transit_switch: `ts${(i % DELETED_SWITCH_COUNT) + 2}`,
+        tunnel_key: 1024 + i,
+      })),
     );
 
 /** Adds the transit switch ts2, which has `key` in IC-SB and a local key in the zones. */
