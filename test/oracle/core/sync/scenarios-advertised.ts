@@ -336,6 +336,6 @@ const advertise: Omit<Scenario, "rule">[] = [
 ];
 
 export const ADVERTISED_ROUTE_SCENARIOS: readonly Scenario[] = advertise.map((one) => ({
-  rule: "§8a advertised routes",
+  rule: "advertised routes",
   ...one,
 }));

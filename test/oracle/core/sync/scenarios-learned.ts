@@ -143,6 +143,6 @@ const learn: Omit<Scenario, "rule">[] = [
 ];
 
 export const LEARNED_ROUTE_SCENARIOS: readonly Scenario[] = learn.map((one) => ({
-  rule: "§8b learned routes",
+  rule: "learned routes",
   ...one,
 }));

@@ -8,9 +8,9 @@ import {
 import type { Scenario } from "./scenario.ts";
 
 export const PORT_SCENARIOS: readonly Scenario[] = [
-  { rule: "§5 ports", name: "creates remote ports in the other zone", steps: ATTACHED_TOPOLOGY },
+  { rule: "ports", name: "creates remote ports in the other zone", steps: ATTACHED_TOPOLOGY },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "handles two ports of one router on one switch",
     differs: ["two-ports"],
     steps: [
@@ -25,7 +25,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "handles several routers on one switch",
     differs: ["same-zone"],
     steps: [
@@ -35,31 +35,31 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "deletes the binding with the switch port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lsp-del ts1-lr1"]],
     differs: ["orphaned-advertised-routes"],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "handles deletion of the router port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lrp-del lr1-ts1"]],
     differs: ["orphaned-advertised-routes"],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "handles deletion of the router",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lr-del lr1"]],
     differs: ["orphaned-advertised-routes"],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "handles removal of options:router-port",
     differs: ["orphaned-advertised-routes", "no-router-port"],
     steps: [...ATTACHED_TOPOLOGY, ["az1 clear Logical_Switch_Port ts1-lr1 options"]],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "handles a port that never had options:router-port",
     differs: ["no-router-port"],
     steps: [
@@ -68,7 +68,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "handles a change of port type",
     differs: ["orphaned-advertised-routes", "port-type-changed"],
     steps: [
@@ -79,7 +79,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "ignores other port types",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -87,7 +87,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "publishes ports of type switch",
     since: "25.03",
     steps: [
@@ -98,7 +98,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "propagates MAC and network changes",
     differs: ["foreign-nexthop"],
     steps: [
@@ -108,7 +108,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "propagates gateway changes",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -120,7 +120,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "keeps a requested-chassis set by the CMS",
     since: "25.03",
     steps: [
@@ -132,12 +132,12 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "recreates a deleted remote port",
     steps: [...ATTACHED_TOPOLOGY, ["az2 lsp-del ts1-lr1"]],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "corrects a remote port and keeps the CMS's keys",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -148,23 +148,23 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "recreates a deleted IC-SB binding",
     steps: [...ATTACHED_TOPOLOGY, ["ic.sb destroy Port_Binding {ic.sb Port_Binding logical_port=ts1-lr1}"]],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "restores the tunnel key of a local port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 set Logical_Switch_Port ts1-lr1 options:requested-tnl-key=99"]],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "deletes ports with the transit switch",
     steps: [...ATTACHED_TOPOLOGY, ["ic ts-del ts1"]],
     differs: ["orphaned-advertised-routes"],
   },
   {
-    rule: "§5 ports",
+    rule: "ports",
     name: "handles a port that moves to another router",
     differs: ["orphaned-advertised-routes"],
     steps: [

@@ -57,7 +57,7 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
 ];
 
 export const SERVICE_MONITOR_SCENARIOS: readonly Scenario[] = monitors.map((one) => ({
-  rule: "§9 service monitors",
+  rule: "service monitors",
   since: "26.03",
   ...one,
 }));

@@ -14,17 +14,17 @@ const TRANSIT_ROUTER_TOPOLOGY: readonly (readonly string[])[] = [
 
 export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "creates and deletes transit switches",
     steps: [["ic ts-add ts1", "ic ts-add ts2"], ["ic ts-del ts1"]],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "recreates a deleted logical switch",
     steps: [["ic ts-add ts1"], ["az1 ls-del ts1"]],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "recreates a deleted datapath",
     steps: [
       ["ic ts-add ts1"],
@@ -32,7 +32,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "identifies a switch by interconn-ts instead of by name",
     steps: [
       ["ic ts-add ts1", "az1 ls-add ts2", "az1 ls-add own"],
@@ -42,24 +42,24 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "restores the tunnel key",
     steps: [["ic ts-add ts1"], ["az1 set Logical_Switch ts1 other_config:requested-tnl-key=77"]],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "does not manage a switch without interconn-ts",
     steps: [["ic ts-add ts1"], ["az1 remove Logical_Switch ts1 other_config interconn-ts"]],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "handles deletion and recreation in one transaction",
     since: "26.03",
     steps: [["ic ts-add ts1"], ["ic ts-del ts1", "ic ts-add ts1"]],
     differs: ["stale-identity"],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "enables and disables VXLAN mode",
     since: "25.03",
     steps: [
@@ -71,7 +71,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "disables VXLAN mode with the last VXLAN encap",
     since: "25.03",
     steps: [
@@ -84,7 +84,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "handles a rename in IC-NB",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -94,7 +94,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     differs: ["orphaned-advertised-routes"],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "distinguishes names that are prefixes of each other",
     steps: [
       [...["ts1", "ts11", "ts", "t"].map((name) => `ic ts-add ${name}`)],
@@ -103,7 +103,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "keeps other clients' keys in IC-NB and NB",
     steps: [
       ["ic ts-add ts1"],
@@ -114,7 +114,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "deletes unused datapaths",
     steps: [
       ["ic ts-add ts1"],
@@ -125,7 +125,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "follows a change of a datapath's tunnel key",
     steps: [
       ["ic ts-add ts1"],
@@ -133,7 +133,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "fills in columns omitted by an older controller",
     since: "26.03",
     steps: [
@@ -145,7 +145,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§3 transit switches",
+    rule: "transit switches",
     name: "corrects ic-vxlan_mode only if it is wrong",
     since: "25.03",
     steps: [
@@ -167,19 +167,19 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
 
 export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
-    rule: "§4 transit routers",
+    rule: "transit routers",
     name: "creates and deletes transit routers",
     since: "26.03",
     steps: [["ic tr-add tr1", "ic tr-add tr2"], ["ic tr-del tr1"]],
   },
   {
-    rule: "§4 transit routers",
+    rule: "transit routers",
     name: "recreates a deleted logical router",
     since: "26.03",
     steps: [["ic tr-add tr1"], ["az1 lr-del tr1"]],
   },
   {
-    rule: "§7 transit router ports",
+    rule: "transit router ports",
     name: "assigns a port to the zone of its chassis",
     since: "26.03",
     steps: [
@@ -194,7 +194,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§7 transit router ports",
+    rule: "transit router ports",
     name: "handles a port with a missing or unknown chassis",
     since: "26.03",
     steps: [
@@ -204,7 +204,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§7 transit router ports",
+    rule: "transit router ports",
     name: "handles deletion and recreation of the chassis",
     since: "26.03",
     steps: [
@@ -215,7 +215,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§7 transit router ports",
+    rule: "transit router ports",
     name: "deletes ports with the router",
     since: "26.03",
     steps: [
@@ -225,7 +225,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§4 transit routers",
+    rule: "transit routers",
     name: "corrects a modified router and keeps other clients' keys",
     since: "26.03",
     steps: [
@@ -243,19 +243,19 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§4 transit routers",
+    rule: "transit routers",
     name: "handles a name shared with a logical router and a transit switch",
     since: "26.03",
     steps: [["az1 lr-add tr1"], ["ic tr-add tr1"], ["ic ts-add tr1"], ["ic tr-del tr1"]],
   },
   {
-    rule: "§4 transit routers",
+    rule: "transit routers",
     name: "handles deletion and recreation in one transaction",
     since: "26.03",
     steps: [["ic tr-add tr1"], ["ic tr-del tr1", "ic tr-add tr1"]],
   },
   {
-    rule: "§7 transit router ports",
+    rule: "transit router ports",
     name: "follows IC-NB and keeps other clients' keys",
     since: "26.03",
     steps: [
@@ -269,7 +269,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§7 transit router ports",
+    rule: "transit router ports",
     name: "updates the IC-SB address when the MAC changes",
     since: "26.03",
     steps: [
@@ -280,14 +280,14 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
     differs: ["router-port-address"],
   },
   {
-    rule: "§7 transit router ports",
+    rule: "transit router ports",
     name: "handles a port that moves to another zone",
     since: "26.03",
     steps: [...TRANSIT_ROUTER_TOPOLOGY, ["ic set Transit_Router_Port trp1 chassis=gw2"]],
     differs: ["router-port-moves"],
   },
   {
-    rule: "§7 transit router ports",
+    rule: "transit router ports",
     name: "recreates deleted ports",
     since: "26.03",
     steps: [
@@ -297,7 +297,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§7 transit router ports",
+    rule: "transit router ports",
     name: "handles a name used by another router's port",
     since: "26.03",
     steps: [

@@ -548,10 +548,10 @@ const learned: Omit<Scenario, "rule">[] = [
 ];
 
 export const UNUSUAL_ADVERTISED_ROUTE_SCENARIOS: readonly Scenario[] = advertised.map((one) => ({
-  rule: "§8a advertised routes, odd values",
+  rule: "advertised routes with unusual values",
   ...one,
 }));
 export const UNUSUAL_LEARNED_ROUTE_SCENARIOS: readonly Scenario[] = learned.map((one) => ({
-  rule: "§8b learned routes, odd values",
+  rule: "learned routes with unusual values",
   ...one,
 }));

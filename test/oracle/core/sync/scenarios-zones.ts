@@ -9,9 +9,9 @@ import {
 import type { Scenario } from "./scenario.ts";
 
 export const ZONE_SCENARIOS: readonly Scenario[] = [
-  { rule: "§1 zones", name: "registers each zone", steps: [[]] },
+  { rule: "zones", name: "registers each zone", steps: [[]] },
   {
-    rule: "§1 zones",
+    rule: "zones",
     name: "renames a zone that has rows",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -21,18 +21,18 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
     differs: ["zone-renamed"],
   },
   {
-    rule: "§1 zones",
+    rule: "zones",
     name: "handles a name that is cleared and restored",
     steps: [...ATTACHED_TOPOLOGY, ['az1 set NB_Global . name=""'], ["az1 set NB_Global . name=az1"]],
     differs: ["zone-name-cleared"],
   },
   {
-    rule: "§1 zones",
+    rule: "zones",
     name: "registers again after the zone's row is deleted",
     steps: [[], ["ic.sb destroy Availability_Zone az1"]],
   },
   {
-    rule: "§1 zones",
+    rule: "zones",
     name: "restores the name after another client renames the row",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -42,7 +42,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
     differs: ["renamed-by-others"],
   },
   {
-    rule: "§1 zones",
+    rule: "zones",
     name: "reclaims a gateway that was assigned to another zone",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -50,7 +50,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§1 zones",
+    rule: "zones",
     name: "reclaims a port that was assigned to another zone",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -58,13 +58,13 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§1 zones",
+    rule: "zones",
     name: "renames a newly registered zone",
     since: "25.03",
     steps: [["az1 set NB_Global . name=zone1"]],
   },
   {
-    rule: "§1 zones",
+    rule: "zones",
     name: "handles unusual names and names that are prefixes of each other",
     since: "25.03",
     steps: [
@@ -75,7 +75,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§1 zones",
+    rule: "zones",
     name: "keeps the rows of a zone without a controller",
     differs: ["no-router-id"],
     steps: [
@@ -98,7 +98,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§1 zones",
+    rule: "zones",
     name: "handles remote ports with an invalid address or a name that starts with cr-",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -111,12 +111,12 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
 
 export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "creates a remote chassis in the other zone",
     steps: [gatewayCommands("az1", "gw1", "10.255.0.1")],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "creates remote chassis for loopback, multicast and duplicate encap IPs",
     steps: [
       [...gatewayCommands("az1", "gw1", "127.0.0.1"), ...gatewayCommands("az2", "gw2", "127.0.0.2")],
@@ -125,7 +125,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "handles gateways in several zones",
     steps: [
       [
@@ -136,12 +136,12 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "ignores a chassis without is-interconn",
     steps: [["az1.sb chassis-add hv1 geneve 10.255.1.1"], ["az1.sb set Chassis hv1 hostname=hv1"]],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "follows changes of is-interconn",
     steps: [
       ["az1.sb chassis-add gw1 geneve 10.255.0.1"],
@@ -152,7 +152,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "propagates hostname and encap changes",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
@@ -162,7 +162,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "handles several encaps",
     steps: [
       [
@@ -173,7 +173,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "handles a gateway recreated with another IP",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
@@ -182,7 +182,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "deletes the gateway with its chassis",
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), ...gatewayCommands("az2", "gw2", "10.255.0.2")],
@@ -190,24 +190,24 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "recreates a deleted remote chassis",
     steps: [gatewayCommands("az1", "gw1", "10.255.0.1"), ["az2.sb chassis-del gw1"]],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "recreates a deleted IC-SB gateway",
     steps: [gatewayCommands("az1", "gw1", "10.255.0.1"), ["ic.sb destroy Gateway gw1"]],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "deletes a remote chassis without a gateway",
     steps: [
       ["az1.sb chassis-add stray geneve 10.255.9.9", "az1.sb set Chassis stray other_config:is-remote=true"],
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "keeps other clients' keys in a remote chassis",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
@@ -216,7 +216,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "handles a local gateway marked is-remote",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
@@ -224,7 +224,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "handles non-canonical boolean values",
     steps: [
       [
@@ -237,7 +237,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "handles the same chassis name in both zones",
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), ...gatewayCommands("az2", "gw2", "10.255.0.2")],
@@ -247,7 +247,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "propagates added and modified encaps",
     steps: [
       ["az1.sb chassis-add gw1 geneve fd99::1", "az1.sb set Chassis gw1 other_config:is-interconn=true"],
@@ -260,7 +260,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "restores a modified remote chassis",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
@@ -272,7 +272,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    rule: "§2 gateways",
+    rule: "gateways",
     name: "restores modified IC-SB gateway rows",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
