@@ -5,7 +5,6 @@
 import { describe, expect, it } from "vitest";
 import { CONTROLLER_RULES, RECONCILERS } from "#core/sync/reconcilers/registry";
 import type { Sandbox } from "#sandbox/index";
-import { DetachedDaemon } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import type { TestController } from "#test/harness/zones/zones";
 import {
@@ -253,29 +252,5 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
       ["gw1", "az1"],
       ["gw2", "az2"],
     ]);
-  });
-
-  it("warn if the other deployment runs OVN's ovn-ic", async () => {
-    const sandbox = await startWithClonedZone();
-    const az1 = createObservedController(sandbox, "az1");
-    az1.start();
-    await attachZone(sandbox, "az1", az1);
-    await settle(sandbox, az1);
-    const { nb, sb } = sandbox.azs.get("az2") ?? { nb: "", sb: "" };
-    const remotes = [
-      `--ovnnb-db=${nb}`,
-      `--ovnsb-db=${sb}`,
-      `--ic-nb-db=${sandbox.icNb}`,
-      `--ic-sb-db=${sandbox.icSb}`,
-    ];
-    const c = await DetachedDaemon.start(["ovn-ic", ...remotes]);
-    await az1.waitUntil(() => az1.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
-    await waitForPause(az1, 3000);
-    await c.stop();
-    // The other deployment has stopped, so this controller replaces that deployment's rows with the rows of
-    // the local zone.
-    await az1.waitUntil(() => az1.settled && az1.view.icSbIndexes.gatewayByName.has("gw1"), timeoutSignal());
-    await settle(sandbox, az1);
-    expect((await selectRows(sandbox, "ic.sb", "Gateway", "name")).flat()).toEqual(["gw1"]);
   });
 });

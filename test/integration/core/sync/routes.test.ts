@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { planFullPass } from "#core/sync/plan/full-pass";
 import { RECONCILERS } from "#core/sync/reconcilers/registry";
+import { joinCtlCommands } from "#test/harness/command-line";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   listAdvertisedRoutes,
@@ -226,6 +227,24 @@ describe("advertised routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       "10.0.2.1/24 169.254.100.2 connected",
       "nonsense 1.2.3.4 static",
     ]);
+  });
+
+  it("use each transit port of the router, which learns each route once", async () => {
+    const { sandbox, settled, nbctl } = await startTwoZones();
+    await nbctl(
+      "az1",
+      ...joinCtlCommands(
+        "lrp-add lr1 lr1-ts1b aa:aa:aa:aa:1b:01 169.254.100.11/24",
+        "lsp-add ts1 ts1b-az1",
+        "set Logical_Switch_Port ts1b-az1 type=router addresses=router options:router-port=lr1-ts1b",
+      ),
+    );
+    await settled();
+    expect((await listLearnedRoutes(sandbox, "az2")).sort()).toEqual([
+      "10.0.1.1/24 169.254.100.1",
+      "10.0.1.1/24 169.254.100.11",
+    ]);
+    expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
   });
 
   it("follow the address of the port", async () => {

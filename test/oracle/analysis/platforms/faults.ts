@@ -88,7 +88,12 @@ export const LAYOUT_FAULTS: readonly LayoutFault[] = [
     check: "zone-without-port",
     severity: "error",
     fix: /^ovn-icctl attach .* (ts1?|ts-incus\S+)$/,
-    inject: (deployment, { id }) => deployment.run(id, [`ls-del ${deployment.layout.transitSwitch}`]),
+    async inject(deployment, { id }) {
+      await deployment.lab.stopControllers();
+      await deployment.run(id, [`ls-del ${deployment.layout.transitSwitch}`]);
+      await deployment.lab.waitForNorthd();
+      await deployment.restartControllers();
+    },
   },
   {
     title: "a stopped controller",

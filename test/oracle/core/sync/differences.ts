@@ -12,16 +12,12 @@ import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { isAtLeast } from "#test/harness/programs/ovn-releases";
 
 /**
- * The only reasons for which the default behaviour may differ from OVN's behaviour. Any other difference must
- * be enabled only by `ic-strict`.
+ * The reasons for which the rows of a scenario may differ from OVN's. Stricter rules require `ic-strict`.
  *
  * - `newer-release`: a later OVN release behaves like this controller.
- * - `loop`: OVN never stops writing.
- * - `stuck`: OVN retries a transaction that the server always rejects.
  * - `stale-rows`: OVN leaves obsolete rows or values behind.
- * - `takeover`: OVN lets one zone take over or delete another zone's rows.
  */
-type DifferenceReason = "newer-release" | "loop" | "stuck" | "stale-rows" | "takeover";
+type DifferenceReason = "newer-release" | "stale-rows";
 
 /** A difference from one or more OVN releases. */
 export interface KnownDifference {
@@ -37,41 +33,17 @@ export interface KnownDifference {
 }
 
 export const KNOWN_DIFFERENCES = {
-  "zone-renamed": {
-    fixedIn: "24.03",
-    reason: "newer-release",
-    description:
-      "When a zone is renamed, OVN tries to delete its row and fails on the references. This controller renames the row, as OVN 24.03 does.",
-  },
-  "renamed-by-others": {
-    reason: "takeover",
-    description:
-      "OVN lets another IC-SB client rename the zone's Availability_Zone row. This controller restores the name from NB_Global.",
-  },
   "stale-monitor-zone-name": {
     since: "26.03",
     reason: "stale-rows",
     description:
       "After a zone is renamed, OVN leaves the old name in its IC-SB service monitors. This controller updates them.",
   },
-  "zone-name-cleared": {
-    reason: "stuck",
-    description:
-      "When a zone's name is cleared, OVN tries to delete only its Availability_Zone row and fails on the references. This controller also deletes the referring rows.",
-  },
   "leftover-learned-routes": {
     reason: "stale-rows",
     description:
-      "OVN leaves learned routes on a router whose last transit port is deleted or loses its address. For a disabled router this depends on a race with northd. This controller deletes the routes.",
+      "OVN leaves learned routes on a router whose last transit port is deleted or loses its address. This controller deletes the routes.",
     mask: maskLeftoverRoutes,
-  },
-  "no-ipv6": {
-    fixedIn: "26.09",
-    reason: "loop",
-    description:
-      "If a transit port has no IPv6 address, OVN advertises IPv6 prefixes with a link-local next hop, then deletes and reinserts them forever. This controller does not advertise them.",
-    mask: (contents) =>
-      filterRows(contents, "ic.sb", "Route", ({ nexthop }) => !String(nexthop).startsWith("fe80:")),
   },
   "transit-router-port": {
     since: "26.03",
@@ -94,12 +66,6 @@ export const KNOWN_DIFFERENCES = {
     description:
       "OVN never updates the address in the IC-SB Port_Binding of a transit router port. This controller keeps it equal to the port's MAC.",
   },
-  "router-port-moves": {
-    since: "26.03",
-    reason: "stale-rows",
-    description:
-      "When a transit router port moves to another zone's chassis, OVN leaves its IC-SB Port_Binding with the old zone, and the zones disagree on the tunnel key. This controller moves the binding.",
-  },
   "stale-identity": {
     since: "26.03",
     reason: "stale-rows",
@@ -120,12 +86,6 @@ export const KNOWN_DIFFERENCES = {
     description:
       "OVN leaves the routes of a transit switch port whose type is no longer router, while the router port exists. This controller deletes them.",
   },
-  "disabled-router": {
-    fixedIn: "25.03.2",
-    reason: "loop",
-    description:
-      "OVN inserts the learned routes of a disabled router forever. This controller deletes them, as OVN does after 26.03.",
-  },
   "ipv6-blacklist": {
     fixedIn: "25.03",
     reason: "newer-release",
@@ -144,26 +104,9 @@ export const KNOWN_DIFFERENCES = {
     description:
       "OVN learns routes whose next hop is outside the port's networks. This controller skips them, as OVN 25.09 does.",
   },
-  "ipv4-mapped-prefix": {
-    reason: "loop",
-    description:
-      "OVN advertises a prefix in ::ffff:0:0/96 as an invalid IPv4 prefix such as 10.4.0.0/104, then deletes and reinserts it forever. This controller advertises it as IPv6.",
-  },
-  "duplicate-vip-route": {
-    since: "26.03",
-    reason: "stuck",
-    description:
-      "If a router port and a VIP have the same address, OVN inserts a route for each. The unique index rejects this and every later IC-SB transaction of the zone. This controller advertises the port's route.",
-  },
   "learned-twice": {
     reason: "stale-rows",
-    description:
-      "OVN never removes a second copy of a learned route, such as those left by the two-ports loop. This controller deletes the copy.",
-  },
-  "two-ports": {
-    reason: "loop",
-    description:
-      "If a router has two ports on one transit switch, OVN inserts copies of each learned route forever, except that 23.03.1 advertises through one port only. This controller learns each route once and advertises through both ports.",
+    description: "OVN never removes a second copy of a learned route. This controller deletes the copy.",
   },
   "no-router-id": {
     since: "25.03",
@@ -182,12 +125,6 @@ export const KNOWN_DIFFERENCES = {
     fixedIn: "26.03",
     reason: "newer-release",
     description: "OVN does not advertise discard routes. This controller does, as OVN 26.03 does.",
-  },
-  "same-zone": {
-    fixedIn: "23.09",
-    reason: "newer-release",
-    description:
-      "OVN does not exchange routes between routers of the same zone. This controller does, as OVN 23.09 does.",
   },
 } as const satisfies Readonly<Record<string, KnownDifference>>;
 

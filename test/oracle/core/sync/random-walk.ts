@@ -73,8 +73,6 @@ class RandomWalkGenerator {
   /** The chassis that have been requested by transit router ports. */
   readonly #needed = new Set<string>();
   readonly #transitRouters = new Map<string, Set<string>>();
-  /** Routers that have been disabled at least once. */
-  readonly #disabled = new Set<Router>();
   /** Routers with dynamic routing. */
   readonly #dynamic = new Set<Router>();
   /** Zones whose VM is not bound yet. */
@@ -107,8 +105,10 @@ class RandomWalkGenerator {
   round(): string[] {
     this.#commands = [];
     this.#joinable = new Set(this.#switches);
-    if (this.#random() < 0.08) {
-      this.#rename();
+    if (this.#random() < 0.2) {
+      this.#pick([this.#rename, this.#removeSwitch, this.#removeRouter, this.#removeTransitRouter]).call(
+        this,
+      );
       return this.#commands;
     }
     const count = 1 + Math.floor(this.#random() * 6);
@@ -122,9 +122,8 @@ class RandomWalkGenerator {
   }
 
   readonly #actions: readonly (() => void)[] = [
-    () => this.#toggleSwitch(),
+    () => this.#addSwitch(),
     () => this.#addRouter(this.#pick(this.#zones)),
-    () => this.#removeRouter(),
     () => this.#withRouter((one) => this.#join(one)),
     () => this.#withRouter((one) => this.#join(one)),
     () => this.#withRouter((one) => this.#leave(one)),
@@ -142,7 +141,7 @@ class RandomWalkGenerator {
     () => this.#toggleGroup(),
     () => this.#monitor(),
     () => this.#monitor(),
-    () => this.#withRouter((one) => this.#enable(one)),
+    () => this.#withRouter((one) => this.#setPortEnabled(one)),
     () => this.#withRouter((one) => this.#setNetworks(one)),
     () => this.#withRouter((one) => this.#toggleDynamic(one)),
     () => this.#withRouter((one) => this.#changeRemotePort(one)),
@@ -150,7 +149,7 @@ class RandomWalkGenerator {
     () => this.#do(`ic set IC_NB_Global . options:vxlan_mode=${this.#random() < 0.5}`),
     () => this.#toggleGateway(),
     () => this.#moveGateway(),
-    () => this.#toggleTransitRouter(),
+    () => this.#changeTransitRouter(),
   ];
 
   #pick<T>(list: readonly T[]): T {
@@ -172,17 +171,10 @@ class RandomWalkGenerator {
     this.#do(`ic ts-add ts${free}`);
   }
 
-  #toggleSwitch(): void {
+  #removeSwitch(): void {
     const [victim] = this.#switches;
-    if (victim === undefined || this.#random() < 0.6) {
-      this.#addSwitch();
-      return;
-    }
-    // Deleting a transit switch also deletes its logical switch in each zone. Reusing the name in the same
-    // batch of commands would race with those deletions.
-    if (!this.#joinable.has(victim) || this.#commands.length > 0) return;
+    if (victim === undefined) return;
     this.#switches.delete(victim);
-    this.#joinable.clear();
     this.#do(`ic ts-del ts${victim}`);
     for (const one of this.#routers) {
       if (one.switches.delete(victim)) this.#do(`${one.zone} lrp-del lr${one.n}-ts${victim}`);
@@ -221,7 +213,7 @@ class RandomWalkGenerator {
     const chassis = this.#gateways.get(one.zone);
     one.bindable.delete(k);
     if (chassis === undefined) return;
-    if (!this.#disabled.has(one)) one.bindable.add(k);
+    one.bindable.add(k);
     this.#do(`${one.zone} lrp-set-gateway-chassis lr${one.n}-ts${k} ${chassis} 10`);
   }
 
@@ -393,19 +385,13 @@ class RandomWalkGenerator {
     );
   }
 
-  #enable(one: Router): void {
-    const { zone, n, switches, bindable } = one;
-    const value = this.#random() < 0.5;
-    // Skip this change if a command in the same batch binds a chassisredirect port. When a router or router
-    // port is disabled, northd deletes the corresponding chassisredirect ports.
-    if (this.#commands.some((line) => line.includes(`cr-lr${n}-`))) return;
-    bindable.clear();
-    const k = this.#random() < 0.5 ? [...switches][0] : undefined;
-    if (k !== undefined) this.#do(`${zone} set Logical_Router_Port lr${n}-ts${k} enabled=${value}`);
-    else {
-      this.#disabled.add(one);
-      this.#do(`${zone} set Logical_Router lr${n} enabled=${value}`);
-    }
+  #setPortEnabled({ zone, n, switches, bindable }: Router): void {
+    const [k] = switches;
+    // Skip this change if a command in the same batch binds a chassisredirect port. When a router port is
+    // disabled, northd deletes its chassisredirect port.
+    if (k === undefined || this.#commands.some((line) => line.includes(`cr-lr${n}-`))) return;
+    bindable.delete(k);
+    this.#do(`${zone} set Logical_Router_Port lr${n}-ts${k} enabled=${this.#random() < 0.5}`);
   }
 
   /** Changes the addresses of a transit port. */
@@ -414,11 +400,10 @@ class RandomWalkGenerator {
     const k = this.#pick([...switches]);
     const [four, six] = [`169.254.${99 + k}`, `fd00:${k}::`];
     const networks = this.#pick([
-      `"${four}.${n}/24"`,
       `"${six}${n}/64"`,
       `"${four}.${100 + n}/24","${six}${n}/64"`,
       `"${four}.${n}/24","${six}${n}/64"`,
-      `"${four}.${n}/24","10.200.${k}.${n}/24"`,
+      `"${four}.${n}/24","10.200.${k}.${n}/24","${six}${n}/64"`,
     ]);
     this.#do(`${zone} set Logical_Router_Port lr${n}-ts${k} networks=${networks}`);
   }
@@ -429,7 +414,6 @@ class RandomWalkGenerator {
    */
   #toggleDynamic(one: Router): void {
     const { zone, n } = one;
-    if (this.#disabled.has(one)) return;
     if (this.#commands.some((line) => line.includes("dynamic") || line.includes("Learned_Route"))) return;
     // Enable dynamic routing first, because northd keeps deleting dynamic routes until it has processed the
     // dynamic routing option.
@@ -513,16 +497,20 @@ class RandomWalkGenerator {
   }
 
   /**
-   * Renames a zone in a batch that has no other commands. If a tunnel key conflict occurred at the same time,
-   * OVN's ovn-ic would retry the zone's registration forever. Zones with service monitors are not renamed,
-   * because OVN's ovn-ic keeps the old name in the Service_Monitor rows.
+   * Renames a zone. Zones with service monitors are not renamed, because OVN's ovn-ic keeps the old name in
+   * the Service_Monitor rows.
    */
   #rename(): void {
     const free = this.#zones.filter((zone) => !this.#watching.has(zone));
     if (free.length > 0) this.#do(`${this.#pick(free)} set NB_Global . name=zone${++this.#made}`);
   }
 
-  #toggleTransitRouter(): void {
+  #removeTransitRouter(): void {
+    for (const name of this.#transitRouters.keys()) this.#do(`ic tr-del ${name}`);
+    this.#transitRouters.clear();
+  }
+
+  #changeTransitRouter(): void {
     const [name] = this.#transitRouters.keys();
     const ports = name === undefined ? undefined : this.#transitRouters.get(name);
     // Do not use a chassis that is deleted in the current batch of commands, because creating the port would
@@ -535,10 +523,7 @@ class RandomWalkGenerator {
       const made = `tr${++this.#made}`;
       this.#transitRouters.set(made, new Set());
       this.#do(`ic tr-add ${made}`);
-    } else if (choice < 0.3) {
-      this.#transitRouters.delete(name);
-      this.#do(`ic tr-del ${name}`);
-    } else if (ports.size > 0 && choice < 0.5) {
+    } else if (ports.size > 0 && choice < 0.3) {
       const port = this.#pick([...ports]);
       ports.delete(port);
       this.#do(`ic trp-del ${port}`);

@@ -13,7 +13,7 @@ import type { Scenario } from "./scenario.ts";
 const PORT = "Logical_Router_Port";
 const OWN_ROUTE = '{az1 Logical_Router_Static_Route nexthop="10.0.1.9"}';
 
-const SECOND_PORT = "az1 lrp-add lr1 lr1-ts2 aa:aa:aa:aa:12:01 192.168.2.1/24";
+const SECOND_PORT = "az1 lrp-add lr1 lr1-ts2 aa:aa:aa:aa:12:01 192.168.2.1/24 fd00:2::1/64";
 
 /** Returns the commands that add the peer of `SECOND_PORT` to a switch. */
 const secondPeer = (name: string) => [
@@ -288,10 +288,8 @@ const advertise: Omit<Scenario, "rule">[] = [
     name: "uses the transit port's address as the next hop",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
-      [`az1 set ${PORT} lr1-ts1 networks="169.254.100.71/24"`],
-      [`az1 set ${PORT} lr1-ts1 networks="fd00:1::71/64"`],
+      [`az1 set ${PORT} lr1-ts1 networks="169.254.100.71/24","fd00:1::71/64"`],
     ],
-    differs: ["no-ipv6"],
   },
   {
     name: "advertises on several transit switches",
@@ -314,7 +312,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "handles two routers with the same prefix",
-    differs: ["same-zone"],
+    since: "25.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [...routerCommands("az1", 3), ...attachCommands("az1", 3)],

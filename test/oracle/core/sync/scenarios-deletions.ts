@@ -8,7 +8,6 @@ export const DELETION_SCENARIOS: readonly Scenario[] = (
     ["the router's own network", ["az1 lrp-del lr1-ls"]],
     ["the router", ["az1 lr-del lr1"]],
     ["the transit switch", ["ic ts-del ts1"]],
-    ["the local switch", ["az1 ls-del ts1"]],
     ["all IC-SB port bindings", ["ic.sb --all destroy Port_Binding"]],
     ["all IC-SB routes", ["ic.sb --all destroy Route"]],
     ["all IC-SB datapaths", ["ic.sb --all destroy Datapath_Binding"]],

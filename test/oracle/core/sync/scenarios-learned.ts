@@ -34,15 +34,6 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "learns nothing on a disabled router",
-    differs: ["disabled-router"],
-    steps: [
-      ...STATIC_ROUTE_TOPOLOGY,
-      ["az2 set Logical_Router lr2 enabled=false"],
-      ["az2 set Logical_Router lr2 enabled=true"],
-    ],
-  },
-  {
     name: "applies ic-route-blacklist",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -84,8 +75,8 @@ const learn: Omit<Scenario, "rule">[] = [
     since: "26.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
-      [`az2 set ${PORT} lr2-ts1 networks="192.168.7.2/24"`],
-      [`az2 set ${PORT} lr2-ts1 networks="169.254.0.2/16"`],
+      [`az2 set ${PORT} lr2-ts1 networks="192.168.7.2/24","fd00:7::2/64"`],
+      [`az2 set ${PORT} lr2-ts1 networks="169.254.0.2/16","fd00:1::2/48"`],
     ],
   },
   {
@@ -133,7 +124,7 @@ const learn: Omit<Scenario, "rule">[] = [
   },
   {
     name: "does not advertise learned routes",
-    differs: ["same-zone"],
+    since: "25.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       ["ic ts-add ts2"],

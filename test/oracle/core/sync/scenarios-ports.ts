@@ -11,23 +11,8 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   { rule: "ports", name: "creates remote ports in the other zone", steps: ATTACHED_TOPOLOGY },
   {
     rule: "ports",
-    name: "handles two ports of one router on one switch",
-    differs: ["two-ports"],
-    steps: [
-      ...ATTACHED_TOPOLOGY,
-      [
-        "az1 lrp-add lr1 lr1-ts1b aa:aa:aa:aa:1b:01 169.254.100.11/24",
-        "az1 lsp-add ts1 ts1b-lr1",
-        "az1 lsp-set-type ts1b-lr1 router",
-        "az1 lsp-set-addresses ts1b-lr1 router",
-        "az1 lsp-set-options ts1b-lr1 router-port=lr1-ts1b",
-      ],
-    ],
-  },
-  {
-    rule: "ports",
     name: "handles several routers on one switch",
-    differs: ["same-zone"],
+    since: "25.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [...routerCommands("az1", 3), ...attachCommands("az1", 3)],
@@ -38,12 +23,6 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     rule: "ports",
     name: "deletes the binding with the switch port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lsp-del ts1-lr1"]],
-    differs: ["orphaned-advertised-routes"],
-  },
-  {
-    rule: "ports",
-    name: "handles deletion of the router port",
-    steps: [...ATTACHED_TOPOLOGY, ["az1 lrp-del lr1-ts1"]],
     differs: ["orphaned-advertised-routes"],
   },
   {
@@ -100,11 +79,10 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   {
     rule: "ports",
     name: "propagates MAC and network changes",
-    differs: ["foreign-nexthop"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       ['az1 set Logical_Router_Port lr1-ts1 mac="aa:aa:aa:aa:99:01"'],
-      ['az1 set Logical_Router_Port lr1-ts1 networks="169.254.100.11/24"'],
+      ['az1 set Logical_Router_Port lr1-ts1 networks="169.254.100.11/24","fd00:1::11/64"'],
     ],
   },
   {
@@ -172,7 +150,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
       [
         ...routerCommands("az1", 3),
         "az1 lrp-del lr1-ts1",
-        "az1 lrp-add lr3 lr1-ts1 aa:aa:aa:aa:11:01 169.254.100.1/24",
+        "az1 lrp-add lr3 lr1-ts1 aa:aa:aa:aa:11:01 169.254.100.1/24 fd00:1::1/64",
       ],
     ],
   },

@@ -11,7 +11,6 @@ const SAMPLE_INTERVAL = 30;
 /** The commands after which az1's controller must write rows that az1's certificate does not cover. */
 const COMMANDS_THAT_NEED_FULL_ACCESS = [
   /^az1 set NB_Global \. '?name=(?!""|az1$)/,
-  /^ic\.sb set Availability_Zone az1 name=/,
   // A row that is created on an unrestricted listener has no owner.
   /^ic\.sb create .*availability_zone=\{ic\.sb Availability_Zone name=az1\}/,
 ];

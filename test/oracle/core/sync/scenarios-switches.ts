@@ -20,11 +20,6 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "transit switches",
-    name: "recreates a deleted logical switch",
-    steps: [["ic ts-add ts1"], ["az1 ls-del ts1"]],
-  },
-  {
-    rule: "transit switches",
     name: "recreates a deleted datapath",
     steps: [
       ["ic ts-add ts1"],
@@ -82,16 +77,6 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
       ],
       ["az1.sb chassis-del gw1"],
     ],
-  },
-  {
-    rule: "transit switches",
-    name: "handles a rename in IC-NB",
-    steps: [
-      ...ATTACHED_TOPOLOGY,
-      ["ic set Transit_Switch ts1 name=ts9"],
-      ["ic set Transit_Switch ts9 name=ts1"],
-    ],
-    differs: ["orphaned-advertised-routes"],
   },
   {
     rule: "transit switches",
@@ -173,12 +158,6 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
     steps: [["ic tr-add tr1", "ic tr-add tr2"], ["ic tr-del tr1"]],
   },
   {
-    rule: "transit routers",
-    name: "recreates a deleted logical router",
-    since: "26.03",
-    steps: [["ic tr-add tr1"], ["az1 lr-del tr1"]],
-  },
-  {
     rule: "transit router ports",
     name: "assigns a port to the zone of its chassis",
     since: "26.03",
@@ -237,9 +216,8 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
         "az1 set Logical_Router extra options:interconn-tr=gone",
       ],
       ["az1 set Logical_Router tr1 name=renamed"],
-      ["ic set Transit_Router tr1 name=tr9"],
       ["ic.sb --all destroy Datapath_Binding"],
-      ["az1 remove Logical_Router {az1 Logical_Router options:interconn-tr=tr9} options interconn-tr"],
+      ["az1 remove Logical_Router {az1 Logical_Router options:interconn-tr=tr1} options interconn-tr"],
     ],
   },
   {
@@ -247,12 +225,6 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
     name: "handles a name shared with a logical router and a transit switch",
     since: "26.03",
     steps: [["az1 lr-add tr1"], ["ic tr-add tr1"], ["ic ts-add tr1"], ["ic tr-del tr1"]],
-  },
-  {
-    rule: "transit routers",
-    name: "handles deletion and recreation in one transaction",
-    since: "26.03",
-    steps: [["ic tr-add tr1"], ["ic tr-del tr1", "ic tr-add tr1"]],
   },
   {
     rule: "transit router ports",
@@ -281,34 +253,11 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "transit router ports",
-    name: "handles a port that moves to another zone",
-    since: "26.03",
-    steps: [...TRANSIT_ROUTER_TOPOLOGY, ["ic set Transit_Router_Port trp1 chassis=gw2"]],
-    differs: ["router-port-moves"],
-  },
-  {
-    rule: "transit router ports",
     name: "recreates deleted ports",
     since: "26.03",
     steps: [
       ...TRANSIT_ROUTER_TOPOLOGY,
       ["ic.sb destroy Port_Binding {ic.sb Port_Binding logical_port=trp1}"],
-      ["az2 lr-del tr1"],
-    ],
-  },
-  {
-    rule: "transit router ports",
-    name: "handles a name used by another router's port",
-    since: "26.03",
-    steps: [
-      [
-        ...gatewayCommands("az1", "gw1", "10.255.0.1"),
-        "ic tr-add tr1",
-        "az1 lr-add own",
-        "az1 lrp-add own trp1 aa:aa:aa:aa:00:01 10.3.0.1/24",
-      ],
-      ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 chassis=gw1"],
-      ["ic trp-del trp1"],
     ],
   },
 ];

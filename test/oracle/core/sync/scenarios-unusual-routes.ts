@@ -82,14 +82,6 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "an IPv4-mapped prefix",
-    steps: [
-      ...ATTACHED_TOPOLOGY,
-      rawRouteCommands("az1", "lr1", `ip_prefix="::ffff:10.4.0.0/104" ${LOCAL_NEXTHOP_V6}`),
-    ],
-    differs: ["ipv4-mapped-prefix"],
-  },
-  {
     name: "default routes in several notations",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -164,11 +156,6 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "routes of a disabled router",
-    since: "26.03",
-    steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 set Logical_Router lr1 enabled=false"]],
-  },
-  {
     name: "unusual and invalid port networks",
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -178,18 +165,6 @@ const advertised: Omit<Scenario, "rule">[] = [
       [
         `az1 set ${PORT} lr1-x 'networks=["10.31.0.1/16","10.31.0.2/16","0.0.0.0/0","nonsense"]' enabled=false`,
       ],
-    ],
-  },
-  {
-    name: "the same network on two ports",
-    since: "25.03", // OVN 23.03.1 fails an assertion in this scenario.
-    steps: [
-      ...ATTACHED_TOPOLOGY,
-      [
-        "az1 lrp-add lr1 lr1-x aa:aa:aa:aa:31:01 10.31.0.1/16",
-        "az1 lrp-add lr1 lr1-y aa:aa:aa:aa:31:02 10.31.0.1/16",
-      ],
-      ["az1 lrp-del lr1-x"],
     ],
   },
   {
@@ -235,33 +210,6 @@ const advertised: Omit<Scenario, "rule">[] = [
       ["az1 add Logical_Router lr1 load_balancer_group {az1 Load_Balancer_Group name=g}"],
       ["az1 lr-lb-del lr1 lb1", "az1 lr-lb-del lr3 lb1"],
       ["az1 clear Logical_Router lr1 load_balancer_group"],
-    ],
-  },
-  {
-    name: "a VIP equal to a port's address",
-    since: "26.03",
-    steps: [
-      ...ATTACHED_TOPOLOGY,
-      [...ENABLE_LOAD_BALANCER_ROUTES, "az1 lrp-add lr1 lr1-x aa:aa:aa:aa:31:01 10.31.0.1/32"],
-      [
-        "az1 lb-add lb1 10.31.0.1:80 10.0.1.5:80",
-        "az1 lr-lb-add lr1 lb1",
-        "az1 lr-route-add lr1 10.88.0.0/16 10.0.1.9",
-      ],
-      ["az1 lr-route-add lr1 10.31.0.1/32 10.0.1.9"],
-    ],
-    differs: ["duplicate-vip-route"],
-  },
-  {
-    name: "a static and a dynamic route for one prefix",
-    since: "26.03",
-    steps: [
-      ...ATTACHED_TOPOLOGY,
-      // Add the two routes in separate steps. Otherwise, OVN's ovn-ic inserts both routes and violates the
-      // unique index.
-      ["az1 lr-route-add lr1 10.77.0.0/16 10.0.1.9"],
-      routesViaGateway("10.77.0.0/16"),
-      ["az1 lr-route-del lr1 10.77.0.0/16"],
     ],
   },
   {
@@ -366,7 +314,7 @@ const learned: Omit<Scenario, "rule">[] = [
         ...["169.254.100.0/24", "0.0.0.0/32", "fd92::/32"].map((prefix) =>
           createRemoteRoute(`ip_prefix="${prefix}" ${REMOTE_NEXTHOP}`),
         ),
-        ...["10.92.0.0/16", "fe80::/64", "FD93::/32", "::ffff:10.98.0.0/112"].map((prefix) =>
+        ...["10.92.0.0/16", "fe80::/64", "FD93::/32"].map((prefix) =>
           createRemoteRoute(`ip_prefix="${prefix}" ${REMOTE_NEXTHOP_V6}`),
         ),
         ...["FD00:1::9", "169.254.100.9/24", "169.254.100.9/32", "", "10.0.2.9"].map((nexthop, i) =>

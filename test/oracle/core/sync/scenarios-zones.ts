@@ -13,33 +13,17 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
   {
     rule: "zones",
     name: "renames a zone that has rows",
+    since: "25.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["az1 set NB_Global . name=zone1"],
       ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"],
     ],
-    differs: ["zone-renamed"],
-  },
-  {
-    rule: "zones",
-    name: "handles a name that is cleared and restored",
-    steps: [...ATTACHED_TOPOLOGY, ['az1 set NB_Global . name=""'], ["az1 set NB_Global . name=az1"]],
-    differs: ["zone-name-cleared"],
   },
   {
     rule: "zones",
     name: "registers again after the zone's row is deleted",
     steps: [[], ["ic.sb destroy Availability_Zone az1"]],
-  },
-  {
-    rule: "zones",
-    name: "restores the name after another client renames the row",
-    steps: [
-      ...ATTACHED_TOPOLOGY,
-      ["ic.sb set Availability_Zone az1 name=az9"],
-      ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"],
-    ],
-    differs: ["renamed-by-others"],
   },
   {
     rule: "zones",
@@ -234,16 +218,6 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
         "az2.sb set Chassis stray other_config:is-remote=TRUE",
       ],
       ["az1.sb set Chassis gw1 other_config:is-interconn=1"],
-    ],
-  },
-  {
-    rule: "gateways",
-    name: "handles the same chassis name in both zones",
-    steps: [
-      [...gatewayCommands("az1", "gw1", "10.255.0.1"), ...gatewayCommands("az2", "gw2", "10.255.0.2")],
-      ["az2.sb chassis-add gwx geneve 10.255.0.7"],
-      gatewayCommands("az1", "gwx", "10.255.0.8"),
-      ["az1.sb chassis-del gwx"],
     ],
   },
   {

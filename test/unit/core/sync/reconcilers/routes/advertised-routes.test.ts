@@ -67,6 +67,11 @@ describe("a static route", () => {
     [
       { name: "is advertised", given: router(), operations: [expectedStaticInsert] },
       {
+        name: "of a disabled router is advertised while its port has an address",
+        given: router({ router: { enabled: false } }),
+        operations: [expectedStaticInsert],
+      },
+      {
         name: "with the next hop discard is advertised",
         given: router({ route: { nexthop: "discard" } }),
         operations: [expectedStaticInsert],
@@ -268,6 +273,19 @@ describe("other route sources", () => {
         operations: [expectedInsert("192.0.2.1/32", "lb1", { origin: "loadbalancer" })],
       },
       {
+        name: "a connected network takes precedence over a VIP",
+        given: mergeRows(
+          routerWithoutRoutes({
+            router: { ports: ["lrp1", "lrp2"], load_balancer: ["lb1"] },
+            options: { "ic-route-adv-lb": "true" },
+          }),
+          { nb: { Logical_Router_Port: [{ name: "lrp2", networks: ["192.0.2.1/32"] }] } },
+          loadBalancer,
+        ),
+        operations: [expectedInsert("192.0.2.1/32", "lrp2", { origin: "connected" })],
+        messages: ["warn: duplicate-route of Load_Balancer lb1, by Logical_Router_Port lrp2"],
+      },
+      {
         name: "VIPs are not advertised if ic-route-adv-lb is off",
         given: mergeRows(routerWithoutRoutes({ router: { load_balancer: ["lb1"] } }), loadBalancer),
         messages: [`explain: load-balancer-not-allowed of Load_Balancer lb1${byNbGlobal} ic-route-adv-lb`],
@@ -297,6 +315,12 @@ describe("other route sources", () => {
         name: "dynamic routes are advertised",
         given: mergeRows(routerWithoutRoutes(), dynamic),
         operations: [expectedInsert("10.8.0.0/24", "lr1", { origin: "connected-dynamic" })],
+      },
+      {
+        name: "a static route takes precedence over a dynamic route",
+        given: mergeRows(router({ route: { ip_prefix: "10.8.0.0/24" } }), dynamic),
+        operations: [expectedInsert("10.8.0.0/24", "s1")],
+        messages: ["warn: duplicate-route of Logical_Router lr1, by Logical_Router_Static_Route s1"],
       },
       {
         name: "dynamic routes have the origin connected with an older schema",
