@@ -77,7 +77,7 @@ async function compareLine(
   const parts = (["stdout", "stderr", "status", "contents"] as const).filter(
     (part) => JSON.stringify(anyOrder(expected[part])) !== JSON.stringify(anyOrder(actual[part])),
   );
-  if (parts.length === 0 || isKnownDifference(release, args, expected.status)) return null;
+  if (parts.length === 0 || isKnownDifference(release, args)) return null;
   const show = (one: CtlResult, other: CtlResult) =>
     JSON.stringify(
       parts.map((part) => (part === "contents" ? subtractRows(one.contents, other.contents) : one[part])),
@@ -91,25 +91,17 @@ function subtractRows(rows: readonly string[], others: readonly string[]): strin
 }
 
 /** Returns whether the command has a difference listed in differences.md. */
-function isKnownDifference(release: OvnRelease, args: readonly string[], status: number): boolean {
+function isKnownDifference(release: OvnRelease, args: readonly string[]): boolean {
   const has = (...words: readonly string[]) => words.every((word) => args.includes(word));
-  // OVN's program crashed or failed an assertion.
-  if (status === 139 || status === 134) return true;
   // The two implementations of `add` handle existing map keys differently, and print different error
   // messages.
   if (release === "23.03.1" && has("add")) return true;
-  // The two implementations behave differently when a command updates a row that has been destroyed. A
-  // destroyed row still exists if another row refers to it.
-  if (has("destroy", "set") || has("destroy", "add") || has("destroy", "remove") || has("destroy", "clear"))
-    return true;
   // If a command line inserts a row, OVN prints a temporary UUID for references to that row.
   const refersToNew = args.some((word) => /^[^-].*=@s$/.test(word));
-  if (refersToNew && ["show", "list", "find", "get"].some((word) => has(word))) return true;
+  if (refersToNew && ["list", "find", "get"].some((word) => has(word))) return true;
   // OVN substitutes a random UUID for an undefined `@name`, so a comparison with that UUID has a random
   // result. The result determines whether OVN parses the next condition.
   if (has("find") && args.some((word) => /[<>]\}?=?\}?"?@/.test(word))) return true;
-  // OVN's output omits a transit router port that was added earlier in the same command line.
-  if (has("trp-add") && ["list", "find", "get"].some((word) => has(word))) return true;
   // If there are two SSL rows, OVN picks one arbitrarily.
   return has("get-ssl") && (has("ssl=@s") || has("create"));
 }

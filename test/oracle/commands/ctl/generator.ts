@@ -123,6 +123,8 @@ const NETWORKS = [
   "::ffff:1.2.3.4/96",
   "010.0.0.1/24",
 ];
+/** Valid and invalid symbolic names for a new row. */
+const ROW_IDS = ["@a", "@b", "@c", "x", "@"];
 /** An explicit UUID for a new row. */
 const EXPLICIT_UUID = "00000099-0000-4000-8000-00000000009a";
 
@@ -148,9 +150,7 @@ class LineGenerator {
   }
 
   line(): string[] {
-    const count = this.#pick([1, 1, 1, 1, 2, 2, 3, 4]);
-    const commands = Array.from({ length: count }, () => this.#command());
-    if (this.#random(6)) commands.splice(this.#draw(fc.nat(commands.length)), 0, ...this.#symbolPair());
+    const commands = this.#random(2) ? [this.#singleCommand()] : this.#commandChain();
     const words = commands.flatMap((command, index) => (index === 0 ? command : ["--", ...command]));
     return [...this.#globalOptions(), ...(this.#random(10) ? ["--"] : []), ...words];
   }
@@ -190,7 +190,21 @@ class LineGenerator {
     return Array.from({ length: count }, () => this.#pick(this.#random(8) ? pool : pool.slice(0, -1))).flat();
   }
 
-  #command(): string[] {
+  #singleCommand(): string[] {
+    if (this.#random(10)) return this.#destroy();
+    const uuids = this.#isNewer ? [EXPLICIT_UUID, EXPLICIT_UUID, FIXTURE_UUIDS.ts1, FIXTURE_UUIDS.az1] : [];
+    return this.#command([...ROW_IDS, ...uuids], [this.#listenerCommand, this.#icCommand, this.#icCommand]);
+  }
+
+  #commandChain(): string[][] {
+    const count = this.#pick([1, 2, 2, 2, 3, 4]);
+    const commands = Array.from({ length: count }, () => this.#command(ROW_IDS, [this.#listenerCommand]));
+    if (count === 1 || this.#random(6)) commands.splice(this.#draw(fc.nat(count)), 0, ...this.#symbolPair());
+    return commands;
+  }
+
+  /** Returns a generic database command, or one of `others`. `ids` are the values for the `--id` of `create`. */
+  #command(ids: readonly string[], others: readonly (() => string[])[]): string[] {
     const generic = [
       this.#list,
       this.#find,
@@ -201,14 +215,14 @@ class LineGenerator {
       this.#remove,
       this.#clear,
     ];
-    const rest = [this.#create, this.#create, this.#destroy, this.#noun];
-    const words = this.#pick([...generic, ...rest]).call(this);
+    const create = () => this.#create(ids);
+    const words = this.#pick([...generic, create, create, ...others]).call(this);
     if (!this.#random(25)) return words;
     // Generate one argument too many or one too few.
     return this.#random(2) ? [...words, this.#draw(text)] : words.slice(0, -1);
   }
 
-  #noun(): string[] {
+  #listenerCommand(): string[] {
     const common = [
       ["get-connection"],
       ["del-connection"],
@@ -225,6 +239,10 @@ class LineGenerator {
       ["set-ssl", "k", this.#draw(text), "c"],
       [...this.#flag("--bootstrap"), "set-ssl", "k", "c", "a", this.#draw(text), this.#draw(text)],
     ];
+    return this.#pick([...common, ...settings]);
+  }
+
+  #icCommand(): string[] {
     const own =
       this.#which === "nb"
         ? this.#switches()
@@ -232,7 +250,7 @@ class LineGenerator {
     // Generate transit router commands only for the newer release. OVN 23.03.1 lacks these commands, whereas
     // this project accepts them with any server.
     if (this.#isNewer && this.#which === "nb") own.push(...this.#routers());
-    return this.#pick([...common, ...settings, ...own, ...own]);
+    return this.#pick(own);
   }
 
   #switches(): string[][] {
@@ -405,27 +423,18 @@ class LineGenerator {
     return [...this.#ifExists(), "set", this.#spell(table.name), this.#record(table), ...settings];
   }
 
-  #create(): string[] {
+  #create(ids: readonly string[]): string[] {
     const table = this.#table();
     const count = this.#pick([1, 2, 3, 5]);
     const settings = Array.from({ length: count }, () => this.#setting(this.#column(table), "="));
-    const names = [
-      "@a",
-      "@b",
-      "@c",
-      "x",
-      "@",
-      ...(this.#isNewer ? [EXPLICIT_UUID, EXPLICIT_UUID, FIXTURE_UUIDS.ts1, FIXTURE_UUIDS.az1] : []),
-    ];
-    const symbol = this.#random(5) ? [`--id=${this.#pick(names)}`] : [];
+    const symbol = this.#random(5) ? [`--id=${this.#pick(ids)}`] : [];
     return [...symbol, "create", this.#spell(table.name), ...settings];
   }
 
   #destroy(): string[] {
     const table = this.#table();
     if (this.#random(8)) return ["--all", "destroy", this.#spell(table.name)];
-    const records = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map(() => this.#record(table));
-    return [...this.#ifExists(), "destroy", this.#spell(table.name), ...records];
+    return [...this.#ifExists(), "destroy", this.#spell(table.name), this.#record(table)];
   }
 
   #add(): string[] {

@@ -144,12 +144,15 @@ function run(
         texts[name] += text;
       });
     }
-    // Kill commands that wait forever. Test cases that are expected to block use the -t option.
+    // Test cases that are expected to block use the -t option.
     const impatient = setTimeout(() => child.kill("SIGKILL"), 20_000);
     child.once("error", reject);
     child.once("close", (code, signal) => {
       clearTimeout(impatient);
-      resolve({ ...texts, status: signal === null ? (code ?? -1) : 128 + constants.signals[signal] });
+      // The -t option ends a program with SIGALRM.
+      if (signal !== null && signal !== "SIGALRM")
+        reject(new Error(`${JSON.stringify(command)} was ended by ${signal}: ${texts.stderr}`));
+      else resolve({ ...texts, status: signal === null ? (code ?? -1) : 128 + constants.signals[signal] });
     });
   });
 }
