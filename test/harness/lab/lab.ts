@@ -6,7 +6,6 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { JsonValue } from "ovsdb-client-ts";
-import { ConnectionError } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/databases";
 import { Controller } from "#core/sync/controller/controller";
 import type { PlannedTransaction } from "#core/sync/plan/work-item";
@@ -28,7 +27,7 @@ import {
 } from "../databases/names.ts";
 import type { DatabaseContents } from "../databases/normalize.ts";
 import { normalizeContents } from "../databases/normalize.ts";
-import { ovsdbMap, ovsdbSet } from "../databases/transact.ts";
+import { getRowUuid, ovsdbMap, ovsdbSet } from "../databases/transact.ts";
 import { WAIT_TIMEOUT_MS, waitUntil } from "../wait.ts";
 import { PersistentShell } from "./persistent-shell.ts";
 import { UpstreamDaemon } from "./upstream-daemon.ts";
@@ -36,11 +35,10 @@ import { UpstreamDaemon } from "./upstream-daemon.ts";
 export type ControllerImplementation = "ovn-ic-tools" | "upstream";
 
 /**
- * The maximum number of times to check whether OVN's ovn-ic has stopped changing the databases. If the
- * databases are still changing after this many checks, ovn-ic is assumed to be in an endless loop. One check
- * is normally enough.
+ * The maximum number of times to check whether OVN's ovn-ic has stopped changing the databases. One check is
+ * normally enough.
  */
-const MAX_UPSTREAM_SETTLE_ROUNDS = 6;
+const MAX_UPSTREAM_SETTLE_ROUNDS = 20;
 const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nbctl",
   sb: "ovn-sbctl",
@@ -248,21 +246,8 @@ export class Lab {
     // The daemon answers from its replica, which can lag. The server sends all pending updates before it replies to
     // a transaction, even if the transaction is aborted.
     const global = GLOBAL_TABLES[toDatabaseName(database)];
-    try {
-      await daemon.run("run", ["--dry-run", "set", global, ".", "external_ids:barrier=true"]);
-      return await daemon.run("run", words);
-    } catch (error) {
-      if (!(error instanceof ConnectionError)) throw error;
-      // The daemon of ovn-nbctl 26.03.1 occasionally exits. The next command starts a new daemon.
-      if (this.#ctls.get(database) === ctl) this.#ctls.delete(database);
-      return this.#shell(zone)
-        .run([program, ...words], getZoneEnv(sandboxZone))
-        .catch((cause: unknown) => {
-          // The daemon can also exit after it has committed the transaction.
-          if (/already exist/.test(String(cause))) return "";
-          throw cause;
-        });
-    }
+    await daemon.run("run", ["--dry-run", "set", global, ".", "external_ids:barrier=true"]);
+    return daemon.run("run", words);
   }
 
   async #expandUuidPlaceholders(command: string): Promise<string> {
@@ -275,21 +260,14 @@ export class Lab {
   }
 
   /** Waits until northd has processed NB in `zones`, which defaults to the zones of the current scenario. */
-  async waitForNorthd(zones = this.#active): Promise<void> {
-    let over = false;
-    // northd 26.03.1 may fail an assertion when a switch is deleted and recreated. Restart northd, as its
-    // --monitor option would.
-    const watch = async (zone: string): Promise<void> => {
-      const process = this.#findSandbox(zone).processes.get(`${zone}/northd`);
-      await process?.ended;
-      if (over) return;
-      await process?.start();
-      void watch(zone);
-    };
-    for (const zone of zones) watch(zone).catch(() => {});
-    await this.#databases.waitForNorthd(zones).finally(() => {
-      over = true;
-    });
+  waitForNorthd(zones = this.#active): Promise<void> {
+    const exits = zones.flatMap(
+      (zone) =>
+        this.#findSandbox(zone)
+          .processes.get(`${zone}/northd`)
+          ?.ended.then(() => Promise.reject(new Error(`ovn-northd of zone ${zone} has exited`))) ?? [],
+    );
+    return Promise.race([this.#databases.waitForNorthd(zones), ...exits]);
   }
 
   /**
@@ -297,7 +275,7 @@ export class Lab {
    * reconciliation must not plan any writes.
    *
    * OVN's ovn-ic is considered idle if the databases stay unchanged while northd catches up and ovn-ic's main
-   * loop runs repeatedly. If ovn-ic keeps writing, the wait ends after a fixed number of checks. A count is
+   * loop runs repeatedly. If ovn-ic keeps writing, the wait fails after a fixed number of checks. A count is
    * used instead of a timeout, so that the result does not depend on machine speed.
    */
   async settle(): Promise<void> {
@@ -317,7 +295,7 @@ export class Lab {
     // not depend on northd.
     await this.#drainControllers(1, overall);
     let before = await this.#sampleActivity();
-    for (let changes = 0; changes <= MAX_UPSTREAM_SETTLE_ROUNDS || !hasUpstream; changes++) {
+    for (let changes = 0; changes < MAX_UPSTREAM_SETTLE_ROUNDS || !hasUpstream; changes++) {
       // OVN's ovn-ic may need many slow iterations of this loop, so each iteration has its own timeout.
       const signal = hasUpstream ? AbortSignal.timeout(WAIT_TIMEOUT_MS) : overall;
       signal.throwIfAborted();
@@ -327,7 +305,7 @@ export class Lab {
       if (isSameSample(before, now)) return now;
       before = now;
     }
-    return before;
+    throw new Error(`the databases are still changing after ${MAX_UPSTREAM_SETTLE_ROUNDS} checks`);
   }
 
   /**
@@ -468,17 +446,16 @@ interface ActivitySample {
   readonly contents: DatabaseContents | null;
 }
 
-/**
- * Returns whether two samples of database activity are equal. OVN's ovn-ic sometimes deletes a row and
- * recreates it with the same contents; this does not count as a change.
- */
+/** Returns whether two samples have the same commits and the same rows, apart from their counters. */
 function isSameSample(one: ActivitySample, other: ActivitySample): boolean {
-  if (one.commits !== other.commits) return false;
-  if (isDeepStrictEqual(one.contents, other.contents)) return true;
-  const [before, now] = [one.contents, other.contents].map(
-    (contents) => contents && normalizeContents(contents),
-  );
-  return isDeepStrictEqual(before, now);
+  const summarize = ({ commits, contents }: ActivitySample) => ({
+    commits,
+    rows: contents && normalizeContents(contents),
+    uuids: new Set(
+      [...(contents?.values() ?? [])].flatMap((tables) => [...tables.values()].flat()).map(getRowUuid),
+    ),
+  });
+  return isDeepStrictEqual(summarize(one), summarize(other));
 }
 
 /** Parses a command's database prefix. A zone name without a suffix selects that zone's NB database. */

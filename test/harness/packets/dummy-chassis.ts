@@ -51,6 +51,7 @@ export class DummyChassis {
   readonly #directory: string;
   readonly #daemons = new Map<string, ChildDaemon>();
   #switchCommand: readonly string[] = [];
+  #isControllerKilled = false;
   #controllerCommand: readonly string[] = [];
   readonly #connections = new Map<string, Connection>();
   /** The capture file of each port, and the position of the first unread frame. */
@@ -141,17 +142,19 @@ export class DummyChassis {
 
   /** Starts ovn-controller, which must not be running. */
   startController(): Promise<void> {
+    this.#isControllerKilled = false;
     return this.#startDaemon("ovn-controller", this.#controllerCommand);
   }
 
   /** Kills ovn-controller. The chassis stays registered, and keeps its flows and BFD sessions. */
   async killController(): Promise<void> {
+    this.#isControllerKilled = true;
     await this.#daemons.get("ovn-controller")?.kill();
   }
 
-  get isControllerRunning(): boolean {
-    // The control connection closes, and its requests fail, before Node.js reports the exit of the process.
-    return this.#connections.has("ovn-controller") && this.#daemons.get("ovn-controller")?.running === true;
+  /** Whether the test has killed ovn-controller and has not restarted it. */
+  get isControllerKilled(): boolean {
+    return this.#isControllerKilled;
   }
 
   async stop(): Promise<void> {

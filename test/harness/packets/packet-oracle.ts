@@ -154,11 +154,6 @@ export class PacketOracle {
     await this.lab.stop();
   }
 
-  /** Whether an ovn-controller has exited. The next `deploy` restarts it. */
-  get hasStoppedController(): boolean {
-    return this.#chassis.some(({ isControllerRunning }) => !isControllerRunning);
-  }
-
   /** @throws Error if the chassis does not exist. */
   getChassis(name: string): DummyChassis {
     const chassis = this.#allChassis.find((one) => one.name === name);
@@ -176,7 +171,7 @@ export class PacketOracle {
     this.#hosts = hosts;
     await this.configureChassis(deployment);
     await this.lab.reset(zones);
-    for (const chassis of this.#chassis) if (!chassis.isControllerRunning) await chassis.startController();
+    for (const chassis of this.#chassis) if (chassis.isControllerKilled) await chassis.startController();
     await this.#waitForChassis(this.#chassis);
     await this.lab.startControllers(() => controller ?? "ovn-ic-tools");
     for (const commands of steps) {
@@ -327,7 +322,7 @@ export class PacketOracle {
    */
   async waitForFlows(zones: readonly string[]): Promise<void> {
     await this.#settle(
-      this.#chassis.filter((one) => zones.includes(one.zone.name) && one.isControllerRunning),
+      this.#chassis.filter((one) => zones.includes(one.zone.name) && !one.isControllerKilled),
       async () => {},
     );
   }

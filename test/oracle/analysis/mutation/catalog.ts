@@ -140,7 +140,7 @@ const SWITCH_MUTATIONS = [
     "QoS",
     () => "priority=10 direction=from-lport match=ip action:dscp=10",
   ),
-  deleteRow("nb.Logical_Switch", DELIBERATE),
+  deleteRow("nb.Logical_Switch", { where: isNamed(/^(ls|leaf)/), ...DELIBERATE }),
 ];
 
 const SWITCH_PORT_MUTATIONS = [

@@ -21,8 +21,7 @@ const recordings: MutationRecording[] = [];
 beforeAll(async () => {
   const testbed = await MutationTestbed.start("23.03.1");
   try {
-    for await (const { seed, recording } of recordCases(testbed, CASES)) {
-      if (recording === null) throw new Error(`cannot record seed ${seed}: northd or a server restarted`);
+    for await (const { recording } of recordCases(testbed, CASES)) {
       // A defect can omit any lost flow, and must get the same excuse for it as in a run with real packets.
       recordings.push({ ...recording, unreliable: await testbed.findUnreliable(recording.lost) });
     }

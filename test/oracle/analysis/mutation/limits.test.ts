@@ -2,11 +2,20 @@ import { expect, test } from "vitest";
 import type { Judgement } from "./judge-mutation.ts";
 import type { LimitName, LimitResult } from "./limits.ts";
 import { evaluateLimits, LIMITS } from "./limits.ts";
-import { DROPPED } from "./run-mutations.ts";
 import { evaluateRun } from "./summary.ts";
 
-const HARMLESS: Judgement = { ...DROPPED, outcome: "harmless" };
-const REPORTED: Judgement = { ...DROPPED, outcome: "reported", lostFlows: 1 };
+const HARMLESS: Judgement = {
+  outcome: "harmless",
+  detail: "",
+  lostFlows: 0,
+  viewPaths: 0,
+  assertions: 0,
+  falseClaims: [],
+  wrongAssertions: [],
+  status: null,
+  excuses: [],
+};
+const REPORTED: Judgement = { ...HARMLESS, outcome: "reported", lostFlows: 1 };
 const MAXIMUMS = Object.entries(LIMITS).flatMap(([name, limit]) =>
   "maxPercent" in limit ? { name: name as LimitName, ...limit } : [],
 );
@@ -26,12 +35,9 @@ test("a run without seeds fails", () => {
   expect(listFailed(evaluateRun([]))).toContain("judged");
 });
 
-test.for(["dropped", "discarded"] as const)(
-  "a run with 11 of 100 seeds %s has too few judged seeds",
-  (outcome) => {
-    expect(judge(repeat(11, { ...DROPPED, outcome }))).toEqual(["judged", outcome]);
-  },
-);
+test("a run with 11 of 100 seeds discarded has too few judged seeds", () => {
+  expect(judge(repeat(11, { ...HARMLESS, outcome: "discarded" }))).toEqual(["judged", "discarded"]);
+});
 
 test("a run that loses no flow fails", () => {
   expect(judge(repeat(100, HARMLESS))).toEqual(["reported"]);

@@ -16,13 +16,12 @@ type Limit = { readonly of: LimitUnit; readonly reason: string } & (
  * excuse. Find the cause before you raise a limit.
  */
 export const LIMITS = {
-  judged: { of: "seeds", minPercent: 90, reason: "the seed is neither dropped nor discarded" },
+  judged: { of: "seeds", minPercent: 90, reason: "the seed is not discarded" },
   reported: {
     of: "seeds",
     minPercent: 10,
     reason: "flows are lost and reported, so the packets have an effect",
   },
-  dropped: { of: "seeds", maxPercent: 5, reason: "northd or a server restarted, which can also lose flows" },
   discarded: { of: "seeds", maxPercent: 5, reason: "the lost flows do not work without the mutation either" },
   unknown: { of: "seeds", maxPercent: 5, reason: "a lost flow depends on a setting that is not simulated" },
   unknowable: {
@@ -111,8 +110,7 @@ export const LIMITS = {
   "pair-abandoned": {
     of: "pairs",
     maxPercent: 6,
-    reason:
-      "a deployment is abandoned, because an undo does not restore the lost flows or ovn-controller has exited",
+    reason: "a deployment is abandoned, because an undo does not restore the lost flows",
   },
   "pair-none": {
     of: "pairs",

@@ -100,15 +100,6 @@ export class MutationTestbed {
     return this.#rows;
   }
 
-  /** Changes when the lab restarts a server or northd. */
-  get processIds(): string {
-    return [...this.#oracle.lab.sandbox.processes.values()].map(({ pid }) => pid).join();
-  }
-
-  get hasStoppedController(): boolean {
-    return this.#oracle.hasStoppedController;
-  }
-
   /** Deploys the seed's deployment, or a replacement if too few of its flows work. */
   async deploy(seed: number): Promise<void> {
     this.#seed = seed;

@@ -24,8 +24,7 @@ interface DrawnCase {
 }
 
 export interface RecordedCase extends DrawnCase {
-  /** null if the seed is dropped. */
-  readonly recording: MutationRecording | null;
+  readonly recording: MutationRecording;
 }
 
 export interface MutationResult extends DrawnCase, Judgement {}
@@ -35,29 +34,15 @@ const SEEDS_PER_DEPLOYMENT = 20;
 /** The number of draws after which no candidate is considered to apply to a deployment. */
 const MAX_DRAWS = 100;
 
-export const DROPPED: Judgement = {
-  outcome: "dropped",
-  detail: "",
-  lostFlows: 0,
-  viewPaths: 0,
-  assertions: 0,
-  falseClaims: [],
-  wrongAssertions: [],
-  status: null,
-  excuses: [],
-};
-
 /** Records and judges each case. A case is omitted only if none of its candidates applies to its deployment. */
 export async function* runMutations(
   testbed: MutationTestbed,
   cases: readonly MutationCase[],
 ): AsyncGenerator<MutationResult> {
   for await (const { recording, ...drawn } of recordCases(testbed, cases)) {
-    if (recording !== null) {
-      expectPathsOfEveryPair(recording.after);
-      expectSameInterconnection(recording.after, `seed ${drawn.seed}: ${drawn.description}`);
-    }
-    yield { ...drawn, ...(recording === null ? DROPPED : judgeMutation(recording)) };
+    expectPathsOfEveryPair(recording.after);
+    expectSameInterconnection(recording.after, `seed ${drawn.seed}: ${drawn.description}`);
+    yield { ...drawn, ...judgeMutation(recording) };
   }
 }
 
@@ -74,15 +59,10 @@ export async function* recordCases(
     const drawn = drawMutation(testbed, seed, candidates);
     if (drawn === null) continue;
     const { description } = drawn.instance;
-    const processIds = testbed.processIds;
     const recording = await recordMutation(testbed, drawn.setting, drawn.instance).catch((cause: unknown) => {
-      if (processIds !== testbed.processIds) return null;
       throw new Error(`cannot run mutation ${seed} on OVN ${testbed.release}: ${description}`, { cause });
     });
-    // After a restart of northd or a server, the result does not depend on the mutation alone.
-    const isValid = processIds === testbed.processIds;
-    if (!isValid) deployed = undefined;
-    yield { seed, setting: drawn.setting, description, recording: isValid ? recording : null };
+    yield { seed, setting: drawn.setting, description, recording };
   }
 }
 

@@ -51,15 +51,9 @@ export async function* runPairs(testbed: MutationTestbed, run: PairRun): AsyncGe
   for (let seed = firstSeed, done = 0; done < count; seed++) {
     if (listViolations(evaluateLimits(excuses, { pairs: count })).length > 0) return;
     const [start, limit] = [done, Math.min(count, done + MAX_PAIRS_PER_DEPLOYMENT)];
-    try {
-      for await (const pair of runDeploymentPairs(testbed, seed, run)) {
-        yield pair;
-        if (++done === limit) break;
-      }
-    } catch (error) {
-      // Some generated settings make an old ovn-controller exit.
-      if (!testbed.hasStoppedController) throw error;
-      excuses.push("pair-abandoned");
+    for await (const pair of runDeploymentPairs(testbed, seed, run)) {
+      yield pair;
+      if (++done === limit) break;
     }
     if (done === start) excuses.push("pair-none");
   }

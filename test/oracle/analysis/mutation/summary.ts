@@ -22,7 +22,7 @@ export function evaluateRun(judgements: readonly Judgement[]): LimitResult[] {
 }
 
 function listCounted({ outcome, excuses, status }: Judgement): LimitName[] {
-  const isJudged = outcome !== "dropped" && outcome !== "discarded";
+  const isJudged = outcome !== "discarded";
   return [
     ...[outcome].filter((name): name is LimitName => name in LIMITS),
     ...(isJudged ? (["judged"] as const) : []),

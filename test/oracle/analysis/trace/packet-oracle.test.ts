@@ -69,13 +69,4 @@ describe.each(selectReleases("23.03.1", "25.03.0", "sid"))("the packet oracle on
     const outcome = await oracle.send({ from: "vm1-1", to: "10.2.1.10", protocol: "icmp" });
     expect(outcome).toMatchObject({ works: false, failedAt: "request" });
   });
-
-  it("reports a killed ovn-controller as stopped as soon as a request to it fails", async () => {
-    const chassis = oracle.getChassis("az1-gw2");
-    const killed = chassis.killController();
-    const isStopped = await chassis.recompute().catch(() => oracle.hasStoppedController);
-    await killed;
-    await chassis.startController();
-    expect(isStopped).toBe(true);
-  });
 });
