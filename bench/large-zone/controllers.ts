@@ -22,7 +22,6 @@ export async function measureControllers(
   runs: number,
 ): Promise<CostSeries[]> {
   await Promise.all(["az1/ovn-ic", "az1/northd"].map((name) => zone.getProcess(name).stop()));
-  // With older IC schemas, OVN's controller would retry a failed transaction in a busy loop.
   for (const database of ["ic.nb", "ic.sb"] as const) {
     const schema = join(upstream.schemas, `${SCHEMA_FILES[toDatabaseName(database)]}.ovsschema`);
     await ovsdbClient("convert", zone.databases.remote(database), schema);

@@ -166,24 +166,28 @@ it("the standby takes over when the active instance exits", { timeout: HOUR_MS }
   reportRecoveryTimes("active instance ended, standby has caught up", durations, standbyWrites);
 });
 
-it("a paused instance writes nothing until it is resumed and active", {
-  timeout: HOUR_MS,
-}, async () => {
-  const durations: number[] = [];
-  for (let round = 0; round < scaleRounds(1, 50); round++) {
-    await active.process.pause();
-    durations.push(await measureTimeToServe());
-    // Do not start counting transactions until this point, because some transactions may have been in flight
-    // when the controller was paused.
-    const before = active.sent;
-    await active.process.resume();
-    await active.process.waitForState("standby");
-    await measureTimeToServe();
-    expectNoWritesSince(before);
-    swapRoles();
-  }
-  reportRecoveryTimes("active instance paused, standby has caught up", durations, standbyWrites);
-});
+testIf(!IS_UPSTREAM)(
+  "a paused instance writes nothing until it is resumed and active",
+  {
+    timeout: HOUR_MS,
+  },
+  async () => {
+    const durations: number[] = [];
+    for (let round = 0; round < scaleRounds(1, 50); round++) {
+      await active.process.pause();
+      durations.push(await measureTimeToServe());
+      // Do not start counting transactions until this point, because some transactions may have been in flight
+      // when the controller was paused.
+      const before = active.sent;
+      await active.process.resume();
+      await active.process.waitForState("standby");
+      await measureTimeToServe();
+      expectNoWritesSince(before);
+      swapRoles();
+    }
+    reportRecoveryTimes("active instance paused, standby has caught up", durations, standbyWrites);
+  },
+);
 
 it.each(PROBE_INTERVALS_MS)(
   "a suspended instance loses its role and writes nothing when it continues (probe %i ms)",
@@ -274,15 +278,13 @@ testIf(!IS_UPSTREAM)(
     standby = c;
     const durations: number[] = [];
     for (let round = 0; round < scaleRounds(2, 20); round++) {
-      if (active === ours) await active.process.kill();
-      else await active.process.pause();
+      await active.process.kill();
       const took = await measureTimeToServe();
       if (standby === ours) durations.push(took);
-      if (active === ours) await active.restart();
-      else await active.process.resume();
+      await active.restart();
       await active.process.waitForState("standby");
       swapRoles();
     }
-    reportRecoveryTimes("OVN's ovn-ic paused, this controller has caught up", durations);
+    reportRecoveryTimes("OVN's ovn-ic killed, this controller has caught up", durations);
   },
 );

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { ComponentFault } from "#test/harness/icctl/liveness/component-faults";
 import {
-  COMPONENT_FAULTS,
   getComponentFault,
+  listComponentFaults,
   useCertificate,
 } from "#test/harness/icctl/liveness/component-faults";
 import type { LivenessSetup } from "#test/harness/icctl/liveness/liveness-testbed";
@@ -72,7 +72,7 @@ const OVERDUE_CHANGE: ComponentRow = {
 
 /** Lists the faults that plain `status` detects in the liveness table, and the other rows for this setup. */
 function listRows(setup: LivenessSetup): ComponentRow[] {
-  const faults = COMPONENT_FAULTS.filter(
+  const faults = listComponentFaults(setup).filter(
     (one) => one.icSb === setup.icSb && one.getEvidence(setup) === "read",
   );
   const rows = faults.map(toAlertRow);

@@ -88,7 +88,7 @@ async function addTenants(sandbox: Sandbox): Promise<void> {
   for (const n of [1, 2]) {
     const tenants = TENANTS.map((tenant) => getTenant(tenant, n));
     const nbctl = (commands: string[]) => sandbox.run("ovn-nbctl", joinCtlCommands(...commands), `az${n}`);
-    // Let the controller finish first. Debian sid's ovn-nbctl has aborted during this setup.
+    // Let the controller finish first.
     const condition = n === 1 ? "" : " ports!=[]";
     await nbctl(tenants.map(({ transitSwitch }) => `wait-until Logical_Switch ${transitSwitch}${condition}`));
     // BFD must not cause a failover when the machine is overloaded.

@@ -1,6 +1,6 @@
 /** Runs every row of the liveness table on every platform, and prints the table as Markdown. */
 import { afterAll } from "vitest";
-import { COMPONENT_FAULTS } from "#test/harness/icctl/liveness/component-faults";
+import { COMPONENT_FAULTS, listComponentFaults } from "#test/harness/icctl/liveness/component-faults";
 import type { Platform, TableRow } from "./table.ts";
 import { describePlatform, describeRows } from "./table.ts";
 
@@ -14,7 +14,8 @@ const FAULTS = [null, ...COMPONENT_FAULTS];
 const HEADINGS = ["status", "status --probe", "doctor", "wait --all", "gateway drain", "az drain"];
 
 const passed: TableRow[] = [];
-for (const platform of PLATFORMS) describeRows(platform, FAULTS, (row) => passed.push(row));
+for (const platform of PLATFORMS)
+  describeRows(platform, [null, ...listComponentFaults(platform)], (row) => passed.push(row));
 afterAll(() => void process.stdout.write(formatTable()));
 
 /** Formats one line for each fault and outcome. A row that has failed or was not selected has empty cells. */

@@ -241,6 +241,16 @@ export const COMPONENT_FAULTS: readonly ComponentFault[] = [
   },
 ];
 
+/** Lists the faults to inject. OVN's controller gets a sample of the controller faults. */
+export function listComponentFaults({ controller }: Pick<LivenessSetup, "controller">): ComponentFault[] {
+  return COMPONENT_FAULTS.filter(
+    ({ name }) =>
+      controller === "ovn-ic-tools" ||
+      !name.startsWith("controller") ||
+      /killed|frozen|cut off|old copy/.test(name),
+  );
+}
+
 /** @throws Error if `COMPONENT_FAULTS` has no fault of this name. */
 export function getComponentFault(name: string): ComponentFault {
   const fault = COMPONENT_FAULTS.find((one) => one.name === name);

@@ -78,7 +78,7 @@ test("a paused daemon releases both locks and writes nothing until resumed", asy
   );
   expect(await runAppctl(second, "status")).toBe("Status: standby\n");
 
-  expect(await runAppctl(first, "pause")).toBe("");
+  for (let i = 0; i < 2; i++) expect(await runAppctl(first, "pause")).toBe("");
   expect(await runAppctl(first, "is-paused")).toBe("true\n");
   expect(await runAppctl(first, "status")).toBe("Status: paused\n");
   await waitForLogLine(second, ACTIVE_LOG_LINE);

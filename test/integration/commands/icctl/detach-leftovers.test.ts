@@ -80,7 +80,6 @@ describe.each(selectReleases("25.03.0"))("with OVN's controller of %s", (release
     expect(await listRoutes("ic.sb", "_uuid", "nexthop=169.254.100.2")).toEqual(peerRoutes);
   });
 
-  // Older releases advertise the routes of only one router per zone and switch.
   testIf(isAtLeast(release, "23.09"))(
     "keeps the rows of the router's other switch and of the zone's other router",
     async () => {

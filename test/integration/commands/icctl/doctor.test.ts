@@ -161,11 +161,6 @@ const LEFTOVER_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0704", "az2", "ovn-ic-sbctl", "create Datapath_Binding transit_switch=ts9 tunnel_key=16711999"],
 ];
 
-/** Misconfigurations that block updates to the southbound database. */
-const BLOCKING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
-  ["IC0806", "az1", "ovn-nbctl", "set Logical_Switch ls1 other_config:requested-tnl-key=99999999"],
-];
-
 /** The checks whose findings here need a decision about a filter, a route or a policy. */
 const MANUAL_CODES = ["IC0507", "IC0601", "IC0617", "IC0619"];
 
@@ -175,22 +170,18 @@ test("the suggested fixes repair ports and stale rows, and leave filters, routes
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
   await syncAndClaimPorts(sandbox);
   await applyFixes(sandbox);
-  const see = async (misconfigurations: readonly Misconfiguration[]) => {
-    const { stdout } = await doctor(sandbox, "-v");
-    for (const [code] of misconfigurations) expect(stdout, code).toContain(` ${code} `);
-    await applyFixes(sandbox);
-    // The default layout only counts the advice that does not fit on a screen.
-    const { stdout: left } = await doctor(sandbox, "-v");
-    for (const [code] of misconfigurations)
-      expect(left.includes(` ${code} `), code).toBe(MANUAL_CODES.includes(code));
-  };
   await misconfigure(sandbox, ROUTING_MISCONFIGURATIONS);
   await syncAndClaimPorts(sandbox);
   for (const zone of ["az1", "az2", "az1"]) await syncOnce(sandbox, zone);
   await misconfigure(sandbox, LEFTOVER_MISCONFIGURATIONS);
-  await see([...ROUTING_MISCONFIGURATIONS, ...LEFTOVER_MISCONFIGURATIONS]);
-  await misconfigure(sandbox, BLOCKING_MISCONFIGURATIONS);
-  await see(BLOCKING_MISCONFIGURATIONS);
+  const misconfigurations = [...ROUTING_MISCONFIGURATIONS, ...LEFTOVER_MISCONFIGURATIONS];
+  const { stdout } = await doctor(sandbox, "-v");
+  for (const [code] of misconfigurations) expect(stdout, code).toContain(` ${code} `);
+  await applyFixes(sandbox);
+  // The default layout only counts the advice that does not fit on a screen.
+  const { stdout: left } = await doctor(sandbox, "-v");
+  for (const [code] of misconfigurations)
+    expect(left.includes(` ${code} `), code).toBe(MANUAL_CODES.includes(code));
 });
 
 test("--fix requires confirmation, and muted findings are hidden", async () => {

@@ -162,7 +162,7 @@ test.each(RUN_ALL ? (["23.03.1", "sid"] as const) : (["23.03.1"] as const))(
     const rbac = (...args: string[]) => runOvnIc(sandbox, "rbac", ...args);
     expect(await rbac("disable", "--yes")).toMatchObject(VERIFIED);
     createTestController(sandbox, "az1").start();
-    await sandbox.startController("az2", "c");
+    const ovnController = await sandbox.startController("az2", "c");
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     for (const [index, zone] of ["az1", "az2"].entries()) {
       await addRouter(sandbox, zone, index + 1);
@@ -212,12 +212,12 @@ test.each(RUN_ALL ? (["23.03.1", "sid"] as const) : (["23.03.1"] as const))(
       ],
     });
 
-    // Newer releases of OVN's controller rename only the Availability_Zone row. Release 23.03 cannot rename it.
+    // Newer releases of OVN's controller rename only the Availability_Zone row.
     const rename = async (former: string, name: string) => {
-      await sandbox.run("ovn-appctl", ["-t", "ovn-ic", "pause"], "az2");
+      await ovnController.stop();
       await sandbox.run("ovn-ic-sbctl", ["set", "Availability_Zone", former, `name=${name}`]);
       await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", `name=${name}`], "az2");
-      await sandbox.run("ovn-appctl", ["-t", "ovn-ic", "resume"], "az2");
+      await ovnController.start();
     };
     await rename("az2", "west");
     await exchangeRoutes();

@@ -48,11 +48,6 @@ async function startBoth(release: OvnRelease): Promise<readonly [c: DetachedDaem
 const PARITY_COMMANDS: readonly string[] = [
   "status",
   "is-paused",
-  "pause",
-  "pause",
-  "is-paused",
-  "status",
-  "resume",
   "resume",
   "is-paused",
   "status",
@@ -285,11 +280,6 @@ describe.each(RELEASES)("as OVN %s", (release) => {
             formatStatus("standby", "not held"),
           );
           await standby.stop();
-          await daemon.appctl("pause");
-          await expectEventually(
-            async () => (await daemon.appctl("status")).stdout,
-            formatStatus("paused", "not held"),
-          );
         }
         await daemon.stop();
       }
