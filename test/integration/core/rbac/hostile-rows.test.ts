@@ -1,12 +1,11 @@
 /**
- * Rows that the server accepts from a restricted zone, but that obstruct another zone. Zone az1 has the
- * administrative controller, az2 has a restricted controller, and az3 writes directly to the restricted listener.
+ * The handling of IC-SB rows that conflict with a zone. Zone az1 has the administrative controller, and az2 has a
+ * restricted controller. The tests insert the rows of az3 as an administrator.
  */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { listMisownedRows } from "#core/model/index";
-import { getRestrictedAccess } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { getSchemaName } from "#test/harness/databases/names";
 import { insert, namedUuid, transact } from "#test/harness/databases/transact";
@@ -32,8 +31,7 @@ async function startHostileZone() {
     { rbac: true, azs: ["az1", "az2", "az3"], schemas: writeNewestSchemas() },
   );
   const { sandbox, az2 } = zones;
-  const { icSb, tls } = getRestrictedAccess(sandbox.layout, "az3");
-  const client = await OvsdbClient.connect({ remotes: icSb, database: getSchemaName("ic.sb"), tls });
+  const client = await OvsdbClient.connect({ remotes: sandbox.icSb, database: getSchemaName("ic.sb") });
   onTestFinished(() => client.close());
   const write = (...operations: JsonValue[]) => transact(client, operations);
   const [registered] = await write(insert("Availability_Zone", "zone", { name: "az3" }));
@@ -52,9 +50,9 @@ const gateway = (owner: JsonObject, name: string, ip: string) => [
 const route = (owner: JsonObject, transit_switch: string, ip_prefix: string, nexthop = "169.254.100.2") =>
   insert("Route", "route", { ...owner, transit_switch, ip_prefix, nexthop, origin: "static" });
 
-it("rows in another zone's name are deleted, which frees that zone's keys and lets it unregister", async () => {
+it("rows with the wrong owner are deleted, which frees the zone's keys and lets it unregister", async () => {
   const { sandbox, az1, az2, settled, nbctl, write, inAz2, inAz3, listOwners } = await startHostileZone();
-  const forge = async () => {
+  const insertMisownedRows = async () => {
     await write(route(inAz2, "ts1", "10.2.0.0/24"));
     // The administrative controller needs neither this route nor the address set for its own zone.
     await write(route(inAz2, "ts9", "10.2.0.0/24"));
@@ -71,7 +69,7 @@ it("rows in another zone's name are deleted, which frees that zone's keys and le
     return [...new Set(owners.flat())].sort();
   };
   az1.pause();
-  await forge();
+  await insertMisownedRows();
   await nbctl("az2", "lr-route-add", "lr1", "10.2.0.0/24", "10.0.2.9");
   await waitUntil(() => az2.status.problems.length > 0, "the server rejects a write of az2");
   expect(listMisownedRows(az2.view)).toHaveLength(5);
@@ -96,7 +94,7 @@ it("rows in another zone's name are deleted, which frees that zone's keys and le
   await nbctl("az2", "lr-route-del", "lr1", "10.2.0.0/24");
   await settle(sandbox, az2);
   await write({ op: "delete", table: "Availability_Zone", where: [["name", "==", "az3"]] });
-  await forge();
+  await insertMisownedRows();
   await nbctl("az2", "set", "NB_Global", ".", 'name=""');
   await waitUntil(() => az2.status.problems.length > 0, "the server rejects a write of az2");
   az1.resume();
@@ -104,7 +102,7 @@ it("rows in another zone's name are deleted, which frees that zone's keys and le
   expect(await listAllOwners()).toEqual(["az1"]);
 });
 
-it("a gateway registers again although another zone keeps its Encap row alive", async () => {
+it("a gateway registers again although its Encap row still exists", async () => {
   const { sandbox, az1, settled, sbctl, write, inAz3, listOwners } = await startHostileZone();
   const listEncaps = () => selectRows(sandbox, "ic.sb", "Encap", "gateway_name,_uuid");
   const encaps = await listEncaps();

@@ -39,7 +39,7 @@ describe.each(RELEASES)("a hostile zone on OVN %s with RBAC", (release) => {
   let hostile: Record<IcDatabase, OvsdbClient>;
   const zoneUuids = new Map<JsonValue | undefined, JsonValue>();
 
-  /** Returns the columns of a row that the hostile zone owns. The row claims to belong to `zone`. */
+  /** Returns the columns of a row that the hostile zone owns. The row refers to `zone`. */
   const ownedRow = (zone = HOSTILE_ZONE) => ({
     rbac_owner: HOSTILE_ZONE,
     availability_zone: zoneUuids.get(zone) ?? null,
@@ -162,13 +162,13 @@ describe.each(RELEASES)("a hostile zone on OVN %s with RBAC", (release) => {
       }
     }));
 
-  /** Rows that the server accepts, because the hostile zone owns them. Each entry is one transaction. */
-  const ACCEPTED_WRITES: Record<string, () => JsonValue[][]> = {
-    "rows that claim to belong to another zone": () =>
+  /** Rows that the controllers must ignore. The test inserts them as an administrator. Each entry is one transaction. */
+  const IGNORED_ROWS: Record<string, () => JsonValue[][]> = {
+    "rows with the wrong owner": () =>
       VICTIMS.flatMap((n) => [
         [route(`10.${n}.1.0/25`, "169.254.1.2", `az${n}`)],
         [port(`ls${n}-1-lr${n}`, { tunnel_key: 70 + n }, `az${n}`)],
-        gateway(`forged${n}`, `192.0.2.${n}`, `az${n}`),
+        gateway(`misowned${n}`, `192.0.2.${n}`, `az${n}`),
       ]),
     "ports with the names or the gateways of another zone": () =>
       ["vm1-1", "lr3-ts1", "cr-lr1-ts1", "cr-lr3-ts1", "ts1-lr2"].map((name, i) => [
@@ -187,11 +187,11 @@ describe.each(RELEASES)("a hostile zone on OVN %s with RBAC", (release) => {
     ],
   };
 
-  it.each(Object.entries(ACCEPTED_WRITES))("causes no packet loss with %s", async (_title, listWrites) => {
+  it.each(Object.entries(IGNORED_ROWS))("causes no packet loss with %s", async (_title, listWrites) => {
     const where = [["rbac_owner", "==", HOSTILE_ZONE]];
     const cleanup = ["Route", "Port_Binding", "Gateway"].map((table) => ({ op: "delete", table, where }));
     await expectUndisturbed(async () => {
-      for (const operations of [cleanup, ...listWrites()]) await transact(hostile["ic.sb"], operations);
+      for (const operations of [cleanup, ...listWrites()]) await admin.transact("ic.sb", operations);
     });
   });
 });
