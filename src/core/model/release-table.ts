@@ -144,8 +144,8 @@ export const CONTROLLER_BEHAVIORS = {
   "withdraws-link-local-routes": { since: ["26.09.0"], source: COMPARISON },
   /** A switch port of type `router` is registered in IC-SB even without `options:router-port`. */
   "registers-port-without-router-port": { since: ["26.09.0"], source: COMPARISON },
-  /** One of the bugs that create copies of learned routes is fixed. */
-  "fewer-route-copies": { since: ["24.03.7", "25.03.2", "25.09.1", "26.03.0"], source: "OVN's history" },
+  /** The release that `doctor` recommends if a learned route has copies. */
+  "fewer-route-copies": { since: ["26.03.0"], source: "23.03.1 and 26.03.1" },
   /** Duplicates of a learned route are deleted. */
   "deletes-duplicate-learned-routes": { since: [], source: COMPARISON },
   /** The learned routes of a router are deleted when its last transit port is deleted or loses its address. */

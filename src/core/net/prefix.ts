@@ -41,7 +41,7 @@ const LAX_LENGTH = new RegExp(`^${LAX_NUMBER}$`);
  * of `parsePrefix`: a number may be preceded by white space and a sign, and IPv4 octets are taken modulo 256.
  *
  * @returns null if OVN would reject the text.
- * @example formatPrefix(parseRoutePrefix(" 10.300.0.0/+16")); // "10.44.0.0/16"
+ * @example formatPrefix(parseRoutePrefix(" 10.44.0.0/16")); // "10.44.0.0/16"
  */
 export function parseRoutePrefix(text: string): Prefix | null {
   return parsePrefix(text) ?? parsePrefix(normalizeNumbers(text));

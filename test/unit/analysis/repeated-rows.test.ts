@@ -78,8 +78,8 @@ test.each(Object.entries(REPEATED_ROWS))("twice as many %s at most double the wo
 });
 
 test.each([
-  ["25.03.1", "; upgrade OVN's ovn-ic to 25.03.2, which fixes one cause"],
-  ["25.03.2", ""],
+  ["25.03.1", "; upgrade OVN's ovn-ic to 26.03.0, which fixes one cause"],
+  ["26.03.0", ""],
 ])("600 copies of a learned route are one path and one warning on OVN %s", (release, advice) => {
   const { dumps } = setRoutes(
     createDeploymentWithVms(),

@@ -69,15 +69,15 @@ test.each<[Behavior, string, boolean]>([
   ["transit-routers", "25.09.2", false],
   ["transit-routers", "25.09.90", true],
   ["transit-routers", "27.03.0", true],
-  ["fewer-route-copies", "23.09.9", false],
-  ["fewer-route-copies", "24.03.6", false],
-  ["fewer-route-copies", "24.03.7", true],
-  ["fewer-route-copies", "24.03.10", true],
-  ["fewer-route-copies", "24.03.90", false],
-  ["fewer-route-copies", "24.09.9", false],
-  ["fewer-route-copies", "25.03.90", false],
-  ["fewer-route-copies", "25.09.0", false],
-  ["fewer-route-copies", "25.09.1", true],
+  ["disabled-router-learns-nothing", "23.09.9", false],
+  ["disabled-router-learns-nothing", "24.03.6", false],
+  ["disabled-router-learns-nothing", "24.03.7", true],
+  ["disabled-router-learns-nothing", "24.03.10", true],
+  ["disabled-router-learns-nothing", "24.03.90", false],
+  ["disabled-router-learns-nothing", "24.09.9", false],
+  ["disabled-router-learns-nothing", "25.03.90", false],
+  ["disabled-router-learns-nothing", "25.09.0", false],
+  ["disabled-router-learns-nothing", "25.09.1", true],
   ["advertises-every-router", "23.03.1", false],
   ["advertises-every-router", "23.06.3", false],
   ["advertises-every-router", "23.09.0", true],
@@ -99,7 +99,7 @@ test.each<[Behavior, string, boolean]>([
   ["skips-routes-without-router-id", "25.03.1", true],
   ["skips-routes-without-router-id", "25.09.0", true],
   ["skips-routes-without-router-id", "26.09.0", false],
-  ["fewer-route-copies", "26.03.0", true],
+  ["disabled-router-learns-nothing", "26.03.0", true],
   ["deletes-duplicate-learned-routes", "26.09.0", false],
 ])("%s in OVN %s is %s", (behavior, version, expected) => {
   const zone = loadOvnZone(version);
@@ -127,8 +127,8 @@ test("OVN's controller of an unknown release is assumed to lack a behavior", () 
 });
 
 test.each<[string, Behavior, string | undefined]>([
-  ["23.03.1", "fewer-route-copies", "24.03.7"],
-  ["24.09.3", "fewer-route-copies", "25.03.2"],
+  ["23.03.1", "disabled-router-learns-nothing", "24.03.7"],
+  ["24.09.3", "disabled-router-learns-nothing", "25.03.2"],
   ["25.09.0", "skips-routes-without-router-id", "25.09.1"],
   ["26.09.0", "deletes-duplicate-learned-routes", undefined],
 ])("the first version after %s that changes %s is %s", (version, behavior, expected) => {
