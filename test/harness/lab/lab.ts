@@ -84,8 +84,6 @@ export class Lab {
   /** The sandboxes that host the zones. The first sandbox also hosts the IC databases. */
   readonly #sandboxes: readonly Sandbox[];
   readonly #shells: ReadonlyMap<Sandbox, PersistentShell>;
-  /** The ovn-nbctl and ovn-sbctl daemons, keyed by database. */
-  readonly #ctls = new Map<DatabaseId, Promise<UpstreamDaemon>>();
 
   private constructor(sandboxes: readonly [Sandbox, ...Sandbox[]], newer: boolean) {
     [this.sandbox] = sandboxes;
@@ -226,28 +224,10 @@ export class Lab {
     return this.#runCtl(parseDatabaseTarget(target), words);
   }
 
-  async #runCtl(database: DatabaseId, words: readonly string[]): Promise<string> {
+  #runCtl(database: DatabaseId, words: readonly string[]): Promise<string> {
     const program = CTL_PROGRAMS[toDatabaseName(database)];
     const zone = getDatabaseZone(database);
-    // ovn-ic-nbctl and ovn-ic-sbctl have no daemon mode.
-    if (zone === null) return this.#shell(zone).run([program, ...words]);
-    const sandboxZone = this.findZone(zone);
-    let ctl = this.#ctls.get(database);
-    if (ctl === undefined) {
-      ctl = UpstreamDaemon.start(
-        this.#shell(zone),
-        [program],
-        join(sandboxZone.dir, program),
-        getZoneEnv(sandboxZone),
-      );
-      this.#ctls.set(database, ctl);
-    }
-    const daemon = await ctl;
-    // The daemon answers from its replica, which can lag. The server sends all pending updates before it replies to
-    // a transaction, even if the transaction is aborted.
-    const global = GLOBAL_TABLES[toDatabaseName(database)];
-    await daemon.run("run", ["--dry-run", "set", global, ".", "external_ids:barrier=true"]);
-    return daemon.run("run", words);
+    return this.#shell(zone).run([program, ...words], zone === null ? {} : getZoneEnv(this.findZone(zone)));
   }
 
   async #expandUuidPlaceholders(command: string): Promise<string> {

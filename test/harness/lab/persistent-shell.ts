@@ -53,17 +53,13 @@ export class PersistentShell {
   }
 
   /** Starts an OVN daemon that runs until this shell exits. */
-  async startDaemon(
-    argv: readonly string[],
-    pidfile: string,
-    env: Readonly<Record<string, string>> = {},
-  ): Promise<void> {
+  async startDaemon(argv: readonly string[], pidfile: string): Promise<void> {
     if (!this.#pidfiles.has(pidfile)) {
       this.#pidfiles.add(pidfile);
       const files = [...this.#pidfiles].map(quoteForShell).join(" ");
       await this.run(["trap", `cat ${files} 2>/dev/null | xargs -r kill`, "EXIT", "HUP", "INT", "TERM"]);
     }
-    await this.run([...argv, "--detach", `--pidfile=${pidfile}`], env);
+    await this.run([...argv, "--detach", `--pidfile=${pidfile}`]);
   }
 
   #waitForOutput(): Promise<void> {

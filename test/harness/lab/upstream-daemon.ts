@@ -1,6 +1,5 @@
 /**
- * An OVN daemon that receives commands through its control socket. The daemon is either ovn-ic or a ctl
- * program in daemon mode. Daemon mode avoids starting a process for each command.
+ * An OVN daemon that receives commands through its control socket. The daemon is either ovn-ic or ovn-trace.
  */
 import { existsSync } from "node:fs";
 import { connect } from "node:net";
@@ -27,16 +26,11 @@ export class UpstreamDaemon {
    *
    * @param base the path of the daemon's files, without `.pid`, `.ctl` or `.log`.
    */
-  static async start(
-    shell: PersistentShell,
-    args: readonly string[],
-    base: string,
-    env: Readonly<Record<string, string>> = {},
-  ): Promise<UpstreamDaemon> {
+  static async start(shell: PersistentShell, args: readonly string[], base: string): Promise<UpstreamDaemon> {
     const control = `${base}.ctl`;
     const options = [`--unixctl=${control}`, `--log-file=${base}.log`, "-vconsole:off", "-vsyslog:off"];
     const pidfile = `${base}.pid`;
-    await shell.startDaemon([...args, ...options], pidfile, env);
+    await shell.startDaemon([...args, ...options], pidfile);
     return new UpstreamDaemon(control, pidfile);
   }
 
