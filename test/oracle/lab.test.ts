@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import { ConnectionError } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
 import { DatabaseClients } from "../harness/databases/database-clients.ts";
 import { getSandboxRemotes } from "../harness/databases/names.ts";
@@ -27,11 +25,9 @@ test.each(["23.03.1", "sid"] as const)(
   },
 );
 
-test("a ctl command fails after the ovn-nbctl daemon was killed", async () => {
+test("a ctl command that exits with an error fails with the program's message", async () => {
   const lab = await startLab("sid", ["az1"]);
   onTestFinished(() => lab.stop());
   await lab.run(["az1 ls-add first"]);
-  const pidfile = `${lab.sandbox.azs.get("az1")?.dir}/ovn-nbctl.pid`;
-  process.kill(Number(readFileSync(pidfile, "utf8")), "SIGKILL");
-  await expect(lab.run(["az1 ls-add second"])).rejects.toThrow(ConnectionError);
+  await expect(lab.run(["az1 ls-add first"])).rejects.toThrow(/already exists.*\(status 1\)/);
 });
