@@ -240,14 +240,12 @@ export class Lab {
   }
 
   /** Waits until northd has processed NB in `zones`, which defaults to the zones of the current scenario. */
-  waitForNorthd(zones = this.#active): Promise<void> {
-    const exits = zones.flatMap(
-      (zone) =>
-        this.#findSandbox(zone)
-          .processes.get(`${zone}/northd`)
-          ?.ended.then(() => Promise.reject(new Error(`ovn-northd of zone ${zone} has exited`))) ?? [],
-    );
-    return Promise.race([this.#databases.waitForNorthd(zones), ...exits]);
+  async waitForNorthd(zones = this.#active): Promise<void> {
+    const waits = zones.map((zone) => {
+      const processed = this.#databases.waitForNorthd([zone]);
+      return this.#findSandbox(zone).processes.get(`${zone}/northd`)?.whileUp(processed) ?? processed;
+    });
+    await Promise.all(waits);
   }
 
   /**
