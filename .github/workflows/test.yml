@@ -85,7 +85,7 @@ jobs:
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 20
-      - uses: mamba-org/setup-micromamba@add3a49764cedee8ca24e82dfde87f5bc2914462 # v2.0.7
+      - uses: mamba-org/setup-micromamba@v2.0.5
         with:
           init-shell: none
       - run: npm run test:package
