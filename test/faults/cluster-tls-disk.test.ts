@@ -1,7 +1,7 @@
 /** Fault tests for clustered databases, TLS connections and full disks. */
 import { copyFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, it } from "vitest";
 import type { Certificates, Cluster, Server } from "#client/test/fixtures/index";
 import {
   makeCertificates,
@@ -17,7 +17,7 @@ import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { fillDisk } from "../harness/faults/fill-disk.ts";
 import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";
 import { SEED } from "../harness/random.ts";
-import { HOUR_MS } from "../harness/wait.ts";
+import { HOUR_MS, waitUntil } from "../harness/wait.ts";
 
 const DATABASES = ["ic.sb", "ic.nb", "az1.nb", "az1.sb"] as const;
 
@@ -179,11 +179,15 @@ describe.each(selectDatabases(2))("%s on a small disk", (database) => {
   it("converges after the disk is temporarily full", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`disk full: ${database}`, scaleRounds(1, 20), async () => {
       fillDisk(join(disk, "filler"));
+      // The last page of the database file can still take a few transactions.
+      await waitUntil(
+        () => readFileSync(server.log, "utf8").includes("No space left on device"),
+        "a write of the server fails",
+      );
       await testbed.sleepRandom(IS_FULL_RUN ? 10_000 : 1500);
       rmSync(join(disk, "filler"));
       await server.appctl("ovsdb-server/compact");
       await testbed.deployment.restartNorthd(database);
     });
-    expect(readFileSync(server.log, "utf8")).toContain("No space left on device");
   });
 });
