@@ -6,8 +6,10 @@ import { stripVTControlCharacters } from "node:util";
 /** Maximum lines kept per error. vitest has already printed the full text. */
 const LINES = 30;
 
+const withCauses = (error) => (error?.message === undefined ? [] : [error, ...withCauses(error.cause)]);
+
 function describe(title, errors = []) {
-  const lines = errors.flatMap(({ message, diff, stack }) => [
+  const lines = errors.flatMap(withCauses).flatMap(({ message, diff, stack }) => [
     ...String(message).split("\n"),
     ...stripVTControlCharacters(String(diff))
       .split("\n")
