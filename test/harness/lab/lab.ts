@@ -205,6 +205,9 @@ export class Lab {
   /**
    * Runs ctl commands, each prefixed with a database (`az1`, `az1.sb`, `ic`, `ic.sb`). Consecutive commands
    * for one database form one transaction. `{az1.sb TABLE CONDITION}` expands to the UUID of a row.
+   *
+   * A transaction for a zone's NB starts after the controllers have processed the earlier ones, so that the order
+   * of the writes is the same in every run.
    */
   async run(commands: readonly string[]): Promise<void> {
     const batches: { database: DatabaseId; words: string[] }[] = [];
@@ -215,7 +218,17 @@ export class Lab {
       if (last?.database === database) last.words.push("--", ...words);
       else batches.push({ database, words });
     }
-    for (const { database, words } of batches) await this.#runCtl(database, words);
+    for (const [index, { database, words }] of batches.entries()) {
+      if (index > 0 && toDatabaseName(database) === "nb") await this.#waitForExchange();
+      await this.#runCtl(database, words);
+    }
+  }
+
+  /** Waits until the controllers have published their zones' changes, and then applied those of the others. */
+  async #waitForExchange(): Promise<void> {
+    const signal = AbortSignal.timeout(WAIT_TIMEOUT_MS);
+    await this.#drainControllers(SETTLE_BARRIERS / 2, signal);
+    await this.#drainControllers(SETTLE_BARRIERS / 2, signal);
   }
 
   /** Runs one ctl command, in the syntax of `run`, and returns its output. */
