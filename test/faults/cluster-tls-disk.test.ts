@@ -1,7 +1,7 @@
 /** Fault tests for clustered databases, TLS connections and full disks. */
 import { copyFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Certificates, Cluster, Server } from "#client/test/fixtures/index";
 import {
   makeCertificates,
