@@ -250,7 +250,10 @@ function isBackendOnline({ sb }: ZoneView, loadBalancer: LoadBalancer, backend: 
   if (address === null) return false;
   const ip = formatAddress(address);
   const [logicalPort = ""] = getPortMappings(loadBalancer).get(ip)?.[0]?.[1].split(":") ?? [];
-  return sb.Service_Monitor.indexBy("backend", (one) => `${one.logical_port} ${toIpKey(one.ip)} ${one.port}`)
+  return sb.Service_Monitor.indexBy(
+    "logical port and endpoint",
+    (monitor) => `${monitor.logical_port} ${toIpKey(monitor.ip)} ${monitor.port}`,
+  )
     .find(`${logicalPort} ${ip} ${parseVipPort(backend) ?? 0}`)
     .some(
       ({ protocol, status }) =>
