@@ -48,14 +48,8 @@ export interface IcSbGracePeriod {
   readonly databases: string;
 }
 
-/**
- * Returns the grace period that applies to a zone, even if it has ended. Returns null if IC-SB was not reset.
- * The period starts at `now` unless NB has a valid record of it.
- *
- * @param isDaemon whether the zone's controller runs continuously
- * @param now milliseconds since the Unix epoch
- */
-export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: number): IcSbGracePeriod | null {
+/** Compares IC-SB with the identity that NB records. Returns null if they agree. */
+export function detectIcSbReset(view: ZoneView) {
   const global = view.nb.NB_Global.first();
   const record = parseRecord(IC_SB_GRACE_PERIOD_KEY.get(global) ?? "");
   // A dump does not identify its server, so an analysis relies on the controller's last observation.
@@ -65,14 +59,28 @@ export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: numb
     instance !== undefined && recordedInstance !== undefined && instance !== recordedInstance;
   const isRecreated = isIcDatabaseReplaced(view, "icSb");
   if (!isRecreated && !isRestarted) return null;
-  const cause = isRecreated ? "recreated" : "restarted";
+  return { cause: isRecreated ? "recreated" : "restarted", instance, record } as const;
+}
+
+/**
+ * Returns the grace period that applies to a zone, even if it has ended. Returns null if IC-SB was not reset.
+ * The period starts at `now` unless NB has a valid record of it.
+ *
+ * @param isDaemon whether the zone's controller runs continuously
+ * @param now milliseconds since the Unix epoch
+ */
+export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: number): IcSbGracePeriod | null {
+  const reset = detectIcSbReset(view);
+  if (reset === null) return null;
+  const { cause, instance, record } = reset;
+  const global = view.nb.NB_Global.first();
   // No zone can register while a recreated IC-NB suspends the writes, so a new IC-NB also starts a new period.
   const uuids = [getIcDatabaseIdentity(view, "icNb").current, getIcDatabaseIdentity(view, "icSb").current];
   const databases = [...uuids, instance].map((uuid) => uuid ?? NO_UUID).join(" ");
   const job = assessCronJob(global, now);
   const interval = job?.intervalSeconds ?? null;
   const ownSeconds = isDaemon && job === null ? MIN_PERIOD_SECONDS : getJobPeriodSeconds(interval, cause);
-  const peerSeconds = isRecreated ? (PEER_GRACE_KEY.get(global) ?? 0) : 0;
+  const peerSeconds = cause === "recreated" ? (PEER_GRACE_KEY.get(global) ?? 0) : 0;
   const seconds = Math.min(Math.max(ownSeconds, peerSeconds), MAX_PERIOD_SECONDS);
   // A start in the future means that the clock was set back.
   if (record?.databases !== databases || record.start > now)

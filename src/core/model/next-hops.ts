@@ -276,14 +276,24 @@ function findTransitRouterEnd({ nbIndexes }: ZoneView, port: LogicalRouterPort) 
 
 /** Lists the registered ports of a transit switch that have an address, sorted by name. */
 function listPortsWithAddress(view: ZoneView, transitSwitch: string, address: Address | null): PortBinding[] {
-  if (address === null) return [];
-  return listRouterPortKeys(unmapIpv4(address))
+  return address === null
+    ? []
+    : findRegisteredPorts(view, transitSwitch, listRouterPortKeys(unmapIpv4(address)));
+}
+
+/** Like `listPortsWithAddress`, for any of the MAC and IP addresses that `hostKeys` returns. */
+export function findRegisteredPorts(
+  view: ZoneView,
+  transitSwitch: string,
+  keys: readonly string[],
+): PortBinding[] {
+  return keys
     .flatMap((key) => getIndexes(view).portBySwitchAndAddress.find(joinKey(transitSwitch, key)))
     .sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1));
 }
 
 /** Lists the index keys under which a router port with an address can be found. */
-function listRouterPortKeys(address: Address): string[] {
+export function listRouterPortKeys(address: Address): string[] {
   const mac = getLinkLocalMac(address);
   return mac === null ? [formatAddress(address)] : [formatAddress(address), mac];
 }

@@ -4,7 +4,7 @@ import type { Diagnostic } from "#core/model/index";
 import { DATABASE_NAMES, describeHeldRows, findOrphans, findRunningGracePeriod } from "#core/model/index";
 import { reportProgress } from "#core/util/progress";
 import type { ControllerView } from "./controller-view.ts";
-import { listRowsToHold } from "./held-rows.ts";
+import { holdDeletions } from "./held-rows.ts";
 import { Plan } from "./plan.ts";
 import type { Reconciler } from "./reconciler.ts";
 import { listAllKeys } from "./reconciler.ts";
@@ -62,11 +62,11 @@ function planAll(
       });
       runWithObservers(options.observers ?? [], { reconciler, key }, () => reconciler.plan(key, view, plan));
       for (const database of DATABASE_NAMES) {
-        const operations = plan.operations[database];
-        const held = period === null ? [] : listRowsToHold(database, operations);
-        for (const row of held) heldRows.push(row);
-        if (operations.length > 0 && held.length === 0)
-          parts.get(database)?.push({ item: { reconciler, key }, operations });
+        const planned = plan.operations[database];
+        const split = period === null ? null : holdDeletions(view, database, planned);
+        for (const row of split?.heldRows ?? []) heldRows.push(row);
+        const operations = split?.ready ?? planned;
+        if (operations.length > 0) parts.get(database)?.push({ item: { reconciler, key }, operations });
       }
     }
   };

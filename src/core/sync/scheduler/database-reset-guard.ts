@@ -13,7 +13,7 @@ import {
   formatGracePeriod,
 } from "#core/model/index";
 import type { ControllerView, IcSbResetState } from "../plan/controller-view.ts";
-import { listRowsToHold } from "../plan/held-rows.ts";
+import { holdDeletions } from "../plan/held-rows.ts";
 import type { PlannedOperation, Reconciler, WorkItem } from "../plan/index.ts";
 
 export class DatabaseResetGuard {
@@ -78,19 +78,20 @@ export class DatabaseResetGuard {
     return { holdsRows: this.#held.size > 0, record };
   }
 
-  /** Holds a work item if its operations must wait for the end of the grace period. Returns true if they must. */
+  /** Holds the operations of a work item that must wait for the end of the grace period, and returns the others. */
   hold(
     { reconciler, key }: WorkItem,
     database: DatabaseName,
     operations: readonly PlannedOperation[],
-  ): boolean {
-    const rows = this.#period === null ? [] : listRowsToHold(database, operations);
+  ): readonly PlannedOperation[] {
+    if (this.#period === null) return operations;
+    const { ready, heldRows: rows } = holdDeletions(this.#view, database, operations);
     if (!this.#isHolding) for (const row of rows) this.#expired.add(row);
-    if (!this.#isHolding || rows.length === 0) return false;
+    if (!this.#isHolding || rows.length === 0) return operations;
     const items = this.#held.get(reconciler) ?? new Map<string, string[]>();
     items.set(key, [...(items.get(key) ?? []), ...rows]);
     this.#held.set(reconciler, items);
-    return true;
+    return ready;
   }
 
   /** Stops holding a work item, because it is planned again. */

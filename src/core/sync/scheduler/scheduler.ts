@@ -639,12 +639,12 @@ export class Scheduler {
       this.#queue.remove(item);
       return;
     }
-    const writes: [DatabaseName, PlannedOperation[]][] = [];
+    const writes: [DatabaseName, readonly PlannedOperation[]][] = [];
     let wait = 0;
     let isConflict = false;
     for (const database of DATABASE_NAMES) {
-      const operations = plan.operations[database];
-      if (operations.length === 0 || this.#resetGuard.hold(item, database, operations)) continue;
+      const operations = this.#resetGuard.hold(item, database, plan.operations[database]);
+      if (operations.length === 0) continue;
       const pause = this.#damper.getDelay(item, database, operations);
       if (pause === null || pause.until <= now) writes.push([database, operations]);
       else {

@@ -2,6 +2,7 @@
  * Registers ports in IC-SB when the CMS creates them on transit switches, and creates `remote` switch ports
  * for the ports of other zones. Work keys are port names, which are unique in each database.
  */
+
 import { findRedirectBinding } from "#core/model/chassis";
 import type { ChangeBatchContext, ReasonCode, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
@@ -36,6 +37,7 @@ import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
 import { reportReclaimedRow } from "../shared/diagnostics.ts";
 import { createKeyListMapper } from "../shared/quota.ts";
+import { listReaddressedPorts, listReplaceablePorts } from "./former-addresses.ts";
 import {
   findPeerRouterId,
   getGatewayColumns,
@@ -63,10 +65,10 @@ export const portBindingReconciler: Reconciler = {
   dependsOnLeader: false,
   watches: {
     nb: {
-      NB_Global: (change) =>
+      NB_Global: (change, view) =>
         [STRICT_OPTION, ADDRESS_CHECK_OPTION, PORT_QUOTA.option].some((key) => isOptionChanged(change, key))
           ? ALL_KEYS
-          : [],
+          : listReaddressedPorts(view),
       Logical_Router_Port: (change, view) => [
         ...(isColumnChanged(change, "mac") ||
         isColumnChanged(change, "networks") ||
@@ -141,6 +143,7 @@ export const portBindingReconciler: Reconciler = {
         }),
     },
     icSb: {
+      IC_SB_Global: (_change, view) => listReaddressedPorts(view),
       // Find the gateway both by name and by reference. Another zone writes `Encap.gateway_name`, so the name
       // may not match the gateway that references the encap.
       Encap: (change, view) =>
@@ -159,6 +162,7 @@ export const portBindingReconciler: Reconciler = {
           ? oldAndNewRows(change).flatMap(({ name }) => listPortsOnGateway(view, name))
           : [],
       Port_Binding: (change, view, batch) => [
+        ...listReplaceablePorts(view, change.new),
         ...oldAndNewRows(change).map((port) => port.logical_port),
         ...keysForPorts(view, ...PORT_QUOTA.findRowsAffectedByChange(view, change, batch)),
       ],

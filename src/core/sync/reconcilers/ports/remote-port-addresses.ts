@@ -119,7 +119,7 @@ function findAddressConflict(
   return null;
 }
 
-/** Returns an index that is built only if the address check is enabled, because most ports are remote. */
+/** Returns an index that is built only for the address check or after a reset of IC-SB, because most ports are remote. */
 const getRemotePortIndexes = defineIndexes(({ nb }) => ({
   byAddress: nb.Logical_Switch_Port.indexBy("address of a remote port", ({ type, addresses }) =>
     type === "remote" ? hostKeys(addresses) : [],
@@ -127,7 +127,7 @@ const getRemotePortIndexes = defineIndexes(({ nb }) => ({
 }));
 
 /** For each switch, finds a remote port that has the address `key` in NB. */
-const indexRemoteAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
+export const indexRemoteAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
   const ports = getRemotePortIndexes(view).byAddress.find(key);
   return new Map(ports.map((port) => [view.nbIndexes.switchByPort.get(port._uuid)?._uuid, port]));
 });

@@ -4,6 +4,7 @@ import { findSwitchForTransitSwitch, icPortRef, switchPortRef } from "#core/mode
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
 import {
   ENCAP_MARKER_KEY,
+  FORMER_ADDRESSES_KEY,
   REQUESTED_CHASSIS_OPTION,
   REQUESTED_ENCAP_OPTION,
   TUNNEL_KEY_OPTION,
@@ -13,6 +14,7 @@ import type { DesiredRow, Plan } from "#core/sync/plan/index";
 import { reconcileRows, updateRow } from "#core/sync/plan/index";
 import type { Rejection } from "../shared/rejection.ts";
 import { describeRejection } from "../shared/rejection.ts";
+import { selectFormerAddresses } from "./former-addresses.ts";
 import { findRemoteChassis } from "./gateway-failover.ts";
 import { checkPortName, PORT_QUOTA } from "./port-guards.ts";
 import { checkPortAddress, sanitizeRemoteAddresses } from "./remote-port-addresses.ts";
@@ -57,12 +59,16 @@ export function planRemotePort(
   const encap = getEncapMapKeys(view, remote, binding);
   const desired: DesiredRow<"nb", "Logical_Switch_Port">[] = [];
   if (wanted !== undefined && (remote === undefined || wanted.transit_switch === transitSwitch)) {
+    const addresses = sanitizeRemoteAddresses(view, plan, wanted);
     desired.push({
       keys: [""],
-      columns: { addresses: sanitizeRemoteAddresses(view, plan, wanted) },
+      columns: { addresses },
       mapKeys: {
         options: { [TUNNEL_KEY_OPTION.name]: String(wanted.tunnel_key), ...encap.options },
-        external_ids: encap.external_ids,
+        external_ids: {
+          ...encap.external_ids,
+          [FORMER_ADDRESSES_KEY.name]: selectFormerAddresses(view, remote, addresses),
+        },
       },
       initial: () => ({ name: wanted.logical_port, type: "remote", up: true }),
       why: `port-bindings: IC-SB Port_Binding ${wanted.logical_port} on ${wanted.transit_switch} of another zone`,
