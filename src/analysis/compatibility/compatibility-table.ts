@@ -14,7 +14,12 @@ import {
 } from "#core/model/releases";
 import type { Route } from "#core/schema/ic-sb";
 import { LEARN_LB_OPTION, VXLAN_MODE_KEY } from "#core/schema/keys/index";
-import { countDatapaths, evaluateOffers, MAX_VXLAN_DATAPATH_KEYS } from "#core/sync/reconcilers/index";
+import {
+  countDatapaths,
+  evaluateOffers,
+  isNearVxlanKeyLimit,
+  MAX_VXLAN_DATAPATH_KEYS,
+} from "#core/sync/reconcilers/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { formatNameList } from "#core/util/summarize-names";
 import { lacksRouterId } from "#deployment/controller-release";
@@ -158,9 +163,6 @@ const checkSequenceNumbers: CompatibilityRule = (zone, release, { deployment, mi
   };
 };
 
-/** The fraction of the datapath keys of VXLAN mode from which their limit is reported. */
-export const REPORTED_KEY_USAGE = 0.75;
-
 /** Lists the switches that have `VXLAN_MODE_KEY` although VXLAN mode is off, and the commands that remove the key. */
 export function findUnneededVxlanKeys(zone: string, { nb, vxlanMode }: ZoneView) {
   const switches = nb.Logical_Switch;
@@ -177,7 +179,7 @@ export function findUnneededVxlanKeys(zone: string, { nb, vxlanMode }: ZoneView)
 export function describeFutureKeyLimit(zone: string, view: ZoneView): { text: string; hint: string } | null {
   if (hasBehavior(view, "vxlan-key-limits-datapaths")) return null;
   const used = countDatapaths(view).localKeys;
-  if (used < MAX_VXLAN_DATAPATH_KEYS * REPORTED_KEY_USAGE) return null;
+  if (!isNearVxlanKeyLimit(view)) return null;
   return {
     text:
       `zone ${zone} (ovn-northd ${detectNorthdRelease(view).release}) has ${used} switches and routers, but ovn-northd 25.03 ` +

@@ -1,6 +1,7 @@
 import { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "#analysis/explain/index";
 import type { DatabaseName, Diagnostic, RouteReason, RowRef, ZoneView } from "#core/model/index";
 import { isRouteReason, joinKey, normalizeRouteName } from "#core/model/index";
+import { VXLAN_MODE_KEY } from "#core/schema/keys/index";
 import { getDryRunView } from "#core/sync/plan/controller-view";
 import type { RowDescription } from "#core/sync/plan/index";
 import { describeRows, omitHeldDeletions, planFullPass } from "#core/sync/plan/index";
@@ -88,9 +89,20 @@ export function dryRunZone(zone: LoadedZone): ZoneDryRun {
     diagnostics: [...diagnostics.values()],
     rejections: [...rejections.values()],
     unadvertised,
-    changes: view.passCache.run(() => omitOvnDifferences(zone, changes)),
+    changes: view.passCache.run(() =>
+      omitOvnDifferences(
+        zone,
+        changes.filter((change) => !liftsKeyLimit(change)),
+      ),
+    ),
     northdRows: listPendingNorthdRows(view),
   };
+}
+
+/** Matches the removal of `ic-vxlan_mode=false`. It depends on all routing domains, and IC0801 reports it. */
+function liftsKeyLimit({ columns }: PlannedRowChange): boolean {
+  const mode = columns[`other_config:${VXLAN_MODE_KEY.name}`];
+  return Object.keys(columns).length === 1 && mode?.old === "false" && mode.new !== "true";
 }
 
 /** A cache of the dry runs of one state, which must not change while the cache is in use. */

@@ -29,4 +29,9 @@ export { SERVICE_MONITORS_FEATURE } from "./service-monitors/tables.ts";
 export type { RouteRejection } from "./shared/rejection.ts";
 export { DISCARD_WARNINGS, describeRejection } from "./shared/rejection.ts";
 export type { RuleEvaluation } from "./shared/rules.ts";
-export { countDatapaths, MAX_VXLAN_DATAPATH_KEYS } from "./transit-switches/vxlan-mode.ts";
+export {
+  countDatapaths,
+  HIGH_KEY_USAGE,
+  isNearVxlanKeyLimit,
+  MAX_VXLAN_DATAPATH_KEYS,
+} from "./transit-switches/vxlan-mode.ts";

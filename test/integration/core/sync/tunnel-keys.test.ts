@@ -120,7 +120,7 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
   });
 });
 
-it("a new transit switch does not limit ovn-northd 26.03 after ic-vxlan_mode was removed, or in a large zone", {
+it("a transit switch does not limit ovn-northd 26.03 after ic-vxlan_mode was removed, or from 768 datapaths", {
   timeout: INSTALL_TIMEOUT_MS,
 }, async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], ovnRoot: ensureOvnRoot("sid") });
@@ -138,7 +138,15 @@ it("a new transit switch does not limit ovn-northd 26.03 after ic-vxlan_mode was
   expect(await getLimitAfter("ts-add", "ts2")).toBeGreaterThan(1023);
 
   await getLimitAfter("ts-del", "ts1", "--", "ts-del", "ts2");
-  await nbctl(...Array.from({ length: 1024 }, (_, i) => ["--", "ls-add", `ls${i}`]).flat());
+  const addSwitches = (prefix: string, length: number) =>
+    nbctl(...Array.from({ length }, (_, i) => ["--", "ls-add", `${prefix}${i}`]).flat());
+  await addSwitches("ls", 767);
+  expect(await getLimitAfter("ts-add", "ts1")).toBe(1023);
+  await nbctl("lr-add", "lr1");
+  expect(await getLimitAfter("ts-list")).toBeGreaterThan(1023);
+
+  await getLimitAfter("ts-del", "ts1");
+  await addSwitches("more", 256);
   expect(await getLimitAfter("ts-add", "ts3")).toBeGreaterThan(1023);
   await nbctl("ls-add", "last");
   const find = ["--bare", "--columns=tunnel_key", "find", "Datapath_Binding", "external_ids:name=last"];

@@ -1,12 +1,9 @@
-import {
-  describeFutureKeyLimit,
-  findUnneededVxlanKeys,
-  REPORTED_KEY_USAGE,
-} from "#analysis/compatibility/compatibility-table";
+import { describeFutureKeyLimit, findUnneededVxlanKeys } from "#analysis/compatibility/compatibility-table";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import { recomputeNorthdFix } from "#analysis/fixes/fixes";
 import { VXLAN_MODE_KEY } from "#core/schema/keys/index";
+import { HIGH_KEY_USAGE } from "#core/sync/reconcilers/index";
 
 const VXLAN_DATAPATH_KEY_LIMIT = 4096;
 
@@ -41,7 +38,7 @@ export const datapathKeysLimited = defineCheck({
         `other_config:${VXLAN_MODE_KEY.name} set (any value triggers the limit)`,
       rows,
       key: [],
-      verboseOnly: used < keys * REPORTED_KEY_USAGE,
+      verboseOnly: used < keys * HIGH_KEY_USAGE,
       fix: used < keys ? fix : [...fix, recomputeNorthdFix(name)],
     };
   },

@@ -8,6 +8,7 @@ import {
   describeDuplicateTransitMarker,
   findContendedTransitSwitch,
   findSwitchForTransitSwitch,
+  isColumnChanged,
   isOptionChanged,
   oldAndNewRows,
   resolveSwitchClaims,
@@ -17,6 +18,7 @@ import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import {
   SWITCH_TUNNEL_KEY,
+  TRANSIT_ROUTER_OPTION,
   TRANSIT_SWITCH_KEY,
   VXLAN_MODE_KEY,
   VXLAN_MODE_OPTION,
@@ -31,7 +33,7 @@ import {
   selectDatapathKey,
   sortDatapathsByPreference,
 } from "#core/sync/plan/index";
-import { selectVxlanModeValue } from "./vxlan-mode.ts";
+import { listLimitingSwitches, selectVxlanModeValue } from "./vxlan-mode.ts";
 
 export const transitSwitchReconciler: Reconciler = {
   name: "transit-switches",
@@ -61,7 +63,14 @@ export const transitSwitchReconciler: Reconciler = {
           : [],
     },
     nb: {
-      Logical_Switch: (change) => oldAndNewRows(change).flatMap((row) => TRANSIT_SWITCH_KEY.get(row) ?? []),
+      Logical_Switch: (change, view) => [
+        ...oldAndNewRows(change).flatMap((row) => TRANSIT_SWITCH_KEY.get(row) ?? []),
+        ...(isColumnChanged(change, "other_config") ? [listLimitingSwitches(view)] : []),
+      ],
+      Logical_Router: (change, view) =>
+        isColumnChanged(change, "enabled") || isOptionChanged(change, TRANSIT_ROUTER_OPTION)
+          ? [listLimitingSwitches(view)]
+          : [],
       Logical_Switch_Port: (change, view) => findContendedTransitSwitch(view, change),
     },
   },
@@ -179,7 +188,11 @@ function planSwitch(
   if (transitSwitch !== undefined) {
     const keys: Record<string, string | null> = { [TRANSIT_SWITCH_KEY.name]: name };
     if (datapath !== undefined) keys[SWITCH_TUNNEL_KEY.name] = String(datapath.tunnel_key);
-    if (chosen === undefined || VXLAN_MODE_KEY.get(chosen) !== view.vxlanMode)
+    if (
+      chosen === undefined ||
+      VXLAN_MODE_KEY.get(chosen) !== view.vxlanMode ||
+      listLimitingSwitches(view).has(name)
+    )
       keys[VXLAN_MODE_KEY.name] = selectVxlanModeValue(view, name);
     desired.push({
       keys: [""],

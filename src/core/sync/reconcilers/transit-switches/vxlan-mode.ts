@@ -8,11 +8,31 @@ import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY, VXLAN_MODE_KEY } from "#core
 /** The number of tunnel keys for a zone's own switches and routers in VXLAN mode. */
 export const MAX_VXLAN_DATAPATH_KEYS = 1023;
 
+/** The share of the tunnel keys at which a zone is near their limit. */
+export const HIGH_KEY_USAGE = 0.75;
+
+/** Checks whether a zone's switches and routers would use most of the tunnel keys of VXLAN mode. */
+export function isNearVxlanKeyLimit(view: ZoneView): boolean {
+  const threshold = MAX_VXLAN_DATAPATH_KEYS * HIGH_KEY_USAGE;
+  // The sizes of the tables save a scan in a small zone.
+  const upperBound =
+    view.nb.Logical_Switch.size + view.nb.Logical_Router.size + (view.sources.omittedDatapaths ?? 0);
+  return upperBound >= threshold && countDatapaths(view).localKeys >= threshold;
+}
+
+/** Returns the names of the transit switches that must lose `VXLAN_MODE_KEY`, because the zone has grown. */
+export const listLimitingSwitches = memoizePerPass((view: ZoneView): ReadonlySet<string> => {
+  const index = view.nb.Logical_Switch.indexBy("VXLAN mode off", (ls) =>
+    TRANSIT_SWITCH_KEY.has(ls) && VXLAN_MODE_KEY.has(ls) && !VXLAN_MODE_KEY.get(ls) ? "off" : undefined,
+  );
+  return index.has("off") && isNearVxlanKeyLimit(view) ? countDatapaths(view).marked : new Set();
+});
+
 /**
- * Returns the value of `VXLAN_MODE_KEY` for a new transit switch, or for one whose mode changes. Returns null
- * if the key must be absent.
+ * Returns the value of `VXLAN_MODE_KEY` for a transit switch that is new, changes its mode or limits a grown zone.
+ * Returns null if the key must be absent.
  *
- * Since 25.03, OVN's controller always writes the key. This controller omits `false` if the zone already exceeds the
+ * Since 25.03, OVN's controller always writes the key. This controller omits `false` if the zone is near the
  * limit, or if an administrator has lifted the limit by removing the key from all other transit switches.
  */
 export function selectVxlanModeValue(view: ZoneView, transitSwitch: string): "true" | "false" | null {
@@ -20,9 +40,9 @@ export function selectVxlanModeValue(view: ZoneView, transitSwitch: string): "tr
   // An older ovn-northd ignores the key, so the zone could outgrow the limit unnoticed until its upgrade.
   const release = detectSchemaRelease(view, "nb");
   if (release === undefined || !versionHasBehavior(`${release}.0`, "vxlan-key-limits-datapaths")) return null;
-  const { localKeys, marked, unmarked } = countDatapaths(view);
+  const { marked, unmarked } = countDatapaths(view);
   const hasOther = (names: ReadonlySet<string>) => names.size > Number(names.has(transitSwitch));
-  return localKeys > MAX_VXLAN_DATAPATH_KEYS || (hasOther(unmarked) && !hasOther(marked)) ? null : "false";
+  return isNearVxlanKeyLimit(view) || (hasOther(unmarked) && !hasOther(marked)) ? null : "false";
 }
 
 /**

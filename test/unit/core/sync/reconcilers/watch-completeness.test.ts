@@ -82,6 +82,39 @@ const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
     { database: "icNb", edits: [{ update: "Transit_Router_Port", uuid: "trp1", row: { chassis: "gw9" } }] },
     updateSb("Chassis", "gw1", { name: "gw9" }),
   ],
+  // A remote port records its former address until IC-SB has the recorded identity again.
+  "port-bindings icSb.IC_SB_Global": [
+    updateNb("NB_Global", "NB_Global", {
+      external_ids: { "interconn-sb": fixtureUuid("icSb", "IC_SB_Global", "restored") },
+    }),
+    {
+      database: "icSb",
+      edits: [
+        {
+          insert: "Port_Binding",
+          row: {
+            _uuid: "far",
+            logical_port: "far",
+            transit_switch: "ts1",
+            availability_zone: "az2",
+            tunnel_key: 99,
+            address: "0a:00:00:00:09:01",
+          },
+        },
+      ],
+    },
+    {
+      database: "icSb",
+      edits: [{ update: "Port_Binding", uuid: "far", row: { address: "0a:00:00:00:09:02" } }],
+    },
+    {
+      database: "icSb",
+      edits: [
+        { delete: "IC_SB_Global", uuid: "IC_SB_Global" },
+        { insert: "IC_SB_Global", row: { _uuid: "restored" } },
+      ],
+    },
+  ],
   "ic-route-usable-only": [
     ...ENABLE_USABLE_ONLY,
     updateNb("BFD", "b1", { status: "down" }),
@@ -149,6 +182,7 @@ const PASSIVE_WATCHES = new Map([
     "needs a datapath with a duplicate key that precedes its owner, which random changes do not produce",
   ],
   ["transit-routers icNb.Transit_Switch", "the same"],
+  ["transit-switches nb.Logical_Router", "needs 768 datapaths; tunnel-keys.test.ts covers it"],
 ]);
 
 /** Diagnostics that may be delayed if the plan has no operations. */
@@ -164,7 +198,6 @@ const UNWATCHED_TABLES = new Map([
   ["gateways icSb.Availability_Zone", "the zone's name is in a text"],
   ["learned-routes icSb.Availability_Zone", "the zone's name is in a text"],
   ["port-bindings icSb.Availability_Zone", "the zone's name is in a text"],
-  ["transit-switches nb.Logical_Router", "routers are counted only for a write, and never cause one"],
   ["availability-zone icSb.Encap", "for what another row holds, see above; the same goes for those below"],
   ["availability-zone nb.Logical_Router", ""],
   ["availability-zone nb.Logical_Router_Port", ""],

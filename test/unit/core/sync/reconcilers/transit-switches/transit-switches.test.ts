@@ -219,27 +219,28 @@ describe("ic-vxlan_mode of transit switch ts1", () => {
   const router = (row: FixtureRow<"nb", "Logical_Router"> = {}): FixtureRows => ({
     nb: { Logical_Router: [{ name: "lr1", ...row }] },
   });
-  const allKeysUsed: FixtureRows = {
-    nb: { Logical_Switch: Array.from({ length: 1023 }, (_, i) => ({ name: `ls${i}` })) },
+  const belowThreshold: FixtureRows = {
+    nb: { Logical_Switch: Array.from({ length: 767 }, (_, i) => ({ name: `ls${i}` })) },
   };
 
   it.each([
-    ["false", "the zone needs exactly 1,023 keys", [allKeysUsed, transitSwitch("ts2", "false")]],
-    [null, "the zone needs 1,024 keys", [allKeysUsed, router(), transitSwitch("ts2", "false")]],
-    ["false", "the 1,024th datapath is a disabled router", [allKeysUsed, router({ enabled: false })]],
+    ["false", "the zone needs 767 keys", [belowThreshold, transitSwitch("ts2", "false")]],
+    [null, "the zone needs 768 keys", [belowThreshold, router(), transitSwitch("ts2", "false")]],
+    ["false", "the 768th datapath is a disabled router", [belowThreshold, router({ enabled: false })]],
     [
       "false",
-      "the 1,024th datapath is a transit router",
-      [allKeysUsed, router({ options: { "interconn-tr": "tr1" } })],
+      "the 768th datapath is a transit router",
+      [belowThreshold, router({ options: { "interconn-tr": "tr1" } })],
     ],
     [null, "no other transit switch has the key", [transitSwitch("ts2"), transitSwitch("ts3")]],
     ["false", "one other transit switch has the key", [transitSwitch("ts2"), transitSwitch("ts3", "false")]],
-    ["true", "VXLAN mode is on", [allKeysUsed, router(), transitSwitch("ts2"), vxlan]],
+    ["true", "VXLAN mode is on", [belowThreshold, router(), transitSwitch("ts2"), vxlan]],
+    [null, "the zone grows to 768 keys", [transitSwitch("ts1", "false"), belowThreshold, router()]],
     ["false", "VXLAN mode ends", [transitSwitch("ts1", "true")]],
     [
       null,
-      "VXLAN mode ends in a zone that needs 1,024 keys",
-      [transitSwitch("ts1", "true"), allKeysUsed, router()],
+      "VXLAN mode ends in a zone that needs 768 keys",
+      [transitSwitch("ts1", "true"), belowThreshold, router()],
     ],
   ])("is %s if %s", (expected, _, rows) => {
     const { view } = new MemoryZone(mergeRows(twoZones(), icNbSwitch, ...rows));
