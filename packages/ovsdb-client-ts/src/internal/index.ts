@@ -19,6 +19,7 @@ export {
   ZERO_UUID,
 } from "../schema/atom.ts";
 export { parseConstantSchema } from "../schema/schema.ts";
+export { isWrongDatabase } from "../session/server-check.ts";
 export { Session } from "../session/session.ts";
 export { onAbort } from "../support/abort.ts";
 export type { RequiredRule, Rule, Rules, Shape } from "../support/arguments.ts";
@@ -26,7 +27,9 @@ export { findArgumentError, is } from "../support/arguments.ts";
 export { formatDuration } from "../support/clock.ts";
 export { findClosestMatch } from "../support/nearest.ts";
 export { waitFor } from "../support/wait.ts";
+export { getCipherOptions } from "../transport/ciphers.ts";
 export { fetchPeerCertificates } from "../transport/connect.ts";
+export { findKeyMaterialError } from "../transport/key-material.ts";
 export { formatRemote, type PassiveRemote, parseRemotes } from "../transport/remote.ts";
 export { checkCredentials, TLS_OPTIONS } from "../transport/tls.ts";
 export { normalizeDatum } from "../wire/datum.ts";

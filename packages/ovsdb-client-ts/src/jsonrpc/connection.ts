@@ -216,7 +216,9 @@ export class Connection {
   close(error: OvsdbError | null = null): void {
     if (this.#closed) return;
     this.#closed = true;
-    closeStream(this.#stream);
+    // The input of a peer that violates the protocol is not read any further.
+    const expectsReplies = this.#pending.size + this.#cancelled.size > 0 && !(error instanceof ProtocolError);
+    closeStream(this.#stream, expectsReplies);
     const named = error === null ? null : this.#withRemote(error);
     const rejection = named ?? this.#connectionError("connection closed locally");
     const pending = [...this.#pending.values()];

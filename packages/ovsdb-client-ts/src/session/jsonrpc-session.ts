@@ -18,6 +18,7 @@ import { monotonicNow, startTimer } from "../support/clock.ts";
 import type { OvsdbError } from "../support/errors.ts";
 import { asConnectionError, ConnectionError, UnsuitableServerError } from "../support/errors.ts";
 import type { ByteStream } from "../transport/byte-stream.ts";
+import { closeStream, waitForClosingStreams } from "../transport/byte-stream.ts";
 import { connect } from "../transport/connect.ts";
 import type { Listener } from "../transport/listen.ts";
 import { listen } from "../transport/listen.ts";
@@ -233,11 +234,11 @@ export class JsonrpcSession {
 
   /** Closes the session permanently and calls `ended` once with `error`. */
   async close(error: OvsdbError): Promise<void> {
-    if (this.#closed) return;
+    if (this.#closed) return waitForClosingStreams();
     this.#reconnect.disable(monotonicNow());
     if (this.#selected === null) this.#finish(error);
     else this.#selected.connection?.close(error);
-    await this.#listener?.close();
+    await Promise.all([this.#listener?.close(), waitForClosingStreams()]);
   }
 
   /**
@@ -312,7 +313,7 @@ export class JsonrpcSession {
     const { tls, commands } = this.#options;
     const opened = connect(remote, { tls, commands, signal: attempt.signal, notice }).then(
       (stream) => {
-        if (attempt.signal.aborted) stream.destroy();
+        if (attempt.signal.aborted) closeStream(stream);
         else this.#onConnected(attempt, stream, name);
       },
       (error) => this.#onFailure(attempt, error, "connection attempt failed"),
@@ -347,7 +348,7 @@ export class JsonrpcSession {
       this.#log("info", "reconnect", `${peer}: new connection replacing active connection`);
       connection?.close(new ConnectionError(`${peer}: replaced by a new connection`, { remote: peer }));
     }
-    if (this.#closed) stream.destroy();
+    if (this.#closed) closeStream(stream);
     else this.select(this.#onConnected(this.#addAttempt(remote), stream, peer));
   }
 

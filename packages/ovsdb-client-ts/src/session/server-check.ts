@@ -73,6 +73,14 @@ export function checkServer(
   return reason === null ? { status } : { reason };
 }
 
+/**
+ * Checks whether every server in a connection error has other databases than the requested one.
+ * @example isWrongDatabase("tcp:10.0.0.1:6646: server has no database OVN_IC_Northbound (available: OVN_IC_Southbound)"); // true
+ */
+export function isWrongDatabase(message: string): boolean {
+  return message.split("; ").every((part) => /server has no database \S+ \(available: (?!none\))/.test(part));
+}
+
 /** Formats the error message for a missing database. The message lists the available databases. */
 export function formatMissingDatabase(database: string, names: readonly string[]): string {
   const others = names.filter((name) => name !== "_Server").sort();

@@ -12,6 +12,7 @@ export interface Rule<T> {
   /** Exists only for the compiler, which rejects a rule for another type. */
   readonly type?: (value: T) => void;
   readonly isRequired?: true;
+  readonly rejectsUndefined?: true;
 }
 
 export type RequiredRule<T> = Rule<T> & { readonly isRequired: true };
@@ -39,6 +40,22 @@ function matching<T>(expected: string, test: (value: unknown) => boolean): Rule<
 
 function required<T>(rule: Rule<T>): RequiredRule<T> {
   return Object.assign((value: unknown, path: string) => rule(value, path), { isRequired: true as const });
+}
+
+function defined<T>(rule: Rule<T>): Rule<T> {
+  return Object.assign((value: unknown, path: string) => rule(value, path), {
+    rejectsUndefined: true as const,
+  });
+}
+
+/** Returns the error for the first property that is present and undefined, although its rule forbids that. */
+function findUndefinedKey(rules: Rules, value: Record<string, unknown>, path: string): string | undefined {
+  const key = Object.keys(rules).find(
+    (name) => rules[name]?.rejectsUndefined && name in value && value[name] === undefined,
+  );
+  return key === undefined
+    ? undefined
+    : `invalid ${path}.${key}: the value is undefined; omit the property to use the default`;
 }
 
 /** Returns the first error. Each entry has a rule, a value and the path of that value. */
@@ -69,7 +86,9 @@ function record<T>(rule: Rule<T>): Rule<Readonly<Record<string, T | undefined>>>
 
 const json: Rule<unknown> = (value, path) => {
   if (typeof value !== "object" || value === null) return undefined;
-  return (Array.isArray(value) ? array(json) : record(json))(value, path);
+  if (Array.isArray(value)) return array(json)(value, path);
+  const shape = Object.fromEntries(Object.keys(value).map((key) => [key, defined(json)]));
+  return object<Record<string, unknown>>(shape)(value, path);
 };
 
 function findUnknownKey(rules: Rules, value: Record<string, unknown>, path: string): string | undefined {
@@ -92,13 +111,14 @@ function object<T>(shape: NoInfer<Shape<T>>): Rule<T> & { readonly shape: Shape<
     return (
       data(value, path) ??
       findUnknownKey(rules, properties, path) ??
+      findUndefinedKey(rules, properties, path) ??
       findError(Object.entries(rules).map(([key, own]) => [own, properties[key], `${path}.${key}`]))
     );
   };
   return Object.assign(rule, { shape });
 }
 
-/** The rules. An undefined value is absent, which only a required rule rejects. */
+/** The rules. An undefined value is absent, unless the rule is `required` or `defined`. */
 export const is = {
   string,
   strings: array(string),
@@ -121,7 +141,7 @@ export const is = {
     required(matching<object>(expected, (value) => keys.some((key) => key in Object(value)))),
   /** An array whose elements are not checked. */
   list,
-  /** A value without a nested promise or map, which a JSON schema would accept as an empty object. */
+  /** A value without a nested promise, map or undefined, which a JSON schema would take as empty or absent. */
   json,
   /** An undocumented property, which is neither checked nor suggested. */
   internal,
@@ -130,6 +150,15 @@ export const is = {
   object,
   matching,
   required,
+  /**
+   * A property that may be omitted, but not undefined. Use it if an unset variable would select another target or
+   * turn off a safeguard.
+   */
+  defined,
+  /** An optional string that selects a target, and so must be neither undefined nor empty. */
+  selector: defined<string>((value, path) =>
+    value === "" ? `invalid ${path}: the value is empty` : string(value, path),
+  ),
 };
 
 /** Returns the message for the first invalid or surplus argument. `parameters` lists the rules in order, by name. */

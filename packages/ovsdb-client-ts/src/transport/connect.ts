@@ -13,7 +13,7 @@ import { waitFor } from "../support/wait.ts";
 import { findCaFileToBootstrap, saveBootstrapCa } from "./bootstrap-ca.ts";
 import type { SocketAddress } from "./bun-socket.ts";
 import type { ByteStream } from "./byte-stream.ts";
-import { closeStream } from "./byte-stream.ts";
+import { closeStream, linger } from "./byte-stream.ts";
 import { getPeerCertificateChain } from "./certificate-chain.ts";
 import type { RemoteCommands } from "./command.ts";
 import type { ActiveRemote } from "./remote.ts";
@@ -193,8 +193,9 @@ function waitForSocketEvent<S extends Socket>(
   signal: AbortSignal | undefined,
 ): Promise<S> {
   const discard = () => {
-    socket.on("error", () => {});
-    socket.destroy();
+    if (event === "connect" || socket.connecting) socket.on("error", () => {}).destroy();
+    // Another remote has won. ovsdb-server would log an unfinished handshake as a protocol error.
+    else linger(socket.once(event, () => socket.end()));
   };
   if (signal?.aborted) discard();
   return waitFor<S>(

@@ -11,10 +11,13 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import type { PeerCertificate, SecureContextOptions } from "node:tls";
-import { checkServerIdentity, DEFAULT_CIPHERS } from "node:tls";
+import { checkServerIdentity } from "node:tls";
+import type { Rule } from "../support/arguments.ts";
 import { is } from "../support/arguments.ts";
 import { ConnectionError } from "../support/errors.ts";
 import { findCaFileToBootstrap } from "./bootstrap-ca.ts";
+import { getCipherOptions } from "./ciphers.ts";
+import { findKeyMaterialError } from "./key-material.ts";
 import { describeSocketError } from "./socket-errors.ts";
 
 export interface TlsOptions {
@@ -32,9 +35,9 @@ export interface TlsOptions {
   bootstrapCaCert?: string;
   /** `--ssl-protocols`: "TLSv1.2,TLSv1.3", "TLSv1.2-TLSv1.3" or "TLSv1.2+". Default "TLSv1.2+". */
   protocols?: string;
-  /** `--ssl-ciphers`: OpenSSL cipher list for TLS 1.2 and below. */
+  /** `--ssl-ciphers`: OpenSSL cipher list for TLS 1.2 and below. Bun ignores `@SECLEVEL` up to 2, and rejects higher levels. */
   ciphers?: string;
-  /** `--ssl-ciphersuites`: names of TLS 1.3 suites, colon separated. */
+  /** `--ssl-ciphersuites`: names of TLS 1.3 suites, colon separated. Bun always offers all of its suites. */
   ciphersuites?: string;
   /** `--ssl-server-name`: the name sent as SNI. Defaults to the remote's host if that host is a DNS name. */
   serverName?: string;
@@ -45,11 +48,14 @@ export interface TlsOptions {
   checkName?: boolean;
 }
 
+const FILE_NAME: Rule<string> = (value, path) =>
+  is.string(value, path) ?? findKeyMaterialError(String(value), path);
+
 export const TLS_OPTIONS = is.object<TlsOptions>({
-  privateKey: is.string,
-  certificate: is.string,
-  caCert: is.string,
-  bootstrapCaCert: is.string,
+  privateKey: FILE_NAME,
+  certificate: FILE_NAME,
+  caCert: FILE_NAME,
+  bootstrapCaCert: FILE_NAME,
   protocols: is.string,
   ciphers: is.string,
   ciphersuites: is.string,
@@ -134,7 +140,7 @@ function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOpt
     key,
     cert,
     ...parseProtocols(options.protocols ?? "TLSv1.2+"),
-    ...cipherOptions(options),
+    ...getCipherOptions(options),
   };
 }
 
@@ -202,18 +208,6 @@ function parsePem<T extends KeyObject | X509Certificate>(parse: () => T, refuse:
 }
 
 /**
- * Combines the TLS 1.3 cipher suites and the ciphers for older TLS versions into one list, as Node.js
- * expects. If only one of the two settings is configured, the other setting keeps its default.
- */
-function cipherOptions(options: TlsOptions): { ciphers?: string } {
-  if (options.ciphers === undefined && options.ciphersuites === undefined) return {};
-  const defaults = DEFAULT_CIPHERS.split(":");
-  const suites = options.ciphersuites ?? defaults.filter((name) => name.startsWith("TLS_")).join(":");
-  const ciphers = options.ciphers ?? defaults.filter((name) => !name.startsWith("TLS_")).join(":");
-  return { ciphers: `${suites}:${ciphers}` };
-}
-
-/**
  * If `checkName` is set, checks that a verified certificate matches `serverName` or `host`. Returns the
  * reason for a mismatch, or null if there is no mismatch.
  * @example findNameMismatch({ checkName: true }, "10.0.0.1", socket.getPeerCertificate());
@@ -241,6 +235,7 @@ export function getSniName(options: TlsOptions, host: string): string {
 }
 
 function readPem(peer: string, what: string, file: string): string {
+  if (file === "") throwTlsError(peer, `the name of the ${what} file is empty`);
   try {
     return readFileSync(file, "utf8");
   } catch (error) {

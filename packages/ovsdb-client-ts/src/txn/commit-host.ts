@@ -91,4 +91,7 @@ export interface CommitOptions {
   readonly dryRun?: boolean;
 }
 
-export const COMMIT_OPTIONS = is.object<CommitOptions>({ ...WAIT_OPTIONS.shape, dryRun: is.boolean });
+export const COMMIT_OPTIONS = is.object<CommitOptions>({
+  ...WAIT_OPTIONS.shape,
+  dryRun: is.defined(is.boolean),
+});

@@ -50,7 +50,7 @@ export async function runBatch(
     }
     return status;
   } finally {
-    batch.end();
+    await batch.end();
   }
 }
 
@@ -121,9 +121,9 @@ class BatchRunner {
     }
   }
 
-  end(): void {
+  async end(): Promise<void> {
     this.#progress.clear();
-    void this.#connection?.client.close();
+    await this.#connection?.client.close();
   }
 
   readonly #print = (text: string): void => {

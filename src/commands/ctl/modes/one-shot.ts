@@ -18,6 +18,6 @@ export async function runOneShot(parsed: ParsedCommandLine, print: OutputWriter)
   try {
     await executeCommandLine(host, line, print);
   } finally {
-    void client.close();
+    await client.close();
   }
 }
