@@ -32,6 +32,8 @@ process.env.GLIBC_TUNABLES ??= "glibc.malloc.tcache_count=10000";
 const directory = mkdtempSync("/tmp/t-");
 chmodSync(directory, 0o1777);
 process.env.TMPDIR = directory;
+// The host's ovn-ic-db-params.conf can lead to a real deployment.
+process.env.OVN_SYSCONFDIR = directory;
 process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 
 // A fixed seed makes runs repeatable. Use `OVSDB_TEST_SEED=$RANDOM` to try other inputs.

@@ -2,7 +2,7 @@
 // its symbolic links, the manual pages, the completion scripts, the systemd units and the licenses. To
 // install the tarball:
 //
-//   tar -xzf ovn-ic-tools-VERSION-linux-x64.tar.gz --strip-components=1 -C /usr/local
+//   tar -xzf ovn-ic-tools-VERSION-linux-x64.tar.gz --strip-components=1 -C /opt/ovn-ic-tools
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";

@@ -1,18 +1,22 @@
 /** Selects the role of this process: the `--detach` parent, the `--monitor` process, or the daemon itself. */
 import { ProblemError } from "#core/util/problem";
 import { startDetached, takeReadinessPipe } from "./detach.ts";
+import { lookUpUser } from "./drop-privileges.ts";
 import { isMonitored, runProcessMonitor } from "./process-monitor.ts";
 
 export interface DaemonizeOptions {
   readonly detach: boolean;
   readonly monitor: boolean;
+  /** The value of `--user`, which also applies to the monitor process. */
+  readonly user: string | null;
   /**
    * Runs the daemon until it exits. After startup, the daemon calls `ready` so that the `--detach` parent
    * process can exit.
    *
+   * @param isUnprivileged whether a monitor that has already switched to `user` has restarted the daemon.
    * @throws ProblemError if startup fails.
    */
-  readonly serve: (ready: () => void) => Promise<void>;
+  readonly serve: (ready: () => void, isUnprivileged: boolean) => Promise<void>;
   /** Formats a startup error for the `--detach` parent. */
   readonly formatError: (error: ProblemError) => string;
   /** Called in the `--monitor` process when the daemon crashes. */
@@ -34,10 +38,13 @@ export async function daemonize(
     const failed = await startDetached();
     return failed === null ? { status: 0 } : { failed };
   }
-  if (options.monitor && !monitored)
-    return { status: await runProcessMonitor(readiness?.pass ?? null, options.onCrash) };
   try {
-    await options.serve(() => readiness?.ready());
+    if (options.monitor && !monitored) {
+      const user = options.user === null ? null : lookUpUser(options.user);
+      return { status: await runProcessMonitor(readiness?.pass ?? null, user, options.onCrash) };
+    }
+    const isUnprivileged = monitored && options.user !== null && process.geteuid?.() !== 0;
+    await options.serve(() => readiness?.ready(), isUnprivileged);
     return { status: 0 };
   } catch (error) {
     if (readiness === null) throw error;

@@ -1,17 +1,22 @@
 /** Implements `--user` (ovs-vswitchd(8), "Daemon Options"). */
 import { execFileSync } from "node:child_process";
 import { fchownSync } from "node:fs";
-import type { Logger } from "./logger.ts";
 import { isSingleLinkRegularFile } from "./safe-open.ts";
 import { DaemonError } from "./startup.ts";
 
+/** The IDs under which a process runs. */
+export interface UserIds {
+  readonly uid: number;
+  readonly gid: number;
+  readonly groups: readonly number[];
+}
+
 /**
- * Permanently switches to USER, USER:GROUP, USER: or :GROUP, and changes the owner of the open log file.
+ * Looks up USER, USER:GROUP, USER: or :GROUP.
  *
  * @throws DaemonError if not running as root, or if the user or group is unknown.
- * @example dropPrivileges("openvswitch:openvswitch", log);
  */
-export function dropPrivileges(spec: string, log: Logger): void {
+export function lookUpUser(spec: string): UserIds {
   if (process.geteuid?.() !== 0) throw new DaemonError("only root can use --user option");
   const [user = "", group = ""] = spec.split(":");
   const uid = user === "" ? 0 : lookUpId(["passwd", user], 2, `user ${user}`);
@@ -21,10 +26,19 @@ export function dropPrivileges(spec: string, log: Logger): void {
       : user === ""
         ? 0
         : lookUpId(["passwd", user], 3, `user ${user}`);
+  return { uid, gid, groups: user === "" ? [gid] : [gid, ...lookUpGroupIds(user)] };
+}
+
+/**
+ * Permanently switches to a user, and changes the owner of the open log file.
+ *
+ * @example dropPrivileges(lookUpUser("openvswitch:openvswitch"), log.file);
+ */
+export function dropPrivileges({ uid, gid, groups }: UserIds, logFile: number | null): void {
   // Check the log file again before changing its owner, because another process may have created a hard link
   // to the file after the file was opened.
-  if (log.file !== null && isSingleLinkRegularFile(log.file)) fchownSync(log.file, uid, gid);
-  process.setgroups?.(user === "" ? [gid] : [gid, ...lookUpGroupIds(user)]);
+  if (logFile !== null && isSingleLinkRegularFile(logFile)) fchownSync(logFile, uid, gid);
+  process.setgroups?.(groups);
   process.setgid?.(gid);
   process.setuid?.(uid);
 }

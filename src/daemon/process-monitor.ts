@@ -4,9 +4,13 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
+import { accessSync, constants } from "node:fs";
+import { getErrno } from "#core/util/system-error";
 import { closeInspector } from "#platform/inspector";
 import { selfExecCommand } from "#platform/self-exec";
 import type { ReadinessPipe } from "./detach.ts";
+import type { UserIds } from "./drop-privileges.ts";
+import { dropPrivileges } from "./drop-privileges.ts";
 
 /** Environment variable that identifies the monitored child. */
 const MONITORED_ENV = "OVN_IC_TOOLS_MONITORED";
@@ -27,6 +31,8 @@ const CRASH_SIGNALS: ReadonlyMap<string, string> = new Map([
 /** Throttles restarts, so that a crash loop does not keep the machine busy. */
 const MIN_RESTART_INTERVAL_MS = 10_000;
 
+const SIGNAL_RETRY_INTERVAL_MS = 50;
+
 /**
  * Returns whether this process was started by a `--monitor` process. This function reads an environment
  * variable and then deletes the variable, so it must be called only once.
@@ -41,11 +47,13 @@ export function isMonitored(): boolean {
  * Re-executes this program with the same arguments, and restarts it whenever it crashes.
  *
  * @param pass readiness pipe for the first child to inherit.
+ * @param user the user to switch to. Only the first daemon starts as root, so that it can create its log file.
  * @param onCrash logs each crash.
  * @returns the daemon's exit status.
  */
 export async function runProcessMonitor(
   pass: ReadinessPipe["pass"] | null,
+  user: UserIds | null,
   onCrash: (text: string) => Promise<void> | void,
 ): Promise<number> {
   const env = { ...process.env, [MONITORED_ENV]: "1" };
@@ -56,15 +64,16 @@ export async function runProcessMonitor(
   process.chdir("/");
   closeInspector();
   let child = spawnDaemon(cwd, { ...env, ...pass?.env }, pass?.descriptor ?? null);
+  if (user !== null) dropPrivileges(user, null);
   pass?.passed();
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.on(signal, () => {
       // If the signal arrives while the monitor is waiting to restart the daemon, no child process can
       // receive the signal, so the monitor exits.
-      if (!child.kill(signal)) process.exit(0);
+      if (!forwardSignal(child, signal)) process.exit(0);
     });
   }
-  process.on("SIGHUP", () => child.kill("SIGHUP"));
+  process.on("SIGHUP", () => forwardSignal(child, "SIGHUP"));
   let crashes = 0;
   let restarted = Number.NEGATIVE_INFINITY;
   for (;;) {
@@ -76,7 +85,30 @@ export async function runProcessMonitor(
     const pause = MIN_RESTART_INTERVAL_MS - (performance.now() - restarted);
     if (pause > 0) await new Promise((resolve) => setTimeout(resolve, pause));
     restarted = performance.now();
-    child = spawnDaemon(cwd, env, null);
+    child = spawnDaemon(canEnter(cwd) ? cwd : "/", env, null);
+  }
+}
+
+/** Returns false if the daemon has exited. */
+function forwardSignal(child: ChildProcess, signal: NodeJS.Signals): boolean {
+  if (child.pid === undefined || (child.exitCode ?? child.signalCode) !== null) return false;
+  try {
+    process.kill(child.pid, signal);
+  } catch (error) {
+    if (getErrno(error) !== "EPERM") return false;
+    // The first daemon runs as root until it has loaded its code.
+    setTimeout(forwardSignal, SIGNAL_RETRY_INTERVAL_MS, child, signal);
+  }
+  return true;
+}
+
+/** The monitor may have been started in a directory that only root can enter. */
+function canEnter(directory: string): boolean {
+  try {
+    accessSync(directory, constants.X_OK);
+    return true;
+  } catch {
+    return false;
   }
 }
 

@@ -1,5 +1,7 @@
 /** Selects the next steps that `status` and the web UI show. */
 
+import { getConnectionErrorCode } from "#core/connection/client-errors";
+import { isSocketAccessDenied } from "#core/connection/endpoints";
 import { putDistinctFirst } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
@@ -24,13 +26,24 @@ const MAX_LISTED = 3;
 const MAX_COMMAND_LENGTH = 480;
 
 /** A server without its file starts empty, and OVN's controller then deletes its zone's transit switches. */
-export const UNREACHABLE_IC_HINT =
+const UNREACHABLE_IC_HINT =
   'check that the database servers are running. If the IC database files are lost, do not start the servers; follow "Restoring the IC databases" in docs/production.md';
+
+/** Returns the step for servers that may be down. Returns undefined if all errors have a cause on this side. */
+export function findServerHint(failures: readonly { readonly reason: string }[]): string | undefined {
+  const mayBeDown = failures.some(
+    ({ reason }) => !isSocketAccessDenied(reason) && getConnectionErrorCode(reason) === "unreachable",
+  );
+  return mayBeDown ? UNREACHABLE_IC_HINT : undefined;
+}
 
 /** Lists the next steps. The IC databases must work before any other fault can be repaired. */
 export function listNextSteps(status: DeploymentStatus): NextStep[] {
   const hints = listIcHints(status);
-  if (hints.length === 0 && status.unreachable.length > 0) hints.push(UNREACHABLE_IC_HINT);
+  if (hints.length === 0 && status.unreachable.length > 0)
+    hints.push(
+      findServerHint(status.unreachable) ?? "check the remotes, and the permissions of local sockets",
+    );
   if (hints.length > 0) return hints.map((text) => ({ text, fix: [] }));
   const steps = listRepairSteps(status);
   if (steps.length > 0) return steps;

@@ -56,12 +56,19 @@ async function startDaemon(settings: DaemonSettings, environment: Environment): 
   const outcome = await daemonize({
     detach: settings.detach,
     monitor: settings.monitor,
+    user: settings.user,
     formatError,
-    serve: async (ready) => {
+    serve: async (ready, isUnprivileged) => {
       const { runControllerDaemon } = await import("./serve.ts");
-      await runControllerDaemon(settings, environment, await openLog(settings, environment), ready);
+      const log = await openLog(settings, environment, isUnprivileged);
+      await runControllerDaemon(
+        isUnprivileged ? { ...settings, user: null } : settings,
+        environment,
+        log,
+        ready,
+      );
     },
-    onCrash: async (text) => (await openLog(settings, environment)).write("ERR", "daemon_unix", text),
+    onCrash: async (text) => (await openLog(settings, environment, true)).write("ERR", "daemon_unix", text),
   });
   return "failed" in outcome ? reportFailure(outcome.failed) : outcome.status;
 }
@@ -70,9 +77,14 @@ async function startDaemon(settings: DaemonSettings, environment: Environment): 
  * Creates the logger. `-v` and `--log-file` are applied in command-line order, so a `-v` option can suppress
  * the "opened log file" message only if it precedes `--log-file`.
  *
+ * @param isRestart whether to continue without a log file, which perhaps only root can open.
  * @throws DaemonError with an empty message if the error was already logged.
  */
-async function openLog(settings: DaemonSettings, environment: Environment): Promise<Logger> {
+async function openLog(
+  settings: DaemonSettings,
+  environment: Environment,
+  isRestart: boolean,
+): Promise<Logger> {
   const { logSteps, logJson, syslogMethod, syslogTarget } = settings;
   const { targets, startupMessages } = await openSyslog(
     syslogMethod ?? environment.OVS_SYSLOG_METHOD ?? null,
@@ -87,7 +99,7 @@ async function openLog(settings: DaemonSettings, environment: Environment): Prom
   });
   for (const { what, value } of logSteps) {
     if (what === "levels") applyLogLevelSpec(log, value);
-    else if (value !== "" && !log.openFile(resolve(value))) throw new DaemonError("");
+    else if (value !== "" && !log.openFile(resolve(value)) && !isRestart) throw new DaemonError("");
     // As in OVN's ovn-ic, failing to open the default log file is not fatal.
     else if (value === "") log.openFile(resolve(getDefaultLogFile(PROGRAM_NAME, environment)));
   }

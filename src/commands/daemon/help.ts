@@ -1,5 +1,5 @@
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
-import { getDefaultRemote } from "#core/util/default-remotes";
+import { getDefaultRemote, getInstallPrefix } from "#core/util/default-remotes";
 import { CONNECTION_METHODS_HELP } from "../shared/index.ts";
 import { PROGRAM_NAME } from "../shared/version.ts";
 import { DAEMON_OPTIONS } from "./options.ts";
@@ -45,14 +45,14 @@ Daemon options:
   --monitor               creates a process to monitor this daemon
   --user=username[:group] changes the effective daemon user:group
   --no-chdir              do not chdir to '/'
-  --pidfile[=FILE]        create pidfile (default: /var/run/ovn/ovn-ic.pid)
+  --pidfile[=FILE]        create pidfile (default: ${getInstallPrefix()}/var/run/ovn/ovn-ic.pid)
   --overwrite-pidfile     with --pidfile, start even if already running
 
 Logging options:
   -vSPEC, --verbose=SPEC   set logging levels
   -v, --verbose            set maximum verbosity level
   --log-file[=FILE]        enable logging to specified FILE
-                           (default: /var/log/openvswitch/ovn-ic.log)
+                           (default: ${getInstallPrefix()}/var/log/openvswitch/ovn-ic.log)
   --log-format=(text|json) set the log format
   --syslog-method=(libc|unix:file|udp:ip:port)
                            specify how to send messages to syslog daemon

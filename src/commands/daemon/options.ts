@@ -3,12 +3,13 @@ import type { TlsOptions } from "ovsdb-client-ts";
 import { resolveRemotePaths } from "#core/connection/remotes";
 import { resolveTlsPaths, setTlsSetting } from "#core/connection/tls-settings";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
-import { getDefaultRemote, getRunDirectory } from "#core/util/default-remotes";
+import { getDefaultRemote, getRunDirectory, REMOTE_VARIABLES } from "#core/util/default-remotes";
 import { LogLevels } from "#daemon/log-levels";
 import type { OptionSpec } from "../shared/index.ts";
 import { CommandError, checkSyslogMethod, option, readOptions, TLS_OPTIONS } from "../shared/index.ts";
 import { parseMebibytesToBytes } from "../shared/mebibytes.ts";
 import { validateHostName } from "../shared/metrics/options.ts";
+import { REMOTE_OPTIONS } from "../shared/remote-options.ts";
 import { requireSandboxZone } from "../shared/sandbox-zone.ts";
 
 export interface DaemonSettings {
@@ -50,10 +51,10 @@ export interface DaemonOption extends OptionSpec {
 
 /** All daemon options, in the order that `--options` prints them. */
 export const DAEMON_OPTIONS: readonly DaemonOption[] = [
-  option("ovnsb-db", "required", ({ remotes }, value) => (remotes.sb = value), "d"),
-  option("ovnnb-db", "required", ({ remotes }, value) => (remotes.nb = value), "D"),
-  option("ic-sb-db", "required", ({ remotes }, value) => (remotes.icSb = value), "i"),
-  option("ic-nb-db", "required", ({ remotes }, value) => (remotes.icNb = value), "I"),
+  ...REMOTE_OPTIONS.map(({ database, ...spec }) => ({
+    ...spec,
+    apply: ({ remotes }: DaemonSettings, value: string) => (remotes[database] = value),
+  })),
   option("unixctl", "required", (settings, value) => (settings.unixctl = value), "u"),
   option("help", "none", (settings) => (settings.action = "help"), "h"),
   option("options", "none", (settings) => (settings.action = "options"), "o"),
@@ -117,6 +118,11 @@ export function parseDaemonOptions(args: readonly string[], environment: Environ
       const word = args[step.value];
       if (word !== undefined)
         throw new CommandError(`unexpected argument "${word}": the daemon accepts only options`);
+      const empty = REMOTE_OPTIONS.find(({ database }) => settings.remotes[database] === "");
+      if (empty !== undefined)
+        throw new CommandError(
+          `the value of --${empty.name} or $${REMOTE_VARIABLES[empty.database]} is empty`,
+        );
       // Relative socket paths are resolved against the run directory.
       const { nb, sb, icNb, icSb } = settings.remotes;
       const getExplicitRemote = (database: "nb" | "sb") =>

@@ -1,14 +1,14 @@
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { requireValidControllerRemotes } from "#core/connection/remotes";
+import { requireValidControllerRemotes, shareTls } from "#core/connection/remotes";
 import { FindingTracker } from "#core/sync/controller/finding-tracker";
 import { Controller } from "#core/sync/controller/index";
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { toPrintable } from "#core/util/printable";
-import { dropPrivileges } from "#daemon/drop-privileges";
+import { dropPrivileges, lookUpUser } from "#daemon/drop-privileges";
 import type { HttpServer } from "#daemon/http-server";
 import type { Logger } from "#daemon/logger";
 import type { Pidfile } from "#daemon/pidfile";
@@ -53,8 +53,8 @@ export async function runControllerDaemon(
   // Load the metrics module now, because the installation directory may be unreadable after the daemon
   // switches to the user given with --user.
   if (settings.metricsListen !== null) await importMetrics();
-  if (settings.user !== null) dropPrivileges(settings.user, log);
-  requireValidControllerRemotes(settings);
+  if (settings.user !== null) dropPrivileges(lookUpUser(settings.user), log.file);
+  requireValidControllerRemotes({ ...settings, tls: shareTls(settings.tls) });
   const directory = getRunDirectory(environment);
   const pidfile = await createDaemonPidfile(settings, directory, log);
   let exit: () => void = () => undefined;
@@ -141,7 +141,7 @@ function createDaemonContext(
   const controller: Controller = new Controller({
     remotes: settings.remotes,
     readFrom: settings.readFrom,
-    tls: settings.tls,
+    tls: shareTls(settings.tls),
     rules: CONTROLLER_RULES,
     observers: [stats, findings, ...(explained ? [rejections] : [])],
     maxMessageSize: settings.maxMessageSize,

@@ -48,10 +48,13 @@ async function main(program: string, argv: readonly string[]): Promise<void> {
   // separates their commands.
   if (subcommand?.loadProgram !== undefined) {
     const { runProgram } = await import("../ctl/main.ts");
-    const { loadConfig } = await import("#core/connection/config-file");
+    const { EndpointResolver } = await import("#core/connection/resolve-endpoints");
+    const { findControllerEndpoint } = await import("../shared/databases/controller-params.ts");
     const ctl = await subcommand.loadProgram();
     installUncaughtExceptionHandler(ctl.name);
-    process.exit(await runProgram(ctl, words.slice(1), process.env, loadConfig));
+    const findEndpoint = (config?: string) =>
+      new EndpointResolver({ config, findFallback: findControllerEndpoint }).resolveIcDatabase(ctl.database);
+    process.exit(await runProgram(ctl, words.slice(1), process.env, findEndpoint));
   }
   installUncaughtExceptionHandler(subcommand === undefined ? program : `ovn-icctl ${first}`);
   const { runCommandLine } = await import("./program.ts");

@@ -7,6 +7,7 @@ import { setCommandClock } from "../shared/command-clock.ts";
 import { installJsonErrorHandlers, recordFailure, requestsJson } from "../shared/json-errors.ts";
 import { print } from "../shared/output.ts";
 import { addHelpFooter, formatMainHelp } from "./help.ts";
+import { requireOptionValues } from "./option-values.ts";
 import type { Subcommand } from "./subcommands.ts";
 import { loadCommand, SUBCOMMANDS } from "./subcommands.ts";
 
@@ -23,6 +24,7 @@ export async function runCommandLine(
   );
   if (requestsJson(words)) installJsonErrorHandlers(findCommandPath(program, words).join(" "));
   try {
+    requireOptionValues(program, words);
     await program.parseAsync(words, { from: "user" });
   } catch (error) {
     if (error instanceof CommanderError) {

@@ -34,8 +34,14 @@ export function createEndpointOptions(): Option[] {
       "--az <NAME,nb=REMOTES,sb=REMOTES>",
       "A zone's NB and SB, as in the config file; repeatable",
     ).argParser(collectValues),
-    new Option("--ic-nb-db <REMOTES>", "IC-NB (default: the config file, $OVN_IC_NB_DB or the local socket)"),
-    new Option("--ic-sb-db <REMOTES>", "IC-SB (default: the config file, $OVN_IC_SB_DB or the local socket)"),
+    new Option(
+      "--ic-nb-db <REMOTES>",
+      "IC-NB (default: the config file, $OVN_IC_NB_DB, ovn-ic-db-params.conf or the local socket)",
+    ),
+    new Option(
+      "--ic-sb-db <REMOTES>",
+      "IC-SB (default: the config file, $OVN_IC_SB_DB, ovn-ic-db-params.conf or the local socket)",
+    ),
     ...sorted.map(tlsOption),
     new Option(
       "--max-message-size <MIB>",

@@ -26,6 +26,13 @@ export interface OptionSpec {
 export interface ParsedOption<S extends OptionSpec = OptionSpec> {
   readonly spec: S;
   readonly value: string | null;
+  /** Whether the option's value was taken from the next command-line argument. */
+  readonly consumedNext: boolean;
+}
+
+/** Describes an option of `ovn-icctl` that is followed by another option. The next argument may be a private key. */
+export function describeMissingValue(flag: string): string {
+  return `option '${flag}' requires a value, but the next argument begins with "--" (for such a value, use ${flag}=VALUE)`;
 }
 
 /**
@@ -60,16 +67,11 @@ export function* readOptions<S extends OptionSpec>(
   }
 }
 
-interface MatchedOption<S extends OptionSpec> extends ParsedOption<S> {
-  /** Whether the option's value was taken from the next command-line argument. */
-  readonly consumedNext: boolean;
-}
-
 function parseLongOption<S extends OptionSpec>(
   word: string,
   next: string | undefined,
   specs: readonly S[],
-): MatchedOption<S> {
+): ParsedOption<S> {
   const equals = word.indexOf("=");
   const spec = findLongOption(equals === -1 ? word : word.slice(0, equals), word, specs);
   if (equals !== -1) {
@@ -100,7 +102,7 @@ function parseShortOption<S extends OptionSpec>(
   rest: string,
   next: string | undefined,
   specs: readonly S[],
-): MatchedOption<S> {
+): ParsedOption<S> {
   const spec = specs.find((candidate) => candidate.short === letter);
   if (spec === undefined) throw new CommandError(`invalid option -- '${letter}'`);
   if (spec.value === "none") return { spec, value: null, consumedNext: false };

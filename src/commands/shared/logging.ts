@@ -1,4 +1,5 @@
 import type { Environment } from "#core/util/default-remotes";
+import { getInstallPrefix } from "#core/util/default-remotes";
 import { LogSpecError } from "#daemon/log-levels";
 import { isSyslogMethod } from "#daemon/syslog";
 import { CommandError } from "./errors.ts";
@@ -21,5 +22,5 @@ export function checkSyslogMethod(text: string): string {
 
 /** Returns the path to use when `--log-file` is given without an argument. */
 export function getDefaultLogFile(program: string, environment: Environment): string {
-  return `${environment.OVS_LOGDIR ?? "/var/log/openvswitch"}/${program}.log`;
+  return `${environment.OVS_LOGDIR ?? `${getInstallPrefix()}/var/log/openvswitch`}/${program}.log`;
 }

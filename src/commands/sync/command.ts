@@ -1,5 +1,9 @@
 import type { Command } from "commander";
+import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "#core/connection/endpoints";
+import { EndpointResolver } from "#core/connection/resolve-endpoints";
+import { FOREIGN_IC_REASON } from "#core/model/foreign-ic-database";
 import type { Diagnostic } from "#core/model/index";
+import { DATABASE_LABELS, DATABASE_NAMES, IC_NB_RESET_REASON } from "#core/model/index";
 import type { SyncResult, SyncStatus } from "#core/sync/pass/result";
 import { SyncError } from "#core/sync/pass/result";
 import { simulateZone, syncZone } from "#core/sync/pass/sync-zone";
@@ -9,6 +13,7 @@ import { ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
 import { selectPalette } from "../shared/colors.ts";
 import { getCommandClock } from "../shared/command-clock.ts";
+import { describeRemoteSource } from "../shared/databases/remote-sources.ts";
 import { formatHintLines } from "../shared/hints.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, print } from "../shared/output.ts";
@@ -53,9 +58,29 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
     await printResult(options, signals, error instanceof SyncError ? error.result : notStarted);
     // Print the hints separately, because the message in the result must be a single line.
     for (const line of formatHintLines(error.hints)) writeEscaped(2, `${line}\n`);
+    if (isSocketAccessDenied(error.message)) writeEscaped(2, `${formatHintLines([SOCKET_OWNER_HINT])}\n`);
+    else if (error instanceof SyncError && mayHaveWrongRemotes(error)) printRemoteSources(options);
   } finally {
     signals.release();
   }
+}
+
+function mayHaveWrongRemotes({ code, result }: SyncError): boolean {
+  const isForeign = result.notes.some(
+    ({ reason }) => reason === IC_NB_RESET_REASON || reason === FOREIGN_IC_REASON,
+  );
+  return isForeign || code === "unreachable" || code === "invalid-config";
+}
+
+function printRemoteSources(options: SyncCommandOptions): void {
+  const resolver = new EndpointResolver(resolveSyncZone(options, process.env).zoneOptions);
+  const endpoints = DATABASE_NAMES.map(
+    (name) => [DATABASE_LABELS[name], resolver.resolveDatabase(name)] as const,
+  );
+  // The command line already shows the remotes that come from options.
+  if (endpoints.every(([, { source }]) => source === undefined)) return;
+  const lines = endpoints.map(([label, endpoint]) => `  ${describeRemoteSource(label, endpoint)}`);
+  for (const line of [...formatHintLines(["check the remotes:"]), ...lines]) writeEscaped(2, `${line}\n`);
 }
 
 async function runPass(options: SyncCommandOptions, signals: TerminationSignals): Promise<SyncResult> {

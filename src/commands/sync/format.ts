@@ -68,7 +68,7 @@ export function formatSyncSummary(result: SyncResult): string {
 
 /** Formats the changes of a dry run, grouped by database. */
 export function formatSyncPlan(
-  { zone, rows, impact = [] }: SyncResult,
+  { zone, rows, impact }: SyncResult,
   remotes: Readonly<Record<DatabaseName, string>>,
   palette: TerminalPalette,
   verbose = false,
@@ -84,7 +84,8 @@ export function formatSyncPlan(
     };
     return diff.rows.length === 0 ? [] : diff;
   });
-  return `${[...formatDatabaseDiffs(diffs, palette, verbose), ...formatPlanSummary(rows, formatImpact(impact, palette, verbose))].join("\n")}\n`;
+  const effects = impact ? formatImpact(impact, palette, verbose) : ["  unknown: the plan is incomplete"];
+  return `${[...formatDatabaseDiffs(diffs, palette, verbose), ...formatPlanSummary(rows, effects)].join("\n")}\n`;
 }
 
 function sumRowCounts(rows: readonly RowDescription[]): RowCounts {

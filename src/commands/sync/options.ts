@@ -3,6 +3,7 @@ import type { ControllerEndpoints } from "#core/connection/resolve-endpoints";
 import { AmbiguousZoneError, EndpointResolver } from "#core/connection/resolve-endpoints";
 import type { ZoneOptions } from "#core/sync/controller/options";
 import { DEFAULT_SYNC_TIMEOUT_MS } from "#core/sync/pass/sync-zone";
+import { omitUndefined } from "#core/util/arguments";
 import type { Environment } from "#core/util/default-remotes";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
@@ -57,11 +58,11 @@ export function defineSyncCommand(): Command {
     )
     .option(
       "--ovnnb-db <REMOTES>",
-      "The zone's NB (default: $OVN_NB_DB, the config file or the local socket)",
+      "The zone's NB (default: $OVN_NB_DB, the config file, ovn-ic-db-params.conf or the local socket)",
     )
     .option(
       "--ovnsb-db <REMOTES>",
-      "The zone's SB (default: the config file, $OVN_SB_DB or the local socket)",
+      "The zone's SB (default: the config file, $OVN_SB_DB, ovn-ic-db-params.conf or the local socket)",
     )
     .option("--ic-nb-read <REMOTES>", "IC-NB relays to read from")
     .option("--ic-sb-read <REMOTES>", "IC-SB relays to read from");
@@ -85,8 +86,8 @@ export function resolveSyncZone(
   const common = toDatabaseOptions(options, environment);
   const zoneOptions = {
     ...common,
-    zone,
-    remotes: { ...common.remotes, nb: options.ovnnbDb, sb: options.ovnsbDb },
+    ...omitUndefined({ zone }),
+    remotes: omitUndefined({ ...common.remotes, nb: options.ovnnbDb, sb: options.ovnsbDb }),
     readFrom: { icNb: options.icNbRead, icSb: options.icSbRead },
   };
   const { remotes } = resolveEndpoints(zoneOptions, environment);

@@ -7,6 +7,7 @@ import {
   TransactionError,
   UnknownOutcomeError,
 } from "ovsdb-client-ts";
+import { isWrongDatabase } from "ovsdb-client-ts/internal";
 import { PERMISSION_ERROR } from "../model/rbac/policy.ts";
 import type { ErrorCode } from "../util/error-code.ts";
 import { ProblemError } from "../util/problem.ts";
@@ -19,7 +20,12 @@ export function getErrorCode(error: ProblemError | OvsdbError): ErrorCode {
   if (error instanceof UnknownOutcomeError) return "outcome-unknown";
   if (error instanceof TransactionConflictError) return "conflict";
   if (error instanceof TransactionError && error.error === PERMISSION_ERROR) return "permission-denied";
-  return error instanceof ConnectionError ? "unreachable" : "failed";
+  return error instanceof ConnectionError ? getConnectionErrorCode(error.message) : "failed";
+}
+
+/** Returns the code for a database that cannot be read. A retry does not help if the remotes lead to other databases. */
+export function getConnectionErrorCode(reason: string): ErrorCode {
+  return isWrongDatabase(reason) ? "invalid-config" : "unreachable";
 }
 
 /**

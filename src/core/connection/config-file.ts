@@ -6,6 +6,7 @@ import { dirname, join, resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { parse, TomlError } from "smol-toml";
 import type { Environment } from "../util/default-remotes.ts";
+import { getInstallPrefix } from "../util/default-remotes.ts";
 import { ProblemError } from "../util/problem.ts";
 import { describeErrno, getErrno } from "../util/system-error.ts";
 import type { DatabaseEndpoint } from "./endpoints.ts";
@@ -42,7 +43,7 @@ const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
 export function getDefaultConfigPath(environment: Environment, systemPath = SYSTEM_CONFIG_PATH): string {
   if (environment.OVN_IC_CONFIG) return environment.OVN_IC_CONFIG;
   const userPath = join(environment.XDG_CONFIG_HOME || join(homedir(), ".config"), "ovn-ic", "config.toml");
-  return [userPath, systemPath].find(existsSync) ?? userPath;
+  return [userPath, getInstallPrefix() + systemPath, systemPath].find(existsSync) ?? userPath;
 }
 
 /**

@@ -213,12 +213,14 @@ export class ConnectionPool {
     await Promise.all([...this.#sessions, ...controls].map((one) => one.close()));
   }
 
-  #getSessionOptions(endpoint: DatabaseEndpoint) {
+  #getSessionOptions({ remotes, tls, commands }: DatabaseEndpoint) {
     const { timeout, maxMessageSize = MAX_MESSAGE_BYTES } = this.#options;
     // A server is dropped after two silent intervals, so a longer timeout needs longer intervals.
     const probeInterval = timeout > DEFAULT_TIMEOUT_MS ? getResponseTimeout(timeout) / 2 : undefined;
     return {
-      ...endpoint,
+      remotes,
+      tls,
+      commands,
       timeout,
       maxMessageSize,
       probeInterval,

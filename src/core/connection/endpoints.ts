@@ -12,6 +12,23 @@ export interface DatabaseEndpoint {
   readonly tls: TlsOptions;
   /** The commands of `command:NAME` remotes. They come only from the config file, and may contain secrets. */
   readonly commands?: RemoteCommands;
+  /** Where the remotes come from, such as a file or a variable. Undefined if the caller has passed them. */
+  readonly source?: string;
+}
+
+/** Returns the first things to check if a database cannot be read. */
+export function listRemoteHints(endpoint: DatabaseEndpoint | null, reason: string): string[] {
+  if (isSocketAccessDenied(reason)) return [SOCKET_OWNER_HINT];
+  return endpoint?.source === undefined
+    ? []
+    : [toPrintable(`check the remotes, which come from ${endpoint.source}`)];
+}
+
+export const SOCKET_OWNER_HINT = "run the command as the owner of the socket, for example with sudo";
+
+/** Checks whether a connection has failed because of the permissions of a Unix socket or its directory. */
+export function isSocketAccessDenied(reason: string): boolean {
+  return /unix:[^:]+: Permission denied/.test(reason);
 }
 
 /** The databases of a zone. A database that is not configured is null. */

@@ -1,7 +1,8 @@
 import { resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { ConnectionError } from "ovsdb-client-ts";
-import { checkCredentials, formatRemote, parseRemotes } from "ovsdb-client-ts/internal";
+import { checkCredentials, formatRemote, getCipherOptions, parseRemotes } from "ovsdb-client-ts/internal";
+import type { DatabaseName } from "../util/default-remotes.ts";
 import { ProblemError } from "../util/problem.ts";
 
 /** Resolves relative socket paths in `remotes` against `directory`. */
@@ -26,16 +27,35 @@ export function shareRemote(a: string, b: string): boolean {
  * @throws ProblemError if a remote or a file is invalid
  */
 export function requireValidRemotes(lists: Iterable<string | undefined>, tls?: Readonly<TlsOptions>): void {
-  try {
+  requireValidSettings(() => {
     for (const list of lists) {
       for (const remote of list === undefined ? [] : parseRemotes(list))
         if (tls !== undefined && (remote.method === "ssl" || remote.method === "pssl"))
           checkCredentials(formatRemote(remote), tls);
     }
+  });
+}
+
+/** Validates the cipher options, which no later connection attempt could use. @throws ProblemError */
+export function requireValidCiphers(tls: Readonly<TlsOptions>): void {
+  requireValidSettings(() => getCipherOptions(tls));
+}
+
+function requireValidSettings(validate: () => void): void {
+  try {
+    validate();
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error;
     throw new ProblemError(error.message, { code: "invalid-config", cause: error });
   }
+}
+
+/** The TLS settings of each database, which also apply to its relays. */
+export type TlsByDatabase = Readonly<Record<DatabaseName, TlsOptions>>;
+
+/** Uses the same TLS settings for all databases, as the daemon's options do. */
+export function shareTls(tls: TlsOptions = {}): TlsByDatabase {
+  return { nb: tls, sb: tls, icNb: tls, icSb: tls };
 }
 
 /** Calls `requireValidRemotes` for the databases of a controller and for their relays. */
@@ -44,9 +64,10 @@ export function requireValidControllerRemotes({
   readFrom = {},
   tls,
 }: {
-  readonly remotes: Readonly<Record<string, string>>;
-  readonly readFrom?: Readonly<Record<string, string | undefined>> | undefined;
-  readonly tls: Readonly<TlsOptions>;
+  readonly remotes: Readonly<Record<DatabaseName, string>>;
+  readonly readFrom?: Readonly<Partial<Record<DatabaseName, string>>> | undefined;
+  readonly tls: TlsByDatabase;
 }): void {
-  requireValidRemotes([...Object.values(remotes), ...Object.values(readFrom)], tls);
+  for (const name of ["nb", "sb", "icNb", "icSb"] as const)
+    requireValidRemotes([remotes[name], readFrom[name]], tls[name]);
 }

@@ -1,41 +1,44 @@
 // Finds the databases from the caller's options, the config file and the environment. The library and the
 // subcommands share these rules; see ZONES in ovn-icctl(8).
 
-import { existsSync } from "node:fs";
-import { isDeepStrictEqual } from "node:util";
+import { statSync } from "node:fs";
 import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
 import { TLS_OPTIONS } from "ovsdb-client-ts/internal";
 import type { IcDatabaseName } from "../model/databases.ts";
 import { DATABASE_LABELS, DATABASE_NAMES } from "../model/databases.ts";
-import { is } from "../util/arguments.ts";
+import { is, omitUndefined } from "../util/arguments.ts";
 import type { DatabaseName, Environment } from "../util/default-remotes.ts";
-import { getDefaultRemote, getDefaultSocket, REMOTE_VARIABLES } from "../util/default-remotes.ts";
+import { getDefaultSocket, REMOTE_VARIABLES } from "../util/default-remotes.ts";
 import { createUnknownNameError } from "../util/known-names.ts";
 import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
 import type { DeploymentConfig } from "./config-file.ts";
 import { EMPTY_CONFIG, findZoneHeaderLine, getDefaultConfigPath, loadConfig } from "./config-file.ts";
 import type { DatabaseEndpoint, DeploymentEndpoints, ZoneEndpoints } from "./endpoints.ts";
-import { requireValidRemotes, shareRemote } from "./remotes.ts";
+import type { TlsByDatabase } from "./remotes.ts";
+import { requireValidCiphers, requireValidRemotes, shareRemote } from "./remotes.ts";
 
 /**
  * Where to find the databases. These options override the config file, and the config file overrides the
  * environment variables `OVN_IC_NB_DB`, `OVN_IC_SB_DB`, `OVN_NB_DB` and `OVN_SB_DB`. The last resort is the local
  * sockets. See ovn-ic-config(5).
+ *
+ * The properties that select a database may be omitted, but must not be `undefined`. Otherwise, an unset variable
+ * would select the host's own deployment.
  */
 export interface DatabaseOptions {
   /**
    * The path of the config file. Default: `$OVN_IC_CONFIG`, `~/.config/ovn-ic/config.toml` or
    * `/etc/ovn/ovn-ic.toml`. The default file is not read if `remotes` has all four databases and `zone` is omitted.
    */
-  readonly config?: string | undefined;
+  readonly config?: string;
   /**
    * The name of the zone whose NB and SB are used. Default: the zone whose NB is `remotes.nb` or `$OVN_NB_DB`, or
    * else the only zone of the config file, or else the zone of the local sockets.
    */
-  readonly zone?: string | undefined;
+  readonly zone?: string;
   /** Comma-separated remotes of each database, as in ovsdb(7), "Connection Methods". */
-  readonly remotes?: { readonly [D in DatabaseName]?: string | undefined };
+  readonly remotes?: { readonly [D in DatabaseName]?: string };
   /** Credentials for `ssl:` remotes. Each setting overrides that of the config file. */
   readonly tls?: TlsOptions;
   /** The environment variables. Default: `process.env`. */
@@ -44,31 +47,37 @@ export interface DatabaseOptions {
   readonly maxMessageSize?: number | undefined;
   /** @internal Zones that are added to those of the config file, or replace them. */
   readonly addedZones?: readonly (ZoneEndpoints & { readonly name: string })[];
+  /** @internal Returns an endpoint that takes precedence over the local socket of a database, if there is one. */
+  readonly findFallback?: (database: DatabaseName, environment: Environment) => DatabaseEndpoint | undefined;
 }
-
-export const DATABASE_REMOTES = is.object<Partial<Record<DatabaseName, string>>>({
-  nb: is.string,
-  sb: is.string,
-  icNb: is.string,
-  icSb: is.string,
-});
 
 export const DATABASE_OPTIONS = is.object<DatabaseOptions>({
-  config: is.string,
-  zone: is.string,
-  remotes: DATABASE_REMOTES,
+  config: is.selector,
+  zone: is.selector,
+  remotes: is.defined(
+    is.object<NonNullable<DatabaseOptions["remotes"]>>({
+      nb: is.selector,
+      sb: is.selector,
+      icNb: is.selector,
+      icSb: is.selector,
+    }),
+  ),
   tls: TLS_OPTIONS,
-  environment: is.record(is.string),
+  environment: is.defined(is.record(is.string)),
   maxMessageSize: is.number,
   addedZones: is.internal,
+  findFallback: is.internal,
 });
 
-/** The four databases of a zone's controller, which uses the same TLS settings for all of them. */
+/** The four databases of a zone's controller. */
 export interface ControllerEndpoints {
   readonly remotes: Readonly<Record<DatabaseName, string>>;
-  readonly tls: TlsOptions;
+  readonly tls: TlsByDatabase;
   readonly commands: RemoteCommands;
 }
+
+/** The `source` of a local socket. */
+export const DEFAULT_SOURCE = "the defaults";
 
 /** A zone with both of its databases. */
 interface SelectedZone extends ZoneEndpoints {
@@ -97,7 +106,9 @@ export class EndpointResolver {
     this.#config = isComplete ? EMPTY_CONFIG : loadConfig(config, environment);
     this.#configPath = config ?? getDefaultConfigPath(environment);
     const zones = new Map<string, ZoneEndpoints>();
-    for (const [name, endpoints] of this.#config.zones) zones.set(name, { name, ...endpoints });
+    const source = this.#configPath;
+    for (const [name, { nb, sb }] of this.#config.zones)
+      zones.set(name, { name, nb: nb && { ...nb, source }, sb: sb && { ...sb, source } });
     for (const added of addedZones) zones.set(added.name, added);
     this.#namedZones = [...zones.values()];
   }
@@ -107,8 +118,8 @@ export class EndpointResolver {
     const usesLocalZone = this.#namedZones.length === 0 && this.#hasLocalZone();
     const zones = usesLocalZone ? [this.#getLocalZone(null)] : this.#namedZones;
     return {
-      icNb: this.#resolveIcDatabase("icNb"),
-      icSb: this.#resolveIcDatabase("icSb"),
+      icNb: this.resolveIcDatabase("icNb"),
+      icSb: this.resolveIcDatabase("icSb"),
       zones: zones.map(({ name, nb, sb }) => ({
         name,
         nb: nb && this.#complete(nb),
@@ -123,22 +134,16 @@ export class EndpointResolver {
     if (database === "nb" || database === "sb") return this.#complete(this.selectZone()[database]);
     const isConfigured = (this.#options.remotes?.[database] ?? this.#config[database]) !== null;
     if (!isConfigured && !this.#hasDefaultRemote(database)) throw this.#createMissingError(database);
-    return this.#resolveIcDatabase(database);
+    return this.resolveIcDatabase(database);
   }
 
   /** Returns the databases for the controller of the selected zone. */
   resolveController(): ControllerEndpoints {
     const [nb, sb] = [this.resolveDatabase("nb"), this.resolveDatabase("sb")];
     const [icNb, icSb] = [this.resolveDatabase("icNb"), this.resolveDatabase("icSb")];
-    const secured = [nb, sb, icNb, icSb].filter(({ remotes }) => /(^|,)\s*p?ssl:/.test(remotes));
-    const { tls } = secured[0] ?? icSb;
-    if (secured.some((endpoint) => !isDeepStrictEqual(endpoint.tls, tls)))
-      throw new ProblemError("the zone's databases and the IC databases must use the same TLS settings", {
-        code: "invalid-config",
-      });
     return {
       remotes: { nb: nb.remotes, sb: sb.remotes, icNb: icNb.remotes, icSb: icSb.remotes },
-      tls,
+      tls: { nb: nb.tls, sb: sb.tls, icNb: icNb.tls, icSb: icSb.tls },
       commands: { ...nb.commands, ...sb.commands, ...icNb.commands, ...icSb.commands },
     };
   }
@@ -164,14 +169,14 @@ export class EndpointResolver {
   }
 
   /**
-   * Returns the NB of the local sockets if the config file's only zone was selected by default, and has other remotes.
+   * Returns the NB of this host's zone if the config file's only zone was selected by default, and has other remotes.
    * Only the names in the two databases show whether they are the same zone.
    */
   findUnlistedLocalNb(): DatabaseEndpoint | null {
     const { zone, addedZones = [] } = this.#options;
     if (zone !== undefined || addedZones.length > 0 || this.selectZone().name === null) return null;
     if (!this.#hasDefaultRemote("nb")) return null;
-    const local = { remotes: `unix:${getDefaultSocket("nb", this.#environment)}`, tls: {} };
+    const local = this.#complete(this.#getDefaultEndpoint("nb"));
     return this.#findNamedZoneAt(local.remotes) === undefined ? local : null;
   }
 
@@ -191,7 +196,7 @@ export class EndpointResolver {
       return this.#getLocalZone(null);
     }
     if (others.length === 0) return first;
-    const local = this.#findNamedZoneAt(getDefaultRemote("nb", this.#environment));
+    const local = this.#findNamedZoneAt(this.#getDefaultEndpoint("nb").remotes);
     if (local !== undefined) return local;
     throw this.#createAmbiguityError(this.#namedZones.map((zone) => zone.name).join(", "));
   }
@@ -218,17 +223,16 @@ export class EndpointResolver {
       const added = addedZones.map(({ name }) => name).join(", ");
       throw this.#createAmbiguityError(`${added}, and the zone of $${REMOTE_VARIABLES.nb}`);
     }
-    const localSb = this.#getLocalZone(null).sb;
     // The local SB socket may belong to one of the named zones, whose rows the controller would then change.
-    const isSbKnown =
+    const isSbKnown = () =>
       Boolean(this.#environment[REMOTE_VARIABLES.sb]) ||
       this.#namedZones.length === 0 ||
-      nb === `unix:${getDefaultSocket("nb", this.#environment)}`;
+      nb === this.#getHostEndpoint("nb").remotes;
     // The remotes identify the zone, so its label may be out of date.
     return {
       name: null,
-      nb: named?.nb ?? { remotes: nb, tls: {} },
-      sb: named?.sb ?? (isSbKnown ? localSb : null),
+      nb: named?.nb ?? this.#getDefaultEndpoint("nb"),
+      sb: named?.sb ?? (remotes?.sb === undefined && isSbKnown() ? this.#getDefaultEndpoint("sb") : null),
     };
   }
 
@@ -242,31 +246,58 @@ export class EndpointResolver {
   }
 
   #hasDefaultRemote(database: DatabaseName): boolean {
-    const environment = this.#environment;
     return (
-      Boolean(environment[REMOTE_VARIABLES[database]]) || existsSync(getDefaultSocket(database, environment))
+      Boolean(this.#environment[REMOTE_VARIABLES[database]]) ||
+      this.#options.findFallback?.(database, this.#environment) !== undefined ||
+      mayExist(getDefaultSocket(database, this.#environment))
     );
   }
 
   #getLocalZone(name: string | null): SelectedZone {
-    return {
-      name,
-      nb: { remotes: getDefaultRemote("nb", this.#environment), tls: {} },
-      sb: { remotes: getDefaultRemote("sb", this.#environment), tls: {} },
-    };
+    return { name, nb: this.#getDefaultEndpoint("nb"), sb: this.#getDefaultEndpoint("sb") };
   }
 
-  #resolveIcDatabase(database: IcDatabaseName): DatabaseEndpoint {
+  /** Returns the endpoint of a database that the config file does not name. */
+  #getDefaultEndpoint(database: DatabaseName): DatabaseEndpoint {
+    const given = this.#options.remotes?.[database];
+    if (given !== undefined) return { remotes: given, tls: {} };
+    const source = `$${REMOTE_VARIABLES[database]}`;
+    const remotes = this.#environment[REMOTE_VARIABLES[database]];
+    if (remotes === "")
+      throw new ProblemError(`${source} is empty`, {
+        code: "invalid-config",
+        hints: ["set it to the remotes of the database, or unset it"],
+      });
+    return remotes === undefined ? this.#getHostEndpoint(database) : { remotes, tls: {}, source };
+  }
+
+  /** Returns the endpoint that this host uses if nothing names the database. */
+  #getHostEndpoint(database: DatabaseName): DatabaseEndpoint {
+    const remotes = `unix:${getDefaultSocket(database, this.#environment)}`;
+    return (
+      this.#options.findFallback?.(database, this.#environment) ?? {
+        remotes,
+        tls: {},
+        source: DEFAULT_SOURCE,
+      }
+    );
+  }
+
+  /** Returns an IC database, even if it is a local socket that does not exist. */
+  resolveIcDatabase(database: IcDatabaseName): DatabaseEndpoint {
     const remotes = this.#options.remotes?.[database];
-    if (remotes !== undefined) return this.#complete({ remotes, tls: this.#config[database]?.tls ?? {} });
-    const fallback = { remotes: getDefaultRemote(database, this.#environment), tls: {} };
-    return this.#complete(this.#config[database] ?? fallback);
+    const configured = this.#config[database];
+    if (configured === null) return this.#complete(this.#getDefaultEndpoint(database));
+    return this.#complete(
+      remotes === undefined ? { ...configured, source: this.#configPath } : { remotes, tls: configured.tls },
+    );
   }
 
   #complete(endpoint: DatabaseEndpoint): DatabaseEndpoint {
     requireValidRemotes([endpoint.remotes]);
-    const overrides = Object.entries(this.#options.tls ?? {}).filter(([, value]) => value !== undefined);
-    return { ...endpoint, tls: { ...this.#config.tls, ...endpoint.tls, ...Object.fromEntries(overrides) } };
+    const tls = { ...this.#config.tls, ...endpoint.tls, ...omitUndefined(this.#options.tls ?? {}) };
+    requireValidCiphers(tls);
+    return { ...endpoint, tls };
   }
 
   #locateLabel(label: string): string {
@@ -290,5 +321,14 @@ export class EndpointResolver {
     const source = this.#config.zones.size === 0 ? [] : [`the zones are listed in ${this.#configPath}`];
     const message = toPrintable(`several zones are configured, but none is selected: ${candidates}`);
     return new AmbiguousZoneError(message, { code: "invalid-argument", hints: source });
+  }
+}
+
+/** Like `existsSync`, but a file in a directory that the user cannot search may exist. */
+function mayExist(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false }) !== undefined;
+  } catch {
+    return true;
   }
 }

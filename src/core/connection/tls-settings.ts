@@ -2,6 +2,8 @@
 
 import { resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
+import { findKeyMaterialError } from "ovsdb-client-ts/internal";
+import { ProblemError } from "../util/problem.ts";
 
 /** The property of the OVSDB client's options for each setting. The names are those of OVN's options. */
 export const TLS_SETTINGS = {
@@ -18,8 +20,14 @@ export const TLS_SETTINGS = {
 
 export type TlsSettingName = keyof typeof TLS_SETTINGS;
 
-/** Stores a setting in `tls`. `ssl-check-name` is a flag, so its value is ignored. */
+/**
+ * Stores a setting in `tls`. `ssl-check-name` is a flag, so its value is ignored.
+ *
+ * @throws ProblemError if the value is a key or a certificate
+ */
 export function setTlsSetting(tls: TlsOptions, name: TlsSettingName, value: string): void {
+  const error = findKeyMaterialError(value, name);
+  if (error !== undefined) throw new ProblemError(error, { code: "invalid-config" });
   const property = TLS_SETTINGS[name];
   if (property === "checkName") tls.checkName = true;
   else tls[property] = value;

@@ -4,6 +4,7 @@ import { OvsdbError } from "ovsdb-client-ts";
 import { createUnknownNameError } from "../util/known-names.ts";
 import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
+import { getConnectionErrorCode } from "./client-errors.ts";
 import type { PoolLimits } from "./connection-pool.ts";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "./endpoints.ts";
 import { describeRelabeling } from "./endpoints.ts";
@@ -51,7 +52,9 @@ export async function requireSelectedZone(resolver: EndpointResolver, limits: Po
   const nb = resolver.resolveDatabase("nb");
   const name = await readZoneName(nb, limits);
   if (typeof name !== "string")
-    throw new ProblemError(`cannot read the NB of zone ${label}: ${name.message}`, { code: "unreachable" });
+    throw new ProblemError(`cannot read the NB of zone ${label}: ${name.message}`, {
+      code: getConnectionErrorCode(name.message),
+    });
   if (resolver.hasLabel(label))
     requireMatchingLabel(resolver.resolveDeployment(), { label, name, remotes: nb.remotes });
   else if (name !== "" && name !== label) throw createUnknownNameError("zone", label, [name]);

@@ -18,6 +18,10 @@ import type { ZoneView } from "./zone-view.ts";
 /** For each IC database, the table whose only row identifies the database. */
 export const IC_GLOBAL_TABLES = { icNb: "IC_NB_Global", icSb: "IC_SB_Global" } as const;
 
+/** The value of `IC_NB_UUID_KEY` with which an operator accepts any IC-NB. The controller replaces it with the UUID. */
+export const ACCEPT_IC_NB = "accept";
+export const ACCEPT_IC_NB_COMMAND = `ovn-nbctl set NB_Global . external_ids:${IC_NB_UUID_KEY.name}=${ACCEPT_IC_NB}`;
+
 /** The names of local resources that are missing from IC-NB after the database was replaced. */
 export interface OrphanedResources {
   readonly switches: readonly string[];
@@ -33,6 +37,12 @@ export interface OrphanedResources {
  */
 export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | null => {
   if (!isIcDatabaseReplaced(view, "icNb")) return null;
+  const missing = listMissingResources(view);
+  return missing.switches.length + missing.routers.length + missing.ports.length === 0 ? null : missing;
+});
+
+/** Lists the local transit switches, routers and declared ports that IC-NB lacks. */
+export function listMissingResources(view: ZoneView): OrphanedResources {
   const { icNbIndexes: ic, nbIndexes: local } = view;
   const switches = findMissingNames(local.switchByTransitSwitch, ic.transitSwitchByName);
   // Ignore resource types that are not in the IC-NB schema, because the controller never deletes resources of
@@ -45,8 +55,8 @@ export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | 
       ? findMissingNames(local.switchPortByTransitSwitchPort, ic.transitSwitchPortByName)
       : []),
   ];
-  return switches.length + routers.length + ports.length === 0 ? null : { switches, routers, ports };
-});
+  return { switches, routers, ports };
+}
 
 /**
  * Checks whether an IC database has been replaced, by comparing the UUID of its global row with the UUID recorded
@@ -69,7 +79,8 @@ export function getIcDatabaseIdentity(
     database === "icNb"
       ? [IC_NB_UUID_KEY, icNb.IC_NB_Global.first()]
       : [IC_SB_UUID_KEY, icSb.IC_SB_Global.first()];
-  return { recorded: key.get(nb.NB_Global.first()) ?? null, current: globalRow?._uuid ?? null };
+  const value = key.get(nb.NB_Global.first()) ?? null;
+  return { recorded: value === ACCEPT_IC_NB ? null : value, current: globalRow?._uuid ?? null };
 }
 
 /** Returns the recorded UUID of IC_NB_Global, or null. */
@@ -117,7 +128,7 @@ export function describeOrphans(view: ZoneView): Diagnostic | null {
     reason: IC_NB_RESET_REASON,
     text:
       `${summary}. Restore IC-NB from a backup, or recreate the missing resources: ${fixes.join(", and ")}. ` +
-      `To delete them from this zone instead: ovn-nbctl remove NB_Global . external_ids ${IC_NB_UUID_KEY.name}`,
+      `To delete them from this zone instead: ${ACCEPT_IC_NB_COMMAND}`,
     summary,
     subject: nbGlobalRef(view),
   };

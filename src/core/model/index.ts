@@ -65,7 +65,6 @@ export {
   describeClusterSplit,
   describeOrphans,
   findOrphans,
-  formatOrphans,
   getIcDatabaseIdentity,
   getRecordedIcNbUuid,
   IC_GLOBAL_TABLES,

@@ -85,6 +85,8 @@ export const REASON_CODES = {
     "IC-SB was recreated or may have been restored, and other zones may not have registered again.",
   "ic-sb-grace-ended": "The grace period has ended; the zone deletes the rows that IC-SB still lacks.",
   "ic-nb-recreated": "IC-NB was recreated; the zone keeps its transit switches, routers and ports.",
+  "ic-database-foreign":
+    "An IC database lacks the rows that the zone has copied; it was recreated, or its remotes are wrong.",
   "ic-cluster-split":
     "The remotes of an IC database belong to different clusters; the zone ignores some of them.",
   "nb-sb-mismatch": "NB and SB belong to different zones; the controller holds no lock and writes nothing.",

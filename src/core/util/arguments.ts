@@ -14,3 +14,9 @@ export function requireArguments(...call: Parameters<typeof findArgumentError>):
   const error = findArgumentError(...call);
   if (error !== undefined) throw new ProblemError(toPrintable(error), { code: "invalid-argument" });
 }
+
+/** Removes the undefined properties from options that are absent on purpose, such as those of a command line. */
+export function omitUndefined<T extends object>(options: T): Partial<T> {
+  // The cast is safe because the entries are a subset of those of `options`.
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as Partial<T>;
+}

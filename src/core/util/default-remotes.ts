@@ -3,6 +3,8 @@
  * and socket paths, as in ovn-nbctl(8), ovn-sbctl(8), ovn-ic-nbctl(8) and ovn-ic-sbctl(8).
  */
 
+import { existsSync } from "node:fs";
+
 /** One of the four databases: a zone's NB or SB, IC-NB or IC-SB. */
 export type DatabaseName = "nb" | "sb" | "icNb" | "icSb";
 
@@ -25,11 +27,20 @@ const SOCKET_NAMES: Readonly<Record<DatabaseName, string>> = {
 };
 
 /**
- * Returns OVN's run directory: OVN_RUNDIR, or /var/run/ovn.
+ * Returns the prefix of the directories of OVN or Open vSwitch. A build from source uses /usr/local by default, and
+ * packages use none.
+ */
+export function getInstallPrefix(project: "ovn" | "openvswitch" = "ovn"): string {
+  const directory = `/var/run/${project}`;
+  return !existsSync(directory) && existsSync(`/usr/local${directory}`) ? "/usr/local" : "";
+}
+
+/**
+ * Returns OVN's run directory: OVN_RUNDIR, or else /var/run/ovn. If only /usr/local/var/run/ovn exists, returns that.
  * @example getRunDirectory(process.env); // "/var/run/ovn"
  */
 export function getRunDirectory(environment: Environment): string {
-  return environment.OVN_RUNDIR ?? "/var/run/ovn";
+  return environment.OVN_RUNDIR ?? `${getInstallPrefix()}/var/run/ovn`;
 }
 
 /**

@@ -47,7 +47,7 @@ import { omitOtherZones, retainAssertedSwitches, retainSharedRows, selectZones }
 /** The options of `applyManifest`. */
 export interface ApplyManifestOptions extends ChangeOptions {
   /** Changes only IC-NB and these zones, and prunes nothing that another zone uses. Default: all zones. */
-  readonly zones?: readonly string[] | undefined;
+  readonly zones?: readonly string[];
   /** Deletes the objects that the manifest owns but no longer lists. Default: false. */
   readonly prune?: boolean | undefined;
   /** Makes the manifest the owner of the existing objects that it lists and that have no owner. Default: false. */
@@ -60,7 +60,7 @@ export interface ApplyManifestOptions extends ChangeOptions {
 
 const APPLY_OPTIONS = is.object<ApplyManifestOptions>({
   ...CHANGE_OPTIONS.shape,
-  zones: is.strings,
+  zones: is.defined(is.strings),
   prune: is.boolean,
   adopt: is.boolean,
   reportOtherOwners: is.boolean,
@@ -79,7 +79,7 @@ export interface ApplyManifestResult extends ChangeResult {
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the manifest names an unknown zone, router or transit switch, or a zone cannot be read
- * @throws ProblemError if a manifest violates `json-schema/interconnection.json`
+ * @throws ProblemError if a manifest violates `json-schema/interconnection.json`, or has an undefined value
  * @throws ProblemError if two manifests have the same name or claim the same port
  * @example await applyManifest(session, { version: 1, transit_switches: { ts1: {} } });
  */

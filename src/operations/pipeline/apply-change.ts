@@ -121,7 +121,12 @@ export function applyUndo(
         const rows = describeEdit(database, simulated);
         const steps =
           rows.length === 0 ? [] : [{ database, zone, remote: target.remote, rows, edit, simulated }];
-        const plan = { ...(await planChange(session.deployment(), { edits: [], warnings })), steps };
+        const empty = await planChange(session.deployment(), { edits: [], warnings });
+        const plan = {
+          ...empty,
+          steps,
+          unknownZones: steps.length === 0 ? [] : [...deployment.zones.keys()],
+        };
         return { ...plan, manualSteps: [], digest: computePlanDigest(plan, session.deployment()) };
       },
       commit: (step, confirmLock) =>

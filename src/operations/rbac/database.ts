@@ -4,7 +4,7 @@
 import type { JsonObject, JsonValue, OvsSchema, Session } from "ovsdb-client-ts";
 import { OvsdbError } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
-import { getErrorCode } from "#core/connection/client-errors";
+import { getConnectionErrorCode, getErrorCode } from "#core/connection/client-errors";
 import { checkForSplit } from "#core/connection/cluster-guard";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
@@ -155,7 +155,10 @@ export class IcDatabase {
         const client = await servers.findClient(servers.connections.length > 1 ? isLeader : isConnected, {
           timeout,
         });
-        if (client === null) throw new ProblemError(servers.describeFailure(), { code: "unreachable" });
+        if (client === null)
+          throw new ProblemError(servers.describeFailure(), {
+            code: getConnectionErrorCode(servers.describeFailure()),
+          });
         const { session } = client;
         // The server does not answer probes while it converts a large database.
         session.setProbeInterval(0);

@@ -1,6 +1,7 @@
 /** Waits until zones, routes and ports are ready. `wait-conditions.ts` evaluates each condition. */
 
 import { OvsdbError } from "ovsdb-client-ts";
+import { getConnectionErrorCode } from "#core/connection/client-errors";
 import { findDatabaseError } from "#core/connection/cluster-guard";
 import type { ConnectionPool, IcClients } from "#core/connection/connection-pool";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
@@ -78,7 +79,10 @@ export async function buildWaitConditions(
         if (signal.aborted || !(error instanceof OvsdbError)) throw error;
         throw (
           (await findDatabaseError(pool.getServers("icSb", endpoints.icSb), timeout)) ??
-          new ProblemError(`cannot list the zones: ${error.message}`, { code: "unreachable", cause: error })
+          new ProblemError(`cannot list the zones: ${error.message}`, {
+            code: getConnectionErrorCode(error.message),
+            cause: error,
+          })
         );
       },
     );

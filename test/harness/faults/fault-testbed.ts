@@ -3,10 +3,12 @@
  * the same configuration changes but no faults. After each fault, the two deployments must contain the same
  * rows.
  */
+
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { Server } from "ovsdb-client-ts/testing";
 import { startRelay } from "ovsdb-client-ts/testing";
 import { expect } from "vitest";
+import { shareTls } from "#core/connection/remotes";
 import type { DatabaseName } from "#core/model/databases";
 import { SCHEMAS } from "#core/model/databases";
 import type { ZoneRemotes } from "../databases/names.ts";
@@ -126,7 +128,7 @@ export class FaultTestbed {
     const readFrom = { icNb, icSb };
     const daemon = () => new DaemonInstance(remotes, this.deployment.sandbox.dir, { tls });
     const createInstance = () =>
-      daemons || IS_UPSTREAM ? daemon() : new InProcessInstance(remotes, { tls, readFrom });
+      daemons || IS_UPSTREAM ? daemon() : new InProcessInstance(remotes, { tls: shareTls(tls), readFrom });
     const instance = start?.(remotes, zone) ?? createInstance();
     this.instances.set(zone, instance);
     return instance;
@@ -206,7 +208,9 @@ export class FaultTestbed {
       durations.pop();
       return failures;
     }
-    await restartAll((zone) => new InProcessInstance(this.#remotes(zone), { tls: this.#options.tls }));
+    await restartAll(
+      (zone) => new InProcessInstance(this.#remotes(zone), { tls: shareTls(this.#options.tls) }),
+    );
     await this.waitForConvergence();
     await restartAll((zone) => this.start(zone));
     await this.waitForConvergence();

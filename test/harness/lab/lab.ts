@@ -3,9 +3,11 @@
  * because that is faster than starting new servers. Each scenario starts new controllers, which are instances
  * of either OVN's ovn-ic or this project's in-process controller.
  */
+
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { JsonValue } from "ovsdb-client-ts";
+import { shareTls } from "#core/connection/remotes";
 import type { DatabaseName } from "#core/model/databases";
 import { Controller } from "#core/sync/controller/controller";
 import type { PlannedTransaction } from "#core/sync/plan/work-item";
@@ -186,7 +188,7 @@ export class Lab {
     const { icNb, icSb, tls } = this.sandbox.getIcAccess(zone);
     const controller = new Controller({
       remotes: { ...getZoneRemotes(zone, (database) => this.#databases.remote(database)), icNb, icSb },
-      tls,
+      tls: shareTls(tls),
       rules: CONTROLLER_RULES,
       onCommitted: written,
       onRejected: written,

@@ -3,9 +3,11 @@
  *
  *     ls1 (10.0.N.0/24) -- lr1 -- ts1 (169.254.100.N/24)
  */
+
 import type { OvsSchema, Replica, TableRequests, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, onTestFinished } from "vitest";
+import { shareTls } from "#core/connection/remotes";
 import type { Controller } from "#core/sync/controller/controller";
 import { Controller as SyncController } from "#core/sync/controller/controller";
 import type { ControllerConfig } from "#core/sync/controller/options";
@@ -113,7 +115,7 @@ export function createTestController(
   const written: PlannedTransaction[] = [];
   const made = new SyncController({
     remotes: { ...remotes, icNb, icSb },
-    tls,
+    tls: shareTls(tls),
     rules: CONTROLLER_RULES,
     ...options,
     onCommitted: (transaction) => written.push(transaction),

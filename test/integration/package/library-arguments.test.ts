@@ -1,8 +1,11 @@
 // Calls the exports of the libraries with the mistakes of a JavaScript program.
+import { generateKeyPairSync } from "node:crypto";
+import { inspect } from "node:util";
 import { expect, test } from "vitest";
 import * as core from "#core/index";
 import * as ovsdb from "#core/ovsdb";
 import * as deployment from "#operations/index";
+import { countTransactions } from "#test/harness/databases/transaction-log";
 import { startTestSandbox } from "#test/harness/zones/zones";
 
 /** An object, one of its methods, and valid arguments whose last element has options. */
@@ -171,7 +174,66 @@ test("formatHint is a valid callback of map in JavaScript", async () => {
 
 test("an undefined option is absent, even if its name is unknown", async () => {
   const { env: environment } = await startTestSandbox({ azs: ["az1"], northd: false });
-  const options = { environment, icNb: undefined, timeout: undefined, unknown: undefined };
+  const options = { environment, maxMessageSize: undefined, timeout: undefined, unknown: undefined };
   await using session = await deployment.openSession(options);
   expect((await session.read()).isAvailable("icNb")).toBe(true);
+});
+
+test("undefined for a key that selects the deployment, guards a write or limits prune writes nothing", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const { env: environment } = sandbox;
+  await using session = await deployment.openSession({ environment });
+  const manifest = { version: 1, transit_switches: { ts1: {} } };
+  const unset = (...keys: string[]) => keys.map((key) => ({ [key]: undefined }));
+  const selectors = [
+    ...unset("config", "zone", "remotes", "environment"),
+    ...unset("nb", "sb", "icNb", "icSb").map((remotes) => ({ remotes })),
+  ];
+  const calls = [
+    ...["connect", "syncZone", "simulateZone", "createController"].flatMap((name) =>
+      selectors.map((options): Call => [core, name, { environment, ...options }]),
+    ),
+    ...unset("config", "environment", "icNb", "icSb", "zones").map(
+      (options): Call => [deployment, "openSession", { environment, ...options }],
+    ),
+    ...unset("dryRun", "expectedDigest", "zones").map(
+      (options): Call => [deployment, "applyManifest", session, manifest, options],
+    ),
+    ...[...unset("name", "zones", "transit_routers"), { zones: { az1: { routers: undefined } } }].map(
+      (part): Call => [deployment, "applyManifest", session, { ...manifest, ...part }, { prune: true }],
+    ),
+  ];
+  const before = countTransactions(sandbox);
+  for (const call of calls)
+    await expect(invoke(call)).rejects.toMatchObject({
+      code: "invalid-argument",
+      message: expect.stringContaining("the value is undefined"),
+    });
+  expect(countTransactions(sandbox)).toEqual(before);
+});
+
+test("swapped IC remotes are invalid-config", async () => {
+  const { env: environment, icNb, icSb } = await startTestSandbox({ azs: ["az1"], northd: false });
+  const remotes = { icNb: icSb, icSb: icNb };
+  const select = async () => {
+    await using ic = await core.connect({ environment, remotes });
+    await ic.select("icNb", "Transit_Switch");
+  };
+  for (const call of [
+    select,
+    () => deployment.openSession(remotes),
+    () => core.syncZone({ environment, remotes }),
+  ])
+    await expect(call()).rejects.toMatchObject({ code: "invalid-config" });
+});
+
+test("a private key in place of its file name is rejected, and not repeated", async () => {
+  const { privateKey: key } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const pem = String(key.export({ type: "pkcs8", format: "pem" }));
+  for (const privateKey of [pem, btoa(pem), key.export({ type: "pkcs8", format: "der" }).toString("base64")])
+    for (const open of [core.connect, core.syncZone, deployment.openSession]) {
+      const error = await open({ tls: { privateKey } }).then(() => "", inspect);
+      expect(error).toContain("options.tls.privateKey: expected a file name");
+      expect(error).not.toContain(privateKey.slice(100, 120));
+    }
 });

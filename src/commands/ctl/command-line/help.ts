@@ -1,6 +1,6 @@
 import { CONNECTION_METHODS_HELP } from "#commands/shared/index";
 import type { Environment } from "#core/util/default-remotes";
-import { getDefaultRemote } from "#core/util/default-remotes";
+import { getDefaultRemote, getInstallPrefix } from "#core/util/default-remotes";
 import type { CommandGroup, HelpLine, Program } from "../command/index.ts";
 import { BATCH_OPTIONS, EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts";
 import type { InfoTopic } from "./settings.ts";
@@ -130,7 +130,7 @@ Logging options:
   -vSPEC, --verbose=SPEC   set logging levels
   -v, --verbose            set maximum verbosity level
   --log-file[=FILE]        enable logging to specified FILE
-                           (default: /var/log/openvswitch/${name}.log)
+                           (default: ${getInstallPrefix()}/var/log/openvswitch/${name}.log)
   --syslog-method=(libc|unix:file|udp:ip:port)
                            specify how to send messages to syslog daemon
   --syslog-target=HOST:PORT  also send syslog msgs to HOST:PORT via UDP

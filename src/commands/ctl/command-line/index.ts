@@ -5,7 +5,7 @@ export { EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts";
 export { type ParsedCommand, parseCommands } from "./parse-commands.ts";
 export {
   buildOptionTable,
-  type ConfigLoader,
+  type EndpointFinder,
   type OptionTable,
   type ParsedGlobalOptions,
   parseBatchOptions,

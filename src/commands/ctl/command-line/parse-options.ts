@@ -3,7 +3,7 @@
  * options.
  */
 
-import type { TlsOptions } from "ovsdb-client-ts";
+import { describeMissingValue } from "#commands/shared/getopt";
 import { CommandError, readOptions } from "#commands/shared/index";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
@@ -34,18 +34,15 @@ export function buildOptionTable(database: DatabaseName, commands: Iterable<Comm
   return [...getGlobalOptions(database), ...EXTENSION_OPTIONS, ...collectCommandOptions(commands)];
 }
 
-/** Reads the IC databases and `[tls]` from a config file, or from the default one if `file` is undefined. */
-export type ConfigLoader = (
-  file: string | undefined,
-  environment: Environment,
-) => Readonly<Partial<Record<DatabaseName, DatabaseEndpoint | null>> & { tls: TlsOptions }>;
+/** Finds the program's database as `ovn-icctl` does, with the default config file if `file` is undefined. */
+export type EndpointFinder = (file: string | undefined) => DatabaseEndpoint;
 
 const CONFIG_OPTION: GlobalOption = { name: "config", value: "required", isExtension: true, apply: () => {} };
 
 /**
  * Parses the options that this process was started with.
  *
- * @param loadConfig enables `--config`. Options override the config file, which overrides the environment.
+ * @param findEndpoint enables `--config` and the stricter option values of `ovn-icctl`. Options override its result.
  * @throws CommandError with the same message as in OVN's utilities.
  */
 export function parseGlobalOptions(
@@ -53,24 +50,25 @@ export function parseGlobalOptions(
   database: DatabaseName,
   commands: Iterable<Command>,
   environment: Environment,
-  loadConfig?: ConfigLoader,
+  findEndpoint?: EndpointFinder,
 ): ParsedGlobalOptions {
   const draft = createDefaultSettings(database, environment);
-  const table = [...buildOptionTable(database, commands), ...(loadConfig ? [CONFIG_OPTION] : [])];
+  const table = [...buildOptionTable(database, commands), ...(findEndpoint ? [CONFIG_OPTION] : [])];
   const given = new Map<string, string>();
-  const words = read(args, table, ({ name, apply }, value) => {
+  const words = read(args, table, ({ name, apply }, value, isSeparate) => {
+    if (findEndpoint !== undefined && isSeparate && value.startsWith("--"))
+      throw new CommandError(describeMissingValue(`--${name}`));
     given.set(name, value);
     apply(draft, value);
     return draft.infoTopic === null;
   });
   const needsRemote = draft.infoTopic === null && !given.has("db");
-  const config = needsRemote ? loadConfig?.(given.get("config"), environment) : undefined;
-  const endpoint = config?.[database];
-  if (endpoint != null) {
+  const endpoint = needsRemote ? findEndpoint?.(given.get("config")) : undefined;
+  if (endpoint !== undefined) {
     draft.remote = endpoint.remotes;
     draft.remoteCommands = endpoint.commands;
   }
-  draft.tls = { ...config?.tls, ...endpoint?.tls, ...draft.tls };
+  draft.tls = { ...endpoint?.tls, ...draft.tls };
   const [word] = [...words.rest, ...[...words.first.keys()].map((name) => `--${name}`)];
   return { settings: finalizeSettings(draft, word), ...words };
 }
@@ -93,15 +91,15 @@ export function parseBatchOptions(args: readonly string[], table: OptionTable): 
 function read(
   args: readonly string[],
   table: OptionTable,
-  take: (option: GlobalOption, value: string) => boolean,
+  take: (option: GlobalOption, value: string, isSeparate: boolean) => boolean,
 ): LineWords {
   const first = new Map<string, string | null>();
   const options = readOptions(args, table);
   for (;;) {
     const step = options.next();
     if (step.done) return { first, rest: args.slice(step.value) };
-    const { spec, value } = step.value;
+    const { spec, value, consumedNext } = step.value;
     if (spec.apply === null) first.set(spec.name, value);
-    else if (!take(spec, value ?? "")) return { first, rest: [] };
+    else if (!take(spec, value ?? "", consumedNext)) return { first, rest: [] };
   }
 }

@@ -17,7 +17,7 @@ import type {
   Where,
 } from "ovsdb-client-ts";
 import type { OutputTable } from "#commands/shared/datum/index";
-import type { DatabaseName } from "#core/util/default-remotes";
+import type { IcDatabaseName } from "#core/model/databases";
 import type { SymbolTable } from "./symbol-table.ts";
 
 /** A row of any table. */
@@ -143,7 +143,7 @@ export interface Program {
   readonly name: string;
   /** Description in the first line of `--help`. */
   readonly title: string;
-  readonly database: DatabaseName;
+  readonly database: IcDatabaseName;
   /** Name of the database on the server. */
   readonly databaseName: string;
   /** The version of the newest supported schema. `loadSchema` returns that schema. */

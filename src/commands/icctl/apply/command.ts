@@ -30,7 +30,7 @@ async function runApply(paths: readonly string[], options: ApplyOptions): Promis
   const { zone: zones, prune, adopt } = options;
   return withChangeSession(options, async (session) => {
     const { result, exitStatus } = await runOperation("apply", options, (run) =>
-      applyManifest(session, manifests, { ...run, ...sourceOptions, zones, prune, adopt }),
+      applyManifest(session, manifests, { ...run, ...sourceOptions, ...(zones && { zones }), prune, adopt }),
     );
     // The objects of a deleted file are drift, although the plan does not delete them.
     return options.dryRun && prune && result.otherOwners.length > 0 ? EXIT_STATUS.findings : exitStatus;

@@ -20,6 +20,7 @@ import { addDryRunOptions, addPlanOptions } from "../shared/change/options.ts";
 import type { ComparisonOptions } from "../shared/databases/baseline.ts";
 import { baselineOption } from "../shared/databases/baseline.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
+import { formatRemoteCheck } from "../shared/databases/remote-check.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { countRemainingRows, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { readAndDiagnose, selectShownStatus } from "../shared/diagnose.ts";
@@ -99,11 +100,12 @@ async function doctor(options: Options): Promise<number> {
     const palette = await selectPalette(process.stdout, process.env);
     const status = selectShownStatus(deployment, deriveStatus(deployment, diagnosis));
     const maxRows = countRemainingRows(deployment.dumps);
+    const remoteCheck = formatRemoteCheck(deployment, options, palette);
     if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
     print(
       formatDiagnosis(
         { ...diagnosis, problems },
-        { status, mutes, verbose: options.verbose, maxRows, selection: options },
+        { status, mutes, verbose: options.verbose, maxRows, selection: options, remoteCheck },
         palette,
       ),
     );

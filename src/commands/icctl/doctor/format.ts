@@ -8,7 +8,7 @@ import {
 } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import type { BrokenPaths } from "#analysis/fixes/finding";
-import { isShortCommand, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps";
+import { findServerHint, isShortCommand } from "#analysis/status/next-steps";
 import type { DeploymentStatus } from "#analysis/status/status";
 import { summarizeFaults } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
@@ -59,6 +59,8 @@ interface FormatOptions {
   readonly verbose?: boolean | undefined;
   /** Default: `SCREEN_ROWS`. */
   readonly maxRows?: number;
+  /** The result of `formatRemoteCheck`, which precedes the other steps. Default: none. */
+  readonly remoteCheck?: readonly string[];
   /** Default: the whole deployment. */
   readonly selection?: SelectionOptions;
 }
@@ -108,7 +110,7 @@ function formatWithLayout(
   layout: Layout,
   palette: TerminalPalette,
 ): string {
-  const { status, mutes = [], verbose = false, selection = {} } = options;
+  const { status, mutes = [], verbose = false, selection = {}, remoteCheck = [] } = options;
   const { maxItems } = layout;
   const wrapLines = (lines: readonly string[]) => lines.map((line) => palette.wrap(line)).join("\n");
   const faults = summarizeFaults(status, hasSelection(selection));
@@ -121,7 +123,13 @@ function formatWithLayout(
     ...formatSections(diagnosis.problems, layout, palette),
     formatCheckSummary(diagnosis, verbose, maxItems, palette),
     wrapLines(shortenLines(mutes.map(formatMute), { verbose, maxItems, noun: "mutes" })),
-    [wrapLines(describeEvidence(diagnosis, options)), formatNextStep(diagnosis, palette)].join("\n").trim(),
+    [
+      wrapLines(describeEvidence(diagnosis, options)),
+      ...remoteCheck,
+      formatNextStep(diagnosis, remoteCheck.length > 0 ? "Then" : "Next", palette),
+    ]
+      .join("\n")
+      .trim(),
   ];
   return `${paragraphs.filter((paragraph) => paragraph !== "").join("\n\n")}\n`;
 }
@@ -321,15 +329,14 @@ function selectMostUrgent(problems: readonly DoctorProblem[]): DoctorProblem | u
   return cause ?? harmful ?? worst[0];
 }
 
-function formatNextStep(diagnosis: DoctorReport, palette: TerminalPalette): string {
+function formatNextStep(diagnosis: DoctorReport, next: string, palette: TerminalPalette): string {
   const worst = selectMostUrgent(diagnosis.problems);
   if (worst?.contact !== undefined && worst.severity !== "info")
     return palette.heading(
-      `Next: send the message above to the operator of ${toPrintable(worst.contact.zone)}`,
+      `${next}: send the message above to the operator of ${toPrintable(worst.contact.zone)}`,
     );
   if (worst !== undefined && worst.severity !== "info")
-    return palette.heading(`Next: ${suggestCommand("doctor", "--explain", worst.code)}`);
-  return hasUnreachableDatabase(diagnosis)
-    ? palette.heading(palette.wrap(`Next: ${UNREACHABLE_IC_HINT}`))
-    : "";
+    return palette.heading(`${next}: ${suggestCommand("doctor", "--explain", worst.code)}`);
+  const hint = findServerHint(diagnosis.skipped.filter(({ failed }) => failed));
+  return hint === undefined ? "" : palette.heading(palette.wrap(`${next}: ${hint}`));
 }

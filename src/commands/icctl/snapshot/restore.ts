@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { collectNames } from "#commands/shared/names";
 import { runSubcommand } from "#commands/shared/output";
+import { SOCKET_OWNER_HINT } from "#core/connection/endpoints";
 import { IC_DATABASES } from "#core/model/index";
 import { getDefaultSocket } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
@@ -34,14 +35,16 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
   ).catch(suggestLocalSockets);
 }
 
-/** Adds a hint to a connection error that has none. The listeners are Connection rows, which are lost with the data. */
+/** Adds a hint to a connection error. The listeners are Connection rows, which are lost with the data. */
 function suggestLocalSockets(error: unknown): never {
-  if (!(error instanceof ProblemError) || error.hints.length > 0) throw error;
+  if (!(error instanceof ProblemError) || error.hints.includes(SOCKET_OWNER_HINT)) throw error;
+  // The servers respond if they are split or lack a quorum.
+  if (!error.message.startsWith("cannot read ")) throw error;
   // A firewall can drop the connection attempts to a closed port.
   if (error.code !== "unreachable" && error.code !== "timeout") throw error;
   const [nb, sb] = IC_DATABASES.map((database) => getDefaultSocket(database, process.env));
   const hint =
     "empty servers have no listeners; run the command on the server (in a cluster, on the leader of IC-NB) " +
     `with --ic-nb-db=unix:${nb} --ic-sb-db=unix:${sb}`;
-  throw new ProblemError(error.message, { code: error.code, cause: error, hints: [hint] });
+  throw new ProblemError(error.message, { code: error.code, cause: error, hints: [...error.hints, hint] });
 }

@@ -11,6 +11,7 @@ import { decideExitStatus } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import type { ComparisonOptions } from "../shared/databases/baseline.ts";
+import { formatRemoteCheck } from "../shared/databases/remote-check.ts";
 import { countRemainingRows } from "../shared/databases/unreadable-zones.ts";
 import { readAndDiagnose, selectShownStatus } from "../shared/diagnose.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
@@ -77,6 +78,7 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
         maxRows: countRemainingRows(deployment.dumps),
         selection: options,
         live: options.from === undefined,
+        remoteCheck: formatRemoteCheck(deployment, options, palette),
         muted,
         advice: advice.length,
         otherZonesAtFault: [...zonesAtFault].filter((zone) => !isShown(zone)),

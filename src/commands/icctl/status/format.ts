@@ -1,4 +1,4 @@
-import { getCheckKey, listIcHints, listRepairSteps, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps";
+import { findServerHint, getCheckKey, listIcHints, listRepairSteps } from "#analysis/status/next-steps";
 import type {
   DeploymentStatus,
   Health,
@@ -50,6 +50,8 @@ interface FormatOptions {
   readonly maxRows?: number;
   /** Default: the whole deployment. */
   readonly selection?: SelectionOptions;
+  /** The result of `formatRemoteCheck`, which precedes the other steps. Default: none. */
+  readonly remoteCheck?: readonly string[];
   /** False if the data comes from a file. */
   readonly live: boolean;
   /** The number of findings that are hidden by `doctor mute`. */
@@ -78,10 +80,11 @@ export function formatStatus(
 
 function formatWithLimit(
   status: DeploymentStatus,
-  { verbose, selection = {}, live, muted, advice = 0, otherZonesAtFault = [] }: FormatOptions,
+  options: FormatOptions,
   maxItems: number,
   palette: TerminalPalette,
 ): string {
+  const { verbose, selection = {}, muted, advice = 0, otherZonesAtFault = [] } = options;
   const { zones, ic, paths, unreachable } = status;
   const isSelected = hasSelection(selection);
   const doctor = formatFollowUp(["doctor"], selection);
@@ -121,7 +124,7 @@ function formatWithLimit(
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ${doctor}.`]),
   ];
   if (notes.length > 0) parts.push(notes.map((note) => `${palette.wrap(note)}\n`).join(""));
-  const next = suggestCommands(status, live, selection, maxItems, palette);
+  const next = [...(options.remoteCheck ?? []), ...suggestCommands(status, options, maxItems, palette)];
   if (next.length > 0) parts.push(`${next.join("\n")}\n`);
   return parts.join("\n");
 }
@@ -237,29 +240,18 @@ function formatVersionTable(zones: readonly ZoneStatus[], palette: TerminalPalet
 
 function suggestCommands(
   status: DeploymentStatus,
-  live: boolean,
-  selection: SelectionOptions,
+  { live, selection = {}, remoteCheck = [] }: FormatOptions,
   maxItems: number,
   palette: TerminalPalette,
 ): string[] {
   const { zones, ic, unreachable } = status;
   const heading = (text: string) => palette.heading(palette.wrap(text));
+  const next = remoteCheck.length > 0 ? "Then" : "Next";
   const hints = listIcHints(status).map((hint) => toPrintable(hint));
-  if (hints.length > 0) return hints.map((hint, i) => heading(`${i === 0 ? "Next" : "Then"}: ${hint}`));
+  if (hints.length > 0) return hints.map((hint, i) => heading(`${i === 0 ? next : "Then"}: ${hint}`));
   if (unreachable.length > 0) {
-    if (!live) return [];
-    // If both IC databases are unreachable and their addresses are local Unix sockets, the user has probably
-    // not configured the addresses.
-    const usesDefaultRemotes = unreachable.every(
-      ({ remote }) => remote === null || (remote.startsWith("unix:") && !remote.includes(",")),
-    );
-    if (!usesDefaultRemotes || unreachable.length < 2) return [heading(`Next: ${UNREACHABLE_IC_HINT}`)];
-    return [
-      heading(
-        "Next: if the IC databases run on another host, set OVN_IC_NB_DB and OVN_IC_SB_DB (or --ic-nb-db and --ic-sb-db).",
-      ),
-      heading(`Otherwise, ${UNREACHABLE_IC_HINT}`),
-    ];
+    const hint = live ? findServerHint(unreachable) : undefined;
+    return hint === undefined ? [] : [heading(`${next}: ${hint}`)];
   }
   if (zones.length === 0)
     return [
@@ -268,7 +260,7 @@ function suggestCommands(
       `  ${suggestCommand("sync")}`,
     ];
   const fixes = listRepairSteps(status, maxItems).flatMap(({ text, fix, contact }) => [
-    heading(`Next, ${toPrintable(text)}:`),
+    heading(`${next}, ${toPrintable(text)}:`),
     ...(contact === undefined ? [] : formatContactLines(contact, palette).map((line) => `  ${line}`)),
     ...fix.flatMap((one) => formatCommand(one, palette)),
   ]);

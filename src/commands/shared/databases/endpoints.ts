@@ -5,13 +5,17 @@ import type { DatabaseEndpoint, DeploymentEndpoints, ZoneEndpoints } from "#core
 import { requireValidRemotes } from "#core/connection/remotes";
 import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
+import { omitUndefined } from "#core/util/arguments";
 import type { Environment } from "#core/util/default-remotes";
 import { createEndpointOptions, extractTlsOptions } from "../connection-options.ts";
 import { CommandError } from "../index.ts";
 import { manageConnections } from "./connections.ts";
+import { findControllerEndpoint } from "./controller-params.ts";
 
 export interface EndpointOptions {
   readonly az?: readonly string[];
+  /** The zone of this host, if `--az` adds to it. Set by the command, not by an option. */
+  readonly localZone?: ZoneEndpoints & { readonly name: string };
   readonly config?: string;
   readonly icNbDb?: string;
   readonly icSbDb?: string;
@@ -29,14 +33,16 @@ export function addEndpointOptions(command: Command): Command {
 
 /** @throws ProblemError if `--az` is invalid */
 export function toDatabaseOptions(options: EndpointOptions, environment: Environment): DatabaseOptions {
-  return {
+  const { az = [], localZone } = options;
+  return omitUndefined({
     config: options.config,
-    remotes: { icNb: options.icNbDb, icSb: options.icSbDb },
-    addedZones: options.az?.map(parseAzOption),
+    remotes: omitUndefined({ icNb: options.icNbDb, icSb: options.icSbDb }),
+    addedZones: [...(localZone ? [localZone] : []), ...az.map(parseAzOption)],
+    findFallback: findControllerEndpoint,
     tls: extractTlsOptions(options),
     maxMessageSize: options.maxMessageSize,
     environment,
-  };
+  });
 }
 
 /**

@@ -101,7 +101,7 @@ export class ClusterSelector {
     this.#recordedUuid = recorded;
     const { tls, commands, maxMessageSize } = this.#options;
     const options = {
-      tls,
+      tls: tls?.[this.#database],
       commands,
       maxMessageSize,
       timeout: POLL_TIMEOUT_MS,

@@ -17,11 +17,13 @@ const READ_ONLY_ERROR = "not allowed";
 /**
  * Commits a transaction while this instance holds the zone lock. Never throws.
  *
+ * @param zone the name of the zone; empty if NB has not been read
  * @param lease null for a standby's failover write, which does not require the lock
  * @param verifyRows whether the written rows must be unchanged since planning; always true with relays
  */
 export async function commitPlanned(
   connections: DatabaseConnections,
+  zone: string,
   lease: ZoneLockLease | null,
   planned: PlannedTransaction,
   verifyRows: boolean,
@@ -31,6 +33,8 @@ export async function commitPlanned(
     const transaction = connection.transaction();
     if (lease !== null && planned.database === "sb") transaction.assertLock(ZONE_LOCK);
     transaction.comment("ovn-ic");
+    // All zones write to IC-SB, and `ovsdb-tool show-log` shows only the comment.
+    if (planned.database === "icSb" && zone !== "") transaction.comment(`AZ ${zone}`);
     applyOperations(transaction, planned.parts, verifyRows || connection.relayed);
     if (lease !== null && planned.database !== "sb" && !(await lease.isHeld()))
       return { status: "notLocked" };

@@ -8,10 +8,11 @@ import type {
   Replica,
   TableName,
   TableRequests,
+  TlsOptions,
   Transaction,
 } from "ovsdb-client-ts";
 import { OvsdbClient, ProtocolError, UnsuitableServerError } from "ovsdb-client-ts";
-import { parseRemotes } from "ovsdb-client-ts/internal";
+import { isWrongDatabase, parseRemotes } from "ovsdb-client-ts/internal";
 import { MAX_MESSAGE_BYTES } from "#core/connection/server-connection";
 import { RECONNECT_BACKOFF } from "#core/connection/timeouts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
@@ -32,12 +33,15 @@ import type { ControllerConnectOptions } from "./options.ts";
 const MIN_ROWS_FOR_SYNC_LOCK = 2000;
 
 /**
- * Checks whether a connection error is permanent. The error is permanent if the peer is a relay or is not an
- * OVSDB server. A relay is unusable because it does not share its locks with other servers.
+ * Checks whether a connection error is permanent. The error is permanent if the peer is a relay, serves other
+ * databases or is not an OVSDB server. A relay is unusable because it does not share its locks.
  */
 function isUnusableServerError(error: OvsdbError | null): boolean {
   if (error?.cause instanceof ProtocolError) return true;
-  return error instanceof UnsuitableServerError && error.reason.startsWith("relay ");
+  return (
+    error instanceof UnsuitableServerError &&
+    (error.reason.startsWith("relay ") || isWrongDatabase(error.reason))
+  );
 }
 
 /** The client and the replica of one database. */
@@ -65,7 +69,10 @@ export class DatabaseConnection<S extends OvsSchema> {
   constructor(
     schema: S,
     remotes: string,
-    options: Omit<ControllerConnectOptions, "remotes" | "readFrom"> & { readonly readFrom?: string },
+    options: Omit<ControllerConnectOptions, "remotes" | "readFrom" | "tls"> & {
+      readonly readFrom?: string;
+      readonly tls?: TlsOptions;
+    },
     tables: TableRequests<S>,
     syncLockTables: readonly string[],
   ) {
@@ -192,17 +199,15 @@ export function createConnections(
   options: ControllerConnectOptions,
   conditions: readonly MonitorCondition[],
 ): DatabaseConnections {
-  const { remotes, readFrom = {}, ...rest } = options;
+  const { remotes, readFrom = {}, tls, ...rest } = options;
   const make = <S extends OvsSchema>(name: DatabaseName, schema: S) => {
-    const relays = readFrom[name];
-    const more = relays === undefined ? rest : { ...rest, readFrom: relays };
     const syncLockTables = conditions
       .filter((condition) => condition.database === name && condition.needsSyncLock)
       .map(({ table }) => table);
     return new DatabaseConnection(
       schema,
       remotes[name],
-      more,
+      { ...rest, readFrom: readFrom[name], tls: tls?.[name] },
       buildTableRequests(conditions, name, schema),
       syncLockTables,
     );

@@ -1,4 +1,5 @@
 import { onAbort } from "ovsdb-client-ts/internal";
+import { describeForeignInterconnection, mayResume } from "#core/model/foreign-ic-database";
 import { describeForeignSb, hasOnlyForeignDatapaths } from "#core/model/foreign-sb";
 import type { DatabaseName, Diagnostic, TableKey, ZoneSources } from "#core/model/index";
 import {
@@ -7,6 +8,7 @@ import {
   describeLostRbac,
   describeOrphans,
   findMissingFeatures,
+  getRecordedIcNbUuid,
   IC_DATABASES,
   isIcDatabaseReplaced,
   isRbacEnabled,
@@ -95,7 +97,9 @@ export class Controller {
   /** The current RBAC problems, which were already passed to `onRbacError`. */
   #rbacErrors: readonly string[] = [];
   #lostRbac: readonly string[] = [];
-  #foreignSb: Diagnostic | null = null;
+  #foreignDatabase: Diagnostic | null = null;
+  /** The result for the IC databases, as of the last time that all replicas were complete. */
+  #foreignInterconnection: Diagnostic | null = null;
   #tickScheduled = false;
   #timer: NodeJS.Timeout | null = null;
   #northboundWaitOver = false;
@@ -140,9 +144,8 @@ export class Controller {
         locks: this.#locks,
         getState: () => this.state,
         isUsable: (name) => this.#isUsable(name),
-        getForeignSb: () => this.#foreignSb,
-        isSbChecked: () =>
-          sb.replica.complete && (icSb.replica.complete || !hasOnlyForeignDatapaths(this.view)),
+        getForeignDatabase: () => this.#foreignDatabase,
+        areDatabasesChecked: () => this.#areDatabasesChecked(),
         wake: () => this.#scheduleTick(),
       },
       options,
@@ -189,6 +192,11 @@ export class Controller {
     for (const name of DATABASE_NAMES) this.#watchDatabase(name);
   }
 
+  /** @internal */
+  get remotes(): ControllerConfig["remotes"] {
+    return this.#options.remotes;
+  }
+
   /** The current state and pending work. */
   get status(): ControllerStatus {
     const { scheduler } = this;
@@ -220,10 +228,10 @@ export class Controller {
 
   /**
    * The reason why an active controller has suspended all writes, for example because an IC database was
-   * recreated, or why a standby refuses its NB and SB. Null if writes are not suspended.
+   * recreated, or why a standby refuses its databases. Null if writes are not suspended.
    */
   get blockedReason(): Diagnostic | null {
-    if (this.#foreignSb !== null) return this.#foreignSb;
+    if (this.#foreignDatabase !== null) return this.#foreignDatabase;
     return this.state === "active" ? (describeNameMismatch(this.view) ?? describeOrphans(this.view)) : null;
   }
 
@@ -429,26 +437,37 @@ export class Controller {
   }
 
   #requestLocks(): void {
-    if (this.#options.readOnly !== true && !this.#isStopped && this.#foreignSb === null)
+    if (this.#options.readOnly !== true && !this.#isStopped && this.#foreignDatabase === null)
       this.#locks.request();
   }
 
   /**
-   * Releases the locks while SB belongs to another zone. The first lock request cannot wait for this check, because
-   * a controller must handle gateway failover without NB, and report an unreachable IC-SB.
+   * Releases the locks while SB belongs to another zone, or the IC databases to another deployment. The first lock
+   * request cannot wait for this check, because a controller must handle gateway failover without NB, and report an
+   * unreachable IC-SB.
    */
-  #checkSb(): void {
-    const previous = this.#foreignSb;
-    this.#foreignSb = describeForeignSb(this.view, this.#options.remotes);
-    if (previous === null && this.#foreignSb !== null) {
-      this.#options.warn?.(this.#foreignSb);
+  #checkDatabases(): void {
+    const previous = this.#foreignDatabase;
+    const { remotes } = this;
+    if (this.#areRowsComplete() && (this.#foreignInterconnection === null || mayResume(this.view)))
+      this.#foreignInterconnection = describeForeignInterconnection(this.view, remotes);
+    this.#foreignDatabase = describeForeignSb(this.view, remotes) ?? this.#foreignInterconnection;
+    if (previous === null && this.#foreignDatabase !== null) {
+      this.#options.warn?.(this.#foreignDatabase);
       this.#locks.release();
-    } else if (previous !== null && this.#foreignSb === null) {
-      // The identity was derived from the databases of two zones.
+    } else if (previous !== null && this.#foreignDatabase === null) {
+      // The identity was derived from databases that do not belong together.
       this.view.resetIdentity();
       this.#conditions.invalidateAll();
       this.#requestLocks();
     }
+  }
+
+  /** Returns false while missing rows can still reveal a foreign database. */
+  #areDatabasesChecked(): boolean {
+    const { sb, icSb } = this.connections;
+    if (this.state === "connecting" && getRecordedIcNbUuid(this.view) === null) return false;
+    return sb.replica.complete && (icSb.replica.complete || !hasOnlyForeignDatapaths(this.view));
   }
 
   #watchDatabase<D extends DatabaseName>(name: D): void {
@@ -518,7 +537,7 @@ export class Controller {
 
   /** @param previous the state that was last reported, if the caller has already changed the phase */
   #refreshState(previous?: ControllerState): void {
-    this.#checkSb();
+    this.#checkDatabases();
     const complete = this.#areRowsComplete() && this.#requestRows();
     this.#updateIcLock();
     const before = previous ?? this.state;
@@ -600,7 +619,7 @@ export class Controller {
   }
 
   #failoverRole(): FailoverRole {
-    if (this.#foreignSb !== null) return "off";
+    if (this.#foreignDatabase !== null) return "off";
     if (this.#isStopped || !this.#isUsable("sb") || !this.#isUsable("icSb")) return "off";
     return this.#locks.ownsZone ? "active" : "standby";
   }
@@ -694,7 +713,13 @@ export class Controller {
   ): Promise<CommitOutcome> {
     const began = performance.now();
     this.#commitsInFlight.add(planned);
-    const outcome = await commitPlanned(this.connections, lease, planned, verifyRows);
+    const outcome = await commitPlanned(
+      this.connections,
+      this.view.zoneName || this.view.identity.name,
+      lease,
+      planned,
+      verifyRows,
+    );
     this.#commitsInFlight.delete(planned);
     if (outcome.denied === true && !this.view.restricted) void this.#accessProbe?.run();
     this.#options.onOutcome?.(planned, outcome, performance.now() - began);

@@ -32,8 +32,8 @@ export interface InstanceState {
   readonly certificates: ReadonlyMap<DatabaseName, CertificateFile>;
   /** Checks whether the replica is complete and contains the expected database. */
   isUsable(database: DatabaseName): boolean;
-  /** Returns why SB belongs to another zone than NB, or null. */
-  getForeignSb(): Diagnostic | null;
+  /** Returns why SB or the IC databases do not belong to the zone of NB, or null. */
+  getForeignDatabase(): Diagnostic | null;
 }
 
 /** The reason that a paused instance reports. */
@@ -45,7 +45,7 @@ export const PAUSED_PROBLEM = "paused";
  */
 export function findInstanceProblems(instance: InstanceState): InstanceProblem[] {
   if (instance.state === "paused") return [{ key: "paused", kind: "blocked", text: PAUSED_PROBLEM }];
-  const foreign = instance.getForeignSb();
+  const foreign = instance.getForeignDatabase();
   if (foreign !== null) return [{ key: foreign.reason, kind: "blocked", text: foreign.text }];
   const problems = DATABASE_NAMES.flatMap((name) => findDatabaseProblem(instance, name) ?? []);
   if (problems.length > 0) return problems;

@@ -39,11 +39,11 @@ const MAX_REASON_LENGTH = 1000;
 
 /** The services that a {@link LivenessReporter} needs from its controller. */
 export interface LivenessHost
-  extends Pick<InstanceState, "connections" | "scheduler" | "isUsable" | "getForeignSb"> {
+  extends Pick<InstanceState, "connections" | "scheduler" | "isUsable" | "getForeignDatabase"> {
   readonly locks: ControllerLocks;
   getState(): InstanceState["state"];
-  /** Checks whether enough rows have arrived to detect the SB of another zone. */
-  isSbChecked(): boolean;
+  /** Checks whether enough rows have arrived to detect a database of another zone or deployment. */
+  areDatabasesChecked(): boolean;
   /** Requests a call to {@link LivenessReporter.update}. */
   wake(): void;
 }
@@ -60,7 +60,6 @@ export class LivenessReporter {
   readonly #mode: NonNullable<ControllerConfig["mode"]>;
   readonly #cronInterval: string | null;
   readonly #echoProbes: InstanceState["echoProbes"];
-  readonly #certificate: CertificateFile | null;
   readonly #certificates: InstanceState["certificates"];
   readonly #sbResponder: ChallengeResponder;
   readonly #standbyResponder: ChallengeResponder;
@@ -88,11 +87,12 @@ export class LivenessReporter {
       icNb: new EchoProbe(icNb.client.session),
       icSb: new EchoProbe(icSb.client.session),
     };
-    const secured = DATABASE_NAMES.filter((name) => usesTls(remotes[name]));
-    const certificate =
-      secured.length > 0 && tls?.certificate !== undefined ? new CertificateFile(tls.certificate) : null;
-    this.#certificate = certificate;
-    this.#certificates = new Map(certificate === null ? [] : secured.map((name) => [name, certificate]));
+    this.#certificates = new Map(
+      DATABASE_NAMES.flatMap((name) => {
+        const path = usesTls(remotes[name]) ? tls?.[name].certificate : undefined;
+        return path === undefined ? [] : [[name, new CertificateFile(path)] as const];
+      }),
+    );
     this.#publisher = new StatusPublisher(nb, () => host.wake(), onStatusError);
     this.#problemLock = sb.client.lock(CURRENT_PROBLEM_LOCK);
     // A frozen IC-SB delivers no challenge, so the challenge in SB must also test the connections.
@@ -117,7 +117,7 @@ export class LivenessReporter {
 
   /** Starts the periodic checks, which normally send nothing. */
   start(): void {
-    this.#certificate?.reload();
+    for (const certificate of this.#certificates.values()) certificate.reload();
     this.#timer ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref();
     this.#updateSbResponders();
   }
@@ -187,7 +187,7 @@ export class LivenessReporter {
   #updateSbResponders(): void {
     const { held } = this.#host.locks.zoneLock;
     this.#sbResponder.setLocks(held ? SB_CHALLENGE_LOCKS : null);
-    const isWaiting = !held && this.#host.getState() !== "paused" && this.#host.getForeignSb() === null;
+    const isWaiting = !held && this.#host.getState() !== "paused" && this.#host.getForeignDatabase() === null;
     this.#standbyResponder.setLocks(isWaiting ? STANDBY_CHALLENGE_LOCKS : null);
   }
 
@@ -198,7 +198,7 @@ export class LivenessReporter {
   }
 
   #check(): void {
-    this.#certificate?.reload();
+    for (const certificate of this.#certificates.values()) certificate.reload();
     for (const name of DATABASE_NAMES) this.#echoProbes[name].check();
     const problems = this.#host.locks.holdsZoneLock ? this.#findProblems() : [];
     this.#isLoadingSlowly = isOnlyLoading(problems);
@@ -233,13 +233,14 @@ export class LivenessReporter {
     });
     const reason = joinReasons(reasons);
     // The lock may be that of another zone. Only a lasting outage is published before that is decided.
-    if (reason === null && !this.#host.isSbChecked()) return null;
+    if (reason === null && !this.#host.areDatabasesChecked()) return null;
+    const [firstExpiry] = Array.from(this.#certificates.values(), ({ expiry }) => expiry).sort();
     this.#publisher.publish(
       {
         // The previous reason stays until the instance can work, or until a new problem has lasted.
         problem: problems.length === 0 ? null : (reason ?? undefined),
         writeConflict: this.#writeConflict,
-        certificateExpiry: this.#certificate === null ? null : this.#certificate.expiry,
+        certificateExpiry: this.#certificates.size === 0 ? null : firstExpiry,
         mode: this.#mode === "cron" ? "cron" : null,
         cronInterval: this.#cronInterval,
         ...(this.#mode === "daemon" && { cronLastRun: null, cronResolution: null }),

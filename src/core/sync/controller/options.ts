@@ -1,7 +1,8 @@
 /** Types for the controller's options and state. */
 import type { Log, RemoteCommands, SessionOptions } from "ovsdb-client-ts";
+import type { TlsByDatabase } from "#core/connection/remotes";
 import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
-import { DATABASE_OPTIONS, DATABASE_REMOTES } from "#core/connection/resolve-endpoints";
+import { DATABASE_OPTIONS } from "#core/connection/resolve-endpoints";
 import type { DatabaseName, Diagnostic } from "#core/model/index";
 import { is } from "#core/util/arguments";
 import type {
@@ -13,8 +14,8 @@ import type {
 } from "../plan/index.ts";
 
 /**
- * The state of a controller. Gateway failover is handled in every state except `paused`, unless NB and SB belong to
- * different zones.
+ * The state of a controller. Gateway failover is handled in every state except `paused`, unless the databases do
+ * not belong together.
  *
  * - `connecting`: a database is disconnected, or its replica lacks required rows.
  * - `standby`: the replicas are complete, and this controller does not hold the zone lock.
@@ -33,15 +34,22 @@ export interface ZoneOptions extends DatabaseOptions {
 
 export const ZONE_OPTIONS = is.object<ZoneOptions>({
   ...DATABASE_OPTIONS.shape,
-  readFrom: DATABASE_REMOTES,
+  readFrom: is.object<NonNullable<ZoneOptions["readFrom"]>>({
+    nb: is.string,
+    sb: is.string,
+    icNb: is.string,
+    icSb: is.string,
+  }),
   log: is.function,
 });
 
 /** The connections of a controller, after its databases have been found. */
 export interface ControllerConnectOptions
-  extends Pick<ControllerOptions, "readFrom" | "log" | "tls" | "maxMessageSize" | "retry" | "readOnly"> {
+  extends Pick<ControllerOptions, "readFrom" | "log" | "maxMessageSize" | "retry" | "readOnly"> {
   /** Comma-separated remotes of each database. */
   readonly remotes: { readonly [D in DatabaseName]: string };
+  /** Default: none. */
+  readonly tls?: TlsByDatabase;
   /** The commands of `command:NAME` remotes. */
   readonly commands?: RemoteCommands;
   /** Further options of the four sessions. */

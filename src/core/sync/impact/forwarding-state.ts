@@ -9,6 +9,8 @@ import { isLearnedRoute, joinKey, listNatPorts, listRouterPorts, networkKey } fr
 import type { NexthopColumns } from "#core/model/next-hops";
 import {
   findAdvertisingPort,
+  findAttachedSwitch,
+  findConfiguredPort,
   findTransitRouterOfLink,
   listPolicyHops,
   resolveNexthop,
@@ -211,10 +213,15 @@ function createPathFinder(view: ZoneView, ports: readonly LogicalRouterPort[]) {
   const resolve = (route: NexthopColumns): TransitPath | null => {
     const port = selectOutputPort(ports, route);
     if (port === undefined) return null;
-    const hop = resolveNexthop(view, port, parseNexthop(route.nexthop));
+    const address = parseNexthop(route.nexthop);
+    const hop = resolveNexthop(view, port, address);
     if (hop.kind === "transit-router") return { transitSwitch: hop.transit, peer: port.name };
-    return hop.kind === "transit-switch"
-      ? { transitSwitch: hop.transit, peer: hop.binding.logical_port }
+    if (hop.kind === "transit-switch") return { transitSwitch: hop.transit, peer: hop.binding.logical_port };
+    // The zone's copy of a port still carries traffic after IC-SB has lost the port.
+    const ls = findAttachedSwitch(view, port);
+    const copy = ls && address && findConfiguredPort(view, ls, address);
+    return hop.kind === "absent" && copy?.type === "remote"
+      ? { transitSwitch: hop.transit, peer: copy.name }
       : null;
   };
   return (route: NexthopColumns): TransitPath | null => {

@@ -27,7 +27,7 @@ export interface SyncResult {
   readonly transactions: number;
   /** The changed rows, in the order of the transactions. */
   readonly rows: readonly RowDescription[];
-  /** The effects on traffic. Present only for a dry run. */
+  /** The effects on traffic. Present only for a dry run whose plan is complete. */
   readonly impact?: readonly Impact[];
   /** The invalid data that the pass has skipped. */
   readonly notes: readonly Diagnostic[];

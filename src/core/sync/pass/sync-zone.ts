@@ -4,6 +4,7 @@ import type { Log, LogLevel, LogModule } from "ovsdb-client-ts";
 import { requireValidControllerRemotes } from "#core/connection/remotes";
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
 import { requireValidTimeout } from "#core/connection/timeouts";
+import { describeForeignIcDatabase } from "#core/model/foreign-ic-database";
 import { FOREIGN_SB_REASON } from "#core/model/foreign-sb";
 import type { Diagnostic } from "#core/model/index";
 import { IC_NB_RESET_REASON } from "#core/model/index";
@@ -17,7 +18,6 @@ import { FindingTracker } from "../controller/finding-tracker.ts";
 import { Controller } from "../controller/index.ts";
 import type { ControllerConfig, ZoneOptions } from "../controller/options.ts";
 import { ZONE_OPTIONS } from "../controller/options.ts";
-import type { Impact } from "../impact/impact.ts";
 import { computeZoneImpact } from "../impact/impact.ts";
 import type { PlannedTransaction } from "../plan/index.ts";
 import { describeProblem, describeRows, listClauses } from "../plan/index.ts";
@@ -92,7 +92,7 @@ const SYNC_OPTIONS = is.object<SyncZoneOptions>({
  *
  * @param signal ends the pass early, in the same way as the timeout
  * @returns the changes, and the status `in-sync`, `standby` or `not-converged`
- * @throws SyncError if a database did not respond (`unreachable`), if NB and SB belong to different zones
+ * @throws SyncError if a database did not respond (`unreachable`), if the databases do not belong together
  * (`invalid-config`), if the zone cannot converge, or if the controller that holds the lock is frozen or has
  * recorded that it cannot work (`failed`)
  * @throws ProblemError if the options or the config file do not lead to the databases of one zone, or if the NB of
@@ -152,7 +152,7 @@ class SyncPass {
     finding: this.#findings.finding,
     warn: (note: Diagnostic) => this.#recordNote(note),
   };
-  #dryRun: (Simulation & { readonly impact: readonly Impact[] }) | null = null;
+  #dryRun: (Simulation & Pick<SyncResult, "impact">) | null = null;
 
   constructor(options: SyncZoneOptions, signal = new AbortController().signal) {
     const { timeout = DEFAULT_SYNC_TIMEOUT_MS } = options;
@@ -216,8 +216,11 @@ class SyncPass {
         return listClauses(condition, view).every((clause) => read.has(clause));
       });
       if (sufficient.length < conditions.length) return { status: "changes" };
+      const foreign = describeForeignIcDatabase(controller.view, controller.remotes);
+      if (foreign !== null) this.#recordNote(foreign);
       for (const note of notes) this.#recordNote(note);
-      this.#dryRun = { ...simulation, impact: computeZoneImpact(controller.view, view) };
+      const impact = unfinished === null ? computeZoneImpact(controller.view, view) : undefined;
+      this.#dryRun = { ...simulation, impact };
       for (const problem of problems) this.#warn(describeProblem(problem));
       if (unfinished !== null) return createErrorOutcome("failed", unfinished);
       return checkZoneParticipation(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
@@ -315,7 +318,7 @@ class SyncPass {
       ...outcome,
       transactions: (dryRun?.transactions ?? this.#transactions).length,
       rows: dryRun?.rows ?? describeRows(this.#transactions),
-      ...(dryRun && { impact: dryRun.impact }),
+      ...(dryRun?.impact && { impact: dryRun.impact }),
       notes: [...this.#notes.values()],
       findings: this.#findings.diagnostics,
       problems: dryRun?.problems ?? status.problems,

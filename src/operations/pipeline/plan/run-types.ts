@@ -135,13 +135,13 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    * - `cron-zone=NAME`: the plan may move a working port although this zone runs from cron
    */
   readonly allow?: readonly string[] | undefined;
-  /** Returns the plan without writing. Default: false. */
-  readonly dryRun?: boolean | undefined;
+  /** Returns the plan without writing. Default: false. The value `undefined` is an error. */
+  readonly dryRun?: boolean;
   /**
    * The digest of a plan that was approved earlier. Any other plan is refused, and `reporter.confirm` is not
-   * called.
+   * called. The value `undefined` is an error.
    */
-  readonly expectedDigest?: string | undefined;
+  readonly expectedDigest?: string;
   /**
    * The time limit for each earlier holder of the writer lock, for each transaction and for verification, in
    * milliseconds. Default: that of the session.
@@ -159,8 +159,8 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
 export const CHANGE_OPTIONS = is.object<ChangeOptions>({
   force: is.boolean,
   allow: is.strings,
-  dryRun: is.boolean,
-  expectedDigest: is.string,
+  dryRun: is.defined(is.boolean),
+  expectedDigest: is.selector,
   timeout: is.number,
   signal: is.signal,
   reporter: is.object<ChangeReporter>({

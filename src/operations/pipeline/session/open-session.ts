@@ -3,7 +3,7 @@ import { TLS_OPTIONS } from "ovsdb-client-ts/internal";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import { requireValidRemotes } from "#core/connection/remotes";
 import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
-import { EndpointResolver } from "#core/connection/resolve-endpoints";
+import { DATABASE_OPTIONS, EndpointResolver } from "#core/connection/resolve-endpoints";
 import { DEFAULT_TIMEOUT_MS, requireValidTimeout } from "#core/connection/timeouts";
 import { is, requireArguments } from "#core/util/arguments";
 import { ProblemError } from "#core/util/problem";
@@ -12,7 +12,7 @@ import { ChangeSession } from "./session.ts";
 /**
  * The locations of a deployment's databases. Each is a comma-separated list of remotes, as in ovsdb(7). If `icNb`,
  * `icSb` and `zones` are all omitted, the databases are those of the config file or the environment, as for
- * `ovn-icctl`. Otherwise, only these options are used.
+ * `ovn-icctl`. Otherwise, only these options are used. A property that locates a database must not be `undefined`.
  */
 export interface SessionOptions
   extends Pick<DatabaseOptions, "config" | "environment" | "tls" | "maxMessageSize"> {
@@ -32,15 +32,21 @@ export interface SessionOptions
 }
 
 const SESSION_OPTIONS = is.object<SessionOptions>({
-  config: is.string,
-  environment: is.record(is.string),
+  config: is.selector,
+  environment: DATABASE_OPTIONS.shape.environment,
   tls: TLS_OPTIONS,
   maxMessageSize: is.number,
-  icNb: is.string,
-  icSb: is.string,
-  zones: is.record(
-    is.required(
-      is.object<NonNullable<SessionOptions["zones"]>[string]>({ nb: is.name, sb: is.name, tls: TLS_OPTIONS }),
+  icNb: is.selector,
+  icSb: is.selector,
+  zones: is.defined(
+    is.record(
+      is.required(
+        is.object<NonNullable<SessionOptions["zones"]>[string]>({
+          nb: is.required(is.selector),
+          sb: is.required(is.selector),
+          tls: TLS_OPTIONS,
+        }),
+      ),
     ),
   ),
   timeout: is.number,

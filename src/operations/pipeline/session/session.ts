@@ -2,11 +2,12 @@
 // connection.
 
 import type { Replica } from "ovsdb-client-ts";
+import { getConnectionErrorCode } from "#core/connection/client-errors";
 import { findDatabaseError } from "#core/connection/cluster-guard";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
-import { createUnconfiguredZoneError } from "#core/connection/endpoints";
+import { createUnconfiguredZoneError, listRemoteHints } from "#core/connection/endpoints";
 import { RECONNECT_BACKOFF } from "#core/connection/timeouts";
 import { requireMatchingLabel } from "#core/connection/zone-name";
 import type { DatabaseEdit } from "#core/model/database-edit";
@@ -313,7 +314,8 @@ export class ChangeSession {
       const label = zone === null ? null : this.endpoints.zones[zone]?.name;
       const owner = zone === null ? "" : label == null ? " of the local zone" : ` of zone ${label}`;
       throw new ProblemError(`cannot read ${SCHEMAS[database].name}${owner}: ${reason}`, {
-        code: cause === null ? "timeout" : "unreachable",
+        code: cause === null ? "timeout" : getConnectionErrorCode(reason),
+        hints: listRemoteHints(findEndpoint(this.endpoints, monitored), reason),
         ...(cause && { cause }),
       });
     }

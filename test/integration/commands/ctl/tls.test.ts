@@ -1,11 +1,12 @@
 // Tests the TLS options with the cases from packages/ovsdb-client-ts/test/transport.
 
-import { existsSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Certificates, Server } from "#client/test/fixtures/index";
 import { makeCertificates, makeTempDirectory, startStandalone } from "#client/test/fixtures/index";
 import { expireWaits } from "#test/harness/expiring-waits";
+import { IS_NATIVE, programCommand } from "#test/harness/programs/built-programs";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { builtProgramRunner } from "#test/oracle/commands/ctl/implementation";
 
@@ -103,4 +104,95 @@ test.each([
   const { stderr, status } = await run("--ssl-server-name=db.example.org");
   expect(stderr).toContain(HOSTNAME_MISMATCH_MESSAGE);
   expect(status).not.toBe(0);
+});
+
+// The values of ovsdb-server(1) in Open vSwitch 3.1 and 4.0, and of this package's manual pages.
+test.each([
+  "--ssl-protocols=TLSv1,TLSv1.1,TLSv1.2",
+  "--ssl-protocols=TLSv1.2 TLSv1.3",
+  "--ssl-protocols=TLSv1.2-TLSv1.3",
+  "--ssl-protocols=TLSv1.2+",
+  "--ssl-ciphersuites=TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256",
+  "--ssl-server-name=localhost",
+  "--ca-cert=none",
+])("%s connects", async (option) => {
+  expect(await runCtl("nb", "-C", pki.ca, option)).toMatchObject({ status: 0 });
+});
+
+test("--bootstrap-ca-cert with an existing file connects", async () => {
+  expect(await runCtl("nb", `--bootstrap-ca-cert=${pki.ca}`)).toEqual(SUCCESS);
+});
+
+test.each([
+  "DEFAULT:@SECLEVEL=2",
+  "DEFAULT@SECLEVEL=1",
+  "@SECLEVEL=0:HIGH",
+  "HIGH:!aNULL:!MD5",
+  "HIGH,!aNULL !MD5",
+])("--ssl-ciphers=%s connects with TLS 1.2", async (ciphers) => {
+  expect(await runCtl("nb", "-C", pki.ca, "--ssl-protocols=TLSv1.2", `--ssl-ciphers=${ciphers}`)).toEqual(
+    SUCCESS,
+  );
+});
+
+test("security level 3 connects in the Node.js build, and the executable rejects it", async () => {
+  const reason = 'invalid ssl-ciphers "DEFAULT:@SECLEVEL=3": security level 3 requires the Node.js build';
+  expect(await runCtl("nb", "-C", pki.ca, "--ssl-ciphers=DEFAULT:@SECLEVEL=3")).toEqual(
+    IS_NATIVE ? connectionFailure("nb", reason) : SUCCESS,
+  );
+});
+
+test.each([
+  ["ssl-ciphers", "no-such-cipher"],
+  ["ssl-ciphers", "@SECLEVEL=2"],
+  ["ssl-ciphers", "DEFAULT:@SECLEVEL=9"],
+  ["ssl-ciphersuites", "TLS_NO_SUCH_SUITE"],
+])("the daemon does not start with --%s=%s, and names the option", async (option, value) => {
+  const args = [`--ic-nb-db=${remote}`, ...clientTlsOptions, "-C", pki.ca, `--${option}=${value}`];
+  expect(await runProgram([...OVN_IC_COMMAND, ...args])).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining(`invalid ${option} "${value}"`),
+  });
+});
+
+test.each([
+  ["ovn-ic", ["-v"], []],
+  ["ovn-ic-nbctl", ["-v"], ["ts-add", "ts1"]],
+  ["ovn-icctl", ["sync", "--json"], []],
+] as const)(
+  "%s does not print a key that is given in place of its file name",
+  async (program, before, after) => {
+    const key = readFileSync(pki.clientKey, "utf8");
+    for (const option of [[`--private-key=${key}`], ["-p", key]]) {
+      const { stdout, stderr, status } = await runProgram([
+        ...programCommand(program),
+        ...before,
+        ...option,
+        ...after,
+      ]);
+      expect(status).toBe(1);
+      expect(stdout + stderr).toContain("private-key");
+      expect(stdout + stderr).not.toContain(key.split("\n")[1]);
+    }
+  },
+);
+
+test("the server logs no error after a command has exited", async () => {
+  await using quiet = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema", tls: pki });
+  const command = [
+    ...programCommand("ovn-ic-nbctl"),
+    `--db=${quiet.remotes.ssl}`,
+    ...clientTlsOptions,
+    "-C",
+    pki.ca,
+  ];
+  // The fixture's own test of the port is not a TLS client.
+  await expect
+    .poll(() => readFileSync(quiet.log, "utf8"), { timeout: 20_000 })
+    .toContain("connection dropped");
+  const start = readFileSync(quiet.log, "utf8").length;
+  // Each command makes the server notice the end of the previous connection.
+  for (const args of [["ts-add", "ts1"], ["ts-list"], ["ts-list"], ["ts-list"]])
+    expect(await runProgram([...command, ...args])).toEqual({ ...SUCCESS, stdout: expect.any(String) });
+  expect(readFileSync(quiet.log, "utf8").slice(start)).not.toMatch(/(stream_ssl|jsonrpc|reconnect)\|WARN/);
 });

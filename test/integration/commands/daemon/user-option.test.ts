@@ -16,6 +16,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { installProgram } from "#test/harness/programs/built-programs";
 import {
   buildDaemonEnv,
   createTempDirectory,
@@ -112,22 +113,29 @@ test("--log-file follows a directory symlink only if root owns it", async () => 
   expect(statSync(join(roots, "x.log"))).toMatchObject({ uid: NOBODY_UID, nlink: 1 });
 });
 
-test("the root monitor process does not follow a symlink that replaces the log file", async () => {
-  const { theirs, file } = makeDirectories();
+test("the monitor process drops its privileges, restarts the daemon, and does not follow a symlink that replaces the log file", async () => {
+  const { theirs, roots, file } = makeDirectories();
   const args = ["-vconsole:off", "--user=nobody", "--monitor"];
-  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args, directory: theirs });
+  // The user must be able to read the program, which may not be true of the checkout.
+  const daemon = await DetachedDaemon.start(installProgram("ovn-ic", roots), { args, directory: theirs });
   const { pid } = daemon;
   const monitor = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
+  expect(readFileSync(`/proc/${monitor}/status`, "utf8")).toMatch(
+    /^Uid:(\t65534){4}\nGid:(\t65534){4}\n.*\nGroups:\t(65534 )+$/m,
+  );
   const log = join(theirs, "ovn-ic.log");
   execFileSync("ln", ["-sfn", file, log]);
   lchownSync(log, NOBODY_UID, NOBODY_UID);
   process.kill(pid, "SIGSEGV");
   // The daemon can run even without its default log file.
   await waitUntil(() => daemon.pid !== pid && isAlive(daemon.pid), "the daemon has restarted");
-  await waitUntil(async () => (await daemon.appctl("status")).status === 0, "the daemon responds");
+  await waitUntil(
+    async () => (await runProgram(["ovs-appctl", "-t", daemon.socket, "status"])).status === 0,
+    "the daemon responds",
+  );
   expect(readFileSync(file, "utf8")).toBe("root's\n");
   expect(statSync(file).uid).toBe(0);
-  await daemon.stop();
+  process.kill(monitor, "SIGTERM");
   await waitUntil(() => !isAlive(monitor), "the monitor has exited");
 });
 

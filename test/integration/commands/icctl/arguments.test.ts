@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { programCommand, programShellCommand } from "#test/harness/programs/built-programs";
+import { OVN_ICCTL_COMMAND, runIcctl, runProgram } from "#test/harness/programs/ic-daemon";
 
 // The standalone executable re-executes itself for long-running commands. Inherited file descriptors must
 // stay open when that happens.
@@ -23,4 +24,29 @@ test.each([
     status: 1,
     signal: null,
   });
+});
+
+test.each([
+  ["attach lr1 ts1 --yes --tag --dry-run", "option '--tag' requires a value"],
+  ["az drain az1 --allow --dry-run", "option '--allow' requires a value"],
+  ["sync -vC --dry-run", "option '--ca-cert' requires a value"],
+  ["nbctl -C --dry-run ts-del ts1", "option '--ca-cert' requires a value"],
+  ["status --config=", "the value of option '--config' is empty"],
+  ["status --ic-nb-db ", "the value of option '--ic-nb-db' is empty"],
+  ["status --config=--file", "--file: could not be read"],
+])("%j exits with 1 and reports: %s", async (line, message) => {
+  expect(await runIcctl(line.split(" "))).toEqual({
+    status: 1,
+    stdout: "",
+    stderr: expect.stringContaining(message),
+  });
+});
+
+test("an empty variable for a remote is named in the error", async () => {
+  const env = { ...process.env, OVN_IC_CONFIG: "/dev/null", OVN_IC_NB_DB: "" };
+  for (const command of [[...OVN_ICCTL_COMMAND, "status"], programCommand("ovn-ic")])
+    expect(await runProgram(command, env)).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("$OVN_IC_NB_DB is empty"),
+    });
 });

@@ -46,11 +46,11 @@ test("status reports an unreadable database and gives no verdict on its zone", a
     /^ovn-icctl status: .*ovn_ic_sb_db\.sock.*\novn-icctl status: cannot read the SB of zone az2: .*\n$/,
   );
   expect(global.stdout).not.toMatch(/gateways(?! cannot fail over)/);
-  expect(global.stdout).toContain("Next: check that the database servers are running");
+  expect(global.stdout).toContain("Then: check that the database servers are running");
   await sandbox.processes.get("ic-nb")?.stop();
   const { stdout } = await runOvnIc(sandbox, "status", "--fail-on=never");
   expect(stdout).toContain(
-    "Next: if the IC databases run on another host, set OVN_IC_NB_DB and OVN_IC_SB_DB (or ",
+    `Next: check the remotes:\n  IC-NB: ${sandbox.icNb}, from ${sandbox.env.OVN_IC_CONFIG}\n  IC-SB: `,
   );
   const file = join(createTempDirectory(), "away.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
@@ -122,7 +122,7 @@ test("no zone is reported healthy while an IC database is unreachable", async ()
   expect(status).toBe(1);
   expect(stdout).toMatch(/^Status unknown: cannot read one of the IC databases\.\n/);
   expect(stdout).toContain("While IC-SB is down, existing traffic continues, but gateways cannot fail over.");
-  expect(stdout).toMatch(/^Next: check that the database servers are running/m);
+  expect(stdout).toMatch(/^Then: check that the database servers are running/m);
 });
 
 test.for(["status", "doctor"])(

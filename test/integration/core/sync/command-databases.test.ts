@@ -3,6 +3,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { getDatabaseFile } from "#test/harness/databases/database-clients";
+import { readTransactionLog } from "#test/harness/databases/transaction-log";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTestSandbox } from "#test/harness/zones/zones";
@@ -57,4 +59,19 @@ test("the only zone of the config file is not the default if the local sockets b
     stderr: expect.stringContaining("the configured zone is az2, but the local sockets belong to az1"),
   });
   expect(await runSync(onHostOfAz1, "--zone=az2")).toMatchObject({ status: 0 });
+});
+
+test("sync with swapped IC remotes fails at once with 1", async () => {
+  const { env, icNb, icSb } = await startTestSandbox({ azs: ["az1"], northd: false });
+  expect(await runSync(env, `--ic-nb-db=${icSb}`, `--ic-sb-db=${icNb}`, "--timeout=0")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining(`IC-NB: ${icSb}, from the command line`),
+  });
+});
+
+test("every transaction of sync to IC-SB names the zone", async () => {
+  const { env, icSb } = await startTestSandbox({ azs: ["az1"], northd: false });
+  await runSync(env);
+  const comments = readTransactionLog(getDatabaseFile(icSb)).map(({ comment }) => comment);
+  expect(new Set(comments.filter((text) => /^ovn-ic$/m.test(text)))).toEqual(new Set(["ovn-ic\nAZ az1"]));
 });

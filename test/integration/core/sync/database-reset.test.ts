@@ -113,7 +113,7 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     const { sandbox, az1, az2, nbctl } = await startTwoZones();
     await resetDatabase(sandbox, "nb");
     await Promise.all([held(az1), held(az2)]);
-    await nbctl("az1", "remove", "NB_Global", ".", "external_ids", "interconn-nb");
+    await nbctl("az1", "set", "NB_Global", ".", "external_ids:interconn-nb=accept");
     await settle(sandbox, az1);
     expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1"]);
     expect((await readZoneState(sandbox, "az2")).switches).toEqual(["ls1", "ts1"]);

@@ -33,8 +33,9 @@ test("sync with the SB of another zone names both remotes, writes nothing and ex
   for (const option of ["--once", "--cron=60", "--dry-run"]) {
     const { stderr, ...rest } = await runSyncCommand(sandbox, `--ovnsb-db=${sb}`, option);
     expect(rest).toEqual({ status: 1, stdout: "" });
-    expect(stderr.trim().split("\n")).toEqual([
+    expect(stderr.match(/^\S.*/gm)).toEqual([
       expect.stringContaining(`NB (${nb}) and SB (${sb}) belong to different zones`),
+      "hint: check the remotes:",
     ]);
   }
   await expect(syncZone({ environment: sandbox.env, remotes: { nb, sb } })).rejects.toMatchObject({

@@ -2,11 +2,13 @@
  * The controller responds to challenges only while it can work, and otherwise publishes the reason. The tests
  * trigger the periodic checks themselves, so the results do not depend on the machine's speed.
  */
+
 import { X509Certificate } from "node:crypto";
 import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { makeCertificates } from "ovsdb-client-ts/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { shareTls } from "#core/connection/remotes";
 import { assessCronJob } from "#core/model/cron-job";
 import { DATABASE_NAMES } from "#core/model/databases";
 import type { Sandbox } from "#sandbox/index";
@@ -160,7 +162,7 @@ it("publishes the error of an IC-SB that cannot write its file, until no write i
 
 it("publishes a certificate for another zone", async () => {
   const sandbox = await startZone({ azs: ["az1", "az2"], rbac: true, unrestrictedZones: [] });
-  const zone = await startInstance(sandbox, { tls: sandbox.getIcAccess("az2").tls });
+  const zone = await startInstance(sandbox, { tls: shareTls(sandbox.getIcAccess("az2").tls) });
   await zone.controller.waitUntil(() => zone.controller.stuck, deadline());
   expect(await zone.responds("icSb")).toBe(false);
   await zone.runChecks(2);
@@ -176,7 +178,7 @@ it("publishes an expired certificate at startup, and the expiry date of its repl
   const readExpiry = () => new Date(new X509Certificate(readFileSync(pki.serverCert)).validTo).toISOString();
   const zone = await startInstance(sandbox, {
     remotes: { ...getRemotes(sandbox), icNb: "ssl:127.0.0.1:1", icSb: "ssl:127.0.0.1:1" },
-    tls: { privateKey: pki.serverKey, certificate: pki.serverCert, caCert: pki.ca },
+    tls: shareTls({ privateKey: pki.serverKey, certificate: pki.serverCert, caCert: pki.ca }),
   });
   await zone.runChecks(8);
   expect(zone.history).toEqual([`the certificate ${pki.serverCert} expired on ${readExpiry()}`]);

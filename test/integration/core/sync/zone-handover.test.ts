@@ -2,8 +2,10 @@
  * The zone lock moves from an instance that has lost a database to a standby that can do more. The tests
  * trigger the periodic connection checks themselves, so the results do not depend on the machine's speed.
  */
+
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { runProgram, startStandalone } from "#client/test/fixtures/index";
+import { shareTls } from "#core/connection/remotes";
 import type { DatabaseName } from "#core/model/databases";
 import { DATABASE_NAMES, SCHEMAS, ZONE_LOCK } from "#core/model/databases";
 import { isIcDatabaseReplaced } from "#core/model/ic-database-reset";
@@ -214,7 +216,7 @@ it("the standby takes over if the active instance has the certificate of another
   const sandbox = await startTestSandbox({ rbac: true });
   const { icNb, icSb, tls } = sandbox.getIcAccess("az2");
   const { nb = "", sb = "" } = sandbox.azs.get("az1") ?? {};
-  const first = await startInstance(sandbox, { remotes: { nb, sb, icNb, icSb }, tls });
+  const first = await startInstance(sandbox, { remotes: { nb, sb, icNb, icSb }, tls: shareTls(tls) });
   const second = await startInstance(sandbox);
   await runChecks(8, first, second);
   expect(first.handovers).toEqual([expect.stringContaining("in its certificate is az2")]);

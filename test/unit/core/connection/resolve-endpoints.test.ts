@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { shareTls } from "#core/connection/remotes";
 import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
 import { ProblemError } from "#core/util/problem";
@@ -133,7 +134,7 @@ test.each<DatabaseOptions>([
   writeFileSync(config, '[tls]\nca-cert = "/ca.pem"\n');
   const environment = { OVN_IC_NB_DB: "ssl:192.0.2.9:6645", OVN_IC_SB_DB: "ssl:192.0.2.9:6646" };
   const resolver = new EndpointResolver({ config, environment, ...options });
-  expect(resolver.resolveController().tls).toEqual({ caCert: "/ca.pem" });
+  expect(resolver.resolveController().tls).toEqual(shareTls({ caCert: "/ca.pem" }));
 });
 
 test("[ic.tls] applies to overridden remotes, and an undefined TLS option overrides nothing", () => {

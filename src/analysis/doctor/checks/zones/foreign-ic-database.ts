@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { detectForeignIcDatabases } from "#analysis/doctor/shared/foreign-ic-databases";
-import { nbGlobalRef } from "#core/model/index";
+import { nbGlobalRef, SCHEMAS } from "#core/model/index";
 
 export const foreignIcDatabase = defineCheck({
   code: "IC0211",
@@ -13,13 +13,11 @@ export const foreignIcDatabase = defineCheck({
   requires: ["icNb", "icSb"],
   *find(_deployment, rawDeployment) {
     for (const { zone, database, text, fix } of detectForeignIcDatabases(rawDeployment)) {
-      const { remote } = rawDeployment.dumps[database];
-      const which = database === "icNb" ? "OVN_IC_Northbound" : "OVN_IC_Southbound";
       yield {
         zone: zone.name,
-        text: `${which} (${remote ?? "?"}) was recreated or belongs to a different OVN-IC deployment: ${text}`,
+        text,
         rows: [nbGlobalRef(zone.view)],
-        key: [which],
+        key: [SCHEMAS[database].name],
         fix,
       };
     }

@@ -4,6 +4,7 @@ import { selectPalette } from "#commands/shared/colors";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { EXIT_STATUS, print, printError, printJson } from "#commands/shared/output";
+import { omitUndefined } from "#core/util/arguments";
 import { ProblemError } from "#core/util/problem";
 import { RefusalError } from "#operations/pipeline/execute-change";
 import type { ChangeOptions, ChangeResult, ChangeSession, Verification } from "#operations/pipeline/index";
@@ -53,7 +54,14 @@ export async function runOperation<Result extends ChangeResult>(
   const expectedDigest = planFile === undefined ? undefined : readPlanDigest(planFile, command);
   const reporter = new TerminalReporter(command, options);
   try {
-    const run = { force, allow, dryRun, expectedDigest, reporter, signal: reporter.abortSignal };
+    const run = omitUndefined({
+      force,
+      allow,
+      dryRun,
+      expectedDigest,
+      reporter,
+      signal: reporter.abortSignal,
+    });
     const result = await operation(run).finally(() => reporter.end());
     if (out !== undefined) savePlan(out, command, result);
     await printResult(result, options);

@@ -21,8 +21,7 @@ async function keepLocalZone(command: Command, environment: Environment): Promis
     const endpoints = resolveDeploymentEndpoints({ ...options, az }, environment);
     const { identifyUnlistedZone } = await import("#deployment/databases/unlisted-zone");
     const name = await identifyUnlistedZone(local.nb, endpoints, getConnections());
-    if (name !== null)
-      command.setOptionValue("az", [`${name},nb=${local.nb.remotes},sb=${local.sb.remotes}`, ...az]);
+    if (name !== null) command.setOptionValue("localZone", { ...local, name });
   } catch (error) {
     // The command itself reports invalid options.
     if (!(error instanceof ProblemError || error instanceof ConnectionError)) throw error;

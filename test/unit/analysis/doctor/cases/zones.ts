@@ -355,7 +355,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     fix: [
       "ic: ovn-icctl snapshot restore FILE ?",
       "ic: ovn-ic-nbctl ts-add ts9 ?",
-      "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?",
+      "az1: ovn-nbctl set NB_Global . external_ids:interconn-nb=accept ?",
     ],
     // All transit switches were deleted, but IC-NB still has the UUID that the zones recorded.
     nearMiss: (fixture) => recordIcIdentity("IC_NB_Global")(fixture).drop("ic.nb", "Transit_Switch"),
@@ -381,7 +381,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     fix: [
       "ic: ovn-icctl snapshot restore FILE ?",
       "ic: ovn-ic-nbctl trp-add tr1 trp1 aa:aa:aa:00:00:01 10.99.0.1/24 chassis=gw1 ?",
-      "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?",
+      "az1: ovn-nbctl set NB_Global . external_ids:interconn-nb=accept ?",
     ],
     // Router ports that the administrator created do not trigger the check.
     nearMiss: (fixture) =>

@@ -1,0 +1,38 @@
+// The first step that `status` and `doctor` suggest if a database is missing or foreign.
+
+import { detectForeignIcDatabases } from "#analysis/doctor/shared/foreign-ic-databases";
+import type { TerminalPalette } from "#commands/shared/colors";
+import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { describeRemoteSource } from "#commands/shared/databases/remote-sources";
+import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "#core/connection/endpoints";
+import { DEFAULT_SOURCE } from "#core/connection/resolve-endpoints";
+import { DATABASE_LABELS, IC_DATABASES } from "#core/model/index";
+import { isDatabaseDump } from "#deployment/state/database-dump";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentOptions } from "./read-deployment.ts";
+
+/** Formats the step. Returns no lines for a snapshot, and if there is no reason to doubt the remotes. */
+export function formatRemoteCheck(
+  deployment: DeploymentState,
+  options: DeploymentOptions,
+  palette: TerminalPalette,
+): string[] {
+  if (options.from !== undefined) return [];
+  const { icNb, icSb, zones } = deployment.dumps;
+  const dumps = [icNb, icSb, ...zones.flatMap(({ nb, sb }) => [nb, sb])];
+  if (dumps.some((dump) => !isDatabaseDump(dump) && isSocketAccessDenied(dump.reason)))
+    return [palette.heading(`Next: ${SOCKET_OWNER_HINT}`)];
+  const unread = IC_DATABASES.filter((name) => !deployment.isAvailable(name));
+  const isForeign = unread.length === 0 && detectForeignIcDatabases(deployment).length > 0;
+  // A cluster that responds without a quorum has steps of its own.
+  const missing = unread.filter(
+    (name) => !deployment.dumps[name].probe?.servers.some(({ state }) => state !== null),
+  );
+  const suspects = isForeign ? IC_DATABASES : missing;
+  if (suspects.length === 0) return [];
+  const endpoints = resolveDeploymentEndpoints(options, process.env);
+  const lines = suspects.map((name) => describeRemoteSource(DATABASE_LABELS[name], endpoints[name]));
+  if (suspects.some((name) => endpoints[name].source === DEFAULT_SOURCE))
+    lines.push("For databases on another host, set OVN_IC_NB_DB and OVN_IC_SB_DB.");
+  return [palette.heading("Next: check the remotes:"), ...lines.map((line) => `  ${line}`)];
+}

@@ -1,0 +1,118 @@
+/** A zone that has not recorded its IC databases, as after OVN's controller, meets empty ones. */
+import { expect, test } from "vitest";
+import { ZONE_LOCK } from "#core/model/index";
+import type { Sandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { isSbLockHeld } from "#test/harness/databases/locks";
+import type { IcDatabase } from "#test/harness/databases/reset";
+import { backUpDatabase, resetDatabase } from "#test/harness/databases/reset";
+import { countTransactions } from "#test/harness/databases/transaction-log";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { runSyncCommand } from "#test/harness/programs/sync-command";
+import {
+  addRouter,
+  createTestController,
+  listLearnedRoutes,
+  selectRows,
+  settle,
+  startTestSandbox,
+  startTwoSyncedZones,
+  syncOnce,
+} from "#test/harness/zones/zones";
+import { deadline } from "./liveness-instance.ts";
+
+/** Removes the records of az1 and empties IC databases. Stops ovn-northd, so that only a controller can write. */
+async function loseDatabases(sandbox: Sandbox, ...databases: IcDatabase[]): Promise<void> {
+  await sandbox.run("ovn-nbctl", ["clear", "NB_Global", ".", "external_ids"], "az1");
+  for (const zone of sandbox.azs.keys()) {
+    await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
+    await sandbox.processes.get(`${zone}/northd`)?.stop();
+  }
+  for (const database of databases) await resetDatabase(sandbox, database, false);
+}
+
+const listSwitches = async (sandbox: Sandbox) =>
+  (await selectRows(sandbox, "az1.nb", "Logical_Switch", "name")).flat();
+
+test("sync with empty IC databases names the remotes, writes nothing and exits with 1, until they are accepted", async () => {
+  const sandbox = await startTwoSyncedZones();
+  await loseDatabases(sandbox, "nb", "sb");
+  const before = countTransactions(sandbox);
+  for (const option of ["--once", "--cron=60", "--dry-run"]) {
+    const { stderr, ...rest } = await runSyncCommand(sandbox, option);
+    expect(rest).toEqual({ status: 1, stdout: "" });
+    expect(stderr).toContain("missing transit switch ts1 of zone az1 (IC0211)");
+    expect(stderr).toContain(`IC-NB: ${sandbox.icNb}, from ${sandbox.env.OVN_IC_CONFIG}\n`);
+    expect(stderr).toContain("ovn-nbctl set NB_Global . external_ids:interconn-nb=accept");
+  }
+  expect(countTransactions(sandbox)).toEqual(before);
+
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "external_ids:interconn-nb=accept"], "az1");
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "other"]);
+  await syncOnce(sandbox, "az1");
+  expect(await listSwitches(sandbox)).toEqual(["ls1", "other"]);
+  expect(await sandbox.run("ovn-nbctl", ["get", "NB_Global", ".", "external_ids"], "az1")).not.toContain(
+    "accept",
+  );
+});
+
+test("a daemon with empty IC databases holds no lock, writes nothing, and resumes after a restore", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const restores = [backUpDatabase(sandbox, "nb"), backUpDatabase(sandbox, "sb")];
+  await loseDatabases(sandbox, "nb", "sb");
+  const before = countTransactions(sandbox);
+  const daemon = createTestController(sandbox, "az1");
+  daemon.start();
+  await daemon.waitUntil(() => daemon.state === "standby" && daemon.blockedReason !== null, deadline());
+  await daemon.connections.sb.client.sync();
+  expect(daemon.checkReadiness()).toContain("IC0211");
+  expect(await isSbLockHeld(sandbox.azs.get("az1")?.sb ?? "", ZONE_LOCK)).toBe(false);
+  expect(countTransactions(sandbox)).toEqual(before);
+
+  // IC-SB comes first, so the zone is listed while IC-NB is still empty.
+  await restores[1]?.();
+  await daemon.waitUntil(() => daemon.state !== "connecting" && daemon.view.zone !== null, deadline());
+  expect(daemon.blockedReason).not.toBeNull();
+  await restores[0]?.();
+  await settle(sandbox, daemon);
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
+});
+
+test("a zone with only a transit router is protected too", { timeout: INSTALL_TIMEOUT_MS }, async () => {
+  const sandbox = await startTestSandbox({ ovnRoot: ensureOvnRoot("sid") });
+  await addRouter(sandbox, "az2", 2);
+  await sandbox.run(
+    "ovn-ic-nbctl",
+    joinCtlCommands("tr-add tr1", "trp-add tr1 trp2 aa:aa:aa:00:00:02 10.99.0.1/24 chassis=gw2"),
+  );
+  for (const zone of ["az2", "az1"]) await syncOnce(sandbox, zone);
+  await loseDatabases(sandbox, "nb", "sb");
+  expect(await runSyncCommand(sandbox)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("missing transit router tr1"),
+  });
+});
+
+test("the last switch of a registered zone is deleted, and the dry run prints IC0211", async () => {
+  const sandbox = await startTwoSyncedZones();
+  await loseDatabases(sandbox);
+  await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
+  expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("IC0211"),
+  });
+  await syncOnce(sandbox, "az1");
+  expect(await listSwitches(sandbox)).toEqual(["ls1"]);
+});
+
+test("with only an empty IC-SB, the dry run reports the lost route, and sync registers the zone", async () => {
+  const sandbox = await startTwoSyncedZones();
+  await loseDatabases(sandbox, "sb");
+  expect(await runSyncCommand(sandbox, "--dry-run")).toEqual({
+    status: 2,
+    stdout: expect.stringContaining("az1 loses 1 route via ts1: 10.0.2.0/24"),
+    stderr: expect.stringContaining("IC0211"),
+  });
+  await syncOnce(sandbox, "az1");
+  expect(await selectRows(sandbox, "ic.sb", "Availability_Zone", "name")).toEqual([["az1"]]);
+});
