@@ -1,10 +1,11 @@
 // Rejects the option values that an unset shell variable leaves behind. Commander would take `--dry-run` as the value
 // of `--tag $TAG`, and the command would write.
 
+import { findKeyMaterialError } from "ovsdb-client-ts/internal";
 import type { Command, Option } from "commander";
 import { describeMissingValue } from "../shared/getopt.ts";
 
-/** Reports a usage error for an empty value, and for a separate value that begins with `--`. */
+/** Reports a usage error for an empty value, for key material, and for a separate value that begins with `--`. */
 export function requireOptionValues(program: Command, words: readonly string[]): void {
   let command = program;
   const options = [...program.options];
@@ -15,6 +16,9 @@ export function requireOptionValues(program: Command, words: readonly string[]):
       command = subcommand;
       for (const option of subcommand.options) options.push(option);
     }
+    const [, flag = "argument", attached = word] = /^(--[\w-]+)=(.*)$/s.exec(word) ?? [];
+    const keyError = findKeyMaterialError(attached, flag);
+    if (keyError !== undefined) command.error(`error: ${keyError}`);
     const option = findOptionWithoutValue(options, word);
     if (option === undefined) continue;
     const value = word.endsWith("=") ? "" : remaining.shift();

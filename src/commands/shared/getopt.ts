@@ -6,6 +6,7 @@
  * Commander is not used, because it does not support prefixes, and it does not support options before a
  * command's name. It would also add 5 ms to the 25 ms startup time.
  */
+import { findKeyMaterialError } from "ovsdb-client-ts/internal";
 import { CommandError } from "./errors.ts";
 
 /**
@@ -89,7 +90,7 @@ function findLongOption<S extends OptionSpec>(name: string, word: string, specs:
   if (exact !== undefined) return exact;
   const candidates = specs.filter((spec) => spec.isExtension !== true && spec.name.startsWith(name));
   const [first, ...others] = candidates;
-  if (first === undefined) throw new CommandError(`unrecognized option '--${word}'`);
+  if (first === undefined) throw new CommandError(findKeyMaterialError(`--${word}`, "argument") ?? `unrecognized option '--${word}'`);
   if (others.length > 0) {
     const names = candidates.map((spec) => ` '--${spec.name}'`).join("");
     throw new CommandError(`option '--${word}' is ambiguous; possibilities:${names}`);

@@ -193,9 +193,8 @@ function waitForSocketEvent<S extends Socket>(
   signal: AbortSignal | undefined,
 ): Promise<S> {
   const discard = () => {
-    if (event === "connect" || socket.connecting) socket.on("error", () => {}).destroy();
-    // Another remote has won. ovsdb-server would log an unfinished handshake as a protocol error.
-    else linger(socket.once(event, () => socket.end()));
+    if (event === "connect") socket.on("error", () => {}).destroy();
+    else abandonHandshake(socket);
   };
   if (signal?.aborted) discard();
   return waitFor<S>(
@@ -217,6 +216,13 @@ function waitForSocketEvent<S extends Socket>(
       },
     },
   );
+}
+
+/** Finishes a TLS handshake in the background, because ovsdb-server logs an unfinished one as a protocol error. */
+function abandonHandshake(socket: Socket): void {
+  linger(socket.once("secureConnect", () => socket.end()));
+  // Only the next turn of the event loop shows whether the server has already accepted the TCP connection.
+  setImmediate(() => setImmediate(() => socket.connecting && socket.destroy()));
 }
 
 function asError(error: unknown): Error {

@@ -62,6 +62,8 @@ export function parseGlobalOptions(
     apply(draft, value);
     return draft.infoTopic === null;
   });
+  const empty = findEndpoint && ["db", "config"].find((name) => given.get(name) === "");
+  if (empty !== undefined) throw new CommandError(`the value of option '--${empty}' is empty`);
   const needsRemote = draft.infoTopic === null && !given.has("db");
   const endpoint = needsRemote ? findEndpoint?.(given.get("config")) : undefined;
   if (endpoint !== undefined) {

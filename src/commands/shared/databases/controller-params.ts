@@ -40,6 +40,7 @@ export function findControllerEndpoint(
       error instanceof ProblemError ? error.message : `could not be read (${describeErrno(error)})`;
     throw new CommandError(`${source}: ${reason}`, {
       hints: [
+...(getErrno(error) === "EACCES" ? ["run the command as the owner of the file, for example with sudo"] : []),
         "to use other databases than the controller's, name them in the config file; see ovn-ic-config(5)",
       ],
     });
@@ -56,6 +57,7 @@ function parseParams(text: string, database: DatabaseName) {
     if (spec === undefined) continue;
     if (!("database" in spec)) setTlsSetting(tls, spec.name, value ?? "");
     else if (spec.database === database) remotes = value ?? "";
+    if (remotes === "") throw new CommandError(`the value of --${spec.name} is empty`);
   }
   return { remotes, tls };
 }

@@ -1,4 +1,5 @@
 /** The OVSDB clients and replicas of a controller's four databases. */
+import { isSocketAccessDenied } from "#core/connection/endpoints";
 import type {
   ChangeSet,
   DatabaseSchema,
@@ -33,11 +34,11 @@ import type { ControllerConnectOptions } from "./options.ts";
 const MIN_ROWS_FOR_SYNC_LOCK = 2000;
 
 /**
- * Checks whether a connection error is permanent. The error is permanent if the peer is a relay, serves other
- * databases or is not an OVSDB server. A relay is unusable because it does not share its locks.
+ * Checks whether a connection error is permanent. That is the case if this user may not open the socket, or if the
+ * peer serves other databases, is not an OVSDB server, or is a relay. A relay does not share its locks.
  */
 function isUnusableServerError(error: OvsdbError | null): boolean {
-  if (error?.cause instanceof ProtocolError) return true;
+  if (error?.cause instanceof ProtocolError || isSocketAccessDenied(error?.message ?? "")) return true;
   return (
     error instanceof UnsuitableServerError &&
     (error.reason.startsWith("relay ") || isWrongDatabase(error.reason))

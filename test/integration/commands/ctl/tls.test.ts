@@ -136,7 +136,7 @@ test.each([
 });
 
 test("security level 3 connects in the Node.js build, and the executable rejects it", async () => {
-  const reason = 'invalid ssl-ciphers "DEFAULT:@SECLEVEL=3": security level 3 requires the Node.js build';
+  const reason = 'invalid ssl-ciphers "DEFAULT:@SECLEVEL=3": only the Node.js build supports security levels above 2';
   expect(await runCtl("nb", "-C", pki.ca, "--ssl-ciphers=DEFAULT:@SECLEVEL=3")).toEqual(
     IS_NATIVE ? connectionFailure("nb", reason) : SUCCESS,
   );
@@ -163,7 +163,7 @@ test.each([
   "%s does not print a key that is given in place of its file name",
   async (program, before, after) => {
     const key = readFileSync(pki.clientKey, "utf8");
-    for (const option of [[`--private-key=${key}`], ["-p", key]]) {
+    for (const option of [[`--private-key=${key}`], ["-p", key], ["-c", "-p", key], [`--config=${key}`]]) {
       const { stdout, stderr, status } = await runProgram([
         ...programCommand(program),
         ...before,
@@ -171,7 +171,7 @@ test.each([
         ...after,
       ]);
       expect(status).toBe(1);
-      expect(stdout + stderr).toContain("private-key");
+      expect(stdout + stderr).toMatch(/expected a file name|requires a value/);
       expect(stdout + stderr).not.toContain(key.split("\n")[1]);
     }
   },

@@ -31,6 +31,7 @@ test.each([
   ["az drain az1 --allow --dry-run", "option '--allow' requires a value"],
   ["sync -vC --dry-run", "option '--ca-cert' requires a value"],
   ["nbctl -C --dry-run ts-del ts1", "option '--ca-cert' requires a value"],
+  ["nbctl --db= ts-list", "the value of option '--db' is empty"],
   ["status --config=", "the value of option '--config' is empty"],
   ["status --ic-nb-db ", "the value of option '--ic-nb-db' is empty"],
   ["status --config=--file", "--file: could not be read"],

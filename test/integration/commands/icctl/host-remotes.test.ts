@@ -71,6 +71,13 @@ test("the file's TLS settings apply only to its remotes, and only ovn-icctl outs
   await expect(select()).rejects.toThrow(socket);
 });
 
+test("status names the file if it has swapped the zone's NB and SB", async () => {
+  const { icNb, icSb, azs } = await startTestSandbox({ azs: ["az1"], northd: false });
+  const { nb, sb } = azs.get("az1") ?? {};
+  const { file, run } = createHost(`--ic-nb-db=${icNb} --ic-sb-db=${icSb} --ovnnb-db=${sb} --ovnsb-db=${nb}`);
+  expect((await run(["status"])).stdout).toContain(`Next: check the remotes:\n  NB: ${sb}, from ${file}\n`);
+});
+
 test("an invalid remote in the file is an error that names the file", async () => {
   const { file, run } = createHost("--ic-nb-db=$REMOTES");
   expect(await run(["status"])).toMatchObject({
@@ -97,7 +104,7 @@ test("a socket of another user leads to a hint about its owner, and not to a res
     OVN_IC_NB_DB: icNb,
     OVN_IC_SB_DB: icSb,
   };
-  for (const args of [["status"], ["doctor"], ["az", "drain", "--dry-run", "az1"]]) {
+  for (const args of [["status"], ["doctor"], ["sync", `--ovnnb-db=${icNb}`, "--timeout=0"], ["az", "drain", "--dry-run", "az1"]]) {
     const { stdout, stderr } = await runProgram([...program, ...args], env);
     expect(stdout + stderr).toContain("as the owner of the socket");
     expect(stdout + stderr).not.toMatch(/restor/i);

@@ -29,10 +29,16 @@ export function formatRemoteCheck(
     (name) => !deployment.dumps[name].probe?.servers.some(({ state }) => state !== null),
   );
   const suspects = isForeign ? IC_DATABASES : missing;
-  if (suspects.length === 0) return [];
+  // The other zones come from the config file or from `--az`, under their names.
+  const local = zones.filter(({ name }) => name === null).flatMap(({ nb, sb }) => [nb, sb]).filter((dump) => !isDatabaseDump(dump));
+  if (suspects.length + local.length === 0) return [];
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   const lines = suspects.map((name) => describeRemoteSource(DATABASE_LABELS[name], endpoints[name]));
+  for (const { database } of local) {
+    const endpoint = endpoints.zones[0]?.[database === "nb" ? "nb" : "sb"];
+    if (endpoint) lines.push(describeRemoteSource(DATABASE_LABELS[database], endpoint));
+  }
   if (suspects.some((name) => endpoints[name].source === DEFAULT_SOURCE))
-    lines.push("For databases on another host, set OVN_IC_NB_DB and OVN_IC_SB_DB.");
+    lines.push("For IC databases on another host, set OVN_IC_NB_DB and OVN_IC_SB_DB.");
   return [palette.heading("Next: check the remotes:"), ...lines.map((line) => `  ${line}`)];
 }
