@@ -1,7 +1,6 @@
 /** Selects the next steps that `status` and the web UI show. */
 
-import { getConnectionErrorCode } from "#core/connection/client-errors";
-import { isSocketAccessDenied } from "#core/connection/endpoints";
+import { getConnectionErrorCode, isSocketAccessDenied } from "#core/util/connection-failures";
 import { putDistinctFirst } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";

@@ -1,8 +1,8 @@
 // Rejects the option values that an unset shell variable leaves behind. Commander would take `--dry-run` as the value
 // of `--tag $TAG`, and the command would write.
 
-import { findKeyMaterialError } from "ovsdb-client-ts/internal";
 import type { Command, Option } from "commander";
+import { findKeyMaterialError } from "ovsdb-client-ts/internal";
 import { describeMissingValue } from "../shared/getopt.ts";
 
 /** Reports a usage error for an empty value, for key material, and for a separate value that begins with `--`. */

@@ -90,7 +90,10 @@ function findLongOption<S extends OptionSpec>(name: string, word: string, specs:
   if (exact !== undefined) return exact;
   const candidates = specs.filter((spec) => spec.isExtension !== true && spec.name.startsWith(name));
   const [first, ...others] = candidates;
-  if (first === undefined) throw new CommandError(findKeyMaterialError(`--${word}`, "argument") ?? `unrecognized option '--${word}'`);
+  if (first === undefined)
+    throw new CommandError(
+      findKeyMaterialError(`--${word}`, "argument") ?? `unrecognized option '--${word}'`,
+    );
   if (others.length > 0) {
     const names = candidates.map((spec) => ` '--${spec.name}'`).join("");
     throw new CommandError(`option '--${word}' is ambiguous; possibilities:${names}`);

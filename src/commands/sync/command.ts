@@ -1,5 +1,4 @@
 import type { Command } from "commander";
-import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "#core/connection/endpoints";
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
 import { FOREIGN_IC_REASON } from "#core/model/foreign-ic-database";
 import type { Diagnostic } from "#core/model/index";
@@ -8,6 +7,7 @@ import type { SyncResult, SyncStatus } from "#core/sync/pass/result";
 import { SyncError } from "#core/sync/pass/result";
 import { simulateZone, syncZone } from "#core/sync/pass/sync-zone";
 import { UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/index";
+import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "#core/util/connection-failures";
 import { groupByKeys } from "#core/util/group-by";
 import { ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";

@@ -1,4 +1,5 @@
 /** Converts the errors of the OVSDB client at the boundary of the library. */
+
 import {
   ConnectionError,
   OvsdbError,
@@ -7,8 +8,8 @@ import {
   TransactionError,
   UnknownOutcomeError,
 } from "ovsdb-client-ts";
-import { isWrongDatabase } from "ovsdb-client-ts/internal";
 import { PERMISSION_ERROR } from "../model/rbac/policy.ts";
+import { getConnectionErrorCode } from "../util/connection-failures.ts";
 import type { ErrorCode } from "../util/error-code.ts";
 import { ProblemError } from "../util/problem.ts";
 
@@ -21,11 +22,6 @@ export function getErrorCode(error: ProblemError | OvsdbError): ErrorCode {
   if (error instanceof TransactionConflictError) return "conflict";
   if (error instanceof TransactionError && error.error === PERMISSION_ERROR) return "permission-denied";
   return error instanceof ConnectionError ? getConnectionErrorCode(error.message) : "failed";
-}
-
-/** Returns the code for a database that cannot be read. A retry does not help if the remotes lead to other databases. */
-export function getConnectionErrorCode(reason: string): ErrorCode {
-  return isWrongDatabase(reason) ? "invalid-config" : "unreachable";
 }
 
 /**

@@ -1,6 +1,7 @@
 // The locations of a deployment's databases.
 
 import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
+import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "../util/connection-failures.ts";
 import { findClosestMatch } from "../util/nearest.ts";
 import { toPrintable } from "../util/printable.ts";
 import type { Hint } from "../util/problem.ts";
@@ -22,13 +23,6 @@ export function listRemoteHints(endpoint: DatabaseEndpoint | null, reason: strin
   return endpoint?.source === undefined
     ? []
     : [toPrintable(`check the remotes, which come from ${endpoint.source}`)];
-}
-
-export const SOCKET_OWNER_HINT = "run the command as the owner of the socket, for example with sudo";
-
-/** Checks whether a connection has failed because of the permissions of a Unix socket or its directory. */
-export function isSocketAccessDenied(reason: string): boolean {
-  return /unix:[^:]+: Permission denied/.test(reason);
 }
 
 /** The databases of a zone. A database that is not configured is null. */

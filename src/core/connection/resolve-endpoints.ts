@@ -175,9 +175,18 @@ export class EndpointResolver {
   findUnlistedLocalNb(): DatabaseEndpoint | null {
     const { zone, addedZones = [] } = this.#options;
     if (zone !== undefined || addedZones.length > 0 || this.selectZone().name === null) return null;
-    if (!this.#hasDefaultRemote("nb")) return null;
-    const local = this.#complete(this.#getDefaultEndpoint("nb"));
-    return this.#findNamedZoneAt(local.remotes) === undefined ? local : null;
+    const local = this.#findHostNb();
+    return local !== null && this.#findNamedZoneAt(local.remotes) === undefined ? local : null;
+  }
+
+  #findHostNb(): DatabaseEndpoint | null {
+    try {
+      return this.#hasDefaultRemote("nb") ? this.#complete(this.#getHostEndpoint("nb")) : null;
+    } catch (error) {
+      if (!(error instanceof ProblemError)) throw error;
+      // The config file names the databases to use, so an unreadable fallback must not stop the command.
+      return { remotes: `unix:${getDefaultSocket("nb", this.#environment)}`, tls: {} };
+    }
   }
 
   /** Whether a zone has this label in the config file or in `addedZones`. */

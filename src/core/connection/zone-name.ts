@@ -1,10 +1,10 @@
 // A zone is identified by its NB_Global.name. Its name in the config file or in `--az` is only a label.
 
 import { OvsdbError } from "ovsdb-client-ts";
+import { getConnectionErrorCode } from "../util/connection-failures.ts";
 import { createUnknownNameError } from "../util/known-names.ts";
 import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
-import { getConnectionErrorCode } from "./client-errors.ts";
 import type { PoolLimits } from "./connection-pool.ts";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "./endpoints.ts";
 import { describeRelabeling } from "./endpoints.ts";

@@ -94,19 +94,22 @@ export function describeForeignInterconnection(view: ZoneView, remotes: IcRemote
   const foreign = isOnForeignInterconnection(view) ? describeForeignIcDatabase(view, remotes) : null;
   if (foreign === null) return null;
   const summary = `${foreign.text}, and ${SCHEMAS.icSb.name} (${remotes.icSb}) does not list the zone: synchronization is suspended`;
-  // The controller resumes as soon as one switch exists, and would delete the others.
+  // The next run passes this test as soon as one switch exists, and would delete the others.
   const text =
-    `${summary}. Check the remotes. If they are correct, restore IC-NB, or recreate all missing resources in one transaction. ` +
+    `${summary}. Check the remotes. If they are correct, restore IC-NB before IC-SB, or recreate all missing resources in one transaction. ` +
     `To delete them from this zone instead: ${ACCEPT_IC_NB_COMMAND}`;
   return { reason: IC_NB_RESET_REASON, text, summary, subject: foreign.subject };
 }
 
 /**
- * Checks whether a controller that has refused the IC databases may test them again. The databases are restored one
- * after the other, and an IC-SB that lists the zone must not cause the deletions while IC-NB is still empty.
+ * Checks whether a controller that has refused the IC databases may test them again. Databases and switches are
+ * restored one after the other, and the first of them must not cause the deletion of the rest.
  */
 export function mayResume(view: ZoneView): boolean {
-  return IC_NB_UUID_KEY.has(view.nb.NB_Global.first()) || detectForeignIcNb(view) === null;
+  return (
+    IC_NB_UUID_KEY.has(view.nb.NB_Global.first()) ||
+    Object.values(listMissingResources(view)).flat().length === 0
+  );
 }
 
 function hasLearnedRoutes({ nb }: ZoneView): boolean {

@@ -4,7 +4,7 @@
 import type { JsonObject, JsonValue, OvsSchema, Session } from "ovsdb-client-ts";
 import { OvsdbError } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
-import { getConnectionErrorCode, getErrorCode } from "#core/connection/client-errors";
+import { getErrorCode } from "#core/connection/client-errors";
 import { checkForSplit } from "#core/connection/cluster-guard";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
@@ -15,6 +15,7 @@ import type { PermissionRow } from "#core/model/rbac/index";
 import { OWNER_COLUMN, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
 import { is } from "#core/util/arguments";
+import { getConnectionErrorCode } from "#core/util/connection-failures";
 import { toPrintable } from "#core/util/printable";
 import { getErrorHints, ProblemError } from "#core/util/problem";
 import { requireSchema } from "./schema-file.ts";

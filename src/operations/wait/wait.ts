@@ -1,13 +1,13 @@
 /** Waits until zones, routes and ports are ready. `wait-conditions.ts` evaluates each condition. */
 
 import { OvsdbError } from "ovsdb-client-ts";
-import { getConnectionErrorCode } from "#core/connection/client-errors";
 import { findDatabaseError } from "#core/connection/cluster-guard";
 import type { ConnectionPool, IcClients } from "#core/connection/connection-pool";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import { createUnconfiguredZoneError } from "#core/connection/endpoints";
 import { readZoneName } from "#core/connection/zone-name";
 import type { Clock } from "#core/util/clock";
+import { getConnectionErrorCode } from "#core/util/connection-failures";
 import { requireKnownNames } from "#core/util/known-names";
 import { ProblemError } from "#core/util/problem";
 import { readRegisteredZones } from "#deployment/databases/read-names";

@@ -45,7 +45,11 @@ function parseCiphers(text: string): string[] {
   const supported = text.replace(/@SECLEVEL=(\d+)/g, (command, level: string) => {
     if (!IS_BORINGSSL) return command;
     if (Number(level) <= MAX_IGNORED_SECURITY_LEVEL) return "";
-    throw createError("ssl-ciphers", text, `only the Node.js build supports security levels above ${MAX_IGNORED_SECURITY_LEVEL}`);
+    throw createError(
+      "ssl-ciphers",
+      text,
+      `only the Node.js build supports security levels above ${MAX_IGNORED_SECURITY_LEVEL}`,
+    );
   });
   return requireUsable("ssl-ciphers", text, splitList(supported));
 }

@@ -61,7 +61,7 @@ function listIcNbFixes(
   { name: zone, view }: LoadedZone,
   { switches, routers, ports }: OrphanedResources,
 ): Fix[] {
-  // One transaction recreates everything, because a controller without a record resumes after the first switch.
+  // One transaction recreates everything, because a zone without a record passes the test after the first switch.
   const words = [
     ...switches.flatMap((name) => ["--", "ts-add", name]),
     ...routers.flatMap((name) => ["--", "tr-add", name]),

@@ -1,8 +1,8 @@
 import { Command } from "commander";
 import { collectNames } from "#commands/shared/names";
 import { runSubcommand } from "#commands/shared/output";
-import { SOCKET_OWNER_HINT } from "#core/connection/endpoints";
 import { IC_DATABASES } from "#core/model/index";
+import { SOCKET_OWNER_HINT } from "#core/util/connection-failures";
 import { getDefaultSocket } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
 import { prepareRestore, restoreSnapshot } from "#operations/snapshot/restore-snapshot";

@@ -40,7 +40,9 @@ export function findControllerEndpoint(
       error instanceof ProblemError ? error.message : `could not be read (${describeErrno(error)})`;
     throw new CommandError(`${source}: ${reason}`, {
       hints: [
-...(getErrno(error) === "EACCES" ? ["run the command as the owner of the file, for example with sudo"] : []),
+        ...(getErrno(error) === "EACCES"
+          ? ["run the command as the owner of the file, for example with sudo"]
+          : []),
         "to use other databases than the controller's, name them in the config file; see ovn-ic-config(5)",
       ],
     });

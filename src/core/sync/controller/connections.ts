@@ -1,5 +1,5 @@
 /** The OVSDB clients and replicas of a controller's four databases. */
-import { isSocketAccessDenied } from "#core/connection/endpoints";
+
 import type {
   ChangeSet,
   DatabaseSchema,
@@ -22,6 +22,7 @@ import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
 import { nb } from "#core/schema/nb";
 import { sb } from "#core/schema/sb";
+import { isSocketAccessDenied } from "#core/util/connection-failures";
 import type { MonitorCondition } from "../plan/index.ts";
 import { listConditionalTables } from "../plan/index.ts";
 import { InitialSyncLock } from "./initial-sync-lock.ts";

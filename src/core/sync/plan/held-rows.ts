@@ -2,6 +2,7 @@
  * The rule by which the scheduler and dry runs hold deletions during the grace period of IC-SB. A row is held because
  * its zone may not have registered it again yet. If that zone has registered a replacement, the row is released.
  */
+import { detectIcSbReset } from "#core/model/ic-sb-grace-period";
 import type { DatabaseName, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch, listAttachedTransitSwitches, memoizePerPass } from "#core/model/index";
 import { findAdvertisingPort, findRegisteredPorts, listRouterPortKeys } from "#core/model/next-hops";
@@ -10,7 +11,7 @@ import { hostKeys } from "#core/net/port-addresses";
 import { parseNexthop, unmapIpv4 } from "#core/net/prefix";
 import { ADDRESS_CHECK_OPTION, FORMER_ADDRESSES_KEY, LEARNED_ROUTE_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
-import type { DeleteOperation, InsertOperation, PlannedOperation } from "./operations.ts";
+import type { DeleteOperation, PlannedOperation } from "./operations.ts";
 import { getRowName } from "./operations.ts";
 
 /**
@@ -25,12 +26,11 @@ export function holdDeletions(
   operations: readonly PlannedOperation[],
 ): { readonly ready: readonly PlannedOperation[]; readonly heldRows: readonly string[] } {
   if (database !== "nb" && database !== "sb") return { ready: operations, heldRows: [] };
-  const insertions = operations.filter((operation) => operation.kind === "insert");
   const released = new Set<PlannedOperation>();
   const heldRows: string[] = [];
   for (const deletion of operations.filter((operation) => operation.kind === "delete")) {
-    const replacements = insertions.filter((insertion) => replaces(view, insertion, deletion));
-    if (replacements.length > 0 || isRegisteredAgain(view, deletion))
+    const replacements = operations.filter((operation) => replacesRoute(view, operation, deletion));
+    if (replacements.length > 0 || isRenamed(view, deletion))
       for (const operation of [deletion, ...replacements]) released.add(operation);
     else heldRows.push(`${deletion.table} ${getRowName(deletion.old)}`);
   }
@@ -39,29 +39,37 @@ export function holdDeletions(
   return { ready, heldRows };
 }
 
-/** Checks whether a row replaces another row of its work item, such as a declared port on another router. */
-function replaces(view: ZoneView, { table, columns }: InsertOperation, deletion: DeleteOperation): boolean {
-  const { old, parent } = deletion;
-  if (table !== deletion.table) return false;
-  if (table !== "Logical_Router_Static_Route") return true;
-  const ids = columns["external_ids"];
-  const route = view.icSb.Route.get(ids instanceof Map ? String(ids.get(LEARNED_ROUTE_KEY.name)) : undefined);
+/** Checks whether an operation writes a learned route from the port that was the next hop of a deleted one. */
+function replacesRoute(
+  view: ZoneView,
+  operation: PlannedOperation,
+  { old, parent }: DeleteOperation,
+): boolean {
+  const route = view.icSb.Route.get(getWrittenRouteSource(operation));
   if (route === undefined || parent === null || route.route_table !== old["route_table"]) return false;
-  // If no remote port has had the next hop, no other zone can advertise the old route again.
-  const formerPorts = listFormerNexthopPorts(view, parent.uuid, String(old["nexthop"]));
+  const listPorts = (transitSwitch: string) => listFormerOwners(view, transitSwitch, String(old["nexthop"]));
+  if (listPorts(route.transit_switch).includes(findAdvertisingPort(view, route)?.logical_port ?? ""))
+    return true;
+  // No other zone is awaited if the next hop was a router of this zone, or a port that has lost its address to another.
   return (
-    formerPorts.length === 0 || formerPorts.includes(findAdvertisingPort(view, route)?.logical_port ?? "")
+    operation.kind === "insert" &&
+    [...listAttachedTransitSwitches(view, parent.uuid)].flatMap(listPorts).length === 0
   );
 }
 
-/** Lists the names of the remote ports that had a router's next hop before the reset. */
-const listFormerNexthopPorts = memoizePerPass((view: ZoneView, router: string, nexthop: string) => {
+/** Returns the IC-SB route that an operation copies. A port that takes another port's address causes an update. */
+function getWrittenRouteSource(operation: PlannedOperation): string | null | undefined {
+  if (operation.kind === "update") return operation.keys["external_ids"]?.[LEARNED_ROUTE_KEY.name];
+  const ids = operation.kind === "insert" ? operation.columns["external_ids"] : undefined;
+  return ids instanceof Map ? String(ids.get(LEARNED_ROUTE_KEY.name)) : undefined;
+}
+
+/** Lists the names of the remote ports that had a next hop before the reset. */
+const listFormerOwners = memoizePerPass((view: ZoneView, transitSwitch: string, nexthop: string) => {
   const address = parseNexthop(nexthop);
   const keys = address === null ? [] : listRouterPortKeys(unmapIpv4(address));
-  return [...listAttachedTransitSwitches(view, router)]
-    .flatMap((transitSwitch) =>
-      keys.flatMap((key) => indexFormerAddresses(view, transitSwitch).get(key) ?? []),
-    )
+  return keys
+    .flatMap((key) => indexFormerAddresses(view, transitSwitch).get(key) ?? [])
     .map(({ name }) => name);
 });
 
@@ -75,8 +83,10 @@ const indexFormerAddresses = memoizePerPass((view: ZoneView, transitSwitch: stri
   );
 });
 
-/** Checks whether IC-SB has a gateway or a port that needs the name or the address of a deleted row. */
-function isRegisteredAgain(view: ZoneView, { old }: DeleteOperation): boolean {
+/** Checks whether IC-SB has a gateway or a port with another name and the address of a deleted row. */
+function isRenamed(view: ZoneView, { old }: DeleteOperation): boolean {
+  // In a database file from a backup, the other name can be the older one.
+  if (detectIcSbReset(view)?.cause !== "recreated") return false;
   const chassis = view.sb.Chassis.get(old._uuid);
   if (chassis !== undefined)
     return view.sb.Encap.follow(chassis.encaps).some(({ type, ip }) =>
@@ -87,8 +97,7 @@ function isRegisteredAgain(view: ZoneView, { old }: DeleteOperation): boolean {
   const port = view.nb.Logical_Switch_Port.get(old._uuid);
   const transitSwitch = port && findTransitSwitchOfPort(view, port);
   if (port === undefined || transitSwitch === undefined) return false;
-  const binding = view.icSbIndexes.portByName.get(port.name);
-  if (binding !== undefined) return binding.transit_switch !== transitSwitch;
+  if (view.icSbIndexes.portByName.has(port.name)) return false;
   // With the address check, a port keeps its addresses against every other port.
   return (
     !ADDRESS_CHECK_OPTION.get(view) &&

@@ -2,7 +2,6 @@
 // connection.
 
 import type { Replica } from "ovsdb-client-ts";
-import { getConnectionErrorCode } from "#core/connection/client-errors";
 import { findDatabaseError } from "#core/connection/cluster-guard";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
@@ -15,6 +14,7 @@ import { suggestGateways } from "#core/model/gateways";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { IC_DATABASES, SCHEMAS } from "#core/model/index";
 import { is, requireArguments } from "#core/util/arguments";
+import { getConnectionErrorCode } from "#core/util/connection-failures";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { findEndpoint } from "#deployment/databases/deployment-replicas";

@@ -136,7 +136,8 @@ test.each([
 });
 
 test("security level 3 connects in the Node.js build, and the executable rejects it", async () => {
-  const reason = 'invalid ssl-ciphers "DEFAULT:@SECLEVEL=3": only the Node.js build supports security levels above 2';
+  const reason =
+    'invalid ssl-ciphers "DEFAULT:@SECLEVEL=3": only the Node.js build supports security levels above 2';
   expect(await runCtl("nb", "-C", pki.ca, "--ssl-ciphers=DEFAULT:@SECLEVEL=3")).toEqual(
     IS_NATIVE ? connectionFailure("nb", reason) : SUCCESS,
   );

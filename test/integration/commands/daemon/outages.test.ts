@@ -154,7 +154,7 @@ test("a non-OVSDB peer is reported in one line", async () => {
     );
     expect({ stdout, status }).toEqual({ stdout: "", status: 1 });
     expect(stderr).toMatch(
-      /^ovn-icctl sync: not connected: OVN_IC_Southbound \(tcp:.*\); nothing was written\n$/,
+      /^ovn-icctl sync: not connected: OVN_IC_Southbound \(tcp:.*\); nothing was written\nhint: check the remotes:\n( {2}.*, from .*\n){4}$/,
     );
     expect(stderr).toContain(output);
   }

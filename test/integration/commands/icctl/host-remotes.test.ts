@@ -86,6 +86,12 @@ test("an invalid remote in the file is an error that names the file", async () =
   });
 });
 
+test("sync with a complete config file works although the controller's file is invalid", async () => {
+  const { env } = await startTestSandbox({ azs: ["az1"], northd: false });
+  const { run } = createHost("--ovnnb-db=$REMOTES");
+  expect(await run(["sync"], { OVN_IC_CONFIG: env.OVN_IC_CONFIG })).toMatchObject({ status: 0 });
+});
+
 test("a socket of another user leads to a hint about its owner, and not to a restore", async () => {
   const { icNb, icSb } = await startTestSandbox({ azs: ["az1"], northd: false });
   const home = createTempDirectory();
@@ -104,7 +110,12 @@ test("a socket of another user leads to a hint about its owner, and not to a res
     OVN_IC_NB_DB: icNb,
     OVN_IC_SB_DB: icSb,
   };
-  for (const args of [["status"], ["doctor"], ["sync", `--ovnnb-db=${icNb}`, "--timeout=0"], ["az", "drain", "--dry-run", "az1"]]) {
+  for (const args of [
+    ["status"],
+    ["doctor"],
+    ["sync", `--ovnnb-db=${icNb}`, "--timeout=0"],
+    ["az", "drain", "--dry-run", "az1"],
+  ]) {
     const { stdout, stderr } = await runProgram([...program, ...args], env);
     expect(stdout + stderr).toContain("as the owner of the socket");
     expect(stdout + stderr).not.toMatch(/restor/i);

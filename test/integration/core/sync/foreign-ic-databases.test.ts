@@ -78,6 +78,22 @@ test("a daemon with empty IC databases holds no lock, writes nothing, and resume
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
 });
 
+test("a daemon that has refused the databases waits until every switch is recreated", async () => {
+  const sandbox = await startTwoSyncedZones();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await syncOnce(sandbox, "az1");
+  await loseDatabases(sandbox, "nb", "sb");
+  const daemon = createTestController(sandbox, "az1");
+  daemon.start();
+  await daemon.waitUntil(() => daemon.blockedReason !== null, deadline());
+  const arrival = daemon.waitUntil(() => daemon.view.icNb.Transit_Switch.size === 1, deadline());
+  await Promise.all([arrival, sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"])]);
+  expect(daemon.blockedReason).not.toBeNull();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  await settle(sandbox, daemon);
+  expect(await listSwitches(sandbox)).toEqual(["ls1", "ts1", "ts2"]);
+});
+
 test("a zone with only a transit router is protected too", { timeout: INSTALL_TIMEOUT_MS }, async () => {
   const sandbox = await startTestSandbox({ ovnRoot: ensureOvnRoot("sid") });
   await addRouter(sandbox, "az2", 2);

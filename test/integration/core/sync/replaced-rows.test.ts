@@ -1,7 +1,9 @@
 /** The grace period of IC-SB releases a row as soon as its zone has registered a replacement. */
+
 import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
-import { resetDatabase } from "#test/harness/databases/reset";
+import { CronTestbed } from "#test/harness/cron/cron-testbed";
+import { backUpDatabase, resetDatabase } from "#test/harness/databases/reset";
 import {
   addRouter,
   attachToSwitch,
@@ -62,6 +64,28 @@ test("two ports that exchange their addresses replace their own routes", async (
   await register("az2", setAddress(3));
   await register("az3", setAddress(2));
   expect([await listNexthops("10.0.2."), await listNexthops("10.0.3.")]).toEqual([[3], [2]]);
+});
+
+test("a port that takes the address of another ECMP member leaves no route to its old address", async () => {
+  const { register, listNexthops } = await startAfterReset();
+  await register("az2", setAddress(3));
+  await register("az3", setAddress(53));
+  expect(await listNexthops("10.9.")).toEqual([3, 53]);
+});
+
+test("the former name of a port in a restored database file replaces nothing", async () => {
+  const testbed = await CronTestbed.start();
+  const { sandbox } = testbed;
+  const restore = backUpDatabase(sandbox, "sb");
+  await sandbox.run(
+    "ovn-nbctl",
+    ["--wait=sb", "set", "Logical_Switch_Port", "ts1-az2", "name=renamed"],
+    "az2",
+  );
+  for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
+  await restore();
+  await testbed.run("az1");
+  expect(await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name")).toContainEqual(["renamed"]);
 });
 
 test("another zone's route to the same prefix replaces nothing", async () => {

@@ -4,9 +4,9 @@ import { detectForeignIcDatabases } from "#analysis/doctor/shared/foreign-ic-dat
 import type { TerminalPalette } from "#commands/shared/colors";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { describeRemoteSource } from "#commands/shared/databases/remote-sources";
-import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "#core/connection/endpoints";
 import { DEFAULT_SOURCE } from "#core/connection/resolve-endpoints";
 import { DATABASE_LABELS, IC_DATABASES } from "#core/model/index";
+import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "#core/util/connection-failures";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "./read-deployment.ts";
@@ -30,7 +30,10 @@ export function formatRemoteCheck(
   );
   const suspects = isForeign ? IC_DATABASES : missing;
   // The other zones come from the config file or from `--az`, under their names.
-  const local = zones.filter(({ name }) => name === null).flatMap(({ nb, sb }) => [nb, sb]).filter((dump) => !isDatabaseDump(dump));
+  const local = zones
+    .filter(({ name }) => name === null)
+    .flatMap(({ nb, sb }) => [nb, sb])
+    .filter((dump) => !isDatabaseDump(dump));
   if (suspects.length + local.length === 0) return [];
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   const lines = suspects.map((name) => describeRemoteSource(DATABASE_LABELS[name], endpoints[name]));
