@@ -55,7 +55,7 @@ function findUndefinedKey(rules: Rules, value: Record<string, unknown>, path: st
   );
   return key === undefined
     ? undefined
-    : `invalid ${path}.${key}: the value is undefined; omit the property to use the default`;
+    : `invalid ${path}.${key}: the value is undefined; check for an unset variable or a misspelled property`;
 }
 
 /** Returns the first error. Each entry has a rule, a value and the path of that value. */

@@ -26,10 +26,11 @@ export function holdDeletions(
   operations: readonly PlannedOperation[],
 ): { readonly ready: readonly PlannedOperation[]; readonly heldRows: readonly string[] } {
   if (database !== "nb" && database !== "sb") return { ready: operations, heldRows: [] };
+  const writes = operations.filter(({ kind }) => kind !== "delete");
   const released = new Set<PlannedOperation>();
   const heldRows: string[] = [];
   for (const deletion of operations.filter((operation) => operation.kind === "delete")) {
-    const replacements = operations.filter((operation) => replacesRoute(view, operation, deletion));
+    const replacements = writes.filter((operation) => replacesRoute(view, operation, deletion));
     if (replacements.length > 0 || isRenamed(view, deletion))
       for (const operation of [deletion, ...replacements]) released.add(operation);
     else heldRows.push(`${deletion.table} ${getRowName(deletion.old)}`);
