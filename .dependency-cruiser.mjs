@@ -109,9 +109,9 @@ export default {
       name: "no-connection-in-facts",
       comment: "Facts and analyses work on rows that were already read, so they also work on a snapshot.",
       severity: "error",
-      from: { path: "^src/(deployment|analysis)/", pathNot: "^src/deployment/(databases|probes)/" },
+      from: { path: "^src/(deployment|analysis)/", pathNot: "^src/deployment/(reader|probes)/" },
       to: {
-        path: "^src/(deployment/(databases|probes)|core/connection)/",
+        path: "^src/(deployment/(reader|probes)|core/connection)/",
         pathNot:
           "^src/core/connection/(cluster-split|component-liveness|database-liveness|server-status)\\.ts$",
       },
@@ -121,7 +121,7 @@ export default {
       name: "no-upward-import",
       severity: "error",
       from: { path: "^src/deployment/probes/" },
-      to: { path: "^src/deployment/databases/" },
+      to: { path: "^src/deployment/reader/" },
     },
     {
       name: "no-import-between-subcommands",

@@ -6,7 +6,7 @@ import type { OvsSchema, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { Server } from "ovsdb-client-ts/testing";
 import { startRelay, startStandalone } from "ovsdb-client-ts/testing";
-import { SCHEMAS } from "#core/model/databases";
+import { SCHEMAS } from "#core/model/tables/databases";
 import type { DatabaseName } from "#core/util/default-remotes";
 import { SCHEMA_FILES } from "#test/harness/databases/names";
 import type { Servers } from "../sync/databases.ts";

@@ -5,7 +5,7 @@ import type { Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { Server } from "ovsdb-client-ts/testing";
 import { startStandalone } from "ovsdb-client-ts/testing";
-import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";
+import { DATABASE_NAMES, SCHEMAS } from "#core/model/tables/databases";
 import type { DatabaseName } from "#core/util/default-remotes";
 import { SCHEMA_FILES } from "#test/harness/databases/names";
 import type { Dataset } from "./dataset.ts";

@@ -7,9 +7,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { generateSchemaModule } from "#client/src/generate/schema-module";
-import type { DatabaseName } from "#core/model/databases";
-import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";
 import { extendSchema } from "#core/model/rbac/index";
+import type { DatabaseName } from "#core/model/tables/databases";
+import { DATABASE_NAMES, SCHEMAS } from "#core/model/tables/databases";
 
 const NEWEST_SCHEMA_PATH = "test/harness/schemas/26.09.0.json";
 const MODULE_FILES = { nb: "nb.ts", sb: "sb.ts", icNb: "ic-nb.ts", icSb: "ic-sb.ts" } as const;

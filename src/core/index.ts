@@ -23,13 +23,13 @@ export type {
   ProbeReport,
   ServerState,
 } from "./connection/server-status.ts";
-export type { DatabaseName, IcNb, IcSb, Nb, RowOf, Sb, Schemas, TableOf } from "./model/databases.ts";
-export { DATABASE_NAMES, SCHEMAS } from "./model/databases.ts";
-export type { DecidingRow, Diagnostic, RowRef } from "./model/diagnostic.ts";
-export type { Fault, FaultId, FaultKind } from "./model/faults.ts";
-export type { GatewayPriority } from "./model/gateway-ports.ts";
-export type { ReasonCode, RouteReason } from "./model/reason-codes.ts";
-export type { NorthdRelease } from "./model/releases.ts";
+export type { DecidingRow, Diagnostic, RowRef } from "./model/diagnostics/diagnostic.ts";
+export type { Fault, FaultId, FaultKind } from "./model/diagnostics/faults.ts";
+export type { ReasonCode, RouteReason } from "./model/diagnostics/reason-codes.ts";
+export type { GatewayPriority } from "./model/gateways/gateway-ports.ts";
+export type { NorthdRelease } from "./model/releases/releases.ts";
+export type { DatabaseName, IcNb, IcSb, Nb, RowOf, Sb, Schemas, TableOf } from "./model/tables/databases.ts";
+export { DATABASE_NAMES, SCHEMAS } from "./model/tables/databases.ts";
 export type { Controller, ControllerOptions } from "./sync/controller/index.ts";
 export type { ControllerState, ControllerStatus, ZoneOptions } from "./sync/controller/options.ts";
 export { createController } from "./sync/create-controller.ts";

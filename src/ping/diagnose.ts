@@ -1,9 +1,9 @@
 // Derives a verdict, and the next things to check, from the measurements.
 
-import { addressKey } from "#core/model/keys";
+import { addressKey } from "#core/model/tables/keys";
 import { shellQuote } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
-import { canCarryDatapathKey, getTunnelOverhead } from "#deployment/tunnels";
+import { canCarryDatapathKey, getTunnelOverhead } from "#deployment/gateways/tunnels";
 import type { TunnelHostState } from "./host-state.ts";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
 import type { MtuMeasurement, PingMeasurement } from "./measure.ts";

@@ -5,7 +5,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { isIPv6 } from "node:net";
-import { addressKey } from "#core/model/keys";
+import { addressKey } from "#core/model/tables/keys";
 import { describeErrno } from "#core/util/system-error";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
 import type { PingMeasurement } from "./measure.ts";

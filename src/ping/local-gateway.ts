@@ -10,7 +10,7 @@ import { defineColumn } from "#core/schema/keys/index";
 import { getInstallPrefix } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
-import { getTunnelPort } from "#deployment/tunnels";
+import { getTunnelPort } from "#deployment/gateways/tunnels";
 
 const STRING = { type: "string" } as const;
 const STRING_MAP = { type: { key: "string", value: "string", min: 0, max: "unlimited" } } as const;

@@ -1,6 +1,6 @@
 /** Tests dropped and stalled connections between controllers and servers. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { DATABASE_NAMES } from "#core/model/databases";
+import { DATABASE_NAMES } from "#core/model/tables/databases";
 import { ZONES } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";

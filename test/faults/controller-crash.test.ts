@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, it } from "vitest";
-import { DATABASE_NAMES } from "#core/model/databases";
+import { DATABASE_NAMES } from "#core/model/tables/databases";
 import { DaemonInstance } from "../harness/faults/daemon-instance.ts";
 import { ZONES } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";

@@ -4,7 +4,7 @@
  * databases until it becomes active again.
  */
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
-import { DATABASE_NAMES } from "#core/model/databases";
+import { DATABASE_NAMES } from "#core/model/tables/databases";
 import { IS_UPSTREAM } from "../harness/faults/controller-under-test.ts";
 import { DaemonInstance } from "../harness/faults/daemon-instance.ts";
 import { DesiredState } from "../harness/faults/desired-state.ts";

@@ -1,6 +1,6 @@
 /** Helpers for in-process controllers. */
 
-import { DATABASE_NAMES } from "#core/model/databases";
+import { DATABASE_NAMES } from "#core/model/tables/databases";
 import type { Controller } from "#core/sync/controller/controller";
 import { planFullPass } from "#core/sync/plan/full-pass";
 import type { PlannedTransaction } from "#core/sync/plan/work-item";

@@ -1,8 +1,8 @@
 /** Decides for one branch of a request whether it arrives at or behind the router that it must not reach. */
 
-import type { FaultKind } from "#core/model/faults";
+import type { FaultKind } from "#core/model/diagnostics/faults";
 import { memoizeByIdentity } from "#core/model/index";
-import { findAttachedSwitch, isExternalPort } from "#core/model/next-hops";
+import { findAttachedSwitch, isExternalPort } from "#core/model/routing/next-hops";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseNetwork, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";

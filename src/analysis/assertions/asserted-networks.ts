@@ -1,8 +1,8 @@
 /** Selects the addresses that each end of an assertion stands for. */
 
-import type { Assertion } from "#core/model/assertions";
 import { joinKey, listRouterPorts, memoizeByIdentity } from "#core/model/index";
-import { isExternalPort } from "#core/model/next-hops";
+import { isExternalPort } from "#core/model/routing/next-hops";
+import type { Assertion } from "#core/model/transit/assertions";
 import type { Prefix } from "#core/net/prefix";
 import {
   isHostPrefix,

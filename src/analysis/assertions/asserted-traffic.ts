@@ -1,9 +1,9 @@
 /** Traces all packets of an assertion, with one trace for each class that the lookups on their paths distinguish. */
 
-import type { Assertion } from "#core/model/assertions";
-import { getFaultId } from "#core/model/faults";
+import { getFaultId } from "#core/model/diagnostics/faults";
 import { joinKey } from "#core/model/index";
-import { findAttachedSwitch } from "#core/model/next-hops";
+import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import type { Assertion } from "#core/model/transit/assertions";
 import type { Address } from "#core/net/prefix";
 import {
   formatAddress,
@@ -16,7 +16,7 @@ import {
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { reportProgress } from "#core/util/progress";
-import { resolveNeighbor } from "#deployment/neighbors";
+import { resolveNeighbor } from "#deployment/ports/neighbors";
 import { describeCause } from "../reachability/descriptions.ts";
 import { EndGroup } from "../reachability/end-groups.ts";
 import { isDestinationTranslation } from "../reachability/filtered-paths.ts";

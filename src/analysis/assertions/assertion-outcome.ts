@@ -1,6 +1,6 @@
 /** The results of an assertion, and of each class of its traffic. */
 
-import type { FaultId } from "#core/model/faults";
+import type { FaultId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 import { describeCause } from "../reachability/descriptions.ts";
 import type { PathCause } from "../reachability/paths.ts";

@@ -1,7 +1,5 @@
 /** Decides the assertions that are stored on the transit switches. */
 
-import type { Assertion } from "#core/model/assertions";
-import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/assertions";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByName,
@@ -10,17 +8,19 @@ import {
   routerRef,
   switchPortRef,
 } from "#core/model/index";
-import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
+import type { Assertion } from "#core/model/transit/assertions";
+import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/transit/assertions";
+import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { formatAddress, isPrivate, parsePrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import { memoizeSteps, runSteps } from "#core/util/steps";
-import type { RoutingDomain } from "#deployment/routing-domains";
-import { findRoutingDomain } from "#deployment/routing-domains";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { walkLinkedSwitches } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, withMemoizationInSteps } from "#deployment/state/deployment-state";
-import { walkLinkedSwitches } from "#deployment/switch-links";
 import { findDomainRouter, getDomainState } from "../reachability/domains.ts";
 import { decodeAddress } from "../reachability/packets/encoding.ts";
 import { hasTransitPort } from "../trace/missed-routes.ts";

@@ -1,6 +1,6 @@
 /** Decides whether any request of a class can be delivered, whatever its other header fields are. */
 
-import type { Assertion } from "#core/model/assertions";
+import type { Assertion } from "#core/model/transit/assertions";
 import type { Probe } from "../reachability/traffic-classes.ts";
 import type { MatchTerm } from "../routing/match-parser.ts";
 import { listTerms } from "../routing/match-parser.ts";

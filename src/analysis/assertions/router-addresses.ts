@@ -2,16 +2,16 @@
 
 import type { ZoneView } from "#core/model/index";
 import { listOwnStaticRoutes, listRouterPorts, memoizeByIdentity } from "#core/model/index";
-import { findAdjacentRouterPort, findAttachedSwitch } from "#core/model/next-hops";
-import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { findAdjacentRouterPort, findAttachedSwitch } from "#core/model/routing/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parseNetwork, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
-import { listPeerNetworks } from "#deployment/peer-networks";
+import { listPeerNetworks } from "#deployment/domains/peer-networks";
 import type { DomainRouter, DomainState } from "../reachability/domains.ts";
 import { findDomainRouter } from "../reachability/domains.ts";
 import type { NetworkState } from "../reachability/networks.ts";

@@ -1,7 +1,7 @@
 /** Finds the NAT addresses and VIPs through which a request can reach a host without naming its address. */
 
-import type { Assertion } from "#core/model/assertions";
 import { joinKey, listLoadBalancers, memoizeByIdentity } from "#core/model/index";
+import type { Assertion } from "#core/model/transit/assertions";
 import type { Prefix } from "#core/net/prefix";
 import { formatPrefix } from "#core/net/prefix";
 import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";

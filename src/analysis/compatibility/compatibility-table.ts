@@ -11,7 +11,7 @@ import {
   findNextChange,
   hasBehavior,
   versionHasBehavior,
-} from "#core/model/releases";
+} from "#core/model/releases/releases";
 import type { Route } from "#core/schema/ic-sb";
 import { LEARN_LB_OPTION, VXLAN_MODE_KEY } from "#core/schema/keys/index";
 import {
@@ -22,7 +22,7 @@ import {
 } from "#core/sync/reconcilers/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { formatNameList } from "#core/util/summarize-names";
-import { lacksRouterId } from "#deployment/controller-release";
+import { lacksRouterId } from "#deployment/state/controller-release";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { removeKeyFix } from "../fixes/automatic-fixes.ts";

@@ -2,12 +2,12 @@
 
 import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource } from "#core/model/index";
-import { CONTROLLER_BEHAVIORS } from "#core/model/release-table";
-import type { ControllerBehavior } from "#core/model/releases";
-import { getNorthdVersion, versionHasBehavior } from "#core/model/releases";
+import { CONTROLLER_BEHAVIORS } from "#core/model/releases/release-table";
+import type { ControllerBehavior } from "#core/model/releases/releases";
+import { getNorthdVersion, versionHasBehavior } from "#core/model/releases/releases";
 import type { Route } from "#core/schema/ic-sb";
 import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
-import { describeController, detectController, lacksRouterId } from "#deployment/controller-release";
+import { describeController, detectController, lacksRouterId } from "#deployment/state/controller-release";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 

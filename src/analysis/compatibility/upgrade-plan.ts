@@ -1,10 +1,10 @@
 /** Finds an order in which the IC databases and the zones can be upgraded without a harmful mix of releases. */
 
-import { NEWEST_KNOWN_RELEASE } from "#core/model/release-table";
-import { detectSchemaRelease, getRelease } from "#core/model/releases";
+import { NEWEST_KNOWN_RELEASE } from "#core/model/releases/release-table";
+import { detectSchemaRelease, getRelease } from "#core/model/releases/releases";
 import { compareNatural } from "#core/util/natural-order";
 import type { Problem } from "#core/util/problem";
-import { supportsOption } from "#deployment/controller-release";
+import { supportsOption } from "#deployment/state/controller-release";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";

@@ -3,12 +3,12 @@
  * and the monitor's shards all work on the single findings.
  */
 
-import type { FaultId } from "#core/model/faults";
-import { isFaultOfKind } from "#core/model/faults";
+import type { FaultId } from "#core/model/diagnostics/faults";
+import { isFaultOfKind } from "#core/model/diagnostics/faults";
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
-import type { PortOutage } from "#deployment/port-outages";
-import { findPortOutages } from "#deployment/port-outages";
+import type { PortOutage } from "#deployment/gateways/port-outages";
+import { findPortOutages } from "#deployment/gateways/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { pathLost } from "./checks/routes/path-lost.ts";
 import { mergeBrokenPaths } from "./framework/broken-paths.ts";

@@ -2,7 +2,7 @@
 
 import { listNbWrites, setsOption } from "#analysis/fixes/nb-writes";
 import type { ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-change";
-import { getFaultId } from "#core/model/faults";
+import { getFaultId } from "#core/model/diagnostics/faults";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { yieldToIo } from "#core/util/event-loop";

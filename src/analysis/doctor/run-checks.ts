@@ -1,5 +1,5 @@
-import type { CronJob } from "#core/model/cron-job";
 import { IC_DATABASES, memoizeByIdentity } from "#core/model/index";
+import type { CronJob } from "#core/model/liveness/cron-job";
 import { is } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
@@ -7,6 +7,8 @@ import { reportProgress } from "#core/util/progress";
 import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
+import { formatTenant } from "#deployment/domains/tag-tenants";
+import { listRouterTenants } from "#deployment/domains/tenant-domains";
 import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
 import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
@@ -19,8 +21,6 @@ import {
   listPeerZones,
   withMemoizationInSteps,
 } from "#deployment/state/deployment-state";
-import { formatTenant } from "#deployment/tag-tenants";
-import { listRouterTenants } from "#deployment/tenant-domains";
 import type { AssertionCounts, AssertionResult } from "../assertions/assertions.ts";
 import { countAssertions, evaluateAssertionsInSteps } from "../assertions/assertions.ts";
 import { omitIgnoredOptions } from "../explain/index.ts";

@@ -2,12 +2,12 @@
 
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts, networkKey, routerRef } from "#core/model/index";
-import { isOnPortNetwork } from "#core/model/next-hops";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isOnPortNetwork } from "#core/model/routing/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { isLinkLocalNexthop, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
-import type { DomainRows } from "#deployment/domain-rows";
-import { getDomainRows, listRouterDomains } from "#deployment/domain-rows";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { getDomainRows, listRouterDomains } from "#deployment/domains/domain-rows";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded, withMemoization } from "#deployment/state/deployment-state";
 import type { RuleResult } from "../explain/index.ts";

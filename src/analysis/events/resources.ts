@@ -12,11 +12,11 @@ import {
   ZONE_OWNED_TABLES,
 } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
+import type { TagTenant } from "#deployment/domains/tag-tenants";
+import { findRouteTenant, findTagTenants } from "#deployment/domains/tag-tenants";
 import type { AnyRowSource, DeploymentState, ZoneDumps, ZoneState } from "#deployment/state/deployment-state";
 import { getTable, isPeer } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
-import type { TagTenant } from "#deployment/tag-tenants";
-import { findRouteTenant, findTagTenants } from "#deployment/tag-tenants";
 import { ROUTE_TABLES } from "../explain/index.ts";
 
 /** An object that is reported when it is added, removed or changed. */

@@ -4,7 +4,7 @@ import type { ZoneView } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY, ROUTE_ROUTER_KEY, ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
-import { findReceivingPort } from "#deployment/neighbors";
+import { findReceivingPort } from "#deployment/ports/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView } from "#deployment/state/deployment-state";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";

@@ -1,9 +1,9 @@
 /** Adapts the route learning rules to the behavior of a zone's controller. */
 
 import type { ReasonCode } from "#core/model/index";
-import type { ControllerBehavior } from "#core/model/releases";
+import type { ControllerBehavior } from "#core/model/releases/releases";
 import type { RuleEvaluation } from "#core/sync/reconcilers/index";
-import { hasControllerBehavior } from "#deployment/controller-release";
+import { hasControllerBehavior } from "#deployment/state/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 /** The rejection reasons that apply only if the zone's controller has a certain behavior. */

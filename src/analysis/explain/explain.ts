@@ -19,20 +19,21 @@ import { listHeldRoutes } from "#core/sync/reconcilers/index";
 import { is, requireArguments } from "#core/util/arguments";
 import { selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
-import { detectController } from "#deployment/controller-release";
-import type { DomainRows } from "#deployment/domain-rows";
+import type { DomainRows } from "#deployment/domains/domain-rows";
 import {
   getAllDomainRows,
   getDomainRows,
   getSwitchDomainRows,
   hasTransit,
   listRouterDomains,
-} from "#deployment/domain-rows";
+} from "#deployment/domains/domain-rows";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { listRowTenantDomains } from "#deployment/domains/tenant-domains";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { listFailedComponents } from "#deployment/liveness/zone-components";
-import type { RoutingDomain } from "#deployment/routing-domains";
-import { findRoutingDomain } from "#deployment/routing-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
+import { detectController } from "#deployment/state/controller-release";
 import type { DeploymentState, UnavailableDatabase, ZoneState } from "#deployment/state/deployment-state";
 import {
   DEPLOYMENT,
@@ -41,7 +42,6 @@ import {
   listUnavailableDatabases,
   withMemoization,
 } from "#deployment/state/deployment-state";
-import { listRowTenantDomains } from "#deployment/tenant-domains";
 import type { BestRouteSelection } from "../routing/best-route.ts";
 import { selectBestRoute } from "../routing/best-route.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";

@@ -6,7 +6,7 @@ import { MemoryDatabase } from "ovsdb-client-ts";
 import type { OptionRef } from "#core/model/index";
 import { memoizeByIdentity, nbGlobalRef, routerPortRef, routerRef, SCHEMAS } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
-import { detectController, supportsOption } from "#deployment/controller-release";
+import { detectController, supportsOption } from "#deployment/state/controller-release";
 import type { DeploymentRows, LoadedZone } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 

@@ -12,18 +12,18 @@ import {
   STATIC_ROUTES_BY_NETWORK,
   staticRouteRef,
 } from "#core/model/index";
-import { findAdvertisingPort, findDownBfdSession } from "#core/model/next-hops";
+import { findAdvertisingPort, findDownBfdSession } from "#core/model/routing/next-hops";
 import type { Route } from "#core/schema/ic-sb";
 import { ROUTE_ROUTER_KEY, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
-import { hasControllerBehavior, lacksRouterId } from "#deployment/controller-release";
-import { getSwitchDomainRows, hasTransit } from "#deployment/domain-rows";
-import { findRoutingDomain } from "#deployment/routing-domains";
+import { getSwitchDomainRows, hasTransit } from "#deployment/domains/domain-rows";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { findTagTenants, isForeignRoute, listAllowedTags } from "#deployment/domains/tag-tenants";
+import { hasControllerBehavior, lacksRouterId } from "#deployment/state/controller-release";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
-import { findTagTenants, isForeignRoute, listAllowedTags } from "#deployment/tag-tenants";
 import { evaluateRegistration } from "./advertise-results.ts";
 import { omitIneffectiveRejections, UNUSABLE_ROUTE_REASONS } from "./controller-rules.ts";
 import type { RejectedRoute } from "./route-fixes.ts";

@@ -2,9 +2,9 @@
 
 import type { RowRef } from "#core/model/index";
 import { findRoutersByStaticRoute, joinKey } from "#core/model/index";
-import { findOutputPort } from "#core/model/next-hops";
-import { findPortSwitch } from "#core/model/switch-ports";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { findOutputPort } from "#core/model/routing/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import { LEARN_OPTION } from "#core/schema/keys/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { hasStaticTransitRoute } from "../routing/static-routing.ts";

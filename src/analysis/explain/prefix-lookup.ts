@@ -7,7 +7,7 @@ import { clearHostBits, formatPrefix, parseAddress, parsePrefix, prefixContains 
 import type { LogicalRouter } from "#core/schema/nb";
 import { listAdvertisablePrefixes } from "#core/sync/reconcilers/index";
 import { getOrCreate } from "#core/util/maps";
-import type { DomainRows } from "#deployment/domain-rows";
+import type { DomainRows } from "#deployment/domains/domain-rows";
 import { selectBestRoute } from "../routing/best-route.ts";
 
 /** A known prefix that is a supernet or subnet of the queried prefix. */

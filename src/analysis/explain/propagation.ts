@@ -1,8 +1,8 @@
 import type { Route } from "#core/schema/ic-sb";
+import { findRouteTenant } from "#deployment/domains/tag-tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
-import { findRouteTenant } from "#deployment/tag-tenants";
 import type { AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { LearnResult } from "./learn-results.ts";

@@ -2,8 +2,8 @@
 
 import type { ZoneView } from "#core/model/index";
 import { hasDynamicRouting, isLearnedRoute, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
-import { findOutputPort } from "#core/model/next-hops";
-import { hasBehavior } from "#core/model/releases";
+import { hasBehavior } from "#core/model/releases/releases";
+import { findOutputPort } from "#core/model/routing/next-hops";
 import { ORIGIN_OPTION, REDISTRIBUTE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
 

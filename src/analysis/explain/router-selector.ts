@@ -1,5 +1,5 @@
 import { requireKnownNames } from "#core/util/known-names";
-import { resolveRouterName } from "#deployment/neutron-names";
+import { resolveRouterName } from "#deployment/names/neutron-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { RouterSelector } from "./learn-results.ts";
 

@@ -3,7 +3,7 @@ import { isDrained, nbGlobalRef } from "#core/model/index";
 import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 import type { RouteRejection, RuleEvaluation } from "#core/sync/reconcilers/index";
-import { detectController, supportsOption } from "#deployment/controller-release";
+import { detectController, supportsOption } from "#deployment/state/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import type { RejectedRoute, RouteFix } from "./route-fixes.ts";
 import { suggestRouteFix } from "./route-fixes.ts";

@@ -2,8 +2,8 @@
 
 import type { RowRef } from "#core/model/index";
 import { formatAddress, parsePrefix, prefixContains } from "#core/net/prefix";
-import type { DomainRows } from "#deployment/domain-rows";
-import { findReceivingPort } from "#deployment/neighbors";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { findReceivingPort } from "#deployment/ports/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { indexChoices, lookupRoutes } from "../routing/route-lookup.ts";
 import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "../routing/transit-routes.ts";

@@ -1,7 +1,7 @@
 /** The meaning, the `doctor` code and the fix of each kind of fault. */
 
-import type { Fault, FaultId, FaultKind } from "#core/model/faults";
-import { getFaultId } from "#core/model/faults";
+import type { Fault, FaultId, FaultKind } from "#core/model/diagnostics/faults";
+import { getFaultId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";

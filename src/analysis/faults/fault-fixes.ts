@@ -1,10 +1,14 @@
 /** The fixes of the fault catalog that depend on other rows than the subject. */
 
-import { findRedirectChassis, listGatewayChassis } from "#core/model/chassis";
-import { findPreferredGateway, listAssignedGateways, resolvePortGateways } from "#core/model/gateways";
+import { findRedirectChassis, listGatewayChassis } from "#core/model/gateways/chassis";
+import {
+  findPreferredGateway,
+  listAssignedGateways,
+  resolvePortGateways,
+} from "#core/model/gateways/gateways";
 import type { RowRef } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, listTransitPorts, routerRef } from "#core/model/index";
-import { findPeerSwitchPort } from "#core/model/switch-ports";
+import { findPeerSwitchPort } from "#core/model/workloads/switch-ports";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import { FORCED_SNAT_OPTION, ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";

@@ -1,11 +1,11 @@
 /** Decides whether a fault is one of the interconnection or of a tenant. */
 
-import type { Fault } from "#core/model/faults";
+import type { Fault } from "#core/model/diagnostics/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { findOutputPort } from "#core/model/next-hops";
-import { findMarkedTransitSwitch, isOnTransitSwitch } from "#core/model/transit-ports";
+import { findOutputPort } from "#core/model/routing/next-hops";
+import { findMarkedTransitSwitch, isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { FindingSubject } from "../fixes/finding.ts";
 import { FAULT_CATALOG } from "./catalog.ts";

@@ -8,9 +8,9 @@
  */
 
 import type { Transaction } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { ConflictError } from "#core/model/database-edit";
 import type { RowRef, Schemas } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { ConflictError } from "#core/model/tables/database-edit";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import type {
   LogicalRouter,

@@ -1,4 +1,4 @@
-import type { FaultId } from "#core/model/faults";
+import type { FaultId } from "#core/model/diagnostics/faults";
 import type { Diagnostic, RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
 

@@ -14,7 +14,7 @@ import {
   networkKey,
   routerPortRef,
 } from "#core/model/index";
-import type { FaultZone } from "#core/model/router-link-faults";
+import type { FaultZone } from "#core/model/routing/router-link-faults";
 import { hostKey } from "#core/net/port-addresses";
 import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import {
@@ -31,7 +31,11 @@ import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Chassis, ServiceMonitor } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
-import { detectController, hasControllerBehavior, supportsOption } from "#deployment/controller-release";
+import {
+  detectController,
+  hasControllerBehavior,
+  supportsOption,
+} from "#deployment/state/controller-release";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { LoadedZone } from "#deployment/state/deployment-state";

@@ -9,14 +9,14 @@ import {
   listReservations,
   listStaticRoutes,
 } from "#core/model/index";
-import { isOnPortNetwork } from "#core/model/next-hops";
-import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
+import { isOnPortNetwork } from "#core/model/routing/next-hops";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import { parseAddress } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import { listImpliedSwitchNames } from "#deployment/port-naming";
+import { listImpliedSwitchNames } from "#deployment/names/port-naming";
 
 /**
  * Returns the gateway ports that are connected to neither a switch nor a peer. Deleting a transit switch or its

@@ -1,13 +1,13 @@
 /** Builds the commands that assign a gateway chassis to a router port. */
 
-import { getPinnedChassis, listGatewayChassis } from "#core/model/chassis";
-import { listAssignedGateways } from "#core/model/gateways";
+import { getPinnedChassis, listGatewayChassis } from "#core/model/gateways/chassis";
+import { listAssignedGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, hasGatewayDrainRecord, listNatPorts, listRouterPorts } from "#core/model/index";
 import { REQUESTED_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { addCondition, nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
 import type { NbWrite } from "./nb-writes.ts";

@@ -11,7 +11,7 @@ export interface SimulatedChange {
   /** The state that was read from the databases. */
   readonly current: DeploymentState;
   /** The state that the controllers would reach without the change. */
-  readonly baseline: DeploymentState;
+  readonly unchanged: DeploymentState;
   /** The state that the controllers would reach with the change. */
   readonly after: DeploymentState;
   /** The forwarding entries of `after`. */

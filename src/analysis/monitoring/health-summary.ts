@@ -4,7 +4,7 @@ import { joinKey } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
-import { findRoutingDomain } from "#deployment/routing-domains";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorProblem, DoctorReport, Mute, ProblemTracker } from "../doctor/index.ts";
 import { applyMutes } from "../doctor/index.ts";

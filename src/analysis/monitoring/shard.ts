@@ -6,12 +6,12 @@ import { isDomainTable } from "#deployment/scope/scoped-database";
 import { buildScopedState } from "#deployment/scope/select-domains";
 import type { DatabaseId } from "#deployment/state/database-id";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { ReadSet } from "../../deployment/state/read-set.ts";
 import type { DoctorCheck } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, ProblemTracker } from "../doctor/index.ts";
 import type { HealthSummary } from "./health-summary.ts";
 import { summarizeHealth } from "./health-summary.ts";
 import { isUnusedHypervisorChange, listUsedChassis } from "./hypervisors.ts";
-import { ReadSet } from "./read-set.ts";
 import type { SharedInputs } from "./shared-inputs.ts";
 
 /** The starting points of the search for routing domains, as in a `DomainSelector`. */

@@ -1,7 +1,7 @@
 /** The inputs of the analyses other than rows. All routing domains depend on them. */
 
+import { findPortOutages } from "#deployment/gateways/port-outages";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
-import { findPortOutages } from "#deployment/port-outages";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Mute } from "../doctor/index.ts";

@@ -5,7 +5,7 @@
 
 import type { RowRef } from "#core/model/index";
 import { listLoadBalancers, memoizeByIdentity } from "#core/model/index";
-import { findAttachedSwitch } from "#core/model/next-hops";
+import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatAddress, formatSupernet } from "#core/net/prefix";
 import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";
@@ -13,9 +13,9 @@ import type { LoadBalancer } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { reportProgress } from "#core/util/progress";
+import { listTransits } from "#deployment/domains/tenant-transits";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
-import { listTransits } from "#deployment/tenant-transits";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import { FAULT_CATALOG } from "../faults/catalog.ts";
 import type { PacketPath, TraceObstacle, TraceService } from "../trace/index.ts";

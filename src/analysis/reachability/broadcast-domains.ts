@@ -2,7 +2,7 @@
 
 import type { ZoneView } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
-import { findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
+import { findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalSwitch } from "#core/schema/nb";
 import type { DomainState } from "./domains.ts";

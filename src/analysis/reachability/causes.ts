@@ -1,12 +1,12 @@
 /** Decides whether an obstacle stops traffic by intent or because of a fault. */
 
-import { createFaultId, createLagId } from "#core/model/faults";
-import { listRouterPorts } from "#core/model/gateway-ports";
+import { createFaultId, createLagId } from "#core/model/diagnostics/faults";
+import { listRouterPorts } from "#core/model/gateways/gateway-ports";
 import { isLearnedRoute, listOwnStaticRoutes, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { describeRejection } from "#core/sync/reconcilers/index";
-import { listPeerNetworks } from "#deployment/peer-networks";
+import { listPeerNetworks } from "#deployment/domains/peer-networks";
 import type { RoutePath } from "../explain/explain.ts";
 import type { FailedRule, RouteExplanation } from "../explain/index.ts";
 import { listFailedRules, ROUTE_REJECTIONS } from "../explain/index.ts";

@@ -1,7 +1,7 @@
 /** Decides whether a request reaches the router of its destination through the interconnection. */
 
-import { findTransitRouterOfLink } from "#core/model/next-hops";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { findTransitRouterOfLink } from "#core/model/routing/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { PacketPath, TraceStep } from "../trace/index.ts";
 import { listPassedRouters } from "./filtered-paths.ts";

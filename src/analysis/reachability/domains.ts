@@ -2,11 +2,11 @@
 
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";
-import type { ZoneRouter } from "#deployment/domain-rows";
-import { getDomainRows, hasTransit } from "#deployment/domain-rows";
-import { findPortByAddress } from "#deployment/peer-networks";
-import type { RoutingDomain } from "#deployment/routing-domains";
-import { listRoutingDomains } from "#deployment/routing-domains";
+import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import { getDomainRows, hasTransit } from "#deployment/domains/domain-rows";
+import { findPortByAddress } from "#deployment/domains/peer-networks";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { uniqueNameOrUuid } from "../fixes/fixes.ts";
 import type { LostAttachment } from "./lost-attachments.ts";

@@ -3,7 +3,7 @@
 import { networkKey } from "#core/model/index";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
-import type { RouterMember } from "#deployment/routing-domains";
+import type { RouterMember } from "#deployment/domains/routing-domains";
 import type { DomainState } from "./domains.ts";
 import { listHostEnds } from "./hosts.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";

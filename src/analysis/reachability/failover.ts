@@ -1,11 +1,11 @@
 /** Determines whether paths survive when transit ports move to their standby gateways. */
 
-import { findRedirectBinding } from "#core/model/chassis";
+import { findRedirectBinding } from "#core/model/gateways/chassis";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { copyDatabase } from "#core/sync/simulation/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
-import type { ResolvedTransitPort } from "#deployment/resolved-ports";
+import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
 import { DeploymentState, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import { getDomainLayout } from "../trace/possible-dependencies.ts";
 import type { DomainState } from "./domains.ts";

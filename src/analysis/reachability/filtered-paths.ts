@@ -2,12 +2,12 @@
 
 import type { RowRef } from "#core/model/index";
 import { routerRef } from "#core/model/index";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
-import { findConnectedRouter } from "#deployment/resolved-ports";
-import { findRouteTenant } from "#deployment/tag-tenants";
-import { hasTagTenants } from "#deployment/tenant-domains";
+import { findRouteTenant } from "#deployment/domains/tag-tenants";
+import { hasTagTenants } from "#deployment/domains/tenant-domains";
+import { findConnectedRouter } from "#deployment/ports/resolved-ports";
 import type { AdvertiseResult } from "../explain/index.ts";
 import { leadsToRouter } from "../routing/route-lookup.ts";
 import type { PacketPath, TraceStep } from "../trace/index.ts";

@@ -1,14 +1,14 @@
 /** Determines the effect of moving gateway ports from the chassis dependencies that the traces have recorded. */
-import { findRedirectChassis, isIcGateway } from "#core/model/chassis";
+import { findRedirectChassis, isIcGateway } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { joinKey, listRouterPorts } from "#core/model/index";
-import { isExternalPort } from "#core/model/next-hops";
+import { isExternalPort } from "#core/model/routing/next-hops";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
 import { getOrCreate } from "#core/util/maps";
+import { canCarryDatapathKey, getTunnelKeys, resolveTunnelBetween } from "#deployment/gateways/tunnels";
 import { listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import { canCarryDatapathKey, getTunnelKeys, resolveTunnelBetween } from "#deployment/tunnels";
 import type { ChassisDependency, ChassisLocation, TunnelDependency } from "../trace/dependency-kinds.ts";
 import type { DomainLayout } from "../trace/possible-dependencies.ts";
 import { predictChassisDependencies } from "../trace/possible-dependencies.ts";

@@ -2,11 +2,11 @@
  * Finds the ends of layer 2 paths. A switch has no prefix, so each address of a running
  * VM is an end.
  */
-import { findBoundChassis } from "#core/model/chassis";
+import { findBoundChassis } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { groupByKeys, joinKey } from "#core/model/index";
-import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
-import { isPortInEveryZone } from "#core/model/transit-ports";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
+import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import {
   compareAddresses,

@@ -3,7 +3,7 @@
  * would otherwise disappear instead of breaking.
  */
 
-import type { Fault } from "#core/model/faults";
+import type { Fault } from "#core/model/diagnostics/faults";
 import { listOwnStaticRoutes, listRouterPorts, staticRouteRef } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parseNexthop, parseRoutePrefix } from "#core/net/prefix";

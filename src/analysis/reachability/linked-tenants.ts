@@ -1,13 +1,13 @@
 /** Divides a switch's tenants by tag into groups between which no router sends packets. */
 
 import { joinKey, listOwnStaticRoutes, listRouterPorts } from "#core/model/index";
-import { listPolicyHops, selectOutputPort } from "#core/model/next-hops";
+import { listPolicyHops, selectOutputPort } from "#core/model/routing/next-hops";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
-import { findPortByAddress } from "#deployment/peer-networks";
-import type { TagTenant, TenantPort } from "#deployment/tag-tenants";
-import { findTagTenants, formatTenant, listTagTenants } from "#deployment/tag-tenants";
-import { hasTagTenants, listTenantDomains, uniteTenants } from "#deployment/tenant-domains";
+import { findPortByAddress } from "#deployment/domains/peer-networks";
+import type { TagTenant, TenantPort } from "#deployment/domains/tag-tenants";
+import { findTagTenants, formatTenant, listTagTenants } from "#deployment/domains/tag-tenants";
+import { hasTagTenants, listTenantDomains, uniteTenants } from "#deployment/domains/tenant-domains";
 import type { DomainRouter, DomainState } from "./domains.ts";
 import { groupLinked } from "./domains.ts";
 

@@ -1,13 +1,13 @@
 /** Selects the pairs within one zone whose requests a change can deliver. A hub has too many pairs to trace them all. */
 
 import { listRouterPorts, listStaticRoutes, memoizeByIdentity } from "#core/model/index";
-import { findOutputPort, isExternalPort } from "#core/model/next-hops";
+import { findOutputPort, isExternalPort } from "#core/model/routing/next-hops";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
-import type { ZoneRouter } from "#deployment/domain-rows";
+import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import type { DomainState } from "./domains.ts";

@@ -11,13 +11,13 @@ import {
   memoizeByIdentity,
   memoizePerPass,
 } from "#core/model/index";
-import { listPortAddresses } from "#core/model/switch-ports";
+import { listPortAddresses } from "#core/model/workloads/switch-ports";
 import { formatAddress, parseRoutePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 import { parseVipPort } from "#core/net/vips";
 import { ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute, LogicalSwitch } from "#core/schema/nb";
-import { findAllowedPrefixes } from "#deployment/port-security";
+import { findAllowedPrefixes } from "#deployment/ports/port-security";
 import type { TracePacket } from "../routing/packet.ts";
 import { getMinSourceLength } from "../routing/route-lookup.ts";
 import { classifyHostPorts } from "../trace/host-ports.ts";

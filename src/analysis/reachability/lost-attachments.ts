@@ -3,16 +3,16 @@
  * their paths would otherwise disappear instead of breaking.
  */
 
-import { describeUnusableChassis } from "#core/model/chassis";
-import type { Fault } from "#core/model/faults";
+import type { Fault } from "#core/model/diagnostics/faults";
+import { describeUnusableChassis } from "#core/model/gateways/chassis";
 import { isLocalChassis, memoizeByIdentity, routerPortRef } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
-import type { ZoneRouter } from "#deployment/domain-rows";
-import { getDomainRows, hasTransit } from "#deployment/domain-rows";
-import type { ResolvedTransitPort } from "#deployment/resolved-ports";
-import { listDeclaredPorts } from "#deployment/resolved-ports";
-import type { RoutingDomain } from "#deployment/routing-domains";
-import { findRoutingDomain } from "#deployment/routing-domains";
+import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import { getDomainRows, hasTransit } from "#deployment/domains/domain-rows";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
+import { listDeclaredPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { findFormerSwitch, listDisconnectedGatewayPorts } from "../fixes/former-switches.ts";

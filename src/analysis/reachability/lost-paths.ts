@@ -13,11 +13,11 @@ import {
   STATIC_ROUTES_BY_NETWORK,
   switchPortRef,
 } from "#core/model/index";
-import { findPeerRouterPort } from "#core/model/switch-ports";
+import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import { parseNetwork } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
-import { listPeerNetworks } from "#deployment/peer-networks";
-import { listRoutingDomains } from "#deployment/routing-domains";
+import { listPeerNetworks } from "#deployment/domains/peer-networks";
+import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";

@@ -1,6 +1,6 @@
 /** Finds the ends of the paths in a group of routing domains, and sorts them into classes. */
 
-import type { Fault } from "#core/model/faults";
+import type { Fault } from "#core/model/diagnostics/faults";
 import {
   groupByKeys,
   joinKey,
@@ -11,8 +11,8 @@ import {
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
-import { isExternalPort, isOnPortNetwork } from "#core/model/next-hops";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isExternalPort, isOnPortNetwork } from "#core/model/routing/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import {
@@ -31,18 +31,18 @@ import {
 import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
-import { getDomainRows } from "#deployment/domain-rows";
-import type { PeerNetwork } from "#deployment/peer-networks";
-import { listPeerNetworks } from "#deployment/peer-networks";
-import { findZoneByUuid } from "#deployment/resolved-ports";
-import { isLoaded, isPeer } from "#deployment/state/deployment-state";
-import type { TenantPort } from "#deployment/tag-tenants";
+import { getDomainRows } from "#deployment/domains/domain-rows";
+import type { PeerNetwork } from "#deployment/domains/peer-networks";
+import { listPeerNetworks } from "#deployment/domains/peer-networks";
+import type { TenantPort } from "#deployment/domains/tag-tenants";
 import {
   findPortDomain,
   hasTagTenants,
   includesTenant,
   listMemberTenantPorts,
-} from "#deployment/tenant-domains";
+} from "#deployment/domains/tenant-domains";
+import { findZoneByUuid } from "#deployment/ports/resolved-ports";
+import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { TraceService } from "../routing/packet.ts";
 import { findIntendedPort, getEdgeNetworks } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";

@@ -1,6 +1,6 @@
 /** The results of the reachability analysis. */
 
-import type { Fault, FaultKind } from "#core/model/faults";
+import type { Fault, FaultKind } from "#core/model/diagnostics/faults";
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";

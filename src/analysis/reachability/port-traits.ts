@@ -5,11 +5,11 @@
  * `forwarding-settings.ts` classifies as irrelevant. A new setting therefore separates two networks by default.
  */
 
-import { findRedirectBinding } from "#core/model/chassis";
+import { findRedirectBinding } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizePerPass } from "#core/model/index";
-import { findAttachedSwitch } from "#core/model/next-hops";
-import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
+import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { omitIrrelevantSettings } from "#core/schema/forwarding-settings";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";

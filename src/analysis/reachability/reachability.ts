@@ -5,7 +5,7 @@ import { requireArguments } from "#core/util/arguments";
 import { selectDistinct } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
-import { listRoutingDomains } from "#deployment/routing-domains";
+import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { DEPLOYMENT, listPeerZones } from "#deployment/state/deployment-state";
 import { restrictBackendLosses } from "./backends.ts";

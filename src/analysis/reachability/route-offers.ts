@@ -8,14 +8,14 @@ import { formatPrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { DISCARD_WARNINGS, findLearnRejection, listLearningPorts } from "#core/sync/reconcilers/index";
 import { getOrCreate } from "#core/util/maps";
-import type { DomainRows } from "#deployment/domain-rows";
-import { getDomainRows, listRouterDomains } from "#deployment/domain-rows";
-import type { RoutingDomain } from "#deployment/routing-domains";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { getDomainRows, listRouterDomains } from "#deployment/domains/domain-rows";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import type { TagTenant } from "#deployment/domains/tag-tenants";
+import { findRouteTenant } from "#deployment/domains/tag-tenants";
+import { includesTenant, listRowTenantDomains } from "#deployment/domains/tenant-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
-import type { TagTenant } from "#deployment/tag-tenants";
-import { findRouteTenant } from "#deployment/tag-tenants";
-import { includesTenant, listRowTenantDomains } from "#deployment/tenant-domains";
 import type { AdvertiseResult } from "../explain/index.ts";
 import {
   evaluateAdvertising,

@@ -1,11 +1,11 @@
 /** Finds the VMs whose addresses are within a more specific network that lacks them. */
 
 import { groupByKeys, listRouterPorts, networkKey } from "#core/model/index";
-import { findAttachedSwitch } from "#core/model/next-hops";
-import { listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
+import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, formatSupernet, parseAddress, parseNetwork, prefixContains } from "#core/net/prefix";
-import { resolveNeighbor } from "#deployment/neighbors";
+import { resolveNeighbor } from "#deployment/ports/neighbors";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { AddressSpace } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";

@@ -9,8 +9,8 @@
 import { joinKey } from "#core/model/index";
 import { formatAddress } from "#core/net/prefix";
 import { getOrCreate } from "#core/util/maps";
+import { listNearestTransits, listTransits } from "#deployment/domains/tenant-transits";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
-import { listNearestTransits, listTransits } from "#deployment/tenant-transits";
 import { isOnPhysicalNetwork } from "../trace/missed-routes.ts";
 import type { EndGroup } from "./end-groups.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";

@@ -2,8 +2,8 @@
 
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
-import { isOnPortNetwork } from "#core/model/next-hops";
-import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
+import { isOnPortNetwork } from "#core/model/routing/next-hops";
+import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address, Prefix } from "#core/net/prefix";
 import { parseAddress, prefixContains } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";

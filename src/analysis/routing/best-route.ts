@@ -15,9 +15,9 @@ import {
   STATIC_ROUTES_BY_NETWORK,
   staticRouteRef,
 } from "#core/model/index";
-import { DISCARD_NEXTHOP, findOutputPort } from "#core/model/next-hops";
-import type { NorthdRelease } from "#core/model/releases";
-import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
+import type { NorthdRelease } from "#core/model/releases/releases";
+import { detectNorthdRelease, hasBehavior } from "#core/model/releases/releases";
+import { DISCARD_NEXTHOP, findOutputPort } from "#core/model/routing/next-hops";
 import { ORIGIN_OPTION, OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";

@@ -1,10 +1,10 @@
 /** Finds the policies and src-ip routes that prevent local hosts from reaching other zones. */
 
-import { isGatewayRouter } from "#core/model/chassis";
+import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isLearnedRoute, listRouterPorts, listStaticRoutes } from "#core/model/index";
-import { findAdjacentRouterPort, listPolicyNexthops } from "#core/model/next-hops";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { findAdjacentRouterPort, listPolicyNexthops } from "#core/model/routing/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatAddress, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";

@@ -1,6 +1,6 @@
 /** Describes the effect of forced SNAT on a distributed router, for which OVN does not implement it. */
 
-import { isGatewayRouter } from "#core/model/chassis";
+import { isGatewayRouter } from "#core/model/gateways/chassis";
 import { parsePrefix } from "#core/net/prefix";
 import { FORCED_SNAT_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";

@@ -11,8 +11,8 @@ import {
   STATIC_ROUTES_BY_NETWORK,
   staticRouteRef,
 } from "#core/model/index";
-import { DISCARD_NEXTHOP, findAdjacentRouterPort, findOutputPort } from "#core/model/next-hops";
-import { hasBehavior } from "#core/model/releases";
+import { hasBehavior } from "#core/model/releases/releases";
+import { DISCARD_NEXTHOP, findAdjacentRouterPort, findOutputPort } from "#core/model/routing/next-hops";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatSupernet, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";

@@ -2,7 +2,7 @@
 
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/index";
-import { listPolicyHops, listPolicyNexthops, selectUsablePort } from "#core/model/next-hops";
+import { listPolicyHops, listPolicyNexthops, selectUsablePort } from "#core/model/routing/next-hops";
 import { isSameAddress, parseNexthop } from "#core/net/prefix";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { PACKET_MARK_OPTION, ROUTE_TABLE_OPTION } from "#core/schema/keys/index";

@@ -2,8 +2,8 @@
 
 import type { ZoneView } from "#core/model/index";
 import { listOwnStaticRoutes, memoizePerPass } from "#core/model/index";
-import { findOutputPort } from "#core/model/next-hops";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { findOutputPort } from "#core/model/routing/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { LogicalRouter } from "#core/schema/nb";
 import { resolveRerouteNexthops } from "./router-decision.ts";
 

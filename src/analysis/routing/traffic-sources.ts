@@ -1,11 +1,11 @@
 /** Selects the source addresses for which a router's decision must be evaluated. */
 
-import { findRedirectBinding } from "#core/model/chassis";
+import { findRedirectBinding } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
-import { isOnRouterLink } from "#core/model/next-hops";
-import { findPortSwitch } from "#core/model/switch-ports";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isOnRouterLink } from "#core/model/routing/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
 import {

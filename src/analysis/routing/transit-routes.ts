@@ -5,8 +5,8 @@
 
 import type { ZoneView } from "#core/model/index";
 import { listOwnStaticRoutes, listStaticRoutes } from "#core/model/index";
-import { findOutputPort } from "#core/model/next-hops";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { findOutputPort } from "#core/model/routing/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";

@@ -1,6 +1,6 @@
 /** Finds the destinations that routes and policies never see, because the router translates them first. */
 
-import { isGatewayRouter } from "#core/model/chassis";
+import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import {
   hasGatewayChassis,

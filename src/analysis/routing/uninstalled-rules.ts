@@ -1,8 +1,8 @@
 /** Detects the ACLs and policies that ovn-northd copies to SB, but that ovn-controller does not install. */
 
-import { describeGeneratedSet } from "#core/model/generated-address-sets";
 import type { ZoneView } from "#core/model/index";
 import { memoizeByIdentity, memoizePerPass } from "#core/model/index";
+import { describeGeneratedSet } from "#core/model/workloads/generated-address-sets";
 import { LEARN_ADDRESS_SETS_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitch } from "#core/schema/nb";
 import { isPortableField, measureConstant } from "./match-fields.ts";

@@ -1,26 +1,26 @@
 /** Decides whether a finding is the fault of a zone or of a tenant, which has its own transit switches or routers. */
 
-import { splitEnd } from "#core/model/assertions";
-import { isFaultOfKind } from "#core/model/faults";
+import { isFaultOfKind } from "#core/model/diagnostics/faults";
+import { splitEnd } from "#core/model/transit/assertions";
 import { selectDistinct } from "#core/util/group-by";
-import { hasTransit } from "#deployment/domain-rows";
-import type { RoutingDomain } from "#deployment/routing-domains";
-import { findRoutingDomain } from "#deployment/routing-domains";
-import { listRowDomains, listRowMembers } from "#deployment/row-domains";
-import { isDomainTable } from "#deployment/scope/scoped-database";
-import { listSelectedMembers } from "#deployment/scope/select-domains";
-import { getTenantSelection } from "#deployment/scope/selected-tenants";
-import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { TagTenant } from "#deployment/tag-tenants";
-import { findTagTenants } from "#deployment/tag-tenants";
-import { findRowPortName, listRowTenantPorts } from "#deployment/tenant-domains";
+import { hasTransit } from "#deployment/domains/domain-rows";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { listRowDomains, listRowMembers } from "#deployment/domains/row-domains";
+import type { TagTenant } from "#deployment/domains/tag-tenants";
+import { findTagTenants } from "#deployment/domains/tag-tenants";
+import { findRowPortName, listRowTenantPorts } from "#deployment/domains/tenant-domains";
 import {
   hasSeparateRouters,
   hasTenants,
   listNearestTransits,
   listTransits,
   preferPrivate,
-} from "#deployment/tenant-transits";
+} from "#deployment/domains/tenant-transits";
+import { isDomainTable } from "#deployment/scope/scoped-database";
+import { listSelectedMembers } from "#deployment/scope/select-domains";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { countAssertions, evaluateAssertions } from "../assertions/assertions.ts";
 import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorProblem } from "../doctor/index.ts";

@@ -6,16 +6,16 @@ import {
   describeUnusableGateway,
   listGatewayChassis,
   NOT_REGISTERED,
-} from "#core/model/chassis";
-import type { PortGateways } from "#core/model/gateways";
+} from "#core/model/gateways/chassis";
+import type { PortGateways } from "#core/model/gateways/gateways";
 import {
   listBypassedGateways,
   listOtherGateways,
   predictFailover,
   resolvePortGateways,
-} from "#core/model/gateways";
+} from "#core/model/gateways/gateways";
 import { hasGatewayChassis } from "#core/model/index";
-import type { FaultZone } from "#core/model/router-link-faults";
+import type { FaultZone } from "#core/model/routing/router-link-faults";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import { requireArguments } from "#core/util/arguments";
@@ -24,18 +24,20 @@ import { reportProgress } from "#core/util/progress";
 import type { Severity } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
-import type { GatewayDrainState } from "#deployment/gateway-drains";
-import { listGatewayDrains } from "#deployment/gateway-drains";
-import { listIpsecMismatches } from "#deployment/ipsec";
+import type { GatewayDrainState } from "#deployment/gateways/gateway-drains";
+import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
+import { listIpsecMismatches } from "#deployment/gateways/ipsec";
+import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
+import { findPortTunnelFault } from "#deployment/gateways/tunnel-faults";
+import { usesIpsec } from "#deployment/gateways/tunnels";
 import {
   describeZoneComponent,
   listFailedComponents,
   listZoneComponents,
 } from "#deployment/liveness/zone-components";
-import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/port-copies";
-import { listDisabledFaults, listPortFaults } from "#deployment/port-faults";
-import type { ResolvedTransitPort } from "#deployment/resolved-ports";
-import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/resolved-ports";
+import { listDisabledFaults, listPortFaults } from "#deployment/ports/port-faults";
+import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
+import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import {
   DEPLOYMENT,
@@ -44,8 +46,6 @@ import {
   listPeerZones,
   withMemoizationInSteps,
 } from "#deployment/state/deployment-state";
-import { findPortTunnelFault } from "#deployment/tunnel-faults";
-import { usesIpsec } from "#deployment/tunnels";
 import type { FailoverLoss, PortFailover } from "../reachability/index.ts";
 import { describeCause, findFailoverLosses } from "../reachability/index.ts";
 

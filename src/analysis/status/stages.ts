@@ -1,15 +1,15 @@
 /** Assigns each `doctor` check to a `status` stage, and describes the stages that have no problems. */
 
-import { describeCronJob } from "#core/model/cron-job";
 import { findRoutersByStaticRoute, isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
-import { resolveRouteNexthop } from "#core/model/next-hops";
+import { describeCronJob } from "#core/model/liveness/cron-job";
+import { resolveRouteNexthop } from "#core/model/routing/next-hops";
 import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { usesIpsec } from "#deployment/gateways/tunnels";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, listPeerZones } from "#deployment/state/deployment-state";
-import { usesIpsec } from "#deployment/tunnels";
 import type { StatusStage } from "../doctor/index.ts";
 
 export const STATUS_STAGES = ["databases", "controller", "gateways", "ports", "routes"] as const;

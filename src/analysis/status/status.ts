@@ -4,28 +4,28 @@
  */
 
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
-import type { FaultId } from "#core/model/faults";
-import { isFaultOfKind } from "#core/model/faults";
+import type { FaultId } from "#core/model/diagnostics/faults";
+import { isFaultOfKind } from "#core/model/diagnostics/faults";
 import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { Fix } from "#core/util/problem";
-import { hasTransit } from "#deployment/domain-rows";
-import type { DrainedGateway } from "#deployment/gateway-drains";
-import { listGatewayDrains } from "#deployment/gateway-drains";
+import { hasTransit } from "#deployment/domains/domain-rows";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import { listRoutingDomains } from "#deployment/domains/routing-domains";
+import type { TagTenant } from "#deployment/domains/tag-tenants";
+import { formatTenant, listTagTenants, listTenantPorts } from "#deployment/domains/tag-tenants";
+import { hasTenants } from "#deployment/domains/tenant-transits";
+import type { DrainedGateway } from "#deployment/gateways/gateway-drains";
+import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
-import type { RoutingDomain } from "#deployment/routing-domains";
-import { listRoutingDomains } from "#deployment/routing-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { DEPLOYMENT, getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
-import type { TagTenant } from "#deployment/tag-tenants";
-import { formatTenant, listTagTenants, listTenantPorts } from "#deployment/tag-tenants";
-import { hasTenants } from "#deployment/tenant-transits";
 import type { AssertionCounts } from "../assertions/assertions.ts";
 import type {
   BaselineOptions,

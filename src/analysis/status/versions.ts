@@ -1,5 +1,5 @@
-import { getNorthdVersion } from "#core/model/releases";
-import { describeController, detectController } from "#deployment/controller-release";
+import { getNorthdVersion } from "#core/model/releases/releases";
+import { describeController, detectController } from "#deployment/state/controller-release";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { ZoneState } from "#deployment/state/deployment-state";

@@ -1,5 +1,6 @@
 import { hasGatewayDrainRecord } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
+import { usesIpsec } from "#deployment/gateways/tunnels";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -10,7 +11,6 @@ import {
   iterateDumps,
   listUnavailableDatabases,
 } from "#deployment/state/deployment-state";
-import { usesIpsec } from "#deployment/tunnels";
 import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
 import { groupByCause } from "../doctor/index.ts";
 import type { PathGroup } from "../reachability/index.ts";

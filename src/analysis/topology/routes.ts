@@ -1,7 +1,7 @@
 /** Builds the topology's routes, including the ports that advertise and learn each route. */
 
 import { joinKey } from "#core/model/index";
-import { findAdvertisingPort } from "#core/model/next-hops";
+import { findAdvertisingPort } from "#core/model/routing/next-hops";
 import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import { getOrCreate } from "#core/util/maps";
 import type { DeploymentState } from "#deployment/state/deployment-state";

@@ -1,10 +1,10 @@
-import { listOtherGateways, resolvePortGateways } from "#core/model/gateways";
+import { listOtherGateways, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayDrainRecord } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
-import type { ResolvedTransitPort } from "#deployment/resolved-ports";
-import { resolveRegisteredPort } from "#deployment/resolved-ports";
+import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
+import { resolveRegisteredPort } from "#deployment/ports/resolved-ports";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView } from "#deployment/state/deployment-state";

@@ -2,8 +2,8 @@
 
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, switchPortRef } from "#core/model/index";
-import { hasBehavior } from "#core/model/releases";
-import { findPeerRouterPort } from "#core/model/switch-ports";
+import { hasBehavior } from "#core/model/releases/releases";
+import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import { formatAddress } from "#core/net/prefix";
 import { CT_INVALID_MATCH_OPTION, ROUTER_PORT_ACL_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";

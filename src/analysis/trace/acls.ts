@@ -2,7 +2,7 @@
 
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listLoadBalancers, memoizeByIdentity, memoizePerPass, zoneOptionRef } from "#core/model/index";
-import { hasBehavior } from "#core/model/releases";
+import { hasBehavior } from "#core/model/releases/releases";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { APPLY_AFTER_LB_OPTION, DEFAULT_ACL_DROP_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";

@@ -2,8 +2,8 @@
 
 import type { ZoneView } from "#core/model/index";
 import { listLoadBalancers, listRouterPorts, memoizePerPass } from "#core/model/index";
-import { findAttachedSwitch } from "#core/model/next-hops";
-import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
+import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { ADD_ROUTE_OPTION } from "#core/schema/keys/index";
 import type { LoadBalancer, LogicalRouter, LogicalSwitch, NAT } from "#core/schema/nb";
 import { findMatchingVip } from "./load-balancers.ts";

@@ -4,7 +4,7 @@
  * Each kind and subject has a condition in `possible-dependencies.ts`, which must hold wherever a stage records it.
  */
 
-import { formatRedirectPortName } from "#core/model/gateway-ports";
+import { formatRedirectPortName } from "#core/model/gateways/gateway-ports";
 import type { ZoneView } from "#core/model/index";
 import type { ZoneState } from "#deployment/state/deployment-state";
 import type {

@@ -9,14 +9,18 @@ import {
   routerRef,
   switchPortRef,
 } from "#core/model/index";
-import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "#core/model/switch-ports";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import {
+  findPeerRouterPort,
+  findPortsByAddressKey,
+  listPortAddresses,
+} from "#core/model/workloads/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import { listLocalNames } from "#core/util/local-names";
-import type { PeerNetwork } from "#deployment/peer-networks";
+import type { PeerNetwork } from "#deployment/domains/peer-networks";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { createNetworkEndpoint } from "./network-endpoints.ts";

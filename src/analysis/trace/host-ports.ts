@@ -2,12 +2,12 @@
 
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass, switchPortRef } from "#core/model/index";
-import { listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
+import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
-import { isAllowedByPortSecurity } from "#deployment/port-security";
+import { isAllowedByPortSecurity } from "#deployment/ports/port-security";
 import { evaluateNode } from "../routing/match-expression.ts";
 import { listTerms } from "../routing/match-parser.ts";
 import { buildPortContext, reversePacket } from "../routing/packet.ts";

@@ -2,17 +2,17 @@
 
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listLoadBalancerUuids, loadBalancerRef, memoizeByIdentity, memoizePerPass } from "#core/model/index";
-import { isOnPortNetwork } from "#core/model/next-hops";
-import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
+import { isOnPortNetwork } from "#core/model/routing/next-hops";
+import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { hostKey } from "#core/net/port-addresses";
 import { formatAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";
 import { DISTRIBUTED_OPTION, STATELESS_NAT_OPTION } from "#core/schema/keys/index";
 import type { LoadBalancer, LogicalRouter, LogicalSwitch } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
-import { findPortOwner } from "#deployment/resolved-ports";
+import { findPortOwner } from "#deployment/ports/resolved-ports";
+import { findOriginalPort } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findOriginalPort } from "#deployment/switch-links";
 import type { TraceService } from "../routing/packet.ts";
 import { getIpProtocol, IP_PROTOCOLS } from "../routing/packet.ts";
 import { groupEqualRows } from "../routing/row-copies.ts";

@@ -1,16 +1,16 @@
 /** Checks the next hops that a router resolves with a MAC binding, or with ARP if it has none. */
 
-import { findStaticNeighbor } from "#core/model/next-hops";
-import { listSwitchPorts } from "#core/model/switch-ports";
+import { findStaticNeighbor } from "#core/model/routing/next-hops";
+import { listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { DYNAMIC_NEIGHBORS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import { findMacBinding } from "#deployment/mac-bindings";
-import type { Neighbor } from "#deployment/neighbors";
-import { hasMac } from "#deployment/neighbors";
+import { findMacBinding } from "#deployment/ports/mac-bindings";
+import type { Neighbor } from "#deployment/ports/neighbors";
+import { hasMac } from "#deployment/ports/neighbors";
+import { findOriginalPort } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findOriginalPort } from "#deployment/switch-links";
 import { evaluateAcls } from "./acls.ts";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle, updateTrace } from "./trace-state.ts";

@@ -3,17 +3,17 @@
  * reports a missing route. It sends the packet to its uplink instead.
  */
 
-import type { FaultKind } from "#core/model/faults";
+import type { FaultKind } from "#core/model/diagnostics/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizeByIdentity } from "#core/model/index";
-import { findPortSwitch, hasLocalnetPort } from "#core/model/switch-ports";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
 import { formatAddress, isSameAddress, parsePrefix, toHostPrefix } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
-import { findDivertingOverlap } from "#deployment/network-overlaps";
+import { findDivertingOverlap } from "#deployment/domains/network-overlaps";
+import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { listRowTenantPorts } from "#deployment/tenant-domains";
 import type { RouteExplanation } from "../explain/index.ts";
 import { explainRoute } from "../explain/index.ts";
 import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "../routing/route-lookup.ts";

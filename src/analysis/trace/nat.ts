@@ -4,10 +4,10 @@
  * comments use the stage names that `ovn-sbctl lflow-list` prints.
  */
 
-import { isGatewayRouter } from "#core/model/chassis";
+import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listRouterPorts, memoizePerPass, routerRef } from "#core/model/index";
-import { hasBehavior } from "#core/model/releases";
+import { hasBehavior } from "#core/model/releases/releases";
 import { isSameAddress } from "#core/net/prefix";
 import type { SettingScope } from "#core/schema/forwarding-settings";
 import { SNAT_ZONE_OPTION } from "#core/schema/keys/index";

@@ -2,7 +2,7 @@
  * Endpoints that stand for any host on a router's network. A trace between such endpoints starts and ends at the
  * switch, so the state and the filters of a single VM port do not affect it.
  */
-import { findBoundChassis, isIcGateway } from "#core/model/chassis";
+import { findBoundChassis, isIcGateway } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import {
   listDynamicRoutes,
@@ -13,7 +13,7 @@ import {
   routerRef,
   switchRef,
 } from "#core/model/index";
-import type { NexthopColumns } from "#core/model/next-hops";
+import type { NexthopColumns } from "#core/model/routing/next-hops";
 import {
   findAdjacentRouterPort,
   findAttachedSwitch,
@@ -21,9 +21,9 @@ import {
   isExternalPort,
   isOnRouterLink,
   selectOutputPort,
-} from "#core/model/next-hops";
-import { listSwitchPorts } from "#core/model/switch-ports";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+} from "#core/model/routing/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import {
   clearHostBits,

@@ -5,8 +5,8 @@
 
 import type { ZoneView } from "#core/model/index";
 import { joinKey, memoizeByIdentity, networkKey, routerRef, switchRef } from "#core/model/index";
-import { findPortSwitch } from "#core/model/switch-ports";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import {
   formatAddress,
@@ -20,17 +20,21 @@ import {
 import type { PortBinding, Route } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY, ROUTE_TAG_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
-import type { PeerNetwork } from "#deployment/peer-networks";
-import { findPortByAddress, listPeerNetworks, listStaticTransitRoutes } from "#deployment/peer-networks";
-import { listUnpublishedChanges } from "#deployment/port-copies";
-import { listPortFaults } from "#deployment/port-faults";
-import { findConnectedRouter, findPortOwner } from "#deployment/resolved-ports";
-import type { RoutingDomain } from "#deployment/routing-domains";
-import { listRowDomains } from "#deployment/row-domains";
+import type { PeerNetwork } from "#deployment/domains/peer-networks";
+import {
+  findPortByAddress,
+  listPeerNetworks,
+  listStaticTransitRoutes,
+} from "#deployment/domains/peer-networks";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import { listRowDomains } from "#deployment/domains/row-domains";
+import { findTagTenants, isForeignRoute } from "#deployment/domains/tag-tenants";
+import { listRowTenantDomains } from "#deployment/domains/tenant-domains";
+import { listUnpublishedChanges } from "#deployment/gateways/port-copies";
+import { listPortFaults } from "#deployment/ports/port-faults";
+import { findConnectedRouter, findPortOwner } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
-import { findTagTenants, isForeignRoute } from "#deployment/tag-tenants";
-import { listRowTenantDomains } from "#deployment/tenant-domains";
 import { explainRoute } from "../explain/explain.ts";
 import { leadsToRouter, lookupRoutes } from "../routing/route-lookup.ts";
 import { recordChassisSettings } from "./chassis-dependencies.ts";

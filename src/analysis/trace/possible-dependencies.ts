@@ -3,17 +3,17 @@
  * too wide, which costs a trace. It must never omit a dependency.
  */
 
-import { getPinnedChassis, isGatewayRouter } from "#core/model/chassis";
+import { getPinnedChassis, isGatewayRouter } from "#core/model/gateways/chassis";
 import { listRouterPorts } from "#core/model/index";
-import { listLoadBalancers } from "#core/model/load-balancers";
-import { findAttachedSwitch, isExternalPort } from "#core/model/next-hops";
-import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
+import { findAttachedSwitch, isExternalPort } from "#core/model/routing/next-hops";
+import { listLoadBalancers } from "#core/model/workloads/load-balancers";
+import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { REDIRECT_TYPE_OPTION, TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
-import { getDomainRows } from "#deployment/domain-rows";
-import { findPortOwner } from "#deployment/resolved-ports";
-import type { RoutingDomain } from "#deployment/routing-domains";
+import { getDomainRows } from "#deployment/domains/domain-rows";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import { findPortOwner } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { setsPacketMark } from "../routing/router-decision.ts";

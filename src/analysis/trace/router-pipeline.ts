@@ -1,6 +1,6 @@
 /** Simulates the logical router pipeline. */
 
-import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/model/chassis";
+import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   listRouterPorts,
@@ -9,15 +9,15 @@ import {
   routerPortRef,
   routerRef,
 } from "#core/model/index";
+import { hasBehavior } from "#core/model/releases/releases";
 import {
   findAttachedSwitch,
   findDownBfdSession,
   hasAdjacentPort,
   isExternalPort,
-} from "#core/model/next-hops";
-import { hasBehavior } from "#core/model/releases";
-import { findGatewayFault } from "#core/model/router-link-faults";
-import { findPortSwitch, hasLocalnetPort } from "#core/model/switch-ports";
+} from "#core/model/routing/next-hops";
+import { findGatewayFault } from "#core/model/routing/router-link-faults";
+import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
 import { hostKeys, isMulticastMac } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isSameAddress, parseNexthop, parsePrefix, prefixContains } from "#core/net/prefix";
@@ -25,7 +25,7 @@ import { GATEWAY_MTU_OPTION, REDIRECT_TYPE_OPTION, ROUTE_TABLE_OPTION } from "#c
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import { compareNatural } from "#core/util/natural-order";
-import { listDisabledFaults } from "#deployment/port-faults";
+import { listDisabledFaults } from "#deployment/ports/port-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { nbctlFix, removeOptionFix } from "../fixes/fixes.ts";
 import { clearColumn } from "../fixes/nb-writes.ts";

@@ -2,7 +2,7 @@
 
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
-import { listPolicyNexthops } from "#core/model/next-hops";
+import { listPolicyNexthops } from "#core/model/routing/next-hops";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { BlockingRule } from "../routing/match-rules.ts";

@@ -1,6 +1,6 @@
 /** The steps of a packet trace, and the problems that can prevent delivery of the packet. */
 
-import type { Fault } from "#core/model/faults";
+import type { Fault } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 import type { RouteExplanation } from "../explain/index.ts";

@@ -1,12 +1,13 @@
 /** Simulates the logical switch pipeline. */
 
-import { findBoundChassis, findRedirectBinding, findRedirectChassis } from "#core/model/chassis";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
+import { findBoundChassis, findRedirectBinding, findRedirectChassis } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass, routerPortRef, switchPortRef, switchRef } from "#core/model/index";
-import { isOnPortNetwork } from "#core/model/next-hops";
-import { hasBehavior } from "#core/model/releases";
-import { findRouterLinkFault } from "#core/model/router-link-faults";
+import { hasBehavior } from "#core/model/releases/releases";
+import { isOnPortNetwork } from "#core/model/routing/next-hops";
+import { findRouterLinkFault } from "#core/model/routing/router-link-faults";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import {
   findPeerRouterPort,
   findPeerSwitchPort,
@@ -15,20 +16,19 @@ import {
   hasPortAddress,
   listSwitchPorts,
   receivesRouterMac,
-} from "#core/model/switch-ports";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+} from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isLinkLocalNexthop, isSameAddress } from "#core/net/prefix";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import type { Neighbor } from "#deployment/neighbors";
-import { mayBePeerAddress, resolveNeighbor } from "#deployment/neighbors";
-import { findPortByAddress } from "#deployment/peer-networks";
-import { listMissingPortCauses } from "#deployment/port-copies";
-import { createDisabledFault } from "#deployment/port-faults";
-import { isAllowedByPortSecurity } from "#deployment/port-security";
+import { findPortByAddress } from "#deployment/domains/peer-networks";
+import { listMissingPortCauses } from "#deployment/gateways/port-copies";
+import type { Neighbor } from "#deployment/ports/neighbors";
+import { mayBePeerAddress, resolveNeighbor } from "#deployment/ports/neighbors";
+import { createDisabledFault } from "#deployment/ports/port-faults";
+import { isAllowedByPortSecurity } from "#deployment/ports/port-security";
+import { findUnregisteredVmPort } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findUnregisteredVmPort } from "#deployment/switch-links";
 import { changeNexthopFix, disableDynamicLearningFix } from "../fixes/fixes.ts";
 import { describeUninstalled } from "../routing/uninstalled-rules.ts";
 import {

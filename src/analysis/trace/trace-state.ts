@@ -3,19 +3,19 @@
  * same state.
  */
 
-import { listGatewayChassis } from "#core/model/chassis";
-import type { FaultKind } from "#core/model/faults";
+import type { FaultKind } from "#core/model/diagnostics/faults";
+import { listGatewayChassis } from "#core/model/gateways/chassis";
 import type { RowRef } from "#core/model/index";
-import type { PortFault } from "#core/model/router-link-faults";
-import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
+import type { PortFault } from "#core/model/routing/router-link-faults";
+import { GATEWAY_FAULT_KINDS } from "#core/model/routing/router-link-faults";
 import type { Address, Prefix } from "#core/net/prefix";
 import { DATAPATH_TYPE_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis, PortBinding } from "#core/schema/sb";
+import { toTunnelFault } from "#deployment/gateways/tunnel-faults";
+import type { TunnelProblem } from "#deployment/gateways/tunnels";
+import { getTunnelKeys, resolveTunnelBetween } from "#deployment/gateways/tunnels";
 import type { ZoneState } from "#deployment/state/deployment-state";
-import { toTunnelFault } from "#deployment/tunnel-faults";
-import type { TunnelProblem } from "#deployment/tunnels";
-import { getTunnelKeys, resolveTunnelBetween } from "#deployment/tunnels";
 import type { TracePacket } from "../routing/packet.ts";
 import { recordChassisSettings, recordTunnel } from "./chassis-dependencies.ts";
 import type { ChassisLocation } from "./dependency-kinds.ts";

@@ -5,7 +5,8 @@ import { groupByKeys } from "#core/util/group-by";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
-import { listRowDomains } from "#deployment/row-domains";
+import { listRowDomains } from "#deployment/domains/row-domains";
+import { includesTenant, listRowTenantDomains, listRowTenantPorts } from "#deployment/domains/tenant-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import {
   DEPLOYMENT,
@@ -13,7 +14,6 @@ import {
   listUnavailableDatabases,
   withMemoization,
 } from "#deployment/state/deployment-state";
-import { includesTenant, listRowTenantDomains, listRowTenantPorts } from "#deployment/tenant-domains";
 import type { TraceService } from "../routing/packet.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import { findTraceEndpoints } from "./endpoints.ts";

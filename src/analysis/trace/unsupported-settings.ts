@@ -1,22 +1,22 @@
 /** Makes a trace's verdict unknown when the path depends on a setting that the simulation does not cover. */
 
-import { findBoundChassis } from "#core/model/chassis";
-import type { Fault, FaultKind } from "#core/model/faults";
+import type { Fault, FaultKind } from "#core/model/diagnostics/faults";
+import { findBoundChassis } from "#core/model/gateways/chassis";
 import type { DecidingRow, RowRef, ZoneView } from "#core/model/index";
 import { memoizePerPass, nbGlobalRef, routerPortRef, switchPortRef, switchRef } from "#core/model/index";
-import { findStaticNeighbor } from "#core/model/next-hops";
-import type { NorthdBehavior } from "#core/model/releases";
-import { detectNorthdRelease, hasBehavior, isNewerThanTable } from "#core/model/releases";
-import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
-import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
+import type { NorthdBehavior } from "#core/model/releases/releases";
+import { detectNorthdRelease, hasBehavior, isNewerThanTable } from "#core/model/releases/releases";
+import { findStaticNeighbor } from "#core/model/routing/next-hops";
+import { GATEWAY_FAULT_KINDS } from "#core/model/routing/router-link-faults";
+import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { prefixContains } from "#core/net/prefix";
 import type { SettingScope } from "#core/schema/forwarding-settings";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import { listNetworkOverlaps } from "#deployment/network-overlaps";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { listNetworkOverlaps } from "#deployment/domains/network-overlaps";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { hasStatefulAcls } from "./acls.ts";
 import type { TraceState } from "./trace-state.ts";

@@ -2,8 +2,8 @@
 
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass, switchPortRef } from "#core/model/index";
-import { hasBehavior } from "#core/model/releases";
-import { hasLocalnetPort, listSwitchPorts } from "#core/model/switch-ports";
+import { hasBehavior } from "#core/model/releases/releases";
+import { hasLocalnetPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { ALWAYS_TUNNEL_OPTION, BRIDGE_MAPPINGS_KEY, NETWORK_NAME_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";

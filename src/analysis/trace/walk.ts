@@ -1,18 +1,18 @@
 /** Follows a packet through switches and routers along every possible path. */
 
-import { findBoundChassis, getPinnedChassis } from "#core/model/chassis";
+import { findBoundChassis, getPinnedChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { switchPortRef, switchRef } from "#core/model/index";
-import { findPortAddressFor, isOnPortNetwork } from "#core/model/next-hops";
-import type { PortFault } from "#core/model/router-link-faults";
-import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
+import { findPortAddressFor, isOnPortNetwork } from "#core/model/routing/next-hops";
+import type { PortFault } from "#core/model/routing/router-link-faults";
+import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isMulticast, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import { resolveNeighbor } from "#deployment/neighbors";
-import { findIncompleteLinkFault } from "#deployment/port-faults";
+import { resolveNeighbor } from "#deployment/ports/neighbors";
+import { findIncompleteLinkFault } from "#deployment/ports/port-faults";
+import { findOriginalPort, findUnregisteredVmPort, walkLinkedSwitches } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findOriginalPort, findUnregisteredVmPort, walkLinkedSwitches } from "#deployment/switch-links";
 import { reversePacket } from "../routing/packet.ts";
 import { selectHostPorts } from "./host-ports.ts";
 import { isIsolated } from "./lookups.ts";

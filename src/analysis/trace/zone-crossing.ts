@@ -1,8 +1,8 @@
 /** Forwards a packet to another zone over a transit switch or transit router. */
 
-import { findBoundChassis, isIcGateway } from "#core/model/chassis";
-import type { FaultKind } from "#core/model/faults";
-import { createLagId } from "#core/model/faults";
+import type { FaultKind } from "#core/model/diagnostics/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
+import { findBoundChassis, isIcGateway } from "#core/model/gateways/chassis";
 import type { RowRef } from "#core/model/index";
 import {
   findRunningGracePeriod,
@@ -12,16 +12,16 @@ import {
   switchPortRef,
   switchRef,
 } from "#core/model/index";
-import type { PortFault } from "#core/model/router-link-faults";
-import { findGatewayFault } from "#core/model/router-link-faults";
-import { findPeerRouterPort, findPortSwitch } from "#core/model/switch-ports";
+import type { PortFault } from "#core/model/routing/router-link-faults";
+import { findGatewayFault } from "#core/model/routing/router-link-faults";
+import { findPeerRouterPort, findPortSwitch } from "#core/model/workloads/switch-ports";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
-import { describeMissingDatapath, findDatapathLocality } from "#deployment/local-datapaths";
-import { findTunnelKeyFault, listOutdatedCopies } from "#deployment/port-copies";
-import { findSwitchLinkFault, listPortFaults } from "#deployment/port-faults";
-import { findPortOwner } from "#deployment/resolved-ports";
+import { findTunnelKeyFault, listOutdatedCopies } from "#deployment/gateways/port-copies";
+import { describeMissingDatapath, findDatapathLocality } from "#deployment/ports/local-datapaths";
+import { findSwitchLinkFault, listPortFaults } from "#deployment/ports/port-faults";
+import { findPortOwner } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { isColocated, locateGatewayPort } from "./chassis-dependencies.ts";

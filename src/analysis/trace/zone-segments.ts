@@ -1,10 +1,10 @@
 /** Splits a packet's path into one segment per zone. Each segment can be cross-checked with ovn-trace(8). */
 
-import type { FaultKind } from "#core/model/faults";
+import type { FaultKind } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
-import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
-import { findPeerRouterPort } from "#core/model/switch-ports";
+import { GATEWAY_FAULT_KINDS } from "#core/model/routing/router-link-faults";
+import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import { hostKeys, isMacKey } from "#core/net/port-addresses";
 import { formatAddress } from "#core/net/prefix";
 import type { LogicalSwitchPort } from "#core/schema/nb";

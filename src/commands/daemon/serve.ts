@@ -23,7 +23,7 @@ import { formatOvnIcVersion, PROGRAM_NAME } from "../shared/version.ts";
 import { ControllerStats } from "./controller-stats.ts";
 import { createLoggingCallbacks, logTransactions } from "./event-logging.ts";
 import type { DaemonSettings } from "./options.ts";
-import { OutageMonitor } from "./outage-monitor.ts";
+import { OutageReporter } from "./outage-reporter.ts";
 import { RejectionCounter } from "./rejection-counter.ts";
 import type { UnixctlContext } from "./unixctl-commands.ts";
 import {
@@ -162,7 +162,7 @@ function createDaemonContext(
       notifySystemdStatus();
     },
   });
-  const outages = new OutageMonitor(controller.connections, {
+  const outages = new OutageReporter(controller.connections, {
     warn: (text) => log.warn("ovn_ic", text),
     info: (text) => log.info("ovn_ic", text),
     changed: () => notifySystemdStatus(),

@@ -13,13 +13,13 @@ import { Stopwatches } from "#daemon/stopwatch";
 import type { UnixctlCommand } from "#daemon/unixctl-server";
 import { UnixctlError } from "#daemon/unixctl-server";
 import type { ControllerStats, ReconcilerStats } from "./controller-stats.ts";
-import type { OutageMonitor } from "./outage-monitor.ts";
+import type { OutageReporter } from "./outage-reporter.ts";
 
 /** The daemon state that is reported by the commands. */
 export interface UnixctlContext {
   readonly controller: Controller;
   readonly stats: ControllerStats;
-  readonly outages: Pick<OutageMonitor, "current">;
+  readonly outages: Pick<OutageReporter, "current">;
   readonly log: Logger;
 }
 
@@ -103,7 +103,7 @@ function describeRelays({ connections }: Controller): string[] {
 }
 
 /** Returns one line that lists the unreachable databases. Returns no lines if all databases are connected. */
-export function describeOutages({ current }: Pick<OutageMonitor, "current">): string[] {
+export function describeOutages({ current }: Pick<OutageReporter, "current">): string[] {
   return current.length === 0 ? [] : [`not connected: ${current.join("; ")}`];
 }
 

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
-import { FOREIGN_IC_REASON } from "#core/model/foreign-ic-database";
 import type { Diagnostic } from "#core/model/index";
 import { DATABASE_LABELS, DATABASE_NAMES, IC_NB_RESET_REASON } from "#core/model/index";
+import { FOREIGN_IC_REASON } from "#core/model/recovery/foreign-ic-database";
 import type { SyncResult, SyncStatus } from "#core/sync/pass/result";
 import { SyncError } from "#core/sync/pass/result";
 import { simulateZone, syncZone } from "#core/sync/pass/sync-zone";

@@ -1,8 +1,8 @@
 // Typed access to the tables of the four databases, for programs that use the library.
 
 import type { ColumnName, Condition, OvsdbClient, Transaction } from "ovsdb-client-ts";
-import type { DatabaseName, IcNb, RowOf, Schemas, TableOf } from "../model/databases.ts";
-import { DATABASE_LABELS, DATABASE_NAMES, IC_DATABASES, SCHEMAS } from "../model/databases.ts";
+import type { DatabaseName, IcNb, RowOf, Schemas, TableOf } from "../model/tables/databases.ts";
+import { DATABASE_LABELS, DATABASE_NAMES, IC_DATABASES, SCHEMAS } from "../model/tables/databases.ts";
 import { is, requireArguments } from "../util/arguments.ts";
 import { createUnknownNameError } from "../util/known-names.ts";
 import { toPrintable } from "../util/printable.ts";

@@ -2,7 +2,7 @@
 import type { Session } from "ovsdb-client-ts";
 import { ConnectionError, ProtocolError, RequestError } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
-import type { ChallengeLocks } from "#core/model/liveness-protocol";
+import type { ChallengeLocks } from "#core/model/liveness/liveness-protocol";
 import type { ProbeLimits } from "./database-servers.ts";
 import { LeaderError } from "./leader-error.ts";
 
@@ -57,7 +57,7 @@ export async function requestAndRelease(
 /** `blocked` means that the challenge could not be sent, because other challengers hold all response locks. */
 export type ChallengeState = "answered" | "waiting" | "blocked";
 
-/** One challenge to a responder. `src/core/model/liveness-protocol.ts` describes the protocol. */
+/** One challenge to a responder. `src/core/model/liveness/liveness-protocol.ts` describes the protocol. */
 export class Challenge {
   readonly #locks: ChallengeLocks;
   #sentOn: Session | null = null;

@@ -4,8 +4,8 @@
 import { statSync } from "node:fs";
 import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
 import { TLS_OPTIONS } from "ovsdb-client-ts/internal";
-import type { IcDatabaseName } from "../model/databases.ts";
-import { DATABASE_LABELS, DATABASE_NAMES } from "../model/databases.ts";
+import type { IcDatabaseName } from "../model/tables/databases.ts";
+import { DATABASE_LABELS, DATABASE_NAMES } from "../model/tables/databases.ts";
 import { is, omitUndefined } from "../util/arguments.ts";
 import type { DatabaseName, Environment } from "../util/default-remotes.ts";
 import { getDefaultSocket, REMOTE_VARIABLES } from "../util/default-remotes.ts";

@@ -5,33 +5,7 @@
 
 export { groupByKeys } from "../util/group-by.ts";
 export { summarizeNames } from "../util/summarize-names.ts";
-export {
-  formatReservationKey,
-  isReservationKey,
-  listDeclaredSubnets,
-  listIncusAllocations,
-  listReservations,
-} from "./address-reservations.ts";
-export { configLag } from "./config-lag.ts";
-export type { CountedTable, RowSource } from "./counted-tables.ts";
-export type { DatabaseName, IcDatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
-export {
-  DATA_PLANE_COLUMNS,
-  DATABASE_LABELS,
-  DATABASE_NAMES,
-  IC_DATABASES,
-  SCHEMAS,
-  SERVER_CONFIG_TABLES,
-  ZONE_LOCK,
-} from "./databases.ts";
-export {
-  findOldAndNewRouterIds,
-  findRouterIdByDatapath,
-  findRoutesAffectedByDatapath,
-  getDatapathNbUuid,
-  listDynamicRoutes,
-} from "./datapaths.ts";
-export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
+export type { DecidingRow, Diagnostic, RowRef } from "./diagnostics/diagnostic.ts";
 export {
   describeRouteTag,
   icGatewayRef,
@@ -44,23 +18,24 @@ export {
   switchPortRef,
   switchRef,
   toRowRef,
-} from "./diagnostic.ts";
-export { hasDynamicRouting, isDynamicIcRoute } from "./dynamic-routing.ts";
-export { formatGatewayDrainOption, hasGatewayDrainRecord, listDrainedGateways } from "./gateway-drain.ts";
-export type { GatewayPriority } from "./gateway-ports.ts";
+} from "./diagnostics/diagnostic.ts";
+export type { ReasonCode, RouteReason } from "./diagnostics/reason-codes.ts";
+export { isRouteReason, REASON_CODES } from "./diagnostics/reason-codes.ts";
+export {
+  formatGatewayDrainOption,
+  hasGatewayDrainRecord,
+  listDrainedGateways,
+} from "./gateways/gateway-drain.ts";
+export type { GatewayPriority } from "./gateways/gateway-ports.ts";
 export {
   formatRedirectPortName,
   hasGatewayChassis,
   listNatPorts,
   listRouterPorts,
   parseRedirectPortName,
-} from "./gateway-ports.ts";
-export {
-  describeGeneratedSet,
-  listPortGroupSetNames,
-  parsePortGroupSetName,
-} from "./generated-address-sets.ts";
-export type { OrphanedResources } from "./ic-database-reset.ts";
+} from "./gateways/gateway-ports.ts";
+export { configLag } from "./liveness/config-lag.ts";
+export type { OrphanedResources } from "./recovery/ic-database-reset.ts";
 export {
   describeClusterSplit,
   describeOrphans,
@@ -70,8 +45,8 @@ export {
   IC_GLOBAL_TABLES,
   IC_NB_RESET_REASON,
   isIcDatabaseReplaced,
-} from "./ic-database-reset.ts";
-export type { IcSbGracePeriod } from "./ic-sb-grace-period.ts";
+} from "./recovery/ic-database-reset.ts";
+export type { IcSbGracePeriod } from "./recovery/ic-sb-grace-period.ts";
 export {
   describeExpiredRows,
   describeHeldRows,
@@ -80,41 +55,15 @@ export {
   findRunningGracePeriod,
   formatGracePeriod,
   getRequestedGraceSeconds,
-} from "./ic-sb-grace-period.ts";
-export {
-  addressKey,
-  getLearnedRouteSource,
-  isLearnedRoute,
-  joinKey,
-  networkKey,
-  normalizeRouteName,
-  prefixKey,
-  splitKey,
-} from "./keys.ts";
-export {
-  diffVips,
-  findChangedLoadBalancers,
-  findChangedRouterLoadBalancers,
-  findCoveredLoadBalancer,
-  findRoutersByChangedGroup,
-  findRoutersByLoadBalancer,
-  listCoveringPrefixes,
-  listLoadBalancers,
-  listLoadBalancerUuids,
-} from "./load-balancers.ts";
-export { memoizeByIdentity, memoizePerPass } from "./memoize.ts";
-export { summarizeMissingDatapaths } from "./missing-datapaths.ts";
-export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronRouter } from "./neutron.ts";
-export { describeLostRbac, isRbacEnabled } from "./rbac-problems.ts";
-export type { ReasonCode, RouteReason } from "./reason-codes.ts";
-export { isRouteReason, REASON_CODES } from "./reason-codes.ts";
-export type { Aggregate } from "./route-aggregates.ts";
+} from "./recovery/ic-sb-grace-period.ts";
+export { hasDynamicRouting, isDynamicIcRoute } from "./routing/dynamic-routing.ts";
+export type { Aggregate } from "./routing/route-aggregates.ts";
 export {
   findCoveringAggregate,
   getPortAggregates,
   isAggregateRoute,
   parseAggregates,
-} from "./route-aggregates.ts";
+} from "./routing/route-aggregates.ts";
 export {
   DYNAMIC_ROUTES_BY_NETWORK,
   findIcRoutesForRouter,
@@ -126,30 +75,60 @@ export {
   OWN_ROUTES_BY_PREFIX,
   PORTS_BY_PREFIX,
   STATIC_ROUTES_BY_NETWORK,
-} from "./router-indexes.ts";
-export type { ChangeBatchContext, RowChange } from "./row-changes.ts";
+} from "./routing/router-indexes.ts";
+export type { CountedTable, RowSource } from "./tables/counted-tables.ts";
+export type { DatabaseName, IcDatabaseName, RowOf, Schemas, TableKey, TableOf } from "./tables/databases.ts";
+export {
+  DATA_PLANE_COLUMNS,
+  DATABASE_LABELS,
+  DATABASE_NAMES,
+  IC_DATABASES,
+  SCHEMAS,
+  SERVER_CONFIG_TABLES,
+  ZONE_LOCK,
+} from "./tables/databases.ts";
+export {
+  addressKey,
+  getLearnedRouteSource,
+  isLearnedRoute,
+  joinKey,
+  networkKey,
+  normalizeRouteName,
+  prefixKey,
+  splitKey,
+} from "./tables/keys.ts";
+export { memoizeByIdentity, memoizePerPass } from "./tables/memoize.ts";
+export type { ChangeBatchContext, RowChange } from "./tables/row-changes.ts";
 export {
   isColumnChanged,
   isOptionChanged,
   oldAndNewRows,
   oldAndNewRowsIfUpdated,
   symmetricDifference,
-} from "./row-changes.ts";
-export {
-  changesMisownedRows,
-  describeMisownership,
-  getRowZoneName,
-  isMisowned,
-  listMisownedRows,
-} from "./row-owners.ts";
-export type { SchemaFeature } from "./schema-features.ts";
+} from "./tables/row-changes.ts";
+export type { SchemaFeature } from "./tables/schema-features.ts";
 export {
   findMissingFeatures,
   hasSchemaVersion,
   SEQUENCE_NUMBERS_FEATURE,
   TRANSIT_ROUTERS_FEATURE,
   TRANSIT_SWITCH_PORTS_FEATURE,
-} from "./schema-features.ts";
+} from "./tables/schema-features.ts";
+export {
+  formatReservationKey,
+  isReservationKey,
+  listDeclaredSubnets,
+  listIncusAllocations,
+  listReservations,
+} from "./transit/address-reservations.ts";
+export {
+  findOldAndNewRouterIds,
+  findRouterIdByDatapath,
+  findRoutesAffectedByDatapath,
+  getDatapathNbUuid,
+  listDynamicRoutes,
+} from "./transit/datapaths.ts";
+export { summarizeMissingDatapaths } from "./transit/missing-datapaths.ts";
 export {
   describeDuplicateTransitMarker,
   findContendedTransitRouter,
@@ -160,8 +139,8 @@ export {
   resolveRouterClaims,
   resolveSwitchClaims,
   sortByTunnelKey,
-} from "./transit-claims.ts";
-export type { TransitPort } from "./transit-ports.ts";
+} from "./transit/transit-claims.ts";
+export type { TransitPort } from "./transit/transit-ports.ts";
 export {
   affectsRoutes,
   findLocalRouterIds,
@@ -182,9 +161,39 @@ export {
   listTransitSwitchPorts,
   resolveOwnTransitPort,
   resolveTransitPort,
-} from "./transit-ports.ts";
-export { isSameIdentity } from "./zone-identity.ts";
-export type { OptionRef, PrefixFilter } from "./zone-options.ts";
+} from "./transit/transit-ports.ts";
+export {
+  describeGeneratedSet,
+  listPortGroupSetNames,
+  parsePortGroupSetName,
+} from "./workloads/generated-address-sets.ts";
+export {
+  diffVips,
+  findChangedLoadBalancers,
+  findChangedRouterLoadBalancers,
+  findCoveredLoadBalancer,
+  findRoutersByChangedGroup,
+  findRoutersByLoadBalancer,
+  listCoveringPrefixes,
+  listLoadBalancers,
+  listLoadBalancerUuids,
+} from "./workloads/load-balancers.ts";
+export {
+  findRoutersByName,
+  getNeutronPortName,
+  getNeutronRouterName,
+  isNeutronRouter,
+} from "./workloads/neutron.ts";
+export { describeLostRbac, isRbacEnabled } from "./zone/rbac-problems.ts";
+export {
+  changesMisownedRows,
+  describeMisownership,
+  getRowZoneName,
+  isMisowned,
+  listMisownedRows,
+} from "./zone/row-owners.ts";
+export { isSameIdentity } from "./zone/zone-identity.ts";
+export type { OptionRef, PrefixFilter } from "./zone/zone-options.ts";
 export {
   createPrefixFilter,
   getZoneFilter,
@@ -193,8 +202,8 @@ export {
   isStrict,
   nbGlobalRef,
   zoneOptionRef,
-} from "./zone-options.ts";
-export type { ZoneOwnedTable, ZoneOwnerColumn, ZoneTableRow } from "./zone-owned-rows.ts";
-export { isOwnedByZone, ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
-export type { ZoneOwnedRow, ZoneSources } from "./zone-view.ts";
-export { defineIndexes, ZoneView } from "./zone-view.ts";
+} from "./zone/zone-options.ts";
+export type { ZoneOwnedTable, ZoneOwnerColumn, ZoneTableRow } from "./zone/zone-owned-rows.ts";
+export { isOwnedByZone, ZONE_OWNED_TABLES } from "./zone/zone-owned-rows.ts";
+export type { ZoneOwnedRow, ZoneSources } from "./zone/zone-view.ts";
+export { defineIndexes, ZoneView } from "./zone/zone-view.ts";

@@ -1,7 +1,7 @@
 /** The result of the liveness analysis: whether each process that must pass on a change is working. */
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
-import type { CronJob } from "#core/model/cron-job";
+import type { CronJob } from "#core/model/liveness/cron-job";
 
 /**
  * The program that synchronizes a zone now: this project's controller, OVN's controller, or

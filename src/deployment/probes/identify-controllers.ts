@@ -8,7 +8,7 @@ import { LeaderError } from "#core/connection/leader-error";
 import { isLockHeld } from "#core/connection/lock-probes";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import { ZONE_LOCK } from "#core/model/index";
-import { SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { SB_CHALLENGE_LOCKS } from "#core/model/liveness/liveness-protocol";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { ActiveController, DeploymentLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";

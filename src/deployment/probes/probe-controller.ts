@@ -5,9 +5,9 @@ import type { PoolLimits } from "#core/connection/connection-pool";
 import { LeaderError } from "#core/connection/leader-error";
 import type { ChallengeState } from "#core/connection/lock-probes";
 import { Challenge, isLockHeld } from "#core/connection/lock-probes";
-import type { CronJob } from "#core/model/cron-job";
-import { describeCronJob } from "#core/model/cron-job";
 import { configLag, ZONE_LOCK } from "#core/model/index";
+import type { CronJob } from "#core/model/liveness/cron-job";
+import { describeCronJob } from "#core/model/liveness/cron-job";
 import {
   CURRENT_PROBLEM_LOCK,
   getBacklogLock,
@@ -16,9 +16,9 @@ import {
   readControllerStatus,
   SB_CHALLENGE_LOCKS,
   STANDBY_CHALLENGE_LOCKS,
-} from "#core/model/liveness-protocol";
-import { CONTROLLER_BEHAVIORS } from "#core/model/release-table";
-import { getNorthdVersion, getRelease, versionHasBehavior } from "#core/model/releases";
+} from "#core/model/liveness/liveness-protocol";
+import { CONTROLLER_BEHAVIORS } from "#core/model/releases/release-table";
+import { getNorthdVersion, getRelease, versionHasBehavior } from "#core/model/releases/releases";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { ActiveController, ZoneLiveness } from "../liveness/liveness.ts";
 import { identifyController } from "./identify-controllers.ts";

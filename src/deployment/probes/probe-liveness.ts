@@ -6,9 +6,9 @@ import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoi
 import { LeaderError } from "#core/connection/leader-error";
 import { requireValidRemotes } from "#core/connection/remotes";
 import { getResponseTimeout } from "#core/connection/timeouts";
-import { assessCronJob } from "#core/model/cron-job";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
+import { assessCronJob } from "#core/model/liveness/cron-job";
 import { is, requireArguments } from "#core/util/arguments";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";

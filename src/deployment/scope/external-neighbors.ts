@@ -1,7 +1,7 @@
 /** Finds the routers on an external network that own an address which the selected rows use. */
 
 import { groupByKeys, isLearnedRoute, memoizeByIdentity, networkKey } from "#core/model/index";
-import { isOnPortNetwork } from "#core/model/next-hops";
+import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { hostKeys } from "#core/net/port-addresses";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import { listVipPrefixes, parseVip, splitBackends } from "#core/net/vips";

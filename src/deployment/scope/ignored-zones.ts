@@ -3,8 +3,8 @@
 import type { ZoneView } from "#core/model/index";
 import { hasRemoteChassis } from "#core/model/index";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import type { RoutingDomain } from "../routing-domains.ts";
-import { listRoutingDomains } from "../routing-domains.ts";
+import type { RoutingDomain } from "../domains/routing-domains.ts";
+import { listRoutingDomains } from "../domains/routing-domains.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
 import type { ConfiguredZone, IgnoredZoneReason, ZoneDumps } from "../state/deployment-state.ts";
 import { DeploymentState, isLoaded, isPeer } from "../state/deployment-state.ts";

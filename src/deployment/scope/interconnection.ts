@@ -1,6 +1,6 @@
 /** Finds the rows with which the search for the whole interconnection starts. */
 
-import { getPinnedChassis } from "#core/model/chassis";
+import { getPinnedChassis } from "#core/model/gateways/chassis";
 import { getDatapathNbUuid, hasGatewayChassis, isLearnedRoute } from "#core/model/index";
 import {
   IS_REMOTE_KEY,

@@ -11,12 +11,12 @@
 
 import type { AnyRow } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
-import { listStoredAssertions } from "#core/model/assertions";
-import { parsePortGroupSetName } from "#core/model/generated-address-sets";
 import type { DatabaseName, TableOf } from "#core/model/index";
 import { joinKey, listReservations, SCHEMAS } from "#core/model/index";
-import { isOnPortNetwork } from "#core/model/next-hops";
-import { listPortAddresses } from "#core/model/switch-ports";
+import { isOnPortNetwork } from "#core/model/routing/next-hops";
+import { listStoredAssertions } from "#core/model/transit/assertions";
+import { parsePortGroupSetName } from "#core/model/workloads/generated-address-sets";
+import { listPortAddresses } from "#core/model/workloads/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseAddress } from "#core/net/prefix";
 import {
@@ -35,11 +35,11 @@ import {
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { DatapathBinding } from "#core/schema/sb";
 import { listLocalNames } from "#core/util/local-names";
-import { listTransitRouterPorts, MAC_BINDING_TABLES } from "../mac-bindings.ts";
-import { listImpliedSwitchNames } from "../port-naming.ts";
+import { listImpliedSwitchNames } from "../names/port-naming.ts";
+import { expandTransitName } from "../names/transit-names.ts";
+import { listTransitRouterPorts, MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
-import { expandTransitName } from "../transit-names.ts";
 import { listExternalNeighbors } from "./external-neighbors.ts";
 import { listAttachedRows, listExchangedSetNames, listTransitNames } from "./interconnection.ts";
 import type { RequestedRowsSource } from "./scoped-database.ts";

@@ -68,7 +68,7 @@ class RequestedRows {
   readonly #used = new Set<RowLookup | undefined>();
   /** The lookups that the server evaluates. */
   lookups: DatabaseLookups = {};
-  /** See `MonitoredDatabase.switchUuids`. */
+  /** See `ReplicatedDatabase.switchUuids`. */
   switchUuids: readonly string[] = [];
   /** See `ScopedDatabase.keepPendingDatapaths`. */
   pendingDatapaths: readonly string[] | null = null;

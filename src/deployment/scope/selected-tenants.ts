@@ -5,15 +5,15 @@
 import { joinKey } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
-import { resolveRegisteredPort } from "../resolved-ports.ts";
-import type { DomainDatapath, RoutingDomain } from "../routing-domains.ts";
-import { findRoutingDomain } from "../routing-domains.ts";
+import type { DomainDatapath, RoutingDomain } from "../domains/routing-domains.ts";
+import { findRoutingDomain } from "../domains/routing-domains.ts";
+import type { TagTenant } from "../domains/tag-tenants.ts";
+import { findRouteTenant, findTagTenants } from "../domains/tag-tenants.ts";
+import { findTenantDomain, includesTenant } from "../domains/tenant-domains.ts";
+import { listTransits } from "../domains/tenant-transits.ts";
+import { resolveRegisteredPort } from "../ports/resolved-ports.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
-import type { TagTenant } from "../tag-tenants.ts";
-import { findRouteTenant, findTagTenants } from "../tag-tenants.ts";
-import { findTenantDomain, includesTenant } from "../tenant-domains.ts";
-import { listTransits } from "../tenant-transits.ts";
 import { listSelectedMembers } from "./select-domains.ts";
 
 /** The tenants of the selected routers, and the tenants with which these routers exchange routes. */

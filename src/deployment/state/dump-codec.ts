@@ -12,9 +12,9 @@ import type {
   ProbeReport,
   ServerState,
 } from "#core/connection/server-status";
-import type { CronJob } from "#core/model/cron-job";
-import { CRON_JOB_STATES } from "#core/model/cron-job";
 import { DATABASE_NAMES } from "#core/model/index";
+import type { CronJob } from "#core/model/liveness/cron-job";
+import { CRON_JOB_STATES } from "#core/model/liveness/cron-job";
 import type { ProblemErrorOptions } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";

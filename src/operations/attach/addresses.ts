@@ -1,4 +1,4 @@
-import { PreconditionError } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import { formatPrefix, parsePrefix, prefixesOverlap } from "#core/net/prefix";
 import type { AddressPool } from "../ipam/address-pool.ts";
 import type { AttachmentContext } from "./attachment-context.ts";

@@ -8,7 +8,7 @@ import {
   detectController,
   getOptionRelease,
   supportsOption,
-} from "#deployment/controller-release";
+} from "#deployment/state/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import type { AttachmentContext } from "./attachment-context.ts";
 import type { AttachRouterSpec } from "./router-spec.ts";

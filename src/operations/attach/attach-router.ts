@@ -1,5 +1,5 @@
-import { PreconditionError } from "#core/model/database-edit";
-import { GATEWAY_LOAD_TABLES, MAX_GATEWAY_PRIORITY } from "#core/model/gateways";
+import { GATEWAY_LOAD_TABLES, MAX_GATEWAY_PRIORITY } from "#core/model/gateways/gateways";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import { parsePrefix } from "#core/net/prefix";
 import { is, requireArguments } from "#core/util/arguments";
 import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";

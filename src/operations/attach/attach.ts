@@ -4,9 +4,9 @@
  */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { setHas } from "ovsdb-client-ts/internal";
-import { PreconditionError } from "#core/model/database-edit";
 import type { GatewayPriority, Schemas } from "#core/model/index";
 import { groupByKeys, hasDynamicRouting, memoizeByIdentity } from "#core/model/index";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import {
   ADVERTISE_OPTION,
   LEARN_OPTION,

@@ -1,11 +1,11 @@
 // Database access and address reservations for `attachRouter` and `detachRouter`.
 
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import { findRoutersByName, formatReservationKey } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
 import { formatCreationHint } from "#core/util/known-names";
 import { listLocalNames } from "#core/util/local-names";
-import { resolveRouterName } from "#deployment/neutron-names";
+import { resolveRouterName } from "#deployment/names/neutron-names";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeSession, OpenDatabase } from "../pipeline/index.ts";
 import type { RouterAttachment } from "./attach.ts";

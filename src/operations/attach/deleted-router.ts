@@ -1,7 +1,7 @@
 // Finds and removes the rows that remain if a router is deleted without being detached.
 
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { findIntendedName } from "#core/util/known-names";
 import type { Problem } from "#core/util/problem";

@@ -1,6 +1,6 @@
 // Finds and removes the router ports that remain if a transit switch is deleted before its routers are detached.
 
-import type { DatabaseEdit } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { ChangeRequest } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";

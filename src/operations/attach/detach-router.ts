@@ -1,5 +1,5 @@
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import { is, requireArguments } from "#core/util/arguments";
 import type { Hint } from "#core/util/problem";
 import { describeDeniedReservations, isReservationDenied } from "../ipam/denied-reservations.ts";

@@ -2,7 +2,7 @@
 
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { SchemaError } from "ovsdb-client-ts";
-import { isGatewayRouter } from "#core/model/chassis";
+import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { Schemas } from "#core/model/index";
 import { hasGatewayChassis, listNatPorts } from "#core/model/index";
 

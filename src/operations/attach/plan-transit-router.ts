@@ -1,5 +1,5 @@
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import { findLowestFreeAddress } from "#core/net/address-allocation";
 import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";

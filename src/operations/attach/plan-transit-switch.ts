@@ -1,6 +1,6 @@
 import { datumEquals } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import {
   AGGREGATE_OPTION,
   FILTER_ADVERTISE_OPTION,

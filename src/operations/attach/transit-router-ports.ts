@@ -1,7 +1,7 @@
 // Finds the transit router port that is connected to a zone's router or switch.
 
-import { PreconditionError } from "#core/model/database-edit";
 import { isLocalChassis } from "#core/model/index";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import type { TransitRouterPort } from "#core/schema/ic-nb";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { Hint } from "#core/util/problem";

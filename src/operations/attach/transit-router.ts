@@ -3,8 +3,8 @@
  * port in the NB of the attached zone. Each controller then copies the Transit_Router_Port to its own zone.
  */
 import type { Transaction } from "ovsdb-client-ts";
-import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import type { GatewayPriority, Schemas } from "#core/model/index";
+import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
 import { parsePrefix, prefixesOverlap } from "#core/net/prefix";
 import { ROUTER_PORT_OPTION, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";

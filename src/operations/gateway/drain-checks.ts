@@ -2,8 +2,8 @@
 
 import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { addGatewayFix, requestChassisFix, translatesAddresses } from "#analysis/fixes/gateway-fixes";
-import { getPinnedChassis } from "#core/model/chassis";
-import type { GatewayCandidate, PortGateways } from "#core/model/gateways";
+import { getPinnedChassis } from "#core/model/gateways/chassis";
+import type { GatewayCandidate, PortGateways } from "#core/model/gateways/gateways";
 import {
   compareGateways,
   listOtherGateways,
@@ -11,19 +11,19 @@ import {
   predictFailover,
   rankDrainedGateway,
   resolvePortGateways,
-} from "#core/model/gateways";
+} from "#core/model/gateways/gateways";
 import type { GatewayPriority, ZoneView } from "#core/model/index";
 import { hasGatewayDrainRecord, listRouterPorts } from "#core/model/index";
-import { findGatewayFault } from "#core/model/router-link-faults";
-import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
+import { findGatewayFault } from "#core/model/routing/router-link-faults";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
-import { findGatewayUse } from "#deployment/gateway-drains";
-import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/port-copies";
-import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/resolved-ports";
+import { findGatewayUse } from "#deployment/gateways/gateway-drains";
+import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
+import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { getConfiguredPriority, isPriorityOverwritten } from "./gateway-drain.ts";

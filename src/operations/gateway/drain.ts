@@ -1,8 +1,8 @@
 // Drains and undrains a gateway. Each change is a single transaction in the NB of the gateway's zone.
 
-import { isIcGateway, listGatewayChassis } from "#core/model/chassis";
-import type { DatabaseEdit } from "#core/model/database-edit";
+import { isIcGateway, listGatewayChassis } from "#core/model/gateways/chassis";
 import { listDrainedGateways } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { IS_REMOTE_KEY } from "#core/schema/keys/index";
 import { is, requireArguments } from "#core/util/arguments";
 import { listLocalNames } from "#core/util/local-names";

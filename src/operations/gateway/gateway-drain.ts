@@ -7,7 +7,7 @@
  */
 
 import type { Transaction, Uuid } from "ovsdb-client-ts";
-import { compareGateways, MAX_GATEWAY_PRIORITY } from "#core/model/gateways";
+import { compareGateways, MAX_GATEWAY_PRIORITY } from "#core/model/gateways/gateways";
 import type { Schemas } from "#core/model/index";
 import { formatGatewayDrainOption, listDrainedGateways } from "#core/model/index";
 import {

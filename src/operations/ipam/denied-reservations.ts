@@ -1,9 +1,9 @@
 /** Handles a client that cannot write reservations, because RBAC makes transit switches read-only for zones. */
 import type { Transaction } from "ovsdb-client-ts";
-import { PreconditionError } from "#core/model/database-edit";
 import type { Schemas } from "#core/model/index";
 import { formatReservationKey, listReservations } from "#core/model/index";
 import { PERMISSION_ERROR } from "#core/model/rbac/index";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import type { ChangeSession } from "../pipeline/index.ts";

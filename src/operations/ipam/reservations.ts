@@ -1,9 +1,9 @@
 // Reserves, lists and releases the addresses of a transit switch.
 
 import { randomUUID } from "node:crypto";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
 import { formatReservationKey } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import { clearHostBits, compareAddresses, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import { is, requireArguments } from "#core/util/arguments";

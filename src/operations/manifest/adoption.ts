@@ -1,7 +1,7 @@
 /** Makes manifests the owners of existing objects, and reports the objects that they list but do not own. */
 
-import type { DatabaseEdit } from "#core/model/database-edit";
 import { groupByKeys } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Problem } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ZoneRequest } from "./apply-zone.ts";

@@ -1,12 +1,12 @@
 /** Allocates the addresses that manifests omit, and keeps the reservations in IC-NB in step with the ports. */
 import type { Transaction } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { ConflictError } from "#core/model/database-edit";
 import type { Schemas, ZoneView } from "#core/model/index";
 import { formatReservationKey, groupByKeys, joinKey, listTransitSwitchPorts } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { ConflictError } from "#core/model/tables/database-edit";
 import { hostKey } from "#core/net/port-addresses";
 import type { Problem } from "#core/util/problem";
-import { findConnectedRouterPort } from "#deployment/resolved-ports";
+import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 import { chooseAddresses } from "../attach/addresses.ts";
 import { getReservationOwner } from "../attach/attachment-context.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";

@@ -1,15 +1,15 @@
 /** Stores each manifest's assertions under its own key of a transit switch. */
 import type { Transaction } from "ovsdb-client-ts";
 import { listAssertedZones } from "#analysis/assertions/assertions";
-import type { Assertion } from "#core/model/assertions";
+import type { Schemas } from "#core/model/index";
+import type { Assertion } from "#core/model/transit/assertions";
 import {
   ASSERTIONS_KEY_PREFIX,
   describeAssertion,
   findAssertionError,
   listStoredAssertions,
   parseAssertions,
-} from "#core/model/assertions";
-import type { Schemas } from "#core/model/index";
+} from "#core/model/transit/assertions";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import { groupByKeys } from "#core/util/group-by";
 import { ManifestError } from "./location.ts";

@@ -1,9 +1,9 @@
 /** Plans the IC-NB edits for manifests: global options, transit switches, transit routers and their ports. */
 import type { AnyRow, Transaction } from "ovsdb-client-ts";
-import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
 import type { Schemas } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { PreconditionError } from "#core/model/tables/database-edit";
+import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import { CREATOR_KEY, SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
 import { applyAssertions, hasOnlyAssertions } from "./apply-assertions.ts";
 import { ManifestError } from "./location.ts";

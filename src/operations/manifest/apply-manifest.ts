@@ -1,4 +1,4 @@
-import { GATEWAY_LOAD_TABLES } from "#core/model/gateways";
+import { GATEWAY_LOAD_TABLES } from "#core/model/gateways/gateways";
 import { is, requireArguments } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
 import { createUnknownNameError } from "#core/util/known-names";

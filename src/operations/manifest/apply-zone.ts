@@ -1,9 +1,9 @@
 /** Plans the NB edits for a zone of the manifests: options, HA chassis groups and router attachments. */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
 import type { GatewayPriority, Schemas } from "#core/model/index";
 import { groupByKeys, joinKey } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import { CREATOR_KEY, ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { HAChassisGroup, LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "../attach/attach.ts";

@@ -2,7 +2,7 @@
 
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
-import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import type {
   GatewayChassis,
   HAChassis,

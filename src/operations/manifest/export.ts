@@ -1,7 +1,7 @@
 import type { Uuid } from "ovsdb-client-ts";
-import { listStoredAssertions } from "#core/model/assertions";
 import { hasGatewayChassis, isReservationKey } from "#core/model/index";
-import { isSharedTransit } from "#core/model/shared-transits";
+import { listStoredAssertions } from "#core/model/transit/assertions";
+import { isSharedTransit } from "#core/model/transit/shared-transits";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import { is, requireArguments } from "#core/util/arguments";
 import { compareNatural } from "#core/util/natural-order";

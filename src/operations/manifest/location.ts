@@ -1,5 +1,5 @@
 /** Relates errors to the entries of manifests, so that the caller can name the file and line. */
-import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
 import type { Problem, ProblemErrorOptions } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 

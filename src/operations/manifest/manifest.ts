@@ -1,6 +1,6 @@
 /** The manifest format. Keep it in sync with `json-schema/interconnection.json`. */
 
-import type { Assertion } from "#core/model/assertions";
+import type { Assertion } from "#core/model/transit/assertions";
 
 /** The objects of a manifest, by name. Null declares an object without settings. */
 export type ManifestSection<T> = Readonly<Record<string, T | null>>;

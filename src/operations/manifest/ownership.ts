@@ -4,9 +4,9 @@
  * Applying the previous manifest therefore rolls back a change.
  */
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
-import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
-import { ConflictError } from "#core/model/database-edit";
 import { groupByKeys, isDrained } from "#core/model/index";
+import { ConflictError } from "#core/model/tables/database-edit";
+import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import {
   ADVERTISE_OPTION,
   CREATOR_KEY,

@@ -2,7 +2,7 @@
 
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas, ZoneView } from "#core/model/index";
-import { isSharedTransit } from "#core/model/shared-transits";
+import { isSharedTransit } from "#core/model/transit/shared-transits";
 import type { LogicalRouter } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
-import type { RoutingDomain } from "#deployment/routing-domains";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { TRANSIT_KINDS } from "./apply-ic.ts";
 import { listAttachedPorts } from "./existing-ports.ts";

@@ -1,9 +1,9 @@
 /** Limits manifests that several zones share to the part of some zones. */
 
 import { listAssertedZones } from "#analysis/assertions/assertions";
-import type { Assertion } from "#core/model/assertions";
-import { listStoredAssertions } from "#core/model/assertions";
 import { listReservations } from "#core/model/index";
+import type { Assertion } from "#core/model/transit/assertions";
+import { listStoredAssertions } from "#core/model/transit/assertions";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";

@@ -1,9 +1,9 @@
 // The usual kind of change: a list of edits that is simulated in all zones before it is committed.
 
 import { createHash } from "node:crypto";
-import type { DatabaseEdit } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { suggestArgv } from "#core/util/suggested-commands";
-import { listConnectedZones } from "#deployment/resolved-ports";
+import { listConnectedZones } from "#deployment/ports/resolved-ports";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import type { AnyRowSource, DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { findRows, getTable, isPeer } from "#deployment/state/deployment-state";

@@ -5,7 +5,7 @@
 import { onAbort, waitFor } from "ovsdb-client-ts/internal";
 import { wrapClientError } from "#core/connection/client-errors";
 import { requireValidTimeout } from "#core/connection/timeouts";
-import { ConflictError } from "#core/model/database-edit";
+import { ConflictError } from "#core/model/tables/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Hint, ProblemErrorOptions } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";

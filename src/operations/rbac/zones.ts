@@ -1,9 +1,9 @@
 import { ROUTE_TABLES } from "#analysis/explain/index";
 import { withPool } from "#core/connection/connection-pool";
 import { IC_NB_UUID_KEY, RBAC_RESTRICTED_OPTION } from "#core/schema/keys/index";
-import { detectController } from "#deployment/controller-release";
-import { dumpDeployment } from "#deployment/databases/dump-deployment";
 import { identifyControllers } from "#deployment/probes/identify-controllers";
+import { dumpDeployment } from "#deployment/reader/dump-deployment";
+import { detectController } from "#deployment/state/controller-release";
 import type { ZoneState } from "#deployment/state/deployment-state";
 import { DeploymentState, isPeer } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";

@@ -4,7 +4,7 @@ import type { DoctorCheck, DoctorProblem, Mute } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, getCheck, runChecks } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { omitOtherTenants } from "#analysis/status/attribution";
-import type { DatabaseEdit } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Hint, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { selectDomains } from "#deployment/scope/select-domains";

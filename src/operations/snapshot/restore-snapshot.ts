@@ -5,9 +5,9 @@ import type { AnyRow, OvsdbClient, OvsSchema, Transaction } from "ovsdb-client-t
 import { MemoryDatabase, SchemaError } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import { wrapClientError } from "#core/connection/client-errors";
-import type { CompleteEdit, DatabaseEdit } from "#core/model/database-edit";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS, IC_DATABASES, SCHEMAS } from "#core/model/index";
+import type { CompleteEdit, DatabaseEdit } from "#core/model/tables/database-edit";
 import { is, requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";

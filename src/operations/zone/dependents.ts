@@ -1,12 +1,12 @@
 import { buildBackendZoneWrites } from "#analysis/fixes/fixes";
 import { formatNbctlArgv } from "#analysis/fixes/nb-writes";
 import { findRoutersByStaticRoute, getLearnedRouteSource } from "#core/model/index";
-import { resolveRouteNexthop } from "#core/model/next-hops";
+import { resolveRouteNexthop } from "#core/model/routing/next-hops";
 import { TARGET_ZONE_OPTION } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { summarizeNames } from "#core/util/summarize-names";
-import type { ResolvedTransitPort } from "#deployment/resolved-ports";
-import { listAttachedZones, listZoneTransitPorts } from "#deployment/resolved-ports";
+import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
+import { listAttachedZones, listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { summarizeForwarding } from "../pipeline/index.ts";

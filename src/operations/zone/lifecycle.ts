@@ -3,8 +3,8 @@
 // address reservations in IC-NB are updated.
 
 import { describeRelabeling } from "#core/connection/endpoints";
-import type { DatabaseEdit } from "#core/model/database-edit";
 import { isDrainReverted } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { ADVERTISE_OPTION, DRAINED_OPTION, isTrue } from "#core/schema/keys/index";
 import type { NBGlobal } from "#core/schema/nb";
 import { is, requireArguments } from "#core/util/arguments";

@@ -1,7 +1,7 @@
 /** Drains a zone whose controller can no longer withdraw its routes. */
 
-import type { DatabaseEdit } from "#core/model/database-edit";
 import { normalizeRouteName } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Route } from "#core/schema/ic-sb";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";

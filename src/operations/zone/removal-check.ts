@@ -1,5 +1,5 @@
 import { describeZoneComponent, listFailedComponents } from "#deployment/liveness/zone-components";
-import { listConnectedZones } from "#deployment/resolved-ports";
+import { listConnectedZones } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import {
   describeDependents,

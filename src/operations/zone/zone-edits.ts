@@ -1,9 +1,9 @@
 /** Transactions that delete, rename and adopt a zone. */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
-import { PreconditionError } from "#core/model/database-edit";
 import type { Schemas } from "#core/model/index";
 import { formatReservationKey, isOwnedByZone, listReservations, ZONE_OWNED_TABLES } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
 import { suggestCommand } from "#core/util/suggested-commands";
 

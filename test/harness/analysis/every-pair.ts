@@ -19,7 +19,7 @@ import {
   predictReachability,
 } from "#analysis/reachability/reachability";
 import { TrafficClassifier } from "#analysis/reachability/traffic-classes";
-import type { Assertion } from "#core/model/assertions";
+import type { Assertion } from "#core/model/transit/assertions";
 import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
 
 /** Traces each pair with a classifier of its own. */

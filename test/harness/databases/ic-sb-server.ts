@@ -2,7 +2,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { ServerProcess } from "#client/src/testing/server-process";
-import { SCHEMAS } from "#core/model/databases";
+import { SCHEMAS } from "#core/model/tables/databases";
 import { callUnixctl } from "#daemon/unixctl-client";
 import { getCredentials } from "#sandbox/directory";
 import type { Sandbox } from "#sandbox/index";

@@ -2,8 +2,8 @@
  * The names of the databases. A deployment has the databases `ic.nb` and `ic.sb`, and two databases per zone,
  * such as `az1.nb` and `az1.sb`. A controller refers to its four databases as `nb`, `sb`, `icNb` and `icSb`.
  */
-import type { DatabaseName } from "#core/model/databases";
-import { SCHEMAS } from "#core/model/databases";
+import type { DatabaseName } from "#core/model/tables/databases";
+import { SCHEMAS } from "#core/model/tables/databases";
 import type { Sandbox } from "#sandbox/index";
 
 /** The ID of a database in a deployment, such as `ic.nb` or `az1.sb`. */

@@ -3,8 +3,8 @@
  * tunnel key is replaced with a marker that shows whether the key is correct.
  */
 import type { JsonValue } from "ovsdb-client-ts";
-import type { DatabaseName } from "#core/model/databases";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
+import type { DatabaseName } from "#core/model/tables/databases";
 import type { DatabaseId } from "./names.ts";
 import { toDatabaseName } from "./names.ts";
 import type { JsonRow } from "./transact.ts";

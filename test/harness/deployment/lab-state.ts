@@ -1,6 +1,6 @@
 import { ROUTE_TABLES } from "#analysis/explain/index";
-import type { DatabaseName } from "#core/model/databases";
-import { dumpDatabase } from "#deployment/databases/dump-database";
+import type { DatabaseName } from "#core/model/tables/databases";
+import { dumpDatabase } from "#deployment/reader/dump-database";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
 import type { DatabaseId } from "../databases/names.ts";

@@ -6,7 +6,7 @@
  */
 import type { AnyRow, OvsSchema, TableRequests } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
-import type { DatabaseName } from "#core/model/databases";
+import type { DatabaseName } from "#core/model/tables/databases";
 import { icSb } from "#core/schema/ic-sb";
 import { nb } from "#core/schema/nb";
 import { sb } from "#core/schema/sb";

@@ -4,8 +4,8 @@
  */
 import type { ForwardedMessage, Proxy as Gate } from "#client/test/fixtures/proxy";
 import { startProxy } from "#client/test/fixtures/proxy";
-import type { DatabaseName } from "#core/model/databases";
-import { DATABASE_NAMES } from "#core/model/databases";
+import type { DatabaseName } from "#core/model/tables/databases";
+import { DATABASE_NAMES } from "#core/model/tables/databases";
 import type { ZoneRemotes } from "../databases/names.ts";
 import { toDatabaseId } from "../databases/names.ts";
 import type { FaultDatabaseId, FaultZoneName } from "./fault-deployment.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { JsonValue } from "ovsdb-client-ts";
 import { shareTls } from "#core/connection/remotes";
-import type { DatabaseName } from "#core/model/databases";
+import type { DatabaseName } from "#core/model/tables/databases";
 import { Controller } from "#core/sync/controller/controller";
 import type { PlannedTransaction } from "#core/sync/plan/work-item";
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";

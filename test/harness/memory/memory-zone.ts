@@ -3,7 +3,7 @@ import type { ChangeSet, ColumnName, Insert, OvsSchema, Uuid } from "ovsdb-clien
 import type { DatabaseName, Schemas, TableKey, TableOf } from "#core/model/index";
 import { isSameIdentity, SCHEMAS } from "#core/model/index";
 import { reduceSchema } from "#core/model/rbac/index";
-import type { ZoneSources } from "#core/model/zone-view";
+import type { ZoneSources } from "#core/model/zone/zone-view";
 import type { IcSbAccess } from "#core/sync/plan/controller-view";
 import { ControllerView } from "#core/sync/plan/controller-view";
 import type { AnyColumns, AnyEdit } from "./fixture-database.ts";

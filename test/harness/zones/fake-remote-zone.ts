@@ -1,6 +1,6 @@
 /** A remote zone that exists only as IC-SB rows, so that tests can write arbitrary values. */
 import { expect } from "vitest";
-import type { Diagnostic } from "#core/model/diagnostic";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { planFullPass } from "#core/sync/plan/full-pass";
 import { RECONCILERS } from "#core/sync/reconcilers/registry";
 import type { Sandbox } from "#sandbox/index";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { nb } from "#core/schema/nb";
-import { dumpDeployment } from "#deployment/databases/dump-deployment";
+import { dumpDeployment } from "#deployment/reader/dump-deployment";
 import type { DeploymentRows } from "#deployment/state/deployment-state";
 import { iterateDumps, loadDeploymentRows } from "#deployment/state/deployment-state";
 import { IncrementalLoader } from "#deployment/state/incremental-loader";

@@ -5,7 +5,7 @@ import { startCluster } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import { nb } from "#core/schema/nb";
-import { dumpDatabase, dumpServers } from "#deployment/databases/dump-database";
+import { dumpDatabase, dumpServers } from "#deployment/reader/dump-database";
 import type { DatabaseDump, DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump, loadDump } from "#deployment/state/database-dump";
 import { IncrementalLoader } from "#deployment/state/incremental-loader";

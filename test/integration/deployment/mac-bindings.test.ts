@@ -1,8 +1,8 @@
 import { beforeAll, expect, test } from "vitest";
 import { withPool } from "#core/connection/connection-pool";
-import { DeploymentWatcher } from "#deployment/databases/deployment-watcher";
-import { dumpDeployment } from "#deployment/databases/dump-deployment";
-import { readDomains } from "#deployment/databases/read-domains";
+import { DeploymentWatcher } from "#deployment/reader/deployment-watcher";
+import { dumpDeployment } from "#deployment/reader/dump-deployment";
+import { readDomains } from "#deployment/reader/read-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DatabaseId } from "#test/harness/databases/names";
 import type { Lab } from "#test/harness/lab/lab";

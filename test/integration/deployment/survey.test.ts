@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
-import { surveyDeployment } from "#deployment/databases/survey";
+import { surveyDeployment } from "#deployment/reader/survey";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { startTestSandbox } from "#test/harness/zones/zones";
 

@@ -8,7 +8,7 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import type { DatabaseName } from "#core/model/index";
-import { dumpDatabase } from "#deployment/databases/dump-database";
+import { dumpDatabase } from "#deployment/reader/dump-database";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { readSandboxLayout } from "#sandbox/directory";
 import { DatabaseClients } from "#test/harness/databases/database-clients";

@@ -6,8 +6,8 @@ import {
   rankDrainedGateway,
   resolvePortGateways,
   suggestGateways,
-} from "#core/model/gateways";
-import { listGatewayDrains } from "#deployment/gateway-drains";
+} from "#core/model/gateways/gateways";
+import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
 import type { Mutation } from "./gateway-mutations.ts";

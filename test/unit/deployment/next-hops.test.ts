@@ -5,9 +5,9 @@ import {
   findOutputPort,
   hasAdjacentPort,
   resolveRouteNexthop,
-} from "#core/model/next-hops";
+} from "#core/model/routing/next-hops";
 import { parseAddress } from "#core/net/prefix";
-import { findReceivingPort, resolveNeighbor } from "#deployment/neighbors";
+import { findReceivingPort, resolveNeighbor } from "#deployment/ports/neighbors";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { FixtureMutation } from "../analysis/doctor/cases/mutations.ts";

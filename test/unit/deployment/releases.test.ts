@@ -1,9 +1,18 @@
 import { expect, test } from "vitest";
 import type { ZoneView } from "#core/model/index";
-import { NORTHD_BEHAVIORS } from "#core/model/release-table";
-import type { Behavior, NorthdBehavior } from "#core/model/releases";
-import { detectNorthdRelease, findNextChange, hasBehavior, isNewerThanTable } from "#core/model/releases";
-import { detectController, hasControllerBehavior, supportsOption } from "#deployment/controller-release";
+import { NORTHD_BEHAVIORS } from "#core/model/releases/release-table";
+import type { Behavior, NorthdBehavior } from "#core/model/releases/releases";
+import {
+  detectNorthdRelease,
+  findNextChange,
+  hasBehavior,
+  isNewerThanTable,
+} from "#core/model/releases/releases";
+import {
+  detectController,
+  hasControllerBehavior,
+  supportsOption,
+} from "#deployment/state/controller-release";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps, LoadedZone } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { RoutingDomain, RoutingDomainMember } from "#deployment/routing-domains";
-import { findRoutingDomain, listRoutingDomains } from "#deployment/routing-domains";
+import type { RoutingDomain, RoutingDomainMember } from "#deployment/domains/routing-domains";
+import { findRoutingDomain, listRoutingDomains } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { uuidToLabel } from "#test/harness/memory/fixture-database";
 import type { Zone } from "./tenant-deployment.ts";

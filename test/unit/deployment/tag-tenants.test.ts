@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { findTagTenants } from "#deployment/domains/tag-tenants";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { findTagTenants } from "#deployment/tag-tenants";
 import { findTagRuleErrors } from "#operations/attach/attach-checks";
 import { setPortOptions } from "../analysis/doctor/cases/mutations.ts";
 import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";

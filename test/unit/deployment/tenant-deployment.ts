@@ -2,7 +2,7 @@
 import type { OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
-import type { RoutingDomain } from "#deployment/routing-domains";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { PlatformName } from "#sandbox/layouts/index";

@@ -1,11 +1,11 @@
 import { assert, expect, test } from "vitest";
-import type { ResolvedTransitPort } from "#deployment/resolved-ports";
+import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
 import {
   findPortOwner,
   listDeclaredPorts,
   listZoneTransitPorts,
   resolveRegisteredPort,
-} from "#deployment/resolved-ports";
+} from "#deployment/ports/resolved-ports";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";

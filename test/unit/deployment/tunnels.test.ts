@@ -1,7 +1,5 @@
 import { assert, expect, test } from "vitest";
-import type { DeploymentDumps } from "#deployment/state/deployment-state";
-import { DeploymentState } from "#deployment/state/deployment-state";
-import type { TunnelQuery } from "#deployment/tunnels";
+import type { TunnelQuery } from "#deployment/gateways/tunnels";
 import {
   canCarryDatapathKey,
   describeTunnelProblem,
@@ -9,7 +7,9 @@ import {
   getTunnelPort,
   resolveTunnelBetween,
   selectEncapType,
-} from "#deployment/tunnels";
+} from "#deployment/gateways/tunnels";
+import type { DeploymentDumps } from "#deployment/state/deployment-state";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
 
 type Mutation = (fixture: DeploymentFixture) => unknown;

@@ -6,7 +6,7 @@ import type {
   SimulatedChange,
 } from "#analysis/fixes/simulated-change";
 import type { BaselineComparison } from "#analysis/reachability/baseline";
-import type { Assertion } from "#core/model/assertions";
+import type { Assertion } from "#core/model/transit/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import type { ZoneDryRun } from "./zone-dry-run.ts";

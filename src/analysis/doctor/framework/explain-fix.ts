@@ -1,9 +1,9 @@
 import { explainRouteFix } from "#analysis/fixes/fixes";
 import type { Fix } from "#core/util/problem";
-import { listRowMembers } from "#deployment/row-domains";
+import { listRowMembers } from "#deployment/domains/row-domains";
+import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
+import { hasTenants, listNearestTransits, preferPrivate } from "#deployment/domains/tenant-transits";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { listRowTenantPorts } from "#deployment/tenant-domains";
-import { hasTenants, listNearestTransits, preferPrivate } from "#deployment/tenant-transits";
 import type { Detection } from "./problem.ts";
 
 /**

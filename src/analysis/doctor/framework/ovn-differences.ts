@@ -12,8 +12,8 @@ import {
   listTransitPorts,
   networkKey,
 } from "#core/model/index";
-import type { ControllerBehavior } from "#core/model/releases";
-import { listAttachedRouters } from "#core/model/transit-ports";
+import type { ControllerBehavior } from "#core/model/releases/releases";
+import { listAttachedRouters } from "#core/model/transit/transit-ports";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import {
@@ -26,7 +26,11 @@ import {
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { RowDescription } from "#core/sync/plan/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
-import { detectController, hasControllerBehavior, hasLinkLocalNexthop } from "#deployment/controller-release";
+import {
+  detectController,
+  hasControllerBehavior,
+  hasLinkLocalNexthop,
+} from "#deployment/state/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 type Change = Omit<RowDescription, "database">;

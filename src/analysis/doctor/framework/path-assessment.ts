@@ -6,8 +6,8 @@ import type { PathCause, PathGroup, PathSet } from "#analysis/reachability/paths
 import { isBroken } from "#analysis/reachability/paths";
 import { sortPathSets } from "#analysis/reachability/summary";
 import { createTotalLossTest } from "#analysis/reachability/total-loss";
-import type { Fault, FaultId } from "#core/model/faults";
-import { getFaultId } from "#core/model/faults";
+import type { Fault, FaultId } from "#core/model/diagnostics/faults";
+import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { summarizeBrokenPaths } from "./broken-paths.ts";

@@ -6,11 +6,11 @@ import { isBroken, listEnds, splitByRouter } from "#analysis/reachability/paths"
 import { getDirectionKey, lacksRoute, mayWork } from "#analysis/reachability/total-loss";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
-import { listConnectedZones } from "#deployment/resolved-ports";
-import { listRowMembers } from "#deployment/row-domains";
+import { listRowMembers } from "#deployment/domains/row-domains";
+import { listLinkedRouters } from "#deployment/domains/tenant-transits";
+import { listConnectedZones } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
-import { listLinkedRouters } from "#deployment/tenant-transits";
 import type { DoctorCheck } from "./check.ts";
 import type { Detection } from "./problem.ts";
 

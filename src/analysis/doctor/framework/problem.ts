@@ -1,7 +1,7 @@
 import type { BrokenPaths, Degradation, Finding, FindingSubject } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
-import type { FaultId } from "#core/model/faults";
-import { createLagId } from "#core/model/faults";
+import type { FaultId } from "#core/model/diagnostics/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";

@@ -1,8 +1,8 @@
 /** Converts reconciler diagnostics to findings. */
 
 import type { KeyPart } from "#analysis/fixes/finding";
-import type { FaultId } from "#core/model/faults";
-import { createFaultId, createLagId, createMissingGatewayId } from "#core/model/faults";
+import type { FaultId } from "#core/model/diagnostics/faults";
+import { createFaultId, createLagId, createMissingGatewayId } from "#core/model/diagnostics/faults";
 import type { Diagnostic, ReasonCode } from "#core/model/index";
 import { toRowRef } from "#core/model/index";
 import { FORMER_ZONE_REASON, UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/index";

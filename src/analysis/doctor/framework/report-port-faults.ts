@@ -3,15 +3,15 @@
 import { getFaultCode, suggestFaultFixes } from "#analysis/faults/catalog";
 import { getFaultSubject } from "#analysis/faults/fault-subject";
 import type { Finding } from "#analysis/fixes/finding";
-import type { Fault } from "#core/model/faults";
-import { getFaultId } from "#core/model/faults";
+import type { Fault } from "#core/model/diagnostics/faults";
+import { getFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import { findTransitSwitchOfPort, memoizePerPass, toRowRef } from "#core/model/index";
-import type { PortFault } from "#core/model/router-link-faults";
-import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/port-copies";
-import { listPortFaults } from "#deployment/port-faults";
-import { findGatewayCause } from "#deployment/port-outages";
-import { findZoneByUuid } from "#deployment/resolved-ports";
+import type { PortFault } from "#core/model/routing/router-link-faults";
+import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
+import { findGatewayCause } from "#deployment/gateways/port-outages";
+import { listPortFaults } from "#deployment/ports/port-faults";
+import { findZoneByUuid } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import type { ZoneCheck } from "./check.ts";
 

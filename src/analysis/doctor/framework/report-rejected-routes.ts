@@ -1,4 +1,4 @@
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { PrefixFilter, ReasonCode } from "#core/model/index";
 import { toRowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";

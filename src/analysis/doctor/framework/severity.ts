@@ -1,6 +1,6 @@
 /** Decides the severity and the state of a problem. No other code changes the severity that a check has declared. */
 
-import type { CronJob } from "#core/model/cron-job";
+import type { CronJob } from "#core/model/liveness/cron-job";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "./check.ts";

@@ -1,6 +1,6 @@
 import type { Finding } from "#analysis/fixes/finding";
 import { syncOnceFix } from "#analysis/fixes/fixes";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import type { DatabaseName, RowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";

@@ -1,8 +1,8 @@
 import { addCondition, controllerStatusFix, isSyncOnceFix } from "#analysis/fixes/fixes";
 import { listNbWrites, setsOption } from "#analysis/fixes/nb-writes";
-import { getNorthdVersion } from "#core/model/releases";
+import { getNorthdVersion } from "#core/model/releases/releases";
 import type { Fix } from "#core/util/problem";
-import { detectController, getOptionRelease, supportsOption } from "#deployment/controller-release";
+import { detectController, getOptionRelease, supportsOption } from "#deployment/state/controller-release";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { holdsZoneLock, listZoneOptions } from "../shared/zone-liveness.ts";

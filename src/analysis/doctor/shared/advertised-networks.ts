@@ -2,9 +2,9 @@ import { memoizeByIdentity, networkKey } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, isDefaultRoute, parseRoutePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
-import type { DomainRows } from "#deployment/domain-rows";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { findRouteTenant, formatTenant } from "#deployment/domains/tag-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findRouteTenant, formatTenant } from "#deployment/tag-tenants";
 
 /** The maximum number of prefixes that are reported by one check in one routing domain. */
 export const MAX_FINDINGS = 20;

@@ -8,14 +8,14 @@ import {
 import type { Finding } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
 import type { ChangeFinding, ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
-import type { Assertion } from "#core/model/assertions";
 import type { RowRef } from "#core/model/index";
 import { memoizeByIdentity, routerRef } from "#core/model/index";
+import type { Assertion } from "#core/model/transit/assertions";
+import type { TagTenant } from "#deployment/domains/tag-tenants";
+import { findTagTenants } from "#deployment/domains/tag-tenants";
+import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
-import type { TagTenant } from "#deployment/tag-tenants";
-import { findTagTenants } from "#deployment/tag-tenants";
-import { listRowTenantPorts } from "#deployment/tenant-domains";
 import { labelColumns } from "./label-columns.ts";
 
 /** Lists the violated assertions of one kind. */
@@ -66,14 +66,14 @@ export function listAssertionTenants(deployment: DeploymentState, result: Assert
 }
 
 /** Lists the claims of isolation that were proved before a change, and are unknown or undecided after it. */
-const listLostProofs = memoizeByIdentity(({ baseline, after }: SimulatedChange): AssertionResult[] => {
+const listLostProofs = memoizeByIdentity(({ unchanged, after }: SimulatedChange): AssertionResult[] => {
   const unproved = evaluateAssertions(after).filter(
     ({ assertion, state }) => assertion.expect === "unreachable" && ["unknown", "undecided"].includes(state),
   );
-  // Most changes leave no claim unproved, and then the baseline needs no evaluation.
+  // Most changes leave no claim unproved, and then the unchanged needs no evaluation.
   if (unproved.length === 0) return [];
   const proved = new Set(
-    evaluateAssertions(baseline).flatMap(({ key, state }) => (state === "satisfied" ? key : [])),
+    evaluateAssertions(unchanged).flatMap(({ key, state }) => (state === "satisfied" ? key : [])),
   );
   return unproved.filter(({ key }) => proved.has(key));
 });
@@ -100,9 +100,10 @@ function findResult(deployment: DeploymentState, text: string): AssertionResult 
 /** Excuses a new assertion about a peer: the first zone that applies a shared manifest cannot reach the others yet. */
 export function excuseAwaitedPeer(
   { text }: ExcusableProblem,
-  { baseline, after }: SimulatedChange,
+  { unchanged, after }: SimulatedChange,
 ): "warn" | null {
   const result = findResult(after, text);
-  if (result === undefined || evaluateAssertions(baseline).some(({ key }) => key === result.key)) return null;
+  if (result === undefined || evaluateAssertions(unchanged).some(({ key }) => key === result.key))
+    return null;
   return listAssertedZones(result.assertion).some((zone) => isPeer(after.zones.get(zone))) ? "warn" : null;
 }

@@ -1,5 +1,5 @@
 import type { CertificateInfo } from "#core/connection/server-status";
-import { readControllerStatus } from "#core/model/liveness-protocol";
+import { readControllerStatus } from "#core/model/liveness/liveness-protocol";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 import { listProbedDatabases } from "./databases.ts";

@@ -1,14 +1,14 @@
 import { icNbctlFix, nbctlFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { setKey } from "#analysis/fixes/nb-writes";
+import type { OrphanedResources, ZoneView } from "#core/model/index";
+import { getRecordedIcNbUuid } from "#core/model/index";
 import {
   detectForeignIcNb,
   formatForeignIcDatabase,
   isForeignIcSb,
   isOnForeignInterconnection,
-} from "#core/model/foreign-ic-database";
-import { ACCEPT_IC_NB } from "#core/model/ic-database-reset";
-import type { OrphanedResources, ZoneView } from "#core/model/index";
-import { getRecordedIcNbUuid } from "#core/model/index";
+} from "#core/model/recovery/foreign-ic-database";
+import { ACCEPT_IC_NB } from "#core/model/recovery/ic-database-reset";
 import { IC_NB_UUID_KEY, REQUESTED_CHASSIS_OPTION, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";

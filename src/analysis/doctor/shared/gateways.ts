@@ -1,5 +1,5 @@
 import { chassisSettingFix, getChassisHost } from "#analysis/fixes/fixes";
-import { listGatewayChassis } from "#core/model/chassis";
+import { listGatewayChassis } from "#core/model/gateways/chassis";
 import type { Diagnostic, RowRef } from "#core/model/index";
 import type { Chassis } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";

@@ -1,4 +1,4 @@
-import { hasOnlyForeignDatapaths } from "#core/model/foreign-sb";
+import { hasOnlyForeignDatapaths } from "#core/model/recovery/foreign-sb";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { listTranslatedDatapaths } from "./northd-progress.ts";

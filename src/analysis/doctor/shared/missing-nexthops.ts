@@ -1,9 +1,9 @@
 import type { ZoneView } from "#core/model/index";
 import { findTransitSwitchOfPort } from "#core/model/index";
-import { findPortSwitch } from "#core/model/switch-ports";
+import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
-import { mayBePeerAddress, resolveNeighbor } from "#deployment/neighbors";
+import { mayBePeerAddress, resolveNeighbor } from "#deployment/ports/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /**

@@ -2,7 +2,7 @@
 
 import type { RowRef, ZoneView } from "#core/model/index";
 import { getDatapathNbUuid, routerPortRef, routerRef, switchRef } from "#core/model/index";
-import { isGatewayBindingPending } from "#core/model/router-link-faults";
+import { isGatewayBindingPending } from "#core/model/routing/router-link-faults";
 
 /** Returns the NB UUIDs of the switches and routers that have an SB datapath. */
 export function listTranslatedDatapaths({ sb }: ZoneView): Set<string> {

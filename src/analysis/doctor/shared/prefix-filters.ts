@@ -12,8 +12,8 @@ import {
   FILTER_LEARN_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import type { DomainRows } from "#deployment/domain-rows";
-import { getAllDomainRows, getRowDomainRows } from "#deployment/domain-rows";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { getAllDomainRows, getRowDomainRows } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const ALLOW_LIST_OPTIONS = [FILTER_ADVERTISE_OPTION, FILTER_LEARN_OPTION];

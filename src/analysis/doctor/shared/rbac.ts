@@ -1,7 +1,7 @@
 import type { RowOf, RowRef, ZoneOwnedTable } from "#core/model/index";
 import { getRowName } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { detectController } from "#deployment/controller-release";
+import { detectController } from "#deployment/state/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 /**

@@ -8,7 +8,7 @@ import type { PortBinding } from "#core/schema/ic-sb";
 import { ADVERTISE_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { compareNatural } from "#core/util/natural-order";
-import { listStaticTransitRoutes } from "#deployment/peer-networks";
+import { listStaticTransitRoutes } from "#deployment/domains/peer-networks";
 import type { DeploymentState, LoadedZone, PeerZone, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 

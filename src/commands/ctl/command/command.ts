@@ -17,7 +17,7 @@ import type {
   Where,
 } from "ovsdb-client-ts";
 import type { OutputTable } from "#commands/shared/datum/index";
-import type { IcDatabaseName } from "#core/model/databases";
+import type { IcDatabaseName } from "#core/model/tables/databases";
 import type { SymbolTable } from "./symbol-table.ts";
 
 /** A row of any table. */

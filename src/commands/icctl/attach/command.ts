@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
-import { resolveTransitName } from "#deployment/transit-names";
+import { resolveTransitName } from "#deployment/names/transit-names";
 import { attachRouter } from "#operations/attach/attach-router";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { parseRouterArgument } from "../shared/change/router-argument.ts";

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "commander";
-import { MAX_GATEWAY_PRIORITY } from "#core/model/gateways";
+import { MAX_GATEWAY_PRIORITY } from "#core/model/gateways/gateways";
 import type { GatewayPriority } from "#core/model/index";
 import { parseAggregates } from "#core/model/index";
 import { parsePrefixList } from "#core/net/prefix-list";

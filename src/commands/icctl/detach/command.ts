@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { runSubcommand } from "#commands/shared/output";
-import { resolveTransitName } from "#deployment/transit-names";
+import { resolveTransitName } from "#deployment/names/transit-names";
 import { detachRouter } from "#operations/attach/detach-router";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";

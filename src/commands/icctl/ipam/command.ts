@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { formatTextTable } from "#commands/shared/format/table";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";
-import { resolveTransitName } from "#deployment/transit-names";
+import { resolveTransitName } from "#deployment/names/transit-names";
 import {
   IPAM_TABLES,
   listAllocations,

@@ -11,7 +11,7 @@ import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { parseSeconds, toTimeoutMs } from "#commands/shared/seconds";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
-import { surveyDeployment } from "#deployment/databases/survey";
+import { surveyDeployment } from "#deployment/reader/survey";
 import { setUpV8 } from "#platform/v8-tuning";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";

@@ -9,14 +9,14 @@ import type { DeploymentEndpoints } from "#core/connection/endpoints";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { Steps } from "#core/util/steps";
-import { BufferedRows } from "#deployment/databases/buffered-rows";
+import { probeLiveness } from "#deployment/probes/probe-liveness";
+import { BufferedRows } from "#deployment/reader/buffered-rows";
 import type {
   DeploymentReplicas,
   DeploymentReplicasListener,
-  MonitoredDatabase,
-} from "#deployment/databases/deployment-replicas";
-import { DomainMonitor } from "#deployment/databases/domain-monitor";
-import { probeLiveness } from "#deployment/probes/probe-liveness";
+  ReplicatedDatabase,
+} from "#deployment/reader/deployment-replicas";
+import { LiveDeployment } from "#deployment/reader/live-deployment";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
 import { DeploymentState, findRows } from "#deployment/state/deployment-state";
 
@@ -57,7 +57,7 @@ export class HealthMonitor {
   readonly #endpoints: DeploymentEndpoints;
   readonly #options: HealthMonitorOptions;
   readonly #pool: ConnectionPool;
-  readonly #domains: DomainMonitor;
+  readonly #domains: LiveDeployment;
   readonly #replicas: DeploymentReplicas;
   /** The replicas keep changing during an evaluation, which therefore reads these copies. */
   readonly #rows = new BufferedRows();
@@ -86,7 +86,7 @@ export class HealthMonitor {
     this.#pool = options.pool ?? new ConnectionPool(options);
     // Without inactivity probes, the replica of a frozen server on a Unix socket would appear to be current.
     const clients = this.#pool.openAll(endpoints, { retry: true, probeInterval: responseTimeout });
-    const onStateChange = (database: MonitoredDatabase) => {
+    const onStateChange = (database: ReplicatedDatabase) => {
       this.#rows.reset(database);
       this.#hasStateChange = true;
       this.#wakeProbes();
@@ -101,7 +101,7 @@ export class HealthMonitor {
       stateChanged: onStateChange,
     };
     const settings = { pool: this.#pool, timeout: options.timeout, purpose: "monitor", listener } as const;
-    this.#domains = new DomainMonitor(
+    this.#domains = new LiveDeployment(
       clients,
       options.isScoped ? { isInterconnection: true } : null,
       settings,

@@ -5,7 +5,7 @@ import { toProblemJson } from "#commands/shared/hints";
 import { CommandError } from "#commands/shared/index";
 import { EXIT_STATUS, print, printError, printJson } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";
-import { ConflictError } from "#core/model/database-edit";
+import { ConflictError } from "#core/model/tables/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { ChangeOptions, ChangeReporter, ChangeResult } from "#operations/pipeline/index";

@@ -14,7 +14,7 @@ import {
 } from "#commands/shared/output";
 import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
-import { createNameAnnotator } from "#deployment/neutron-names";
+import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { listPeerZones } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readNamedDomains } from "../shared/databases/read-deployment.ts";

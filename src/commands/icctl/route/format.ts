@@ -13,7 +13,7 @@ import { formatShortTable, formatTextTable } from "#commands/shared/format/table
 import { networkKey, normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { MAX_LISTED_NAMES } from "#core/util/summarize-names";
-import type { NameAnnotator } from "#deployment/neutron-names";
+import type { NameAnnotator } from "#deployment/names/neutron-names";
 import { formatFailedComponents, formatNextSteps } from "../shared/format/failed-components.ts";
 import {
   formatCause,

@@ -18,7 +18,7 @@ import { splitCommandError } from "#core/util/command-errors";
 import { groupByKeys } from "#core/util/group-by";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
-import { findRoutingDomain } from "#deployment/routing-domains";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";

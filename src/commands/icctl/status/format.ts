@@ -20,7 +20,7 @@ import {
   splitAtLimit,
 } from "#commands/shared/format/shorten";
 import { formatTextTable } from "#commands/shared/format/table";
-import { describeCronJob } from "#core/model/cron-job";
+import { describeCronJob } from "#core/model/liveness/cron-job";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { putDistinctFirst } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";

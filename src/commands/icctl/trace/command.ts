@@ -15,7 +15,7 @@ import {
 } from "#commands/shared/output";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { parseAddress } from "#core/net/prefix";
-import { createNameAnnotator } from "#deployment/neutron-names";
+import { createNameAnnotator } from "#deployment/names/neutron-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import {

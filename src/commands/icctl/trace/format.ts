@@ -10,7 +10,7 @@ import { formatTextTable } from "#commands/shared/format/table";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
-import type { NameAnnotator } from "#deployment/neutron-names";
+import type { NameAnnotator } from "#deployment/names/neutron-names";
 import { formatFailedComponents, formatNextSteps } from "../shared/format/failed-components.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import {

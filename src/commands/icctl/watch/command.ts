@@ -11,7 +11,7 @@ import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
-import { DeploymentWatcher } from "#deployment/databases/deployment-watcher";
+import { DeploymentWatcher } from "#deployment/reader/deployment-watcher";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { OutageEventSource } from "../shared/databases/outage-events.ts";
 import { readDeployment } from "../shared/databases/read-deployment.ts";

@@ -1,7 +1,7 @@
-/** Responds to liveness challenges. `src/core/model/liveness-protocol.ts` describes the protocol. */
+/** Responds to liveness challenges. `src/core/model/liveness/liveness-protocol.ts` describes the protocol. */
 import type { Lock, Session } from "ovsdb-client-ts";
 import type { Connection } from "ovsdb-client-ts/internal";
-import type { ChallengeLocks } from "#core/model/liveness-protocol";
+import type { ChallengeLocks } from "#core/model/liveness/liveness-protocol";
 
 /** Responds to the challenges on one connection. It sends nothing while there is no challenge. */
 export class ChallengeResponder {

@@ -1,6 +1,4 @@
 import { onAbort } from "ovsdb-client-ts/internal";
-import { describeForeignInterconnection, mayResume } from "#core/model/foreign-ic-database";
-import { describeForeignSb, hasOnlyForeignDatapaths } from "#core/model/foreign-sb";
 import type { DatabaseName, Diagnostic, TableKey, ZoneSources } from "#core/model/index";
 import {
   changesMisownedRows,
@@ -15,6 +13,8 @@ import {
   SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
 } from "#core/model/index";
+import { describeForeignInterconnection, mayResume } from "#core/model/recovery/foreign-ic-database";
+import { describeForeignSb, hasOnlyForeignDatapaths } from "#core/model/recovery/foreign-sb";
 import { isTimeoutReason } from "#core/util/abort-reason";
 import { requireArguments } from "#core/util/arguments";
 import { ProblemError } from "#core/util/problem";

@@ -1,9 +1,9 @@
 /** Gives evidence of whether the active instance can work: it responds to challenges and publishes its status. */
 import type { Lock } from "ovsdb-client-ts";
 import { parseRemotes } from "ovsdb-client-ts/internal";
-import { buildCronRunRecord } from "#core/model/cron-job";
 import { DATABASE_NAMES } from "#core/model/index";
-import type { ChallengeLocks } from "#core/model/liveness-protocol";
+import { buildCronRunRecord } from "#core/model/liveness/cron-job";
+import type { ChallengeLocks } from "#core/model/liveness/liveness-protocol";
 import {
   CURRENT_PROBLEM_LOCK,
   getBacklogLock,
@@ -11,8 +11,8 @@ import {
   getPendingMoveLock,
   SB_CHALLENGE_LOCKS,
   STANDBY_CHALLENGE_LOCKS,
-} from "#core/model/liveness-protocol";
-import { hasBehavior } from "#core/model/releases";
+} from "#core/model/liveness/liveness-protocol";
+import { hasBehavior } from "#core/model/releases/releases";
 import { getOrCreate } from "#core/util/maps";
 import type { ControllerView } from "../plan/controller-view.ts";
 import { WRITE_CONFLICT_MESSAGE } from "../scheduler/index.ts";

@@ -2,7 +2,7 @@
  * Writes the controller's status to `NB_Global.external_ids`. This is not a reconciler, because it must also
  * work while the scheduler is suspended.
  */
-import { readControllerStatus } from "#core/model/liveness-protocol";
+import { readControllerStatus } from "#core/model/liveness/liveness-protocol";
 import {
   CERTIFICATE_EXPIRY_KEY,
   CONTROLLER_MODE_KEY,

@@ -6,7 +6,7 @@
 
 import type { ZoneView } from "#core/model/index";
 import { isLearnedRoute, joinKey, listNatPorts, listRouterPorts, networkKey } from "#core/model/index";
-import type { NexthopColumns } from "#core/model/next-hops";
+import type { NexthopColumns } from "#core/model/routing/next-hops";
 import {
   findAdvertisingPort,
   findAttachedSwitch,
@@ -15,8 +15,8 @@ import {
   listPolicyHops,
   resolveNexthop,
   selectOutputPort,
-} from "#core/model/next-hops";
-import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
+} from "#core/model/routing/next-hops";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseNexthop } from "#core/net/prefix";
 import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";

@@ -1,4 +1,4 @@
-// Tests whether the holder of the zone lock is working. `src/core/model/liveness-protocol.ts` describes the protocol.
+// Tests whether the holder of the zone lock is working. `src/core/model/liveness/liveness-protocol.ts` describes the protocol.
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { Session } from "ovsdb-client-ts";
@@ -13,7 +13,7 @@ import {
   readControllerStatus,
   SB_CHALLENGE_LOCKS,
   STANDBY_CHALLENGE_LOCKS,
-} from "#core/model/liveness-protocol";
+} from "#core/model/liveness/liveness-protocol";
 import type { Controller } from "../controller/index.ts";
 
 /** The longest wait for a response. A busy controller responds between two time slices of its work. */

@@ -1,9 +1,9 @@
 /** The input to reconcilers: a zone's rows, and the state that only a running or simulated controller has. */
 import type { TableKey, ZoneOwnedRow, ZoneSources } from "#core/model/index";
 import { memoizeByIdentity, ZoneView } from "#core/model/index";
-import type { ZoneIdentity } from "#core/model/zone-identity";
-import { NO_IDENTITY } from "#core/model/zone-identity";
-import type { ZoneViewOptions } from "#core/model/zone-view";
+import type { ZoneIdentity } from "#core/model/zone/zone-identity";
+import { NO_IDENTITY } from "#core/model/zone/zone-identity";
+import type { ZoneViewOptions } from "#core/model/zone/zone-view";
 import { GraceTimers } from "./grace-timers.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
 

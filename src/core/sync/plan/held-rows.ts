@@ -2,11 +2,12 @@
  * The rule by which the scheduler and dry runs hold deletions during the grace period of IC-SB. A row is held because
  * its zone may not have registered it again yet. If that zone has registered a replacement, the row is released.
  */
-import { detectIcSbReset } from "#core/model/ic-sb-grace-period";
+
 import type { DatabaseName, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch, listAttachedTransitSwitches, memoizePerPass } from "#core/model/index";
-import { findAdvertisingPort, findRegisteredPorts, listRouterPortKeys } from "#core/model/next-hops";
-import { findTransitSwitchOfPort } from "#core/model/transit-claims";
+import { detectIcSbReset } from "#core/model/recovery/ic-sb-grace-period";
+import { findAdvertisingPort, findRegisteredPorts, listRouterPortKeys } from "#core/model/routing/next-hops";
+import { findTransitSwitchOfPort } from "#core/model/transit/transit-claims";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseNexthop, unmapIpv4 } from "#core/net/prefix";
 import { ADDRESS_CHECK_OPTION, FORMER_ADDRESSES_KEY, LEARNED_ROUTE_KEY } from "#core/schema/keys/index";

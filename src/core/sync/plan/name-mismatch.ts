@@ -1,5 +1,5 @@
-import type { Diagnostic } from "#core/model/diagnostic";
-import { nbGlobalRef } from "#core/model/zone-options";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
+import { nbGlobalRef } from "#core/model/zone/zone-options";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { ControllerView } from "./controller-view.ts";
 

@@ -10,7 +10,7 @@
  * zones had the same name.
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
-import type { DatabaseName } from "#core/model/databases";
+import type { DatabaseName } from "#core/model/tables/databases";
 
 export class ReassignedRowTracker {
   readonly #uuids = new Set<Uuid>();

@@ -3,8 +3,12 @@
  * bindings and ovn-controller claims them. The tunnel keys are arbitrary until `applyRequestedKeys` has run.
  */
 
-import { findRedirectBinding, isGatewayRouter } from "#core/model/chassis";
-import { findPreferredGateway, listAssignedGateways, resolvePortGateways } from "#core/model/gateways";
+import { findRedirectBinding, isGatewayRouter } from "#core/model/gateways/chassis";
+import {
+  findPreferredGateway,
+  listAssignedGateways,
+  resolvePortGateways,
+} from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { formatRedirectPortName, hasGatewayChassis, isLocalChassis } from "#core/model/index";
 import {

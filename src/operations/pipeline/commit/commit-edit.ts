@@ -1,7 +1,7 @@
 import type { OvsSchema, Replica } from "ovsdb-client-ts";
 import { TimeoutError } from "ovsdb-client-ts";
-import { PreconditionError } from "#core/model/database-edit";
 import { PERMISSION_ERROR } from "#core/model/rbac/index";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { EditWrites } from "../simulate/simulate-edit.ts";
 

@@ -2,10 +2,10 @@
 
 import { OvsdbError } from "ovsdb-client-ts";
 import { wrapClientError } from "#core/connection/client-errors";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
 import type { Problem } from "#core/util/problem";
 import { getErrorHints, ProblemError } from "#core/util/problem";
 import type { Detachment, PlanStep } from "../plan/change.ts";

@@ -18,7 +18,7 @@ import type { DatabaseServers } from "#core/connection/database-servers";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { requestAndRelease } from "#core/connection/lock-probes";
 import { isLeader } from "#core/connection/server-connection";
-import { ConflictError } from "#core/model/database-edit";
+import { ConflictError } from "#core/model/tables/database-edit";
 import type { Clock } from "#core/util/clock";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { Hint } from "#core/util/problem";

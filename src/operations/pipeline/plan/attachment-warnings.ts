@@ -1,9 +1,9 @@
 /** Warns about the side effects of the transit ports and gateways that a change adds. */
 
-import { findActiveGateway, resolvePortGateways } from "#core/model/gateways";
+import { findActiveGateway, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { isNeutronRouter, listRouterPorts } from "#core/model/index";
-import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";

@@ -1,7 +1,7 @@
 /** The input and output types of the planner. All write commands use the same planner. */
 
 import type { DoctorProblem } from "#analysis/doctor/index";
-import type { DatabaseEdit } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";

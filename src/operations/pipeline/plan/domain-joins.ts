@@ -10,15 +10,24 @@ import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { Hint, Problem } from "#core/util/problem";
-import { hasTransit } from "#deployment/domain-rows";
-import { findConnectedRouterPort, findZoneByUuid } from "#deployment/resolved-ports";
-import type { RouterMember, RoutingDomain, RoutingDomainMember } from "#deployment/routing-domains";
-import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "#deployment/routing-domains";
+import { hasTransit } from "#deployment/domains/domain-rows";
+import type { RouterMember, RoutingDomain, RoutingDomainMember } from "#deployment/domains/routing-domains";
+import {
+  divideRoutingDomains,
+  findRoutingDomain,
+  listRoutingDomains,
+} from "#deployment/domains/routing-domains";
+import type { TagTenants, TenantPort } from "#deployment/domains/tag-tenants";
+import { findTagTenants, learnsTag, listAllowedTags, listTagTenants } from "#deployment/domains/tag-tenants";
+import {
+  isHub,
+  listAttachedRouters,
+  listNearestTransits,
+  listTransits,
+} from "#deployment/domains/tenant-transits";
+import { findConnectedRouterPort, findZoneByUuid } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
-import type { TagTenants, TenantPort } from "#deployment/tag-tenants";
-import { findTagTenants, learnsTag, listAllowedTags, listTagTenants } from "#deployment/tag-tenants";
-import { isHub, listAttachedRouters, listNearestTransits, listTransits } from "#deployment/tenant-transits";
 import { listPermittedPairs } from "./permitted-pairs.ts";
 import { divideAtHubs, isIntendedPair, listRouterOwners, listRouterTags } from "./router-tenancy.ts";
 import { JOIN_DOMAINS_WAIVER } from "./waivers.ts";

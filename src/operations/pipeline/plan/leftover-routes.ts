@@ -6,16 +6,16 @@
  * has removed the port from IC-SB, and not in the transaction that deletes the port.
  */
 
-import type { DatabaseEdit } from "#core/model/database-edit";
 import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource, groupByKeys, isLearnedRoute, listStaticRoutes } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { isSameNetwork, parseAddress, parsePrefix } from "#core/net/prefix";
 import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { ForwardingDiff } from "#core/sync/impact/forwarding-state";
-import { hasControllerBehavior } from "#deployment/controller-release";
-import type { ResolvedTransitPort } from "#deployment/resolved-ports";
-import { listZoneTransitPorts, resolveRegisteredPort } from "#deployment/resolved-ports";
+import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
+import { listZoneTransitPorts, resolveRegisteredPort } from "#deployment/ports/resolved-ports";
+import { hasControllerBehavior } from "#deployment/state/controller-release";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import type { Detachment } from "./change.ts";

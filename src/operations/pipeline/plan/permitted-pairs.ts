@@ -8,10 +8,10 @@ import { PRIVATE_NETWORKS } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 import { DENY_LEARN_OPTION, FILTER_ADVERTISE_OPTION, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
 import { getDenyListOption, listAdvertisablePrefixes, passesPrefixRules } from "#core/sync/reconcilers/index";
-import { resolveRegisteredPort } from "#deployment/resolved-ports";
+import { findTagTenants, learnsTag } from "#deployment/domains/tag-tenants";
+import { isHub } from "#deployment/domains/tenant-transits";
+import { resolveRegisteredPort } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findTagTenants, learnsTag } from "#deployment/tag-tenants";
-import { isHub } from "#deployment/tenant-transits";
 
 type RoutePort = NonNullable<ReturnType<typeof resolvePort>>;
 

@@ -41,7 +41,7 @@ function createNotConvergingProblem(): Problem {
 /**
  * Simulates a change in all zones and validates the result.
  *
- * The result is compared with a baseline: the state that the controllers would reach without the change. Work
+ * The result is compared with the unchanged state, which the controllers would reach without the change. Work
  * that a stopped controller has not done yet is therefore not attributed to the change.
  *
  * Planning can take longer than a server's inactivity probe, so the function yields to the event loop between its
@@ -93,15 +93,15 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
   const { converged, writes } = await simulation.converge();
   const after = simulation.getState();
   const forwarding = await summarizeState(after);
-  const baseline = await simulateBaseline(deployment, retiredZones, current);
+  const unchanged = await simulateUnchanged(deployment, retiredZones, current);
 
-  const { added, removed } = diffForwarding(baseline.forwarding, forwarding);
-  // The baseline does not include stale entries, but those entries may carry traffic until the change deletes
+  const { added, removed } = diffForwarding(unchanged.forwarding, forwarding);
+  // The unchanged state does not include stale entries, but those entries may carry traffic until the change deletes
   // them.
   const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
   const work = omitUnusedCopies(after, {
     diff: { added, removed: new Map([...removed, ...deletedDirectly]) },
-    writes: subtractWrites(writes, baseline.writes),
+    writes: subtractWrites(writes, unchanged.writes),
   });
   const { diff } = work;
   // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
@@ -110,8 +110,8 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
   const recovering = isIcOnly
     ? [...listDisconnectedZones(deployment), ...listRecreatedZones(deployment, edited)]
     : [];
-  // The baseline omits the databases of a retired zone, and therefore the paths that it loses.
-  const before = retiredZones.some((name) => deployment.loadedZones.has(name)) ? deployment : baseline.state;
+  // The unchanged state omits the databases of a retired zone, and therefore the paths that it loses.
+  const before = retiredZones.some((name) => deployment.loadedZones.has(name)) ? deployment : unchanged.state;
   await yieldToIo();
   const isMove = movesOnlyPorts(request, diff);
   // The databases of a retired zone are omitted, although their rows are the same.
@@ -123,9 +123,9 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
       : null;
   const diagnosis = await diagnoseChange({
     current: deployment,
-    baseline: baseline.state,
+    unchanged: unchanged.state,
     before,
-    earlier: baseline.differs ? [deployment, baseline.state].filter((state) => state !== before) : [],
+    earlier: unchanged.differs ? [deployment, unchanged.state].filter((state) => state !== before) : [],
     after,
     forwarding,
     diff,
@@ -141,7 +141,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
   const routed = paths?.routed ?? [];
   // A move changes no link and no filter, so it can join domains only by delivering requests that were lost.
   const mayJoin = !isMove || routed.some(({ wasDelivered }) => !wasDelivered);
-  let domainJoins = mayJoin ? findDomainJoins(baseline.state, after, routed, recovering) : [];
+  let domainJoins = mayJoin ? findDomainJoins(unchanged.state, after, routed, recovering) : [];
   // An undrain needs no waiver for the paths that it restores, so a drain must neither hide a join nor look like a filter.
   const drained = listDrainedZones(before);
   const mayHideJoin =
@@ -244,7 +244,7 @@ function listRecreatedZones(before: DeploymentState, after: DeploymentState): st
  *
  * @param current the forwarding entries of `deployment`, which are reused if the controllers have no work
  */
-async function simulateBaseline(
+async function simulateUnchanged(
   deployment: DeploymentState,
   retiredZones: readonly string[],
   current: ForwardingState,

@@ -2,15 +2,19 @@
 
 import type { Change, Datum, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { datumEquals } from "ovsdb-client-ts";
-import { findBoundChassis, findRedirectChassis } from "#core/model/chassis";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { ConflictError } from "#core/model/database-edit";
-import { listAssignedGateways } from "#core/model/gateways";
+import { findBoundChassis, findRedirectChassis } from "#core/model/gateways/chassis";
+import { listAssignedGateways } from "#core/model/gateways/gateways";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { ConflictError } from "#core/model/tables/database-edit";
 import { REQUESTED_CHASSIS_OPTION, ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { ForwardingDiff } from "#core/sync/impact/forwarding-state";
 import { getOrCreate } from "#core/util/maps";
 import { suggestArgv } from "#core/util/suggested-commands";
-import { findConnectedRouterPort, listAttachedZones, listZoneTransitPorts } from "#deployment/resolved-ports";
+import {
+  findConnectedRouterPort,
+  listAttachedZones,
+  listZoneTransitPorts,
+} from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { PlanStep, PortMove } from "./change.ts";

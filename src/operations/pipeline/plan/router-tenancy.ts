@@ -2,17 +2,22 @@
 
 import { findAssertedRouters } from "#analysis/assertions/assertions";
 import type { PathNetwork } from "#analysis/reachability/paths";
-import { listStoredAssertions, splitEnd } from "#core/model/assertions";
 import { joinKey, listRouterPorts, memoizeByIdentity } from "#core/model/index";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { listStoredAssertions, splitEnd } from "#core/model/transit/assertions";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import { CREATOR_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
-import type { RouterMember } from "#deployment/routing-domains";
-import { divideRoutingDomains } from "#deployment/routing-domains";
+import type { RouterMember } from "#deployment/domains/routing-domains";
+import { divideRoutingDomains } from "#deployment/domains/routing-domains";
+import { findTagTenants } from "#deployment/domains/tag-tenants";
+import {
+  isHub,
+  listAttachedRouters,
+  listNearestTransits,
+  listTransits,
+} from "#deployment/domains/tenant-transits";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findTagTenants } from "#deployment/tag-tenants";
-import { isHub, listAttachedRouters, listNearestTransits, listTransits } from "#deployment/tenant-transits";
 
 /** Lists the manifests that have attached a router. The list is empty for a router of a zone that was not read. */
 export function listRouterOwners(deployment: DeploymentState, id: RouterMember): string[] {

@@ -1,7 +1,7 @@
 /** The options, progress reports and results of a change. All operations share them. */
 
-import type { DatabaseEdit } from "#core/model/database-edit";
 import type { DatabaseName } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Impact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
 import { is } from "#core/util/arguments";

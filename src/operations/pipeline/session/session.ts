@@ -9,19 +9,19 @@ import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoi
 import { createUnconfiguredZoneError, listRemoteHints } from "#core/connection/endpoints";
 import { RECONNECT_BACKOFF } from "#core/connection/timeouts";
 import { requireMatchingLabel } from "#core/connection/zone-name";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { suggestGateways } from "#core/model/gateways";
+import { suggestGateways } from "#core/model/gateways/gateways";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { IC_DATABASES, SCHEMAS } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { is, requireArguments } from "#core/util/arguments";
 import { getConnectionErrorCode } from "#core/util/connection-failures";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
-import { findEndpoint } from "#deployment/databases/deployment-replicas";
-import { DeploymentWatcher } from "#deployment/databases/deployment-watcher";
-import { DomainMonitor } from "#deployment/databases/domain-monitor";
-import { dumpDeployment } from "#deployment/databases/dump-deployment";
 import { identifyControllers } from "#deployment/probes/identify-controllers";
+import { findEndpoint } from "#deployment/reader/deployment-replicas";
+import { DeploymentWatcher } from "#deployment/reader/deployment-watcher";
+import { dumpDeployment } from "#deployment/reader/dump-deployment";
+import { LiveDeployment } from "#deployment/reader/live-deployment";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DeploymentState, isPeer } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
@@ -67,7 +67,7 @@ export class ChangeSession {
   /** @internal */
   readonly watcher: DeploymentWatcher;
   /** @internal Selects the replicated routing domains; null if the session has always replicated everything. */
-  readonly domains: DomainMonitor | null;
+  readonly domains: LiveDeployment | null;
   /** @internal The time limit for each server response, in milliseconds. */
   readonly timeout: number;
   /** @internal */
@@ -90,7 +90,7 @@ export class ChangeSession {
     this.domains =
       domains === undefined
         ? null
-        : new DomainMonitor(clients, domains, { pool, timeout, purpose: "change", hasLargeZone });
+        : new LiveDeployment(clients, domains, { pool, timeout, purpose: "change", hasLargeZone });
     this.watcher =
       this.domains?.watcher ??
       new DeploymentWatcher(clients, icTables && { ...icTables, nb: {}, sb: {} }, false);
@@ -136,9 +136,9 @@ export class ChangeSession {
   }
 
   #keepConnected(): void {
-    for (const monitored of this.watcher.replicas.databases) {
-      const endpoint = findEndpoint(this.endpoints, monitored);
-      if (endpoint !== null) monitored.keepConnected(this.pool, endpoint);
+    for (const replicated of this.watcher.replicas.databases) {
+      const endpoint = findEndpoint(this.endpoints, replicated);
+      if (endpoint !== null) replicated.keepConnected(this.pool, endpoint);
     }
   }
 
@@ -184,11 +184,11 @@ export class ChangeSession {
     const zones = this.endpoints.zones.map(({ name, sb }, i) => ({ name, sb: isLoaded(i) ? sb : null }));
     [replicas.liveness] = await Promise.all([
       identifyControllers(zones, this.pool, timeout),
-      ...replicas.databases.map((monitored) => {
-        const endpoint = findEndpoint(this.endpoints, monitored);
-        const servers = endpoint && this.pool.getServers(monitored.database, endpoint);
+      ...replicas.databases.map((replicated) => {
+        const endpoint = findEndpoint(this.endpoints, replicated);
+        const servers = endpoint && this.pool.getServers(replicated.database, endpoint);
         return (
-          servers && monitored.catchUp(servers, Math.min(timeout, servers.allowForDistance(MAX_CATCH_UP_MS)))
+          servers && replicated.catchUp(servers, Math.min(timeout, servers.allowForDistance(MAX_CATCH_UP_MS)))
         );
       }),
     ]);
@@ -306,21 +306,21 @@ export class ChangeSession {
 
   #open<D extends DatabaseName>(database: D, zone: number | null): OpenDatabase<D> {
     this.#requireOpen();
-    const monitored = this.watcher.replicas.find(database, zone);
-    const replica = monitored.getReplica(database);
+    const replicated = this.watcher.replicas.find(database, zone);
+    const replica = replicated.getReplica(database);
     if (replica === null) {
-      const { lastError: cause } = monitored;
+      const { lastError: cause } = replicated;
       const reason = cause?.message ?? `no response within ${this.timeout / 1000} s`;
       const label = zone === null ? null : this.endpoints.zones[zone]?.name;
       const owner = zone === null ? "" : label == null ? " of the local zone" : ` of zone ${label}`;
       throw new ProblemError(`cannot read ${SCHEMAS[database].name}${owner}: ${reason}`, {
         code: cause === null ? "timeout" : getConnectionErrorCode(reason),
-        hints: listRemoteHints(findEndpoint(this.endpoints, monitored), reason),
+        hints: listRemoteHints(findEndpoint(this.endpoints, replicated), reason),
         ...(cause && { cause }),
       });
     }
-    const rows = monitored.rows(database);
-    const remote = monitored.dumpResult.remote ?? "";
+    const rows = replicated.rows(database);
+    const remote = replicated.dumpResult.remote ?? "";
     return { replica, remote, table: (name) => rows.table(name), serverSchema: rows.serverSchema };
   }
 }

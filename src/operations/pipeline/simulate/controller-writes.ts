@@ -8,7 +8,7 @@ import { joinKey, normalizeRouteName, SCHEMAS } from "#core/model/index";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
-import { isUnusedTransitSwitch } from "#deployment/resolved-ports";
+import { isUnusedTransitSwitch } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ControllerWrites } from "./simulated-deployment.ts";
 
@@ -27,11 +27,11 @@ export interface ControllerWork {
 /** The columns that refer to child rows. All tenants share them, and the child rows are tracked anyway. */
 const CHILD_COLUMNS = new Set(["ports", "static_routes"]);
 
-/** Returns the writes that are not in `baseline`, without the updates that only add or remove child rows. */
-export function subtractWrites(writes: ControllerWrites, baseline: ControllerWrites): ControllerWrite[] {
+/** Returns the writes that are not in `unchanged`, without the updates that only add or remove child rows. */
+export function subtractWrites(writes: ControllerWrites, unchanged: ControllerWrites): ControllerWrite[] {
   return [...writes].flatMap(([zone, rows]) =>
     [...rows].flatMap(([signature, row]) =>
-      baseline.get(zone)?.has(signature) || listTrackedColumns(row).length === 0 ? [] : { zone, row },
+      unchanged.get(zone)?.has(signature) || listTrackedColumns(row).length === 0 ? [] : { zone, row },
     ),
   );
 }

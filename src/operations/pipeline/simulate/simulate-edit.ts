@@ -1,9 +1,9 @@
 /** Applies a `DatabaseEdit` to an in-memory database. */
 import type { Change, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
-import type { CompleteEdit, DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
+import type { CompleteEdit, DatabaseEdit } from "#core/model/tables/database-edit";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import { copyDatabase } from "#core/sync/simulation/index";
 
 export interface SimulatedEdit {

@@ -1,7 +1,7 @@
 import { findInconsistentZones } from "#analysis/doctor/index";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName, ZoneView } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { PreconditionError } from "#core/model/tables/database-edit";
 import type { RowDescription } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 import type { MemoryDatabases } from "#core/sync/simulation/index";

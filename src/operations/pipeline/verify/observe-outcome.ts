@@ -2,8 +2,8 @@
 
 import type { DoctorProblem } from "#analysis/doctor/index";
 import { findRowProblems, subtractProblems, toChangeProblem, ZoneDryRuns } from "#analysis/doctor/index";
-import { findBoundChassis, findRedirectChassis } from "#core/model/chassis";
-import { isFaultOfKind } from "#core/model/faults";
+import { isFaultOfKind } from "#core/model/diagnostics/faults";
+import { findBoundChassis, findRedirectChassis } from "#core/model/gateways/chassis";
 import { groupByKeys, joinKey } from "#core/model/index";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "#core/sync/impact/forwarding-state";
@@ -11,7 +11,7 @@ import { diffForwarding } from "#core/sync/impact/forwarding-state";
 import type { Impact } from "#core/sync/impact/impact";
 import { affectsTraffic, summarizeImpact } from "#core/sync/impact/impact";
 import type { Problem } from "#core/util/problem";
-import { findConnectedRouterPort, isUnusedTransitSwitch } from "#deployment/resolved-ports";
+import { findConnectedRouterPort, isUnusedTransitSwitch } from "#deployment/ports/resolved-ports";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangePlan, ChangeRequest, PredictedOutcome } from "../plan/change.ts";
 import type { Probed } from "../plan/probe-components.ts";

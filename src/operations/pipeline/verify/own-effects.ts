@@ -5,11 +5,11 @@
 
 import type { DoctorProblem } from "#analysis/doctor/index";
 import { findInconsistentZones } from "#analysis/doctor/index";
-import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import { joinKey } from "#core/model/index";
+import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
 import type { ForwardingEntry } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
-import { listZoneTransitPorts } from "#deployment/resolved-ports";
+import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PredictedOutcome } from "../plan/change.ts";
 import { summarizeForwarding } from "../simulate/deployment-forwarding.ts";

@@ -3,13 +3,13 @@
  * may have timed out, so an empty plan does not prove that the change is in effect.
  */
 
-import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways";
+import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways/gateways";
 import { joinKey } from "#core/model/index";
-import { findAdvertisingPort } from "#core/model/next-hops";
+import { findAdvertisingPort } from "#core/model/routing/next-hops";
 import type { ForwardingEntry, ForwardingState } from "#core/sync/impact/forwarding-state";
 import { diffForwarding, getEntryKey } from "#core/sync/impact/forwarding-state";
-import type { ResolvedTransitPort } from "#deployment/resolved-ports";
-import { listAttachedZones, listZoneTransitPorts } from "#deployment/resolved-ports";
+import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
+import { listAttachedZones, listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import type { ChangePlan, ChangeRequest, ChangeScope, Component } from "../plan/change.ts";

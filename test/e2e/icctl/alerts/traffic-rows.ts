@@ -1,6 +1,6 @@
 /** The rows of the alert table that need tenants, real packets or standbys. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
+import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { HOUR_MS } from "#test/harness/wait";
 import { HEALTHY_PANELS } from "./healthy-panels.ts";

@@ -2,8 +2,8 @@
 import type { JsonValue } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect } from "vitest";
-import { findRedirectBinding } from "#core/model/chassis";
-import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways";
+import { findRedirectBinding } from "#core/model/gateways/chassis";
+import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import type { PortBinding } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";

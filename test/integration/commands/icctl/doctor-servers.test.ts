@@ -13,7 +13,7 @@ import {
 import { extendSchema } from "#core/model/rbac/index";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
-import { dumpDatabase } from "#deployment/databases/dump-database";
+import { dumpDatabase } from "#deployment/reader/dump-database";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";

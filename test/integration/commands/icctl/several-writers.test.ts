@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { listStoredAssertions } from "#core/model/assertions";
+import { listStoredAssertions } from "#core/model/transit/assertions";
 import type { Sandbox } from "#sandbox/index";
 import { getRestrictedAccess } from "#sandbox/index";
 import { formatTlsArgs } from "#sandbox/rbac";

@@ -6,7 +6,7 @@ import type { OvsSchema, OvsTable } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
 import { extendSchema, reduceSchema } from "#core/model/rbac/index";
-import { dumpDatabase } from "#deployment/databases/dump-database";
+import { dumpDatabase } from "#deployment/reader/dump-database";
 import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
 import type { Sandbox } from "#sandbox/index";
 import {

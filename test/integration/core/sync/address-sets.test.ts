@@ -1,7 +1,7 @@
 /** Tests address sets across zones. This feature needs the newest schemas. */
 import { describe, expect, it } from "vitest";
 import { RejectionCounter } from "#commands/daemon/rejection-counter";
-import type { Diagnostic } from "#core/model/diagnostic";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { sb } from "#core/schema/sb";
 import type { ControllerConfig } from "#core/sync/controller/options";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Diagnostic } from "#core/model/diagnostic";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import type { Sandbox } from "#sandbox/index";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";

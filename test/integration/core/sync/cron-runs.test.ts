@@ -1,7 +1,7 @@
 // Tests the record of a cron job's runs, and a run that finds the zone lock taken.
 import type { ChildProcess } from "node:child_process";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { SB_CHALLENGE_LOCKS, STANDBY_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { SB_CHALLENGE_LOCKS, STANDBY_CHALLENGE_LOCKS } from "#core/model/liveness/liveness-protocol";
 import { availabilityZoneReconciler } from "#core/sync/reconcilers/availability-zone/availability-zone";
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import type { Sandbox } from "#sandbox/index";

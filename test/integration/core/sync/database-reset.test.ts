@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Diagnostic } from "#core/model/diagnostic";
-import { IC_NB_RESET_REASON } from "#core/model/ic-database-reset";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
+import { IC_NB_RESET_REASON } from "#core/model/recovery/ic-database-reset";
 import { icNb } from "#core/schema/ic-nb";
 import type { Controller } from "#core/sync/controller/controller";
 import type { Sandbox } from "#sandbox/index";

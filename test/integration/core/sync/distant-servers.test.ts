@@ -3,7 +3,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { startStandalone } from "ovsdb-client-ts/testing";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
-import { SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { SB_CHALLENGE_LOCKS } from "#core/model/liveness/liveness-protocol";
 import { ChallengeResponder } from "#core/sync/controller/challenge-responder";
 import { ConnectionHealth } from "#core/sync/controller/connection-health";
 import { ZoneLockLease } from "#core/sync/controller/zone-lock-lease";

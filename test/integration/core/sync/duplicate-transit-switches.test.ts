@@ -1,6 +1,6 @@
 /** When several local switches or routers map to one transit switch or router, CMS data must not be lost. */
 import { describe, expect, it } from "vitest";
-import type { Diagnostic } from "#core/model/diagnostic";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { icNb } from "#core/schema/ic-nb";
 import { planFullPass } from "#core/sync/plan/full-pass";
 import { RECONCILERS } from "#core/sync/reconcilers/registry";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { syncZone } from "#core/index";
 import { ZONE_LOCK } from "#core/model/index";
-import { STANDBY_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { STANDBY_CHALLENGE_LOCKS } from "#core/model/liveness/liveness-protocol";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { isSbLockHeld } from "#test/harness/databases/locks";

@@ -1,6 +1,6 @@
 /** Tests forged IC-SB rows, which falsely claim that a local port is on a transit switch. */
 import { expect, it } from "vitest";
-import type { Diagnostic } from "#core/model/diagnostic";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";

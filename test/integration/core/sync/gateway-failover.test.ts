@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { DATABASE_NAMES } from "#core/model/databases";
+import { DATABASE_NAMES } from "#core/model/tables/databases";
 import type { Sandbox, SandboxProcess } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { getSandboxRemotes } from "#test/harness/databases/names";

@@ -1,14 +1,14 @@
 /** Controller instances whose periodic checks a test triggers. The test must fake `setInterval`. */
 import { Session } from "ovsdb-client-ts/internal";
 import { vi } from "vitest";
-import type { DatabaseName } from "#core/model/databases";
-import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";
-import type { ChallengeLocks } from "#core/model/liveness-protocol";
+import type { ChallengeLocks } from "#core/model/liveness/liveness-protocol";
 import {
   getIcSbChallengeLocks,
   readControllerStatus,
   SB_CHALLENGE_LOCKS,
-} from "#core/model/liveness-protocol";
+} from "#core/model/liveness/liveness-protocol";
+import type { DatabaseName } from "#core/model/tables/databases";
+import { DATABASE_NAMES, SCHEMAS } from "#core/model/tables/databases";
 import type { ControllerConfig } from "#core/sync/controller/options";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { getSandboxRemotes, getZoneRemotes } from "#test/harness/databases/names";

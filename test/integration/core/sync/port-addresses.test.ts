@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { RejectionCounter } from "#commands/daemon/rejection-counter";
-import type { Diagnostic } from "#core/model/diagnostic";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { createFakeRemoteZone } from "#test/harness/zones/fake-remote-zone";

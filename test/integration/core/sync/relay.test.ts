@@ -6,8 +6,8 @@
 import type { Lock } from "ovsdb-client-ts";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startRelay } from "#client/test/fixtures/index";
-import type { DatabaseName } from "#core/model/databases";
-import { SCHEMAS } from "#core/model/databases";
+import type { DatabaseName } from "#core/model/tables/databases";
+import { SCHEMAS } from "#core/model/tables/databases";
 import type { Sandbox } from "#sandbox/index";
 import { DetachedDaemon, OVN_IC_COMMAND } from "#test/harness/programs/ic-daemon";
 import { runSyncCommand } from "#test/harness/programs/sync-command";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Diagnostic } from "#core/model/diagnostic";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { planFullPass } from "#core/sync/plan/full-pass";
 import { RECONCILERS } from "#core/sync/reconcilers/registry";
 import { joinCtlCommands } from "#test/harness/command-line";

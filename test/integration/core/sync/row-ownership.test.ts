@@ -1,7 +1,7 @@
 /** External changes to a zone's IC-SB rows. */
 import { describe, expect, it } from "vitest";
 import { RejectionCounter } from "#commands/daemon/rejection-counter";
-import type { Diagnostic } from "#core/model/diagnostic";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";

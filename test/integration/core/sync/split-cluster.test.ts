@@ -9,10 +9,10 @@ import {
   startStandalone,
   transact,
 } from "#client/test/fixtures/index";
-import { SCHEMAS } from "#core/model/databases";
-import type { Diagnostic } from "#core/model/diagnostic";
-import { getIcDatabaseIdentity, IC_GLOBAL_TABLES } from "#core/model/ic-database-reset";
+import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import type { IcDatabaseName } from "#core/model/index";
+import { getIcDatabaseIdentity, IC_GLOBAL_TABLES } from "#core/model/recovery/ic-database-reset";
+import { SCHEMAS } from "#core/model/tables/databases";
 import type { ControllerConfig } from "#core/sync/controller/options";
 import type { Sandbox } from "#sandbox/index";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";

@@ -6,9 +6,9 @@
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { runProgram, startStandalone } from "#client/test/fixtures/index";
 import { shareTls } from "#core/connection/remotes";
-import type { DatabaseName } from "#core/model/databases";
-import { DATABASE_NAMES, SCHEMAS, ZONE_LOCK } from "#core/model/databases";
-import { isIcDatabaseReplaced } from "#core/model/ic-database-reset";
+import { isIcDatabaseReplaced } from "#core/model/recovery/ic-database-reset";
+import type { DatabaseName } from "#core/model/tables/databases";
+import { DATABASE_NAMES, SCHEMAS, ZONE_LOCK } from "#core/model/tables/databases";
 import type { ControllerConfig } from "#core/sync/controller/options";
 import type { Sandbox } from "#sandbox/index";
 import { getSandboxRemotes } from "#test/harness/databases/names";

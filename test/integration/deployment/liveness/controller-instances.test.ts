@@ -1,8 +1,8 @@
 /** The liveness probe in a zone with several controller instances. */
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import type { LivenessCause } from "#core/connection/component-liveness";
-import type { DatabaseName } from "#core/model/databases";
-import { SCHEMAS } from "#core/model/databases";
+import type { DatabaseName } from "#core/model/tables/databases";
+import { SCHEMAS } from "#core/model/tables/databases";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import type { Sandbox } from "#sandbox/index";

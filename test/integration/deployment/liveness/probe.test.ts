@@ -10,7 +10,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { Challenge, isLockHeld } from "#core/connection/lock-probes";
 import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
-import { getIcSbChallengeLocks, SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { getIcSbChallengeLocks, SB_CHALLENGE_LOCKS } from "#core/model/liveness/liveness-protocol";
 import { ChallengeResponder } from "#core/sync/controller/challenge-responder";
 import type { LivenessOptions } from "#deployment/probes/probe-liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";

@@ -3,7 +3,7 @@ import { startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import { icNb } from "#core/schema/ic-nb";
-import { dumpServers } from "#deployment/databases/dump-database";
+import { dumpServers } from "#deployment/reader/dump-database";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { WideAreaNetwork } from "#test/harness/wan/wide-area-network";
 

@@ -2,8 +2,8 @@
 import { beforeAll, expect, test } from "vitest";
 import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { TRACE_TABLES } from "#analysis/trace/index";
-import type { Assertion } from "#core/model/assertions";
-import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
+import type { Assertion } from "#core/model/transit/assertions";
+import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { readLabState } from "#test/harness/deployment/lab-state";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";

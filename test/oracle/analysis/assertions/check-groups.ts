@@ -2,7 +2,7 @@
 import type { AssertionState } from "#analysis/assertions/assertion-outcome";
 import type { AssertionResult } from "#analysis/assertions/assertions";
 import { evaluateAssertions } from "#analysis/assertions/assertions";
-import { describeAssertion } from "#core/model/assertions";
+import { describeAssertion } from "#core/model/transit/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { readLabState } from "#test/harness/deployment/lab-state";

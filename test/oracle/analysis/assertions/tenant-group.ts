@@ -1,6 +1,6 @@
 /** Generates a group of tenants with assertions, and combines groups into a deployment. */
-import type { Assertion } from "#core/model/assertions";
-import { ASSERTIONS_KEY_PREFIX, describeAssertion } from "#core/model/assertions";
+import type { Assertion } from "#core/model/transit/assertions";
+import { ASSERTIONS_KEY_PREFIX, describeAssertion } from "#core/model/transit/assertions";
 import type { PacketDeployment } from "#test/harness/packets/packet-oracle";
 import type { IpFamily } from "#test/harness/packets/topology";
 import { networkPrefix } from "#test/harness/packets/topology";

@@ -1,6 +1,6 @@
 /** Applies mutations to a running deployment, and finds out with real packets which flows they lose. */
 import { isIPv4 } from "node:net";
-import { dumpDeployment } from "#deployment/databases/dump-deployment";
+import { dumpDeployment } from "#deployment/reader/dump-deployment";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";

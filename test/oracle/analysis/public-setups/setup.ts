@@ -1,7 +1,7 @@
 /** The description of a published deployment, and the commands that such descriptions share. */
 import { createHash } from "node:crypto";
-import type { Assertion } from "#core/model/assertions";
-import type { FaultKind } from "#core/model/faults";
+import type { FaultKind } from "#core/model/diagnostics/faults";
+import type { Assertion } from "#core/model/transit/assertions";
 import type { PacketDeployment, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 
 /** A router's connection to a switch. The router port is named `ZONE-ROUTER-SWITCH`. */

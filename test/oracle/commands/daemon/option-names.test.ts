@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { OPTION_RELEASES } from "#core/model/release-table";
+import { OPTION_RELEASES } from "#core/model/releases/release-table";
 import { ensureOvnRoot, INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
 

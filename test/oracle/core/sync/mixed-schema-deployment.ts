@@ -5,7 +5,7 @@
  */
 import type { JsonValue, OvsdbClient, OvsSchema } from "ovsdb-client-ts";
 import type { Server } from "#client/test/fixtures/index";
-import type { DatabaseName } from "#core/model/databases";
+import type { DatabaseName } from "#core/model/tables/databases";
 import type { JsonRow } from "#test/harness/databases/transact";
 import {
   getRowUuid,

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { traceTraffic } from "#analysis/trace/trace-traffic";
-import { parseAssertions } from "#core/model/assertions";
+import { parseAssertions } from "#core/model/transit/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";

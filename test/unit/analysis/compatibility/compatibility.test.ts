@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
 import { runChecks } from "#analysis/doctor/index";
 import { datapathKeysLimited, releaseIncompatible } from "#analysis/doctor/registry";
-import type { DatabaseEdit } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/plan/plan-change";

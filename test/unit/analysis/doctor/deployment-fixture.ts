@@ -6,9 +6,9 @@
 import { serialize } from "node:v8";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { assessDatabase } from "#core/connection/database-liveness";
-import type { CronJob } from "#core/model/cron-job";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
+import type { CronJob } from "#core/model/liveness/cron-job";
 import { extendSchema, RBAC_POLICIES, reduceSchema } from "#core/model/rbac/index";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { DatabaseDump } from "#deployment/state/database-dump";

@@ -6,7 +6,7 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, listRoutes } from "#analysis/explain/index";
 import { denyRouteFixes } from "#analysis/fixes/fixes";
 import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanation";
-import { detectController } from "#deployment/controller-release";
+import { detectController } from "#deployment/state/controller-release";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { nbUuid, setPortOptions, setZoneOptions } from "./cases/mutations.ts";

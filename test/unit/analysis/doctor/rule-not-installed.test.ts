@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import type { DatabaseEdit } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";

@@ -1,7 +1,7 @@
 /** Tests that only an address that can send or receive is an end of paths. */
 import { expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
-import { listUnpublishedChanges } from "#deployment/port-copies";
+import { listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms, runTrace } from "../trace/fixtures.ts";

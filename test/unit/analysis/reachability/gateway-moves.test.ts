@@ -16,8 +16,8 @@ import { getDomainLayout, predictChassisDependencies } from "#analysis/trace/pos
 import { joinKey } from "#core/model/index";
 import type { PortBinding } from "#core/schema/sb";
 import { runSteps } from "#core/util/steps";
-import { listZoneTransitPorts } from "#deployment/resolved-ports";
-import { listRoutingDomains } from "#deployment/routing-domains";
+import { listRoutingDomains } from "#deployment/domains/routing-domains";
+import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPredictionOfEveryPair, traceEveryPair } from "#test/harness/analysis/every-pair";
 import { createRandom, pickRandom } from "#test/harness/random";

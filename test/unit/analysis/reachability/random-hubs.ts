@@ -1,6 +1,6 @@
 /** Generates hubs whose tenants are kept apart in different ways, with rules and faults. */
-import type { Assertion } from "#core/model/assertions";
-import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
+import type { Assertion } from "#core/model/transit/assertions";
+import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { createRandom, pickRandom } from "#test/harness/random";

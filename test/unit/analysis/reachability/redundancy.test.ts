@@ -1,7 +1,7 @@
 /** Tests the paths of two zones that share two transit switches, and the effects of drains. */
 import { expect, test } from "vitest";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
-import type { DatabaseEdit } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "#operations/pipeline/index";
 import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";

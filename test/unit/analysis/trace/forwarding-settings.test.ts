@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
 import { TRACE_TABLES } from "#analysis/trace/index";
-import { SCHEMAS } from "#core/model/databases";
+import { SCHEMAS } from "#core/model/tables/databases";
 import { COLUMN_CLASSES, classifySetting } from "#core/schema/forwarding-settings";
 
 const STORED_COLUMNS = readFileSync("test/harness/schemas/columns.txt", "utf8").split("\n");

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { assessCronJob, buildCronRunRecord, describeCronJob } from "#core/model/cron-job";
+import { assessCronJob, buildCronRunRecord, describeCronJob } from "#core/model/liveness/cron-job";
 
 const NOW = Date.parse("2026-12-18T12:00:00Z");
 const ago = (seconds: number) => new Date(NOW - seconds * 1000).toISOString();

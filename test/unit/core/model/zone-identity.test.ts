@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ZoneIdentity } from "#core/model/zone-identity";
-import { NO_IDENTITY, resolveIdentity } from "#core/model/zone-identity";
+import type { ZoneIdentity } from "#core/model/zone/zone-identity";
+import { NO_IDENTITY, resolveIdentity } from "#core/model/zone/zone-identity";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
 
 /** The name of the row that owns the local gateways. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
 import type { ErrorCode } from "#core/util/error-code";
 import { ProblemError } from "#core/util/problem";
 import { LockLostError, LockUnavailableError } from "#operations/pipeline/commit/writer-lock";

@@ -1,9 +1,9 @@
 /** Builds the edits that turn one state of a deployment into another. */
 import { isDeepStrictEqual } from "node:util";
 import type { OvsSchema, Transaction } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/model/database-edit";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { AnyRowSource, DeploymentState } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
 

@@ -3,7 +3,7 @@ import { isRejectionEnforced } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { usesStaticRouting } from "#analysis/routing/static-routing";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { Diagnostic, ReasonCode, RowRef, ZoneView } from "#core/model/index";
 import {
   describeRouteTag,
@@ -15,7 +15,7 @@ import {
   routerRef,
   toRowRef,
 } from "#core/model/index";
-import { isExternalPort } from "#core/model/next-hops";
+import { isExternalPort } from "#core/model/routing/next-hops";
 import { ROUTE_TAG_KEY, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import {
@@ -28,10 +28,10 @@ import {
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
-import { getDomainRows } from "#deployment/domain-rows";
+import { getDomainRows } from "#deployment/domains/domain-rows";
+import { isForeignRoute } from "#deployment/domains/tag-tenants";
+import { listRowTenantDomains } from "#deployment/domains/tenant-domains";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import { isForeignRoute } from "#deployment/tag-tenants";
-import { listRowTenantDomains } from "#deployment/tenant-domains";
 
 export const allRoutesFiltered = defineCheck({
   code: "IC0508",

@@ -8,7 +8,7 @@ import {
 } from "#analysis/doctor/shared/prefix-filters";
 import { isTransitPort, listRouterPorts, networkKey } from "#core/model/index";
 import { FILTER_ADVERTISE_OPTION } from "#core/schema/keys/index";
-import { getDomainRows, listRouterDomains } from "#deployment/domain-rows";
+import { getDomainRows, listRouterDomains } from "#deployment/domains/domain-rows";
 
 /** A route passes if it matches the allow list of either the port or its router. */
 export const filterBlocksFamily = defineCheck({

@@ -2,7 +2,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { listIgnoredOptions } from "#analysis/explain/index";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { toRowRef } from "#core/model/index";
-import { describeController, detectController, getOptionRelease } from "#deployment/controller-release";
+import { describeController, detectController, getOptionRelease } from "#deployment/state/controller-release";
 
 export const optionUnsupported = defineCheck({
   code: "IC0511",

@@ -1,8 +1,8 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { chassisSettingFix } from "#analysis/fixes/fixes";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import { icGatewayRef } from "#core/model/index";
-import { listEncapTypes, selectEncapType } from "#deployment/tunnels";
+import { listEncapTypes, selectEncapType } from "#deployment/gateways/tunnels";
 
 /**
  * Reports zones whose encapsulation types do not match. Two zones are compared only if they share a transit

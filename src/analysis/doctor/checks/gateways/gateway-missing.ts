@@ -1,14 +1,14 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { addCondition, chassisSettingFix, startChassisFix } from "#analysis/fixes/fixes";
-import { listGatewayChassis } from "#core/model/chassis";
-import { listAssignedGateways } from "#core/model/gateways";
+import { listGatewayChassis } from "#core/model/gateways/chassis";
+import { listAssignedGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { isLocalChassis } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
 import type { Fix } from "#core/util/problem";
 import { formatNameList } from "#core/util/summarize-names";
-import { createNoGatewayId } from "#deployment/port-outages";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { createNoGatewayId } from "#deployment/gateways/port-outages";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import { findView } from "#deployment/state/deployment-state";
 
 export const gatewayMissing = defineCheck({

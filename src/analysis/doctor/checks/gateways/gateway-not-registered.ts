@@ -1,12 +1,12 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
 import { addCondition, restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
-import { findRedirectChassis } from "#core/model/chassis";
-import { createLagId, createMissingGatewayId } from "#core/model/faults";
+import { createLagId, createMissingGatewayId } from "#core/model/diagnostics/faults";
+import { findRedirectChassis } from "#core/model/gateways/chassis";
 import { nbGlobalRef } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { findConnectedRouterPort } from "#deployment/resolved-ports";
+import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 /** A controller that registers ports but no gateways is probably connected to another zone's SB. */

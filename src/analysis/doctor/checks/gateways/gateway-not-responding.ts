@@ -1,8 +1,8 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { ovnCtlFix } from "#analysis/fixes/fixes";
-import { createFaultId } from "#core/model/faults";
-import { findActiveGateway } from "#core/model/gateways";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { createFaultId } from "#core/model/diagnostics/faults";
+import { findActiveGateway } from "#core/model/gateways/gateways";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 
 export const gatewayNotResponding = defineCheck({
   code: "IC0108",

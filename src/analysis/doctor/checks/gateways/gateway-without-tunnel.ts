@@ -1,10 +1,10 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import { changeEncapIpFix, insertZoneName } from "#analysis/doctor/shared/gateways";
-import { createMissingGatewayId } from "#core/model/faults";
+import { createMissingGatewayId } from "#core/model/diagnostics/faults";
 import { icGatewayRef } from "#core/model/index";
-import { findZoneByUuid } from "#deployment/resolved-ports";
-import { isUsableTunnelAddress } from "#deployment/tunnels";
+import { isUsableTunnelAddress } from "#deployment/gateways/tunnels";
+import { findZoneByUuid } from "#deployment/ports/resolved-ports";
 
 const reportRejections = reportDiagnostics({
   reasons: ["no-encap", "encap-type-unknown", "encap-ip-invalid"],

@@ -3,10 +3,10 @@ import { nbctlFix } from "#analysis/fixes/fixes";
 import { setColumn } from "#analysis/fixes/nb-writes";
 import { nbGlobalRef } from "#core/model/index";
 import { formatNameList } from "#core/util/summarize-names";
-import { listIpsecMismatches } from "#deployment/ipsec";
-import { listConnectedZones } from "#deployment/resolved-ports";
+import { listIpsecMismatches } from "#deployment/gateways/ipsec";
+import { usesIpsec } from "#deployment/gateways/tunnels";
+import { listConnectedZones } from "#deployment/ports/resolved-ports";
 import { isLoaded } from "#deployment/state/deployment-state";
-import { usesIpsec } from "#deployment/tunnels";
 
 /** Reports each pair of zones separately, so that a change that connects another such pair has a new finding. */
 export const ipsecMismatch = defineCheck({

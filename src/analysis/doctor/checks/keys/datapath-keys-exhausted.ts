@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import { nbGlobalRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { removeKeyFix } from "#analysis/fixes/automatic-fixes";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { routerPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
 import { SWITCH_TUNNEL_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 
 export const transitKeysExhausted = defineCheck({
   code: "IC0803",

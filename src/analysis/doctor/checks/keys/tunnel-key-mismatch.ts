@@ -3,7 +3,7 @@ import { getSbDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, recomputeNorthdFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { changeElement } from "#analysis/fixes/nb-writes";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch, routerRef, switchPortRef, switchRef } from "#core/model/index";
 import {

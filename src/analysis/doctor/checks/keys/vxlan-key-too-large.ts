@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { chassisSettingFix, icNbctlFix, syncOnceFix } from "#analysis/fixes/fixes";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";
 import { VXLAN_MODE_OPTION } from "#core/schema/keys/index";
@@ -9,7 +9,7 @@ import {
   listEncapTypes,
   MAX_VXLAN_DATAPATH_KEY,
   selectEncapType,
-} from "#deployment/tunnels";
+} from "#deployment/gateways/tunnels";
 
 export const vxlanKeyTooLarge = defineCheck({
   code: "IC0808",

@@ -14,7 +14,7 @@ import { parsePrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
 import type { Fix } from "#core/util/problem";
-import { findConnectedRouterPort } from "#deployment/resolved-ports";
+import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** Two ports and the addresses they share. */

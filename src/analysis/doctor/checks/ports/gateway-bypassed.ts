@@ -1,9 +1,9 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { createFaultId } from "#core/model/faults";
-import { listBypassedGateways, resolvePortGateways } from "#core/model/gateways";
+import { createFaultId } from "#core/model/diagnostics/faults";
+import { listBypassedGateways, resolvePortGateways } from "#core/model/gateways/gateways";
 import { groupByKeys } from "#core/util/group-by";
 import { suggestArgv } from "#core/util/suggested-commands";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 
 export const gatewayBypassed = defineCheck({
   code: "IC0420",

@@ -1,13 +1,13 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { addCondition } from "#analysis/fixes/fixes";
 import { replaceGatewaysFixes } from "#analysis/fixes/gateway-fixes";
-import { describeUnusableChassis } from "#core/model/chassis";
-import { findActiveGateway, listAssignedGateways } from "#core/model/gateways";
+import { describeUnusableChassis } from "#core/model/gateways/chassis";
+import { findActiveGateway, listAssignedGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { isLocalChassis, routerPortRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
-import { findUnusableGatewayFault } from "#deployment/port-outages";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { findUnusableGatewayFault } from "#deployment/gateways/port-outages";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 
 export const gatewayChassisUnusable = defineCheck({
   code: "IC0415",

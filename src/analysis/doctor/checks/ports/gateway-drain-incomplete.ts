@@ -2,7 +2,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { hasGatewayDrainRecord, nbGlobalRef } from "#core/model/index";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
-import { listGatewayDrains } from "#deployment/gateway-drains";
+import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
 
 export const gatewayDrainIncomplete = defineCheck({
   code: "IC0418",

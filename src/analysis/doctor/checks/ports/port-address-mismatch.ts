@@ -2,10 +2,10 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { useRouterAddressesFix } from "#analysis/fixes/automatic-fixes";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import { nbCommand } from "#analysis/fixes/nb-writes";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import { findTransitSwitchOfPort, routerPortRef, switchPortRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
-import { findConnectedRouterPort } from "#deployment/resolved-ports";
+import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 
 /**
  * Reports switch ports whose address differs from the address of the connected router port. A mismatch

@@ -1,9 +1,9 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import type { Finding } from "#analysis/fixes/finding";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 import { routerPortRef } from "#core/model/index";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { isMulticastMac } from "#core/net/port-addresses";
 import { isBroadcast, parsePrefix } from "#core/net/prefix";
 

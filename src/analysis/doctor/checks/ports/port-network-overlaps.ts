@@ -2,7 +2,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { showRowFix } from "#analysis/fixes/fixes";
 import { routerPortRef } from "#core/model/index";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
-import { listNetworkOverlaps } from "#deployment/network-overlaps";
+import { listNetworkOverlaps } from "#deployment/domains/network-overlaps";
 
 export const portNetworkOverlaps = defineCheck({
   code: "IC0423",

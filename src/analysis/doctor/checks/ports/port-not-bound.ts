@@ -1,8 +1,8 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportPortFaults, toFinding } from "#analysis/doctor/framework/report-port-faults";
-import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways";
-import { findUnreadPortFault } from "#deployment/port-outages";
-import { listZoneTransitPorts } from "#deployment/resolved-ports";
+import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways/gateways";
+import { findUnreadPortFault } from "#deployment/gateways/port-outages";
+import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 
 export const portNotBound = defineCheck({
   code: "IC0404",

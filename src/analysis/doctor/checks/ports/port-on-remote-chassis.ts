@@ -2,11 +2,11 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { addCondition, nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { replaceGatewaysFixes } from "#analysis/fixes/gateway-fixes";
 import { setKey } from "#analysis/fixes/nb-writes";
-import { findRedirectChassis, getPinnedChassis } from "#core/model/chassis";
-import { listAssignedGateways } from "#core/model/gateways";
+import { findRedirectChassis, getPinnedChassis } from "#core/model/gateways/chassis";
+import { listAssignedGateways } from "#core/model/gateways/gateways";
 import { isLocalChassis, listRouterPorts, routerPortRef, routerRef } from "#core/model/index";
 import { ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 
 /** Other zones' gateways appear as chassis in this zone's SB, so a CMS can select them by mistake. */
 export const portOnRemoteChassis = defineCheck({

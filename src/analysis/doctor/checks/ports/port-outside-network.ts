@@ -12,7 +12,7 @@ import { findIntendedSwitch } from "#analysis/fixes/former-switches";
 import { nbCommand } from "#analysis/fixes/nb-writes";
 import type { Diagnostic } from "#core/model/index";
 import { networkKey, routerPortRef } from "#core/model/index";
-import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import { formatPrefix } from "#core/net/prefix";
 import type { Fix } from "#core/util/problem";

@@ -1,8 +1,8 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { icNbctlFix } from "#analysis/fixes/fixes";
 import { findDeclaredChassisFault } from "#analysis/reachability/lost-attachments";
-import { createMissingGatewayId, getFaultId } from "#core/model/faults";
-import { listDeclaredPorts } from "#deployment/resolved-ports";
+import { createMissingGatewayId, getFaultId } from "#core/model/diagnostics/faults";
+import { listDeclaredPorts } from "#deployment/ports/resolved-ports";
 
 /** A declared port is bound by the zone that owns its chassis, and other zones have tunnels only to gateways. */
 export const transitRouterPortUnbound = defineCheck({

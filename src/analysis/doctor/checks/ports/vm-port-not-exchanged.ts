@@ -1,8 +1,8 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import { switchPortRef } from "#core/model/index";
-import { listTransitSwitchPorts } from "#core/model/transit-ports";
-import { isUndeclaredVmPort } from "#deployment/switch-links";
+import { listTransitSwitchPorts } from "#core/model/transit/transit-ports";
+import { isUndeclaredVmPort } from "#deployment/ports/switch-links";
 
 export const vmPortNotExchanged = defineCheck({
   code: "IC0421",

@@ -1,22 +1,22 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { attachFix, icNbctlFix } from "#analysis/fixes/fixes";
 import { findFormerSwitch, listDisconnectedGatewayPorts } from "#analysis/fixes/former-switches";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, routerPortRef } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
+import { isHub, listNearestTransits } from "#deployment/domains/tenant-transits";
 import {
   findConnectedRouter,
   findZoneByUuid,
   listInterconnectionPorts,
   listZoneTransitPorts,
-} from "#deployment/resolved-ports";
+} from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
-import { isHub, listNearestTransits } from "#deployment/tenant-transits";
 
 /** Reports the router ports that remain after a transit switch or its switch port was deleted. */
 export const zoneWithoutPort = defineCheck({

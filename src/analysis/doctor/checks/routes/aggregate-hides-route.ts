@@ -13,7 +13,7 @@ import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
 import { listPolicies } from "#analysis/routing/router-decision";
 import { listAddressComparisons } from "#analysis/routing/traffic-sources";
-import { isGatewayRouter } from "#core/model/chassis";
+import { isGatewayRouter } from "#core/model/gateways/chassis";
 import {
   isAggregateRoute,
   listLoadBalancers,
@@ -21,13 +21,13 @@ import {
   routerRef,
   toRowRef,
 } from "#core/model/index";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, formatPrefix, parsePrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
 import { selectWithin, sortByNetwork } from "#core/net/prefix-ranges";
 import { parseVip } from "#core/net/vips";
-import type { DomainRows } from "#deployment/domain-rows";
-import { getRowDomainRows } from "#deployment/domain-rows";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { getRowDomainRows } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
 

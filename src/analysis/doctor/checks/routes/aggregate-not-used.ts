@@ -8,7 +8,7 @@ import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
 import { getRouteTable } from "#analysis/routing/router-decision";
 import { listRouterPorts, networkKey, normalizeRouteName, routerRef, toRowRef } from "#core/model/index";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Prefix } from "#core/net/prefix";
 import { compareAddresses, parsePrefix } from "#core/net/prefix";
 import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";

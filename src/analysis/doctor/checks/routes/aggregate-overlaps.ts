@@ -15,8 +15,8 @@ import { prefixContains } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { listContributors } from "#core/sync/reconcilers/index";
 import type { Fix } from "#core/util/problem";
-import type { DomainRows } from "#deployment/domain-rows";
-import { listTransitDomainRows } from "#deployment/domain-rows";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { listTransitDomainRows } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const aggregateOverlaps = defineCheck({

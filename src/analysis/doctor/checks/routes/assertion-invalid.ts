@@ -1,7 +1,7 @@
 import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { toAssertionFinding } from "#analysis/doctor/shared/assertion-findings";
-import { listStoredAssertions } from "#core/model/assertions";
+import { listStoredAssertions } from "#core/model/transit/assertions";
 
 export const assertionInvalid = defineCheck({
   code: "IC0653",

@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { traceFix } from "#analysis/fixes/fixes";
 import { findBackendLosses } from "#analysis/reachability/backends";
-import { getFaultId } from "#core/model/faults";
+import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys } from "#core/util/group-by";
 
 /** Reports one finding for each load balancer, zone of its backends, and direction. */

@@ -6,8 +6,8 @@ import { formatPrefix } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { getOrCreate } from "#core/util/maps";
-import type { DomainRows, ZoneRouter } from "#deployment/domain-rows";
-import { listTransitDomainRows } from "#deployment/domain-rows";
+import type { DomainRows, ZoneRouter } from "#deployment/domains/domain-rows";
+import { listTransitDomainRows } from "#deployment/domains/domain-rows";
 
 interface AddressClaim {
   readonly zone: string;

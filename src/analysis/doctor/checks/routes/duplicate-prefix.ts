@@ -17,14 +17,14 @@ import {
   isLearnedRoute,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
-import { resolveRouteNexthop } from "#core/model/next-hops";
+import { resolveRouteNexthop } from "#core/model/routing/next-hops";
 import type { Route } from "#core/schema/ic-sb";
 import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
-import type { DomainRows } from "#deployment/domain-rows";
-import { listTransitDomainRows } from "#deployment/domain-rows";
-import { findRoutingDomain } from "#deployment/routing-domains";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { listTransitDomainRows } from "#deployment/domains/domain-rows";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { findTagTenants } from "#deployment/domains/tag-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findTagTenants } from "#deployment/tag-tenants";
 
 export const duplicatePrefix = defineCheck({
   code: "IC0608",

@@ -1,13 +1,13 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { disableDynamicLearningFix } from "#analysis/fixes/fixes";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import { listDynamicRoutes, routerPortRef } from "#core/model/index";
-import { isOnPortNetwork } from "#core/model/next-hops";
+import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { isLinkLocalNexthop, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { LearnedRoute } from "#core/schema/sb";
 import { summarizeNames } from "#core/util/summarize-names";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 
 export const dynamicRouteOnTransitPort = defineCheck({
   code: "IC0640",

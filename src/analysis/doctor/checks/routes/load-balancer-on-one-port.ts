@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { isGatewayRouter } from "#core/model/chassis";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
+import { isGatewayRouter } from "#core/model/gateways/chassis";
 import {
   hasGatewayChassis,
   listLoadBalancers,
@@ -8,8 +8,8 @@ import {
   loadBalancerRef,
   routerRef,
 } from "#core/model/index";
-import { detectNorthdRelease, findNextChange, hasBehavior } from "#core/model/releases";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { detectNorthdRelease, findNextChange, hasBehavior } from "#core/model/releases/releases";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 
 const FIXED_BEHAVIOR = "load-balancer-on-all-gateway-ports";
 

@@ -1,8 +1,8 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
-import { isGatewayRouter } from "#core/model/chassis";
+import { isGatewayRouter } from "#core/model/gateways/chassis";
 import { hasGatewayChassis, joinKey, listNatPorts, listRouterPorts, routerRef } from "#core/model/index";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 
 /** A transit port is usually a router's second gateway port, which changes where NAT rules apply. */
 export const natRuleIgnored = defineCheck({

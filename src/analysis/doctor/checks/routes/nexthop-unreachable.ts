@@ -6,7 +6,7 @@ import { analyzeReachability, isBroken } from "#analysis/reachability/index";
 import type { PathGroup } from "#analysis/reachability/paths";
 import { listPolicies, resolveRerouteNexthops } from "#analysis/routing/router-decision";
 import { omitRouteCopies } from "#analysis/routing/row-copies";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   groupByKeys,
@@ -15,15 +15,15 @@ import {
   memoizeByIdentity,
   staticRouteRef,
 } from "#core/model/index";
-import { findOutputPort } from "#core/model/next-hops";
+import { findOutputPort } from "#core/model/routing/next-hops";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, parseNetwork, prefixContains, prefixesOverlap } from "#core/net/prefix";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { ForwardingEntry } from "#core/sync/impact/forwarding-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { findPolicyDestination } from "#deployment/peer-networks";
-import { findRoutingDomain } from "#deployment/routing-domains";
+import { findPolicyDestination } from "#deployment/domains/peer-networks";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** One next hop of a static route or a reroute policy. */

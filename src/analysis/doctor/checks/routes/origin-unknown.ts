@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
-import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
+import { detectNorthdRelease, hasBehavior } from "#core/model/releases/releases";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 

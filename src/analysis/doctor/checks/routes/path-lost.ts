@@ -14,7 +14,7 @@ import { describeCause } from "#analysis/reachability/descriptions";
 import { listPathRouters } from "#analysis/reachability/lost-paths";
 import type { PathCause } from "#analysis/reachability/paths";
 import { isFaultCause, listEndZones, splitByRouter } from "#analysis/reachability/paths";
-import { getFaultId } from "#core/model/faults";
+import { getFaultId } from "#core/model/diagnostics/faults";
 import type { DecidingRow } from "#core/model/index";
 import { groupByKeys, routerRef, toRowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";

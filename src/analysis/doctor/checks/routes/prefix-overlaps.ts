@@ -11,8 +11,8 @@ import {
 import type { Finding } from "#analysis/fixes/finding";
 import { icRouteRef, isAggregateRoute } from "#core/model/index";
 import { compareAddresses, formatPrefix, prefixContains } from "#core/net/prefix";
-import type { DomainRows } from "#deployment/domain-rows";
-import { listTransitDomainRows } from "#deployment/domain-rows";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { listTransitDomainRows } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const prefixOverlaps = defineCheck({

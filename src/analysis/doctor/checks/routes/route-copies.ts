@@ -1,10 +1,10 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { groupEqualRows } from "#analysis/routing/row-copies";
 import { listStaticRoutes, routerRef } from "#core/model/index";
-import { findNextChange } from "#core/model/releases";
+import { findNextChange } from "#core/model/releases/releases";
 import { LEARNED_ROUTE_KEY } from "#core/schema/keys/index";
-import { detectController } from "#deployment/controller-release";
-import { findRoutingDomain } from "#deployment/routing-domains";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { detectController } from "#deployment/state/controller-release";
 
 export const routeCopies = defineCheck({
   code: "IC0657",

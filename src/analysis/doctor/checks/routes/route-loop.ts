@@ -5,12 +5,12 @@ import { indexChoices, lookupRoutes } from "#analysis/routing/route-lookup";
 import { decideForwarding, PROTOCOL_AND_SOURCE_FIELDS } from "#analysis/routing/router-decision";
 import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "#analysis/routing/transit-routes";
 import { isTranslatedOnIngress } from "#analysis/routing/translated-destinations";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource, isLearnedRoute, staticRouteRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
-import { findReceivingPort } from "#deployment/neighbors";
+import { findReceivingPort } from "#deployment/ports/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 

@@ -19,7 +19,7 @@ import {
   LEARN_LB_OPTION,
   LEARN_OPTION,
 } from "#core/schema/keys/index";
-import { detectController, supportsOption } from "#deployment/controller-release";
+import { detectController, supportsOption } from "#deployment/state/controller-release";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 

@@ -11,7 +11,7 @@ import type { PolicyRule } from "#analysis/routing/router-decision";
 import { listPolicies } from "#analysis/routing/router-decision";
 import type { TransitRoute } from "#analysis/routing/transit-routes";
 import { listTransitRoutes } from "#analysis/routing/transit-routes";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys, isLearnedRoute, routerRef } from "#core/model/index";
 import { formatPrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";

@@ -4,11 +4,11 @@ import { isSeparateTable, lookupRoutes } from "#analysis/routing/route-lookup";
 import { getRouteTable } from "#analysis/routing/router-decision";
 import type { TransitRoute } from "#analysis/routing/transit-routes";
 import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "#analysis/routing/transit-routes";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, routerPortRef, routerRef } from "#core/model/index";
-import { detectNorthdRelease } from "#core/model/releases";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { detectNorthdRelease } from "#core/model/releases/releases";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { formatPrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 

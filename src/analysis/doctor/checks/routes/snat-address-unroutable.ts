@@ -3,7 +3,7 @@ import { nbctlFix } from "#analysis/fixes/fixes";
 import { setColumn } from "#analysis/fixes/nb-writes";
 import { lookupRoutes } from "#analysis/routing/route-lookup";
 import { isUnconditionalNat } from "#analysis/routing/translated-destinations";
-import { createFaultId } from "#core/model/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { TransitPort, ZoneView } from "#core/model/index";
 import {
   isDrained,
@@ -14,13 +14,13 @@ import {
   resolveTransitPort,
   routerRef,
 } from "#core/model/index";
-import { getPortNetworks, listPolicyHops, selectOutputPort } from "#core/model/next-hops";
+import { getPortNetworks, listPolicyHops, selectOutputPort } from "#core/model/routing/next-hops";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort, NAT } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** A router port that belongs to another zone and is on the same transit switch. */

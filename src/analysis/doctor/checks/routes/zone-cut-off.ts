@@ -6,8 +6,8 @@ import type { PathGroup } from "#analysis/reachability/paths";
 import { listEndZones } from "#analysis/reachability/paths";
 import { sortPathSets } from "#analysis/reachability/summary";
 import { lacksRoute, mayWork } from "#analysis/reachability/total-loss";
-import { createFaultId, isFaultOfKind } from "#core/model/faults";
-import { listNatPorts } from "#core/model/gateway-ports";
+import { createFaultId, isFaultOfKind } from "#core/model/diagnostics/faults";
+import { listNatPorts } from "#core/model/gateways/gateway-ports";
 import type { ZoneView } from "#core/model/index";
 import {
   isDrained,
@@ -17,12 +17,12 @@ import {
   nbGlobalRef,
   networkKey,
 } from "#core/model/index";
-import { isOnPortNetwork } from "#core/model/next-hops";
+import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { parsePrefix } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";
 import { ADVERTISE_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
-import { resolveRegisteredPort } from "#deployment/resolved-ports";
+import { resolveRegisteredPort } from "#deployment/ports/resolved-ports";
 import { isLoaded } from "#deployment/state/deployment-state";
 
 export const zoneCutOff = defineCheck({

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { createDatabaseFinding } from "#analysis/doctor/shared/databases";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import { IC_DATABASES } from "#core/model/index";
 
 /** Reports a failed write test. The test runs only on request, so the check is silent otherwise. */

@@ -1,16 +1,16 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { hasStatefulAcls } from "#analysis/trace/acls";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 import { getZoneFilter, nbGlobalRef, switchRef } from "#core/model/index";
-import { NORTHD_BEHAVIORS } from "#core/model/release-table";
-import type { Behavior } from "#core/model/releases";
-import { findNextChange, getNorthdVersion, versionHasBehavior } from "#core/model/releases";
-import { findPortSwitch } from "#core/model/switch-ports";
-import { findMarkedTransitSwitch, listAttachedRouters } from "#core/model/transit-ports";
+import { NORTHD_BEHAVIORS } from "#core/model/releases/release-table";
+import type { Behavior } from "#core/model/releases/releases";
+import { findNextChange, getNorthdVersion, versionHasBehavior } from "#core/model/releases/releases";
+import { findMarkedTransitSwitch, listAttachedRouters } from "#core/model/transit/transit-ports";
+import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import { ADVERTISE_OPTION, BLACKLIST_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import { detectController } from "#deployment/controller-release";
+import { detectController } from "#deployment/state/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 interface KnownBug {

@@ -8,12 +8,12 @@ import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findRoutersByStaticRoute, listRouterPorts, memoizeByIdentity, networkKey } from "#core/model/index";
-import { hasAdjacentPort, resolveNexthop, selectOutputPort } from "#core/model/next-hops";
+import { hasAdjacentPort, resolveNexthop, selectOutputPort } from "#core/model/routing/next-hops";
 import { parseNexthop } from "#core/net/prefix";
 import { LEARN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
-import type { DomainRows } from "#deployment/domain-rows";
-import { getRowDomainRows } from "#deployment/domain-rows";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { getRowDomainRows } from "#deployment/domains/domain-rows";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded, withMemoization } from "#deployment/state/deployment-state";
 

@@ -2,7 +2,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import type { StaleRowKind } from "#analysis/doctor/framework/stale-rows";
 import { findStaleRows } from "#analysis/doctor/framework/stale-rows";
 import { deleteChassisFix } from "#analysis/fixes/automatic-fixes";
-import { listGatewayChassis } from "#core/model/chassis";
+import { listGatewayChassis } from "#core/model/gateways/chassis";
 import type { RowRef } from "#core/model/index";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";

@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { formatReservationKey } from "#core/model/address-reservations";
 import { listIncusAllocations, listReservations, memoizeByIdentity, routerPortRef } from "#core/model/index";
-import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
+import { formatReservationKey } from "#core/model/transit/address-reservations";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import { groupByKeys } from "#core/util/group-by";

@@ -5,7 +5,7 @@ import { resolveNamedSet } from "#analysis/routing/packet";
 import { listSwitchAcls } from "#analysis/trace/acls";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { switchPortRef, switchRef } from "#core/model/index";
-import { listSwitchPorts } from "#core/model/switch-ports";
+import { listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { MAX_RATE_OPTION, MIN_RATE_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 

@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { controllerStatusFix, restartControllerFix } from "#analysis/fixes/fixes";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import { findView } from "#deployment/state/deployment-state";
 
 export const controllerNotResponding = defineCheck({

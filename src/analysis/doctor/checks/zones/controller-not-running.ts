@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { listZoneOptions, listZoneRows, skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
 import { restartControllerFix } from "#analysis/fixes/fixes";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import { suggestArgv } from "#core/util/suggested-commands";
 
 export const controllerNotRunning = defineCheck({

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
-import { describeCronJob } from "#core/model/cron-job";
+import { describeCronJob } from "#core/model/liveness/cron-job";
 
 export const cronJobOverdue = defineCheck({
   code: "IC0221",

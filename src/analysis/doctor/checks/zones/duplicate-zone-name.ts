@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { listDuplicateNamePairs, renameZoneFix } from "#analysis/doctor/shared/zones";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 
 export const duplicateZoneName = defineCheck({
   code: "IC0202",

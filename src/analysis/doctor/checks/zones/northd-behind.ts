@@ -3,7 +3,7 @@ import { getNorthdRowKey } from "#analysis/doctor/framework/pending-changes";
 import { listPendingNorthdRows } from "#analysis/doctor/shared/northd-progress";
 import { skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
 import { restartNorthdFix } from "#analysis/fixes/fixes";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 
 export const northdBehind = defineCheck({

@@ -11,7 +11,7 @@ import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
 import { dryRunZone } from "#analysis/doctor/framework/zone-dry-run";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import type { DatabaseName } from "#core/model/index";
 import type { ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded, withMemoization } from "#deployment/state/deployment-state";
@@ -65,13 +65,13 @@ function listWrites(zone: ZoneState, database: DatabaseName): PlannedRowChange[]
  * the simulation runs this project's controller in every zone.
  */
 function findReleaseConflicts(change: SimulatedChange): ChangeFinding[] {
-  const { current, baseline, after, isControllerOptional } = change;
+  const { current, unchanged, after, isControllerOptional } = change;
   const mix = detectReleaseMix(current);
   const added = subtractIncompatibilities(
     withMemoization(after, () =>
       findIncompatibilities({ deployment: after, mix, listWrites: change.listWrites }),
     ),
-    withMemoization(baseline, () => findIncompatibilities({ deployment: baseline, mix })),
+    withMemoization(unchanged, () => findIncompatibilities({ deployment: unchanged, mix })),
   );
   return added
     .filter(({ harm }) => harm !== "none")

@@ -6,7 +6,7 @@ import {
   summarizeRows,
 } from "#analysis/doctor/shared/rbac";
 import { enableRbacFix } from "#analysis/fixes/fixes";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { syncOnceFix } from "#analysis/fixes/fixes";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import { wasRegistered } from "#deployment/scope/ignored-zones";
 
 export const zoneNotRegistered = defineCheck({

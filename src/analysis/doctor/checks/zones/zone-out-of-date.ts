@@ -6,7 +6,7 @@ import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
 import { isControllerRestricted } from "#analysis/doctor/shared/rbac";
 import { hasFailedIcDatabase, listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { addCondition, restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
-import { createLagId } from "#core/model/faults";
+import { createLagId } from "#core/model/diagnostics/faults";
 import { normalizeRouteName } from "#core/model/index";
 import { WRITE_CONFLICT_KEY } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";

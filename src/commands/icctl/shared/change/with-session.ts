@@ -3,7 +3,7 @@ import { getConnections } from "#commands/shared/databases/connections";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
 import { showProgress } from "#commands/shared/progress";
-import { surveyDeployment } from "#deployment/databases/survey";
+import { surveyDeployment } from "#deployment/reader/survey";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { IcTableSelection } from "#operations/pipeline/index";
 import { ChangeSession, listWaivedZones } from "#operations/pipeline/index";

@@ -1,6 +1,6 @@
 import type { ChangeEvent } from "#analysis/events/index";
 import { SCHEMAS } from "#core/model/index";
-import type { MonitoredDatabase } from "#deployment/databases/deployment-replicas";
+import type { ReplicatedDatabase } from "#deployment/reader/deployment-replicas";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 
@@ -12,15 +12,15 @@ const OUTAGE_GRACE_MS = 3000;
 
 /** Generates events when a database has been unreachable for a while, and when it recovers. */
 export class OutageEventSource {
-  readonly #databases: readonly MonitoredDatabase[];
+  readonly #databases: readonly ReplicatedDatabase[];
   /** Current outages. `since` is on the clock of `performance.now`. */
-  readonly #outages = new Map<MonitoredDatabase, { readonly since: number; reported: boolean }>();
+  readonly #outages = new Map<ReplicatedDatabase, { readonly since: number; reported: boolean }>();
 
   /**
    * @param databases the databases whose outages are reported. Databases without a configured endpoint are
    * ignored.
    */
-  constructor(databases: readonly MonitoredDatabase[]) {
+  constructor(databases: readonly ReplicatedDatabase[]) {
     this.#databases = databases.filter(({ isConfigured }) => isConfigured);
   }
 

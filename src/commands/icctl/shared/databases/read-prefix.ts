@@ -7,7 +7,7 @@ import {
   ROUTE_TABLES,
   selectTablesForNetwork,
 } from "#analysis/explain/index";
-import { getAllDomainRows } from "#deployment/domain-rows";
+import { getAllDomainRows } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { filterDeploymentDumps } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";

@@ -1,10 +1,10 @@
 import { findRoutersByName, joinKey } from "#core/model/index";
 import { listLocalNames } from "#core/util/local-names";
-import type { RoutingDomainMember } from "#deployment/routing-domains";
-import { findRoutingDomain } from "#deployment/routing-domains";
+import type { RoutingDomainMember } from "#deployment/domains/routing-domains";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { findTenantDomain } from "#deployment/domains/tenant-domains";
+import { listNamedTransits } from "#deployment/names/transit-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findTenantDomain } from "#deployment/tenant-domains";
-import { listNamedTransits } from "#deployment/transit-names";
 
 /**
  * The transit switches, transit routers and logical routers in the routing domains of some named objects. A member

@@ -1,4 +1,4 @@
-import type { GatewayDrainState } from "#deployment/gateway-drains";
+import type { GatewayDrainState } from "#deployment/gateways/gateway-drains";
 
 /**
  * The note for a result that is based only on the databases. The databases do not show whether a tunnel is

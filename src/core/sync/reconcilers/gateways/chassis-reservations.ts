@@ -8,7 +8,7 @@
  * reservation lasts until another local chassis takes over one of its addresses, or an administrator removes the
  * key or disables strict mode.
  */
-import { isRemoteChassis } from "#core/model/chassis";
+import { isRemoteChassis } from "#core/model/gateways/chassis";
 import type { DecidingRow, RowChange, ZoneView } from "#core/model/index";
 import {
   addressKey,

@@ -1,5 +1,5 @@
 /** Validation of gateway tunnel addresses, and the gateway quota. */
-import { isRemoteChassis } from "#core/model/chassis";
+import { isRemoteChassis } from "#core/model/gateways/chassis";
 import type { Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
   addressKey,

@@ -2,7 +2,7 @@
  * Registers local chassis as IC-SB gateways if they have `is-interconn` set. Also creates an SB chassis with
  * `is-remote` set for each gateway in another zone. Work keys are chassis or gateway names.
  */
-import { isRemoteChassis } from "#core/model/chassis";
+import { isRemoteChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { icGatewayRef, isOptionChanged, oldAndNewRows } from "#core/model/index";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";

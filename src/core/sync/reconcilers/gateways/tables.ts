@@ -1,5 +1,5 @@
 /** Indexes and row predicates of the gateway reconcilers. */
-import { isRemoteChassis } from "#core/model/chassis";
+import { isRemoteChassis } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { addressKey, defineIndexes, joinKey } from "#core/model/index";
 import type { Chassis } from "#core/schema/sb";

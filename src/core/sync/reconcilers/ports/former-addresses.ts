@@ -3,9 +3,9 @@
  * port only by an address. Ports can exchange their addresses, so each remote port keeps a record of its former ones.
  */
 
-import { detectIcSbReset } from "#core/model/ic-sb-grace-period";
 import type { ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch } from "#core/model/index";
+import { detectIcSbReset } from "#core/model/recovery/ic-sb-grace-period";
 import { hostKeys } from "#core/net/port-addresses";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { FORMER_ADDRESSES_KEY } from "#core/schema/keys/index";

@@ -8,7 +8,7 @@
  */
 
 import type { Uuid } from "ovsdb-client-ts";
-import { findRedirectBinding, isRemoteChassis } from "#core/model/chassis";
+import { findRedirectBinding, isRemoteChassis } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import {
   findRouterIdByDatapath,

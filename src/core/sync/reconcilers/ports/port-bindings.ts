@@ -3,7 +3,7 @@
  * for the ports of other zones. Work keys are port names, which are unique in each database.
  */
 
-import { findRedirectBinding } from "#core/model/chassis";
+import { findRedirectBinding } from "#core/model/gateways/chassis";
 import type { ChangeBatchContext, ReasonCode, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
   findContendedTransitSwitch,

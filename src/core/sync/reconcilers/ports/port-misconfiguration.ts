@@ -1,7 +1,7 @@
 import type { ZoneView } from "#core/model/index";
 import { switchPortRef } from "#core/model/index";
-import { findGatewayFault, findRouterLinkFault } from "#core/model/router-link-faults";
-import { findPeerRouterPort } from "#core/model/switch-ports";
+import { findGatewayFault, findRouterLinkFault } from "#core/model/routing/router-link-faults";
+import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";

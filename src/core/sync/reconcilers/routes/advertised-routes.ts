@@ -45,7 +45,7 @@ import {
   splitKey,
   symmetricDifference,
 } from "#core/model/index";
-import { selectOutputPort } from "#core/model/next-hops";
+import { selectOutputPort } from "#core/model/routing/next-hops";
 import type { Prefix } from "#core/net/prefix";
 import { parsePrefix } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";

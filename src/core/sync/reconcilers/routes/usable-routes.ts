@@ -14,7 +14,7 @@ import {
   routerRef,
   switchPortRef,
 } from "#core/model/index";
-import { DISCARD_NEXTHOP, findDownBfdSession, findOutputPort } from "#core/model/next-hops";
+import { DISCARD_NEXTHOP, findDownBfdSession, findOutputPort } from "#core/model/routing/next-hops";
 import type { Gateway, PortBinding } from "#core/schema/ic-sb";
 import { isTrue, ROUTER_PORT_OPTION, USABLE_ONLY_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalRouterStaticRoute, LogicalSwitchPort } from "#core/schema/nb";

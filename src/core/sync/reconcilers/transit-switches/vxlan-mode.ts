@@ -2,7 +2,7 @@
 
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
-import { detectSchemaRelease, versionHasBehavior } from "#core/model/releases";
+import { detectSchemaRelease, versionHasBehavior } from "#core/model/releases/releases";
 import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY, VXLAN_MODE_KEY } from "#core/schema/keys/index";
 
 /** The number of tunnel keys for a zone's own switches and routers in VXLAN mode. */

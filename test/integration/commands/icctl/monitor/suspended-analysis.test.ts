@@ -6,7 +6,7 @@ import { HealthMonitor } from "#commands/icctl/monitor/health-monitor";
 import { createMonitorExporter } from "#commands/icctl/monitor/metrics";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { serveExporter } from "#commands/shared/metrics/exporter";
-import { BufferedRows } from "#deployment/databases/buffered-rows";
+import { BufferedRows } from "#deployment/reader/buffered-rows";
 import { describeTenant } from "#sandbox/layouts/tenants";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";

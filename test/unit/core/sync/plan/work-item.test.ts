@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { joinKey } from "#core/model/keys";
+import { joinKey } from "#core/model/tables/keys";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import { formatWorkItemName } from "#core/sync/plan/work-item";
 import { RECONCILERS } from "#core/sync/reconcilers/registry";

@@ -1,5 +1,5 @@
 /** A scheduler with a scripted reconciler and empty databases. */
-import type { ZoneSources } from "#core/model/zone-view";
+import type { ZoneSources } from "#core/model/zone/zone-view";
 import type { Reconciler } from "#core/sync/plan/reconciler";
 import type { CommitOutcome, PlannedTransaction } from "#core/sync/plan/work-item";
 import { Scheduler } from "#core/sync/scheduler/scheduler";

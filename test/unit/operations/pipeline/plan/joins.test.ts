@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { predictReachability } from "#analysis/reachability/index";
-import type { DatabaseEdit } from "#core/model/database-edit";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
 import { isWaived, selectOverride } from "#operations/pipeline/plan/waivers";

@@ -1,0 +1,215 @@
+/** The gateways of a router port: the active one, the standbys, and the one that would take over. */
+
+import type { GatewayChassis, HAChassis, LogicalRouterPort } from "../../schema/nb.ts";
+import type { Chassis } from "../../schema/sb.ts";
+import { isLocalChassis } from "../transit/transit-ports.ts";
+import type { ZoneView } from "../zone/zone-view.ts";
+import {
+  describeUnusableGateway,
+  findBoundChassis,
+  findRedirectChassis,
+  getPinnedChassis,
+  listGatewayChassis,
+} from "./chassis.ts";
+import { hasGatewayDrainRecord } from "./gateway-drain.ts";
+import type { GatewayPriority } from "./gateway-ports.ts";
+
+/** The highest priority that the NB schema allows for a gateway. */
+export const MAX_GATEWAY_PRIORITY = 32767;
+/** The priority of the first gateway that `suggestGateways` returns. */
+const HIGHEST_SUGGESTED_PRIORITY = 20;
+
+/** A chassis that NB assigns to a router port. */
+export interface GatewayCandidate extends GatewayPriority {
+  readonly row: GatewayChassis | HAChassis;
+  /**
+   * Whether the chassis can claim the port. The value is false for a chassis that no longer exists or belongs
+   * to another zone, so the priority of such a chassis has no effect.
+   */
+  readonly canClaim: boolean;
+  /** Whether `gateway drain` has taken the chassis out of service. */
+  readonly isDrained: boolean;
+  /** Why other zones cannot send traffic to the chassis; null if they can. See `describeUnusableGateway`. */
+  readonly problem: string | null;
+}
+
+/** The gateways of a router port. */
+export interface PortGateways {
+  /** The `options:chassis` of the port's router; null for a distributed router. */
+  readonly pinnedTo: string | null;
+  /** The chassis that has claimed the port in SB, or null. It does not always have the highest priority. */
+  readonly active: string | null;
+  /**
+   * The assigned chassis in order of preference. The list is empty if the router is pinned, because ovn-northd
+   * then ignores the assignments.
+   */
+  readonly candidates: readonly GatewayCandidate[];
+}
+
+/** The outcome if a port loses a gateway. The port stays reachable only if `standby` is set and `obstacle` is not. */
+export interface FailoverPrediction {
+  /** The first candidate that other zones can use and that is not drained. */
+  readonly standby: GatewayCandidate | undefined;
+  /**
+   * An unusable candidate that would claim the port before `standby`. If there is no standby, this is the first
+   * candidate that was rejected.
+   */
+  readonly obstacle: GatewayCandidate | undefined;
+}
+
+/**
+ * Orders gateways by preference, highest priority first. If priorities are equal, ovn-controller prefers the
+ * chassis whose name sorts last.
+ */
+export function compareGateways(a: GatewayPriority, b: GatewayPriority): number {
+  return b.priority - a.priority || (a.chassis < b.chassis ? 1 : -1);
+}
+
+/**
+ * Returns the chassis that NB assigns to a router port, in order of preference. ovn-northd ignores the
+ * Gateway_Chassis rows of a port that has an HA chassis group.
+ */
+export function listAssignedGateways(view: ZoneView, port: LogicalRouterPort): GatewayCandidate[] {
+  const { nb } = view;
+  const group = nb.HA_Chassis_Group.follow(port.ha_chassis_group);
+  const rows: (GatewayChassis | HAChassis)[] =
+    group === undefined
+      ? nb.Gateway_Chassis.follow(port.gateway_chassis)
+      : nb.HA_Chassis.follow(group.ha_chassis);
+  return rows
+    .map((row) => ({
+      chassis: row.chassis_name,
+      priority: row.priority,
+      row,
+      canClaim: isLocalChassis(view, row.chassis_name),
+      isDrained: hasGatewayDrainRecord(view, row.chassis_name),
+      problem: describeUnusableGateway(view, row.chassis_name),
+    }))
+    .sort(compareGateways);
+}
+
+/**
+ * Returns the chassis that has claimed a router port in SB, or undefined if no chassis has. The chassis of a
+ * gateway router claims the port itself instead of a chassisredirect port.
+ */
+export function findActiveGateway(view: ZoneView, { name }: LogicalRouterPort): Chassis | undefined {
+  return findRedirectChassis(view, name) ?? findBoundChassis(view, name);
+}
+
+/**
+ * Resolves the gateways of a router port from the zone's NB, SB and IC-SB.
+ *
+ * @example const { standby } = predictFailover(resolvePortGateways(view, port));
+ */
+export function resolvePortGateways(view: ZoneView, port: LogicalRouterPort): PortGateways {
+  const router = view.nbIndexes.routerByPort.get(port._uuid);
+  const pinnedTo = router === undefined ? null : getPinnedChassis(router);
+  return {
+    pinnedTo,
+    active: findActiveGateway(view, port)?.name ?? null,
+    candidates: pinnedTo === null ? listAssignedGateways(view, port) : [],
+  };
+}
+
+/** Returns the candidate that claims a port while all chassis are up, or undefined if none can claim it. */
+export function findPreferredGateway({ candidates }: PortGateways): GatewayCandidate | undefined {
+  return candidates.find(({ canClaim }) => canClaim);
+}
+
+/**
+ * Returns the usable gateways with a higher priority than the active one. Unless the port is about to move, OVN cannot
+ * reach them. The list is empty while a drain is moving the port.
+ */
+export function listBypassedGateways(gateways: PortGateways): GatewayCandidate[] {
+  const active = gateways.candidates.find(({ chassis }) => chassis === gateways.active);
+  if (active === undefined || active.isDrained) return [];
+  return listUsableStandbys(gateways).filter(({ priority }) => priority > active.priority);
+}
+
+/**
+ * Returns a port's candidates other than `gateway` in order of preference, including unusable ones.
+ *
+ * @param gateway default: the active gateway
+ */
+export function listOtherGateways(
+  { active, candidates }: PortGateways,
+  gateway: string | null = active,
+): GatewayCandidate[] {
+  return candidates.filter(({ chassis }) => chassis !== gateway);
+}
+
+/**
+ * Returns the usable standbys of a port in order of preference. A drained gateway is not usable, because it can
+ * be stopped at any time.
+ *
+ * @param gateway the gateway to be replaced; default: the active gateway
+ */
+export function listUsableStandbys(gateways: PortGateways, gateway?: string): GatewayCandidate[] {
+  return listOtherGateways(gateways, gateway).filter(
+    ({ problem, isDrained }) => problem === null && !isDrained,
+  );
+}
+
+/**
+ * Determines whether a port survives the loss of a gateway. The local chassis with the next highest priority
+ * claims the port, even if that chassis is not an interconnection gateway.
+ *
+ * @param gateway default: the active gateway
+ */
+export function predictFailover(gateways: PortGateways, gateway?: string): FailoverPrediction {
+  const others = listOtherGateways(gateways, gateway);
+  const [standby] = listUsableStandbys(gateways, gateway);
+  if (standby === undefined) return { standby, obstacle: others[0] };
+  const obstacle = others.find(
+    ({ canClaim, problem, priority }) => canClaim && problem !== null && priority >= standby.priority,
+  );
+  return { standby, obstacle };
+}
+
+/**
+ * Compares the priority of a drained gateway with the priorities of the port's gateways that are in service. A
+ * drain makes it `last`, and a client that resets the priorities can make it `first` or `middle` again. An equal
+ * priority counts as higher. The result is also `last` if no other chassis can claim the port, because no change
+ * of priorities could move such a port.
+ */
+export function rankDrainedGateway(
+  { candidates }: PortGateways,
+  gateway: string,
+): "first" | "middle" | "last" {
+  const own = candidates.find(({ chassis }) => chassis === gateway);
+  const inService = candidates.filter(({ canClaim, isDrained }) => canClaim && !isDrained);
+  const outranked = inService.filter(({ priority }) => own !== undefined && own.priority >= priority);
+  if (outranked.length === 0) return "last";
+  return outranked.length === inService.length ? "first" : "middle";
+}
+
+/** The NB tables that `suggestGateways` reads in full. */
+export const GATEWAY_LOAD_TABLES = [
+  "Logical_Router",
+  "Logical_Router_Port",
+  "Gateway_Chassis",
+  "HA_Chassis_Group",
+  "HA_Chassis",
+] as const;
+
+/**
+ * Returns the zone's interconnection gateways with priorities for a new port. The gateway that is preferred by
+ * the fewest ports comes first, and drained gateways come last.
+ *
+ * @param view undefined for a zone that was not read, for which nothing is suggested
+ */
+export function suggestGateways(view: ZoneView | undefined): GatewayPriority[] {
+  if (view === undefined) return [];
+  const load = new Map<string, number>();
+  for (const port of view.nb.Logical_Router_Port) {
+    const preferred = findPreferredGateway(resolvePortGateways(view, port));
+    if (preferred !== undefined) load.set(preferred.chassis, (load.get(preferred.chassis) ?? 0) + 1);
+  }
+  // A drained gateway has no active ports, so it would otherwise come first.
+  const getLoad = (name: string) =>
+    hasGatewayDrainRecord(view, name) ? Number.MAX_SAFE_INTEGER : (load.get(name) ?? 0);
+  return listGatewayChassis(view)
+    .map(({ name }) => name)
+    .sort((a, b) => getLoad(a) - getLoad(b))
+    .map((chassis, i) => ({ chassis, priority: Math.max(1, HIGHEST_SUGGESTED_PRIORITY - i) }));
+}

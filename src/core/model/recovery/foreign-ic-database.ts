@@ -1,0 +1,128 @@
+/**
+ * Detects an IC database that lacks the rows that a zone has copied from it. Either the remotes are wrong, or the
+ * database was recreated. `doctor` reports the result as IC0211, and the controller uses it to protect the zone.
+ */
+import {
+  IC_NB_UUID_KEY,
+  IS_REMOTE_KEY,
+  REQUESTED_CHASSIS_OPTION,
+  TRANSIT_ROUTER_OPTION,
+} from "../../schema/keys/index.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { IcDatabaseName } from "../tables/databases.ts";
+import { SCHEMAS } from "../tables/databases.ts";
+import { isLearnedRoute } from "../tables/keys.ts";
+import { hasRemoteChassis } from "../transit/transit-ports.ts";
+import { nbGlobalRef } from "../zone/zone-options.ts";
+import type { ZoneView } from "../zone/zone-view.ts";
+import type { OrphanedResources } from "./ic-database-reset.ts";
+import {
+  ACCEPT_IC_NB_COMMAND,
+  findOrphans,
+  formatOrphans,
+  getRecordedIcNbUuid,
+  IC_NB_RESET_REASON,
+  listMissingResources,
+} from "./ic-database-reset.ts";
+
+export const FOREIGN_IC_REASON = "ic-database-foreign";
+
+type IcRemotes = Readonly<Record<IcDatabaseName, string>>;
+
+/**
+ * Returns the zone's resources that IC-NB lacks, if that database is not the one that the zone has used.
+ *
+ * OVN's controller does not record its IC-NB. Without a record, IC-NB must lack all transit switches of the zone, or
+ * all transit routers if the zone has no transit switch. The zone must also have rows from other zones.
+ */
+export function detectForeignIcNb(view: ZoneView): OrphanedResources | null {
+  if (getRecordedIcNbUuid(view) !== null) return findOrphans(view);
+  const missing = listMissingResources(view);
+  const switchCount = [...view.nbIndexes.switchByTransitSwitch.keys()].length;
+  const routerCount = [...view.nbIndexes.routerByTransitRouter.keys()].length;
+  const lacksAll =
+    switchCount > 0
+      ? missing.switches.length === switchCount
+      : routerCount > 0 && missing.routers.length === routerCount;
+  return lacksAll && (hasRemoteChassis(view) || hasRemoteRoutesOrPorts(view)) ? missing : null;
+}
+
+/** Checks whether IC-SB has no zones, although this zone has gateways or routes of others. */
+export function isForeignIcSb(view: ZoneView): boolean {
+  return view.icSb.Availability_Zone.size === 0 && (hasRemoteChassis(view) || hasLearnedRoutes(view));
+}
+
+/**
+ * Describes a foreign IC database.
+ *
+ * @param missing the result of `detectForeignIcNb`, or null to describe IC-SB
+ */
+export function formatForeignIcDatabase(
+  zone: string,
+  missing: OrphanedResources | null,
+  remotes: IcRemotes,
+): string {
+  const database = missing === null ? "icSb" : "icNb";
+  const evidence =
+    missing === null
+      ? `it contains no zones, but zone ${zone} has routes or gateways from other zones`
+      : `missing ${formatOrphans(missing)} of zone ${zone}`;
+  return `${SCHEMAS[database].name} (${remotes[database]}) was recreated or belongs to a different OVN-IC deployment: ${evidence}`;
+}
+
+/** Returns the finding IC0211 for a zone, or null if both IC databases can be the zone's own. */
+export function describeForeignIcDatabase(view: ZoneView, remotes: IcRemotes): Diagnostic | null {
+  const missing = detectForeignIcNb(view);
+  if (missing === null && !isForeignIcSb(view)) return null;
+  const text = `${formatForeignIcDatabase(view.identity.name, missing, remotes)} (IC0211)`;
+  return { reason: FOREIGN_IC_REASON, text, subject: nbGlobalRef(view) };
+}
+
+/**
+ * Checks whether a first reconciliation would delete a working interconnection. A zone that IC-SB lists is on its
+ * own databases, so its transit switches were deleted on purpose.
+ */
+export function isOnForeignInterconnection(view: ZoneView): boolean {
+  const global = view.nb.NB_Global.first();
+  const isListed = view.zone !== null || view.icSbIndexes.zoneByName.has(global?.name ?? "");
+  if (isListed || IC_NB_UUID_KEY.has(global)) return false;
+  return detectForeignIcNb(view) !== null && hasRemoteRoutesOrPorts(view);
+}
+
+/** Returns the reason why a controller refuses IC databases that its zone has not recorded, or null. */
+export function describeForeignInterconnection(view: ZoneView, remotes: IcRemotes): Diagnostic | null {
+  const foreign = isOnForeignInterconnection(view) ? describeForeignIcDatabase(view, remotes) : null;
+  if (foreign === null) return null;
+  const summary = `${foreign.text}, and ${SCHEMAS.icSb.name} (${remotes.icSb}) does not list the zone: synchronization is suspended`;
+  // The next run passes this test as soon as one switch exists, and would delete the others.
+  const text =
+    `${summary}. Check the remotes. If they are correct, restore IC-NB before IC-SB, or recreate all missing resources in one transaction. ` +
+    `To delete them from this zone instead: ${ACCEPT_IC_NB_COMMAND}`;
+  return { reason: IC_NB_RESET_REASON, text, summary, subject: foreign.subject };
+}
+
+/**
+ * Checks whether a controller that has refused the IC databases may test them again. Databases and switches are
+ * restored one after the other, and the first of them must not cause the deletion of the rest.
+ */
+export function mayResume(view: ZoneView): boolean {
+  return (
+    IC_NB_UUID_KEY.has(view.nb.NB_Global.first()) ||
+    Object.values(listMissingResources(view)).flat().length === 0
+  );
+}
+
+function hasLearnedRoutes({ nb }: ZoneView): boolean {
+  return [...nb.Logical_Router_Static_Route].some(isLearnedRoute);
+}
+
+function hasRemoteRoutesOrPorts(view: ZoneView): boolean {
+  const { nb, nbIndexes, sbIndexes } = view;
+  const hasSwitchPort = [...nb.Logical_Switch_Port].some(
+    (port) => port.type === "remote" && nbIndexes.switchByPort.has(port._uuid),
+  );
+  const hasRouterPort = [...nb.Logical_Router_Port]
+    .filter((port) => TRANSIT_ROUTER_OPTION.has(port))
+    .some((port) => IS_REMOTE_KEY.get(sbIndexes.chassisByName.get(REQUESTED_CHASSIS_OPTION.get(port))));
+  return hasSwitchPort || hasRouterPort || hasLearnedRoutes(view);
+}

@@ -1,0 +1,191 @@
+/**
+ * The grace period after IC-SB has lost rows. The zone keeps its copies of the missing rows until the other zones
+ * have had time to write them again.
+ *
+ * The evidence of a reset is a difference between IC-SB and the identity that NB records for it. The controller
+ * records the new identity only after the period. A run that is killed, or a record that is lost or invalid, can
+ * therefore prolong the period, but cannot shorten it.
+ */
+import {
+  CONTROLLER_MODE_KEY,
+  IC_SB_GRACE_PERIOD_KEY,
+  IC_SB_INSTANCE_KEY,
+  IC_SB_UUID_KEY,
+  PEER_GRACE_KEY,
+  REQUESTED_GRACE_KEY,
+} from "../../schema/keys/index.ts";
+import { formatCountedNoun } from "../../util/counted-noun.ts";
+import { formatNameList } from "../../util/summarize-names.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { assessCronJob, getCronIntervalSeconds } from "../liveness/cron-job.ts";
+import { nbGlobalRef } from "../zone/zone-options.ts";
+import type { ZoneView } from "../zone/zone-view.ts";
+import { getIcDatabaseIdentity, isIcDatabaseReplaced } from "./ic-database-reset.ts";
+
+/** Enough for zones that run daemons. In a test, 16 zones needed 15 seconds to register again. */
+const MIN_PERIOD_SECONDS = 30;
+/** The period for jobs whose interval is unknown. */
+const DEFAULT_JOB_PERIOD_SECONDS = 600;
+/** Two intervals of a weekly job. The limit keeps an invalid value from holding rows forever. */
+const MAX_PERIOD_SECONDS = 14 * 86_400;
+
+/** The placeholder for a missing UUID in the record. */
+const NO_UUID = "none";
+
+/** The time in which a zone deletes nothing from its NB and SB. */
+export interface IcSbGracePeriod {
+  /**
+   * - `recreated`: IC_SB_Global has a new UUID.
+   * - `restarted`: the server has loaded the database again, possibly from a backup.
+   */
+  readonly cause: "recreated" | "restarted";
+  /** The start, in milliseconds since the Unix epoch. */
+  readonly start: number;
+  /** False if no controller has started the period yet. `start` is then the time of the observation. */
+  readonly hasStarted: boolean;
+  readonly seconds: number;
+  /** Identifies the IC databases to which the period applies. Another reset starts another period. */
+  readonly databases: string;
+}
+
+/** Compares IC-SB with the identity that NB records. Returns null if they agree. */
+export function detectIcSbReset(view: ZoneView) {
+  const global = view.nb.NB_Global.first();
+  const record = parseRecord(IC_SB_GRACE_PERIOD_KEY.get(global) ?? "");
+  // A dump does not identify its server, so an analysis relies on the controller's last observation.
+  const instance = view.sources.icSb.instanceId ?? record?.instance;
+  const recordedInstance = IC_SB_INSTANCE_KEY.get(global);
+  const isRestarted =
+    instance !== undefined && recordedInstance !== undefined && instance !== recordedInstance;
+  const isRecreated = isIcDatabaseReplaced(view, "icSb");
+  if (!isRecreated && !isRestarted) return null;
+  return { cause: isRecreated ? "recreated" : "restarted", instance, record } as const;
+}
+
+/**
+ * Returns the grace period that applies to a zone, even if it has ended. Returns null if IC-SB was not reset.
+ * The period starts at `now` unless NB has a valid record of it.
+ *
+ * @param isDaemon whether the zone's controller runs continuously
+ * @param now milliseconds since the Unix epoch
+ */
+export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: number): IcSbGracePeriod | null {
+  const reset = detectIcSbReset(view);
+  if (reset === null) return null;
+  const { cause, instance, record } = reset;
+  const global = view.nb.NB_Global.first();
+  // No zone can register while a recreated IC-NB suspends the writes, so a new IC-NB also starts a new period.
+  const uuids = [getIcDatabaseIdentity(view, "icNb").current, getIcDatabaseIdentity(view, "icSb").current];
+  const databases = [...uuids, instance].map((uuid) => uuid ?? NO_UUID).join(" ");
+  const job = assessCronJob(global, now);
+  const interval = job?.intervalSeconds ?? null;
+  const ownSeconds = isDaemon && job === null ? MIN_PERIOD_SECONDS : getJobPeriodSeconds(interval, cause);
+  const peerSeconds = cause === "recreated" ? (PEER_GRACE_KEY.get(global) ?? 0) : 0;
+  const seconds = Math.min(Math.max(ownSeconds, peerSeconds), MAX_PERIOD_SECONDS);
+  // A start in the future means that the clock was set back.
+  if (record?.databases !== databases || record.start > now)
+    return { cause, databases, start: now, hasStarted: false, seconds };
+  return {
+    cause,
+    databases,
+    start: record.start,
+    hasStarted: true,
+    seconds: Math.max(record.seconds, seconds),
+  };
+}
+
+/**
+ * Returns the grace period that is running by the system clock, or null.
+ *
+ * @param isDaemon by default, the zone runs a daemon unless NB records a cron job
+ */
+export function findRunningGracePeriod(view: ZoneView, isDaemon = true): IcSbGracePeriod | null {
+  const now = Date.now();
+  const period = findIcSbGracePeriod(view, isDaemon, now);
+  return period !== null && now < getGracePeriodEnd(period) ? period : null;
+}
+
+/** Returns the seconds for which other zones should keep this zone's rows, or null if the zone has no cron job. */
+export function getRequestedGraceSeconds(view: ZoneView): number | null {
+  const global = view.nb.NB_Global.first();
+  if (CONTROLLER_MODE_KEY.get(global) !== "cron") return null;
+  return getJobPeriodSeconds(getCronIntervalSeconds(global), "recreated");
+}
+
+/** Returns the longest period that another zone requests in IC-SB, in seconds, or null if there is no request. */
+export function findPeerGraceSeconds({ icSb, zone }: ZoneView): number | null {
+  let longest = 0;
+  for (const gateway of icSb.Gateway)
+    if (gateway.availability_zone !== zone)
+      longest = Math.max(longest, REQUESTED_GRACE_KEY.get(gateway) ?? 0);
+  return longest || null;
+}
+
+/** Returns the end of a period, in milliseconds since the Unix epoch. */
+function getGracePeriodEnd({ start, seconds }: IcSbGracePeriod): number {
+  return start + seconds * 1000;
+}
+
+/** Formats the value of `IC_SB_GRACE_PERIOD_KEY`. */
+export function formatGracePeriod({ start, seconds, databases }: IcSbGracePeriod): string {
+  return `${new Date(start).toISOString()} ${seconds} ${databases}`;
+}
+
+/**
+ * Explains which rows the zone keeps, and until when.
+ *
+ * @param rows the display names of the rows
+ */
+export function describeHeldRows(
+  view: ZoneView,
+  period: IcSbGracePeriod,
+  rows: readonly string[],
+): Diagnostic {
+  const event = period.cause === "recreated" ? "was recreated" : "was restarted, possibly from a backup";
+  const end = new Date(getGracePeriodEnd(period)).toISOString().replace(/\.\d+/, "");
+  const duration = period.hasStarted
+    ? `until ${end}`
+    : `for ${period.seconds} seconds from the next reconciliation`;
+  const summary =
+    `IC-SB ${event}: keeping ${formatCountedNoun(rows.length, "row")} ${duration}, ` +
+    `so that the other zones can register again: ${formatNameList(rows.toSorted())}`;
+  return {
+    reason: "ic-sb-recreated",
+    text:
+      `${summary}. To end the grace period now: ` +
+      `ovn-nbctl remove NB_Global . external_ids ${IC_SB_UUID_KEY.name} ${IC_SB_INSTANCE_KEY.name}`,
+    summary,
+    subject: nbGlobalRef(view),
+  };
+}
+
+/**
+ * Explains which rows the zone deletes because the grace period has ended.
+ *
+ * @param rows the display names of the rows
+ */
+export function describeExpiredRows(view: ZoneView, rows: readonly string[]): Diagnostic {
+  const text =
+    `the grace period of IC-SB has ended: deleting ${formatCountedNoun(rows.length, "row")} that the other zones ` +
+    `have not registered again: ${formatNameList(rows.toSorted())}; check the controllers of those zones`;
+  return { reason: "ic-sb-grace-ended", text, subject: nbGlobalRef(view) };
+}
+
+/** @param interval the seconds between two runs; null if the zone has recorded no job or no valid interval */
+function getJobPeriodSeconds(interval: number | null, cause: IcSbGracePeriod["cause"]): number {
+  const twoIntervals = interval === null ? DEFAULT_JOB_PERIOD_SECONDS : Math.ceil(2 * interval);
+  // The other zones may run less often than this one. A restart gets no such allowance: it rarely loses rows, and
+  // the period also delays real withdrawals.
+  const minimum = cause === "recreated" ? DEFAULT_JOB_PERIOD_SECONDS : MIN_PERIOD_SECONDS;
+  return Math.min(Math.max(twoIntervals, minimum), MAX_PERIOD_SECONDS);
+}
+
+/** Parses the result of `formatGracePeriod`. Returns null if the text is invalid. */
+function parseRecord(text: string) {
+  const match = /^(\d{4}-\S+Z) (\d+) (\S+ \S+ (\S+))$/.exec(text);
+  if (match === null) return null;
+  const [, time = "", duration, databases, instance] = match;
+  const [start, seconds] = [Date.parse(time), Number(duration)];
+  if (Number.isNaN(start) || seconds > MAX_PERIOD_SECONDS) return null;
+  return { start, seconds, databases, instance };
+}

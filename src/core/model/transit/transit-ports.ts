@@ -1,0 +1,272 @@
+/** Relates this zone's chassis, routers and ports to the ports of transit switches. */
+import type { Uuid } from "ovsdb-client-ts";
+import { parsePortAddresses } from "../../net/port-addresses.ts";
+import type { Prefix } from "../../net/prefix.ts";
+import { parsePrefix } from "../../net/prefix.ts";
+import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
+import {
+  IS_REMOTE_KEY,
+  PORT_ROUTER_KEY,
+  ROUTER_PORT_OPTION,
+  TRANSIT_SWITCH_KEY,
+  TRANSIT_SWITCH_PORT_OPTION,
+} from "../../schema/keys/index.ts";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
+import { joinKey } from "../tables/keys.ts";
+import { memoizeByIdentity, memoizePerPass } from "../tables/memoize.ts";
+import type { ChangeBatchContext, RowChange } from "../tables/row-changes.ts";
+import {
+  isColumnChanged,
+  isOptionChanged,
+  oldAndNewRows,
+  symmetricDifference,
+} from "../tables/row-changes.ts";
+import type { ZoneView } from "../zone/zone-view.ts";
+import { findTransitSwitchOfPort } from "./transit-claims.ts";
+
+/** Checks whether the named chassis belongs to this zone. */
+export function isLocalChassis(view: ZoneView, name: string): boolean {
+  const chassis = view.sbIndexes.chassisByName.get(name);
+  return chassis !== undefined && !IS_REMOTE_KEY.get(chassis);
+}
+
+/** Checks whether SB has a chassis that represents a gateway in another zone. */
+export function hasRemoteChassis(view: ZoneView): boolean {
+  return [...view.sb.Chassis].some(({ name }) => !isLocalChassis(view, name));
+}
+
+/** Checks whether an IC-SB port is declared by an IC-NB Transit_Switch_Port or Transit_Router_Port. */
+export function isIcNbManagedPort(view: ZoneView, name: string, port: IcPortBinding | undefined): boolean {
+  return port?.type === "transit-router-port" || view.icNbIndexes.transitSwitchPortByName.has(name);
+}
+
+/** Checks whether a Transit_Switch_Port has no chassis. Each zone then has its own copy, and IC-SB has no gateway. */
+export function isPortInEveryZone(view: ZoneView, name: string): boolean {
+  return view.icNbIndexes.transitSwitchPortByName.get(name)?.chassis === "";
+}
+
+/** A router port that is attached to a transit switch. */
+export interface TransitPort {
+  readonly binding: IcPortBinding;
+  readonly transitSwitch: string;
+  readonly routerPort: LogicalRouterPort;
+  readonly router: LogicalRouter;
+}
+
+/** Resolves an IC-SB port of this zone to its router port. Returns undefined if there is none. */
+export function resolveOwnTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
+  return view.isOwnRow(binding) ? resolveTransitPort(view, binding) : undefined;
+}
+
+/**
+ * Resolves an IC-SB port from any zone to a local router port. The local port must be attached in NB to the
+ * same transit switch as the IC-SB port. This check is needed because any zone can write an IC-SB row that
+ * has the name of a local port. Without the check, such a row could make the router learn routes through an
+ * unrelated port.
+ */
+export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
+  if (binding.type === "transit-router-port") return undefined;
+  const routerId = PORT_ROUTER_KEY.get(binding);
+  const router = view.nb.Logical_Router.get(routerId);
+  const switchPort = view.nbIndexes.switchPortByName.get(binding.logical_port);
+  if (router === undefined || switchPort?.type !== "router") return undefined;
+  const parentSwitch = view.nbIndexes.switchByPort.get(switchPort._uuid);
+  if (TRANSIT_SWITCH_KEY.get(parentSwitch) !== binding.transit_switch) return undefined;
+  const routerPort = view.nbIndexes.routerPortByName.get(ROUTER_PORT_OPTION.get(switchPort));
+  if (routerPort === undefined) return undefined;
+  return { binding, transitSwitch: binding.transit_switch, routerPort, router };
+}
+
+/**
+ * Returns a transit port's addresses in CIDR notation, including the host bits, such as `169.254.100.1/24`.
+ */
+export const getTransitPortNetworks = memoizeByIdentity(({ routerPort }: TransitPort): readonly Prefix[] =>
+  routerPort.networks.flatMap((network) => parsePrefix(network) ?? []),
+);
+
+/** Checks whether a change to an IC-SB port can affect routes. Returns false for a gateway failover. */
+export function affectsRoutes(change: RowChange<IcPortBinding>): boolean {
+  const columns = [
+    "logical_port",
+    "transit_switch",
+    "availability_zone",
+    "address",
+    "type",
+    "external_ids",
+  ] as const;
+  return columns.some((column) => isColumnChanged(change, column));
+}
+
+/** Returns a router's ports on a transit switch, sorted by name. */
+export const listTransitPorts = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
+    const bindings = view.icSbIndexes.portByRouterAndSwitch.find(joinKey(router._uuid, transitSwitch));
+    const ports = [...bindings].flatMap((binding) => resolveOwnTransitPort(view, binding) ?? []);
+    return ports.sort((a, b) => (a.binding.logical_port < b.binding.logical_port ? -1 : 1));
+  },
+);
+
+/**
+ * Checks whether a router port is connected to a transit switch. A port counts as connected even before its
+ * IC-SB Port_Binding is created. If it did not, the port's networks would be advertised on the router's other
+ * transit switches and withdrawn a moment later.
+ */
+export function isTransitPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): boolean {
+  return [...view.nbIndexes.switchPortByRouterPort.find(port.name)].some((switchPort) => {
+    const binding = view.icSbIndexes.portByName.get(switchPort.name);
+    if (binding !== undefined && resolveOwnTransitPort(view, binding)?.router === router) return true;
+    return isRegistrationPending(view, switchPort, port, binding);
+  });
+}
+
+/**
+ * Checks whether a switch port is about to be registered in IC-SB with a reference to its router. The result
+ * must be false if this will never happen. For such a port, OVN's ovn-ic advertises the networks of the
+ * connected router port, and this controller must do the same.
+ */
+function isRegistrationPending(
+  view: ZoneView,
+  switchPort: LogicalSwitchPort,
+  routerPort: LogicalRouterPort,
+  binding: IcPortBinding | undefined,
+): boolean {
+  if (switchPort.type !== "router" || TRANSIT_SWITCH_PORT_OPTION.has(switchPort)) return false;
+  if (findTransitSwitchOfPort(view, switchPort) === undefined) return false;
+  // northd ignores a router port with an invalid MAC address.
+  if (parsePortAddresses(routerPort.mac) === null) return false;
+  if (binding === undefined) return true;
+  // If a switch port was created before its peer router port, the switch port is initially registered without
+  // a peer.
+  return view.isOwnRow(binding) && binding.address === "" && !PORT_ROUTER_KEY.has(binding);
+}
+
+/**
+ * Checks whether a router port is the peer of a switch port that is registered in IC-SB. The router port may
+ * already have been deleted.
+ */
+export function hasRegisteredPeer(view: ZoneView, port: LogicalRouterPort): boolean {
+  return [...view.nbIndexes.switchPortByRouterPort.find(port.name)].some((switchPort) =>
+    view.icSbIndexes.portByName.has(switchPort.name),
+  );
+}
+
+/**
+ * Returns the transit switches on which a router has ports, according to IC-SB. The router may already have
+ * been deleted from NB.
+ */
+export function listAttachedTransitSwitches(view: ZoneView, router: Uuid): string[] {
+  const bindings = [...view.icSbIndexes.portByRouter.find(router)];
+  return [...new Set(bindings.map((binding) => binding.transit_switch))];
+}
+
+export function listRouterTransitPorts(view: ZoneView, router: LogicalRouter): TransitPort[] {
+  const switches = listAttachedTransitSwitches(view, router._uuid);
+  return switches.flatMap((name) => listTransitPorts(view, router, name));
+}
+
+/**
+ * Returns the UUIDs of the local routers that have an IC-SB port on a transit switch. The result can include
+ * routers that have already been deleted from NB.
+ */
+export const listAttachedRouters = memoizePerPass(
+  (view: ZoneView, transitSwitch: string): readonly string[] => {
+    const bindings = view.icSbIndexes.portBySwitch.find(transitSwitch);
+    return [...new Set(bindings.flatMap((binding) => findLocalRouterIds(view, binding)))];
+  },
+);
+
+/**
+ * Looks up the router of an IC-SB port. Returns a list that contains the router's UUID, or an empty list if
+ * the router is not in this zone. The lookup also succeeds if the port is still registered under the zone's
+ * former name.
+ */
+export function findLocalRouterIds(view: ZoneView, binding: IcPortBinding): string[] {
+  const id = PORT_ROUTER_KEY.get(binding);
+  if (id === undefined) return [];
+  const isOwned = binding.availability_zone === view.zone || view.nb.Logical_Router.get(id) !== undefined;
+  return isOwned ? [id] : [];
+}
+
+/** Checks whether a switch port was added or deleted, or changed its name, type or peer. */
+export function isPortLinkChanged(change: RowChange<LogicalSwitchPort>): boolean {
+  return (
+    isColumnChanged(change, "name") ||
+    isColumnChanged(change, "type") ||
+    isOptionChanged(change, ROUTER_PORT_OPTION)
+  );
+}
+
+/** Returns the local router, if any, that IC-SB records as the peer of a switch port. */
+function findPeerRouterIds(view: ZoneView, port: LogicalSwitchPort): string[] {
+  const binding = view.icSbIndexes.portByName.get(port.name);
+  return binding === undefined ? [] : findLocalRouterIds(view, binding);
+}
+
+/**
+ * Returns the peer routers of a changed switch port if `isPortLinkChanged` is true for the change. Changes to
+ * the port's tunnel key or state do not affect routes.
+ */
+export function findRoutersAffectedByPort(view: ZoneView, change: RowChange<LogicalSwitchPort>): string[] {
+  return isPortLinkChanged(change)
+    ? oldAndNewRows(change).flatMap((port) => findPeerRouterIds(view, port))
+    : [];
+}
+
+/**
+ * Finds the ports that were added to or removed from a transit switch, and returns the routers connected to
+ * those ports. If the switch's `interconn-ts` key changed, returns all routers connected to the switch.
+ */
+export function findRoutersAffectedBySwitch(
+  view: ZoneView,
+  change: RowChange<LogicalSwitch>,
+  batch: ChangeBatchContext,
+): readonly string[] {
+  const { old, new: now } = change;
+  const [before, after] = [old, now].map((row) => TRANSIT_SWITCH_KEY.get(row));
+  if (before === undefined && after === undefined) return [];
+  const uuids =
+    before === after
+      ? symmetricDifference(old?.ports, now?.ports)
+      : oldAndNewRows(change).flatMap(({ ports }) => [...ports]);
+  const routers = uuids.flatMap((uuid) => {
+    const port = view.nb.Logical_Switch_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Switch_Port", uuid);
+    return port === undefined ? [] : findPeerRouterIds(view, port);
+  });
+  return [...new Set(routers)];
+}
+
+/**
+ * Finds the switch ports that are connected to a router port, and returns the router UUIDs that are stored in
+ * their IC-SB bindings. Normally the result identifies the router that owns the router port.
+ */
+export function findRouterIdsByRouterPort(view: ZoneView, port: LogicalRouterPort): string[] {
+  const switchPorts = view.nbIndexes.switchPortByRouterPort.find(port.name);
+  return [...new Set(switchPorts.flatMap((switchPort) => findPeerRouterIds(view, switchPort)))];
+}
+
+/** Returns the ports of all logical switches whose `interconn-ts` value is `transitSwitch`. */
+export function listTransitSwitchPorts(view: ZoneView, transitSwitch: string): LogicalSwitchPort[] {
+  return view.nbIndexes.switchByTransitSwitch
+    .find(transitSwitch)
+    .flatMap(({ ports }) => view.nb.Logical_Switch_Port.follow(ports));
+}
+
+/** Returns the transit switch that is connected to a router port in NB, or undefined if there is none. */
+export function findTransitSwitchOfRouterPort(view: ZoneView, port: LogicalRouterPort): string | undefined {
+  return view.nbIndexes.switchPortByRouterPort
+    .find(port.name)
+    .map((switchPort) => findMarkedTransitSwitch(view, switchPort))
+    .find((name) => name !== undefined);
+}
+
+/** Checks whether NB connects a router port to a transit switch. The port need not be registered in IC-SB. */
+export function isOnTransitSwitch(view: ZoneView, port: LogicalRouterPort | null | undefined): boolean {
+  return port != null && findTransitSwitchOfRouterPort(view, port) !== undefined;
+}
+
+export function findMarkedTransitSwitch(
+  { nbIndexes }: ZoneView,
+  port: LogicalSwitchPort,
+): string | undefined {
+  return TRANSIT_SWITCH_KEY.get(nbIndexes.switchByPort.get(port._uuid));
+}

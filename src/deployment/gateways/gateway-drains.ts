@@ -1,0 +1,71 @@
+/** Determines whether the drain of a gateway is still in effect. */
+
+import { rankDrainedGateway, resolvePortGateways } from "#core/model/gateways/gateways";
+import type { ZoneView } from "#core/model/index";
+import { listDrainedGateways } from "#core/model/index";
+import { isUnusedTransitSwitch, listInterconnectionPorts } from "../ports/resolved-ports.ts";
+import type { DeploymentState } from "../state/deployment-state.ts";
+
+/**
+ * - `drained`: the gateway is not active for any transit port.
+ * - `reverted`: the gateway has the highest priority on a transit port again, because another client reset
+ *   the priorities.
+ * - `still-active`: the gateway is active for a transit port, because no other gateway took over.
+ * - `still-used`: the ports have moved, but IC-SB or the SB of another zone still binds a port to the gateway.
+ */
+export type GatewayDrainState = "drained" | "reverted" | "still-active" | "still-used";
+
+/** A gateway that was drained and has not been undrained since. */
+export interface DrainedGateway {
+  readonly name: string;
+  readonly state: GatewayDrainState;
+  /** The router ports on which the drain is not in effect. The list is empty if all ports have moved. */
+  readonly ports: readonly string[];
+}
+
+/** Lists a zone's drained gateways by name, including gateways that are stopped and missing from SB. */
+export function listGatewayDrains(deployment: DeploymentState, view: ZoneView): DrainedGateway[] {
+  const names = listDrainedGateways(view.options);
+  if (names.length === 0) return [];
+  const ports = [...view.nb.Logical_Router]
+    .flatMap((router) => listInterconnectionPorts(view, router))
+    .map((port) => ({ port, gateways: resolvePortGateways(view, port) }));
+  return names.map((name) => {
+    // A drain changes only the priorities of ports on transit switches, which have no peer.
+    const preferred = ports.filter(
+      ({ port, gateways }) => port.peer === null && rankDrainedGateway(gateways, name) === "first",
+    );
+    const active = ports.filter(({ gateways }) => gateways.active === name);
+    const movedState = findGatewayUse(deployment, view, name) === undefined ? "drained" : "still-used";
+    const state = preferred.length > 0 ? "reverted" : active.length > 0 ? "still-active" : movedState;
+    return {
+      name,
+      state,
+      ports: (state === "reverted" ? preferred : active).map(({ port }) => port.name).sort(),
+    };
+  });
+}
+
+/**
+ * Finds a port that IC-SB or the SB of another zone binds to a gateway of the given zone. In the result, `zone`
+ * is the other zone, or null for IC-SB. A zone without a port on the transit switch does not use the binding.
+ */
+export function findGatewayUse(
+  deployment: DeploymentState,
+  own: ZoneView,
+  gateway: string,
+): { readonly zone: string | null; readonly port: string } | undefined {
+  const { ic, loadedZones } = deployment;
+  const published = ic.icSbIndexes.portByZone.find(own.zone).find((port) => port.gateway === gateway);
+  if (published !== undefined) return { zone: null, port: published.logical_port };
+  for (const { name, view } of loadedZones.values()) {
+    if (view.zone === own.zone) continue;
+    const chassis = view.sbIndexes.chassisByName.get(gateway);
+    const binding = view.sbIndexes.portByChassis.find(chassis?._uuid).find(({ logical_port: port }) => {
+      const transit = ic.icSbIndexes.portByName.get(port)?.transit_switch;
+      return transit === undefined || !isUnusedTransitSwitch(deployment, name, transit);
+    });
+    if (binding !== undefined) return { zone: name, port: binding.logical_port };
+  }
+  return undefined;
+}

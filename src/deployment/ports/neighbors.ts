@@ -1,0 +1,200 @@
+/** Resolves an address to the port that receives its packets, across the zones that were read. */
+
+import { findBoundChassis } from "#core/model/gateways/chassis";
+import type { ZoneView } from "#core/model/index";
+import { findIcRoutesOnSwitch, listLoadBalancers, memoizePerPass, networkKey } from "#core/model/index";
+import {
+  findAdvertisingPort,
+  findConfiguredPort,
+  isOnPortNetwork,
+  resolveNexthop,
+} from "#core/model/routing/next-hops";
+import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
+import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, isLinkLocalNexthop } from "#core/net/prefix";
+import { listVipPrefixes } from "#core/net/vips";
+import { PORT_ROUTER_KEY, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { DeploymentState } from "../state/deployment-state.ts";
+import { isLoaded, isPeer } from "../state/deployment-state.ts";
+import { findMacBinding } from "./mac-bindings.ts";
+import { isAllowedByPortSecurity } from "./port-security.ts";
+import type { ResolvedTransitPort } from "./resolved-ports.ts";
+import { findPortOwner, resolveRegisteredPort } from "./resolved-ports.ts";
+import type { ZoneSwitchPort } from "./switch-links.ts";
+import { findOriginalPort, walkLinkedSwitches } from "./switch-links.ts";
+
+/** The result of looking up an address on a logical switch. */
+export type Neighbor =
+  /** `port` is `owner`, or leads to the linked switch of `owner`. */
+  | { readonly state: "found"; readonly port: LogicalSwitchPort; readonly owner: ZoneSwitchPort }
+  /** No port is known to have the address, but `via` can have addresses that are not in the readable databases. */
+  | { readonly state: "unknown"; readonly via: LogicalSwitchPort }
+  /** No port has the address, but a VM may answer ARP or neighbor discovery for it, or a static binding resolves it. */
+  | { readonly state: "unlisted"; readonly via: LogicalSwitchPort }
+  | { readonly state: "absent" };
+
+/**
+ * Finds the transit switch port, with its zone and router, that receives a packet from a router.
+ *
+ * @param choice the output port and the next hop; `port` is null for a discard route
+ * @returns undefined unless `resolveNexthop` finds a port on a transit switch
+ */
+export function findReceivingPort(
+  deployment: DeploymentState,
+  view: ZoneView,
+  choice: { readonly port: LogicalRouterPort | null; readonly nexthop: Address },
+): ResolvedTransitPort | undefined {
+  const hop = choice.port && resolveNexthop(view, choice.port, choice.nexthop);
+  return hop?.kind === "transit-switch" ? resolveRegisteredPort(deployment, hop.binding) : undefined;
+}
+
+/**
+ * Finds the port of a zone's logical switch that has an address. This includes the NAT addresses and VIPs of
+ * the attached routers in any zone that was read, because a router answers ARP requests for them. If the address
+ * is on a linked switch, the result is the port that leads there.
+ *
+ * @param sender the router port that uses the address as the next hop of a route or policy
+ */
+export function resolveNeighbor(
+  deployment: DeploymentState,
+  view: ZoneView,
+  ls: LogicalSwitch,
+  address: Address,
+  sender?: LogicalRouterPort,
+): Neighbor {
+  const key = formatAddress(address);
+  let opaque: LogicalSwitchPort | undefined;
+  for (const { view: own, ls: linked, via } of walkLinkedSwitches(deployment, view, ls)) {
+    const port =
+      findConfiguredPort(own, linked, address) ??
+      listLinkPorts(own, linked).find((one) => hasNatOrVipAddress(deployment, own, one, key));
+    if (port !== undefined) return { state: "found", port: via ?? port, owner: { view: own, port } };
+    const candidate = listLinkPorts(own, linked).find(
+      (one) => mayHaveOtherAddresses(deployment, own, one) && !(sender && isPeerRouterPort(deployment, one)),
+    );
+    opaque ??= candidate && (via ?? candidate);
+  }
+  if (opaque !== undefined) return { state: "unknown", via: opaque };
+  const via =
+    findStaticBindingPort(view, ls, address, sender) ??
+    findAnsweringVm(deployment, view, ls, address, sender);
+  return via === undefined ? { state: "absent" } : { state: "unlisted", via };
+}
+
+/** Finds the port with the MAC that a Static_MAC_Binding of `sender` gives for an address. */
+function findStaticBindingPort(
+  view: ZoneView,
+  ls: LogicalSwitch,
+  address: Address,
+  sender?: LogicalRouterPort,
+): LogicalSwitchPort | undefined {
+  const binding = sender && findMacBinding(view, sender, address);
+  if (binding?.row.table !== "Static_MAC_Binding") return undefined;
+  return listSwitchPorts(view, ls).find((port) => hasMac({ view, port }, binding.mac));
+}
+
+/**
+ * Finds a port that leads to a running VM that may use an address which its port does not list, as with a secondary
+ * address or VRRP. On a transit switch and outside the sender's networks, only a port that lists no IP address counts.
+ */
+function findAnsweringVm(
+  deployment: DeploymentState,
+  view: ZoneView,
+  ls: LogicalSwitch,
+  address: Address,
+  sender?: LogicalRouterPort,
+): LogicalSwitchPort | undefined {
+  const isOnLink = sender === undefined || isOnPortNetwork(sender, address) || isLinkLocalNexthop(address);
+  const isHostAddress = isOnLink && !TRANSIT_SWITCH_KEY.has(ls);
+  const mayAnswer = ({ view: own, port }: ZoneSwitchPort) =>
+    (port.type === "localport" || (port.type === "" && findBoundChassis(own, port.name) !== undefined)) &&
+    port.enabled !== false &&
+    (isHostAddress || listPortAddresses(port).every(isMacKey)) &&
+    isAllowedByPortSecurity(port, address);
+  for (const { view: own, ls: linked, via } of walkLinkedSwitches(deployment, view, ls)) {
+    const found = listSwitchPorts(own, linked).find((port) =>
+      mayAnswer(findOriginalPort(deployment, own, port) ?? { view: own, port }),
+    );
+    if (found !== undefined) return via ?? found;
+  }
+  return undefined;
+}
+
+/** Checks whether a port, or the router port behind it, has a MAC, which is given as a `hostKey`. */
+export function hasMac({ view, port }: ZoneSwitchPort, mac: string): boolean {
+  return listPortAddresses(port).includes(mac) || hostKey(findPeerRouterPort(view, port)?.mac ?? "") === mac;
+}
+
+/** Checks whether an address that no port has can be a NAT address or a VIP of a peer's router on a switch. */
+export function mayBePeerAddress(
+  deployment: DeploymentState,
+  view: ZoneView,
+  ls: LogicalSwitch,
+  address: Address,
+): boolean {
+  return (
+    !isLinkLocalNexthop(address) && listLinkPorts(view, ls).some((port) => isPeerRouterPort(deployment, port))
+  );
+}
+
+/** IC-SB has all addresses of a peer's router, except for NAT addresses and VIPs, which are rarely next hops. */
+function isPeerRouterPort(deployment: DeploymentState, { name }: LogicalSwitchPort): boolean {
+  const binding = deployment.ic.icSbIndexes.portByName.get(name);
+  return PORT_ROUTER_KEY.has(binding) && isPeer(findPortOwner(deployment, name));
+}
+
+/** Lists the ports that can lead to other addresses than their own. */
+const listLinkPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  listSwitchPorts(view, ls).filter(({ type, addresses }) => type !== "" || addresses.includes("unknown")),
+);
+
+/** Checks whether a port can lead to addresses that are not in the readable databases. */
+function mayHaveOtherAddresses(
+  deployment: DeploymentState,
+  view: ZoneView,
+  port: LogicalSwitchPort,
+): boolean {
+  const own = findOriginalPort(deployment, view, port)?.port;
+  if (own === undefined) return !isLoaded(findPortOwner(deployment, port.name));
+  if (own.type === "" || own.type === "localport") return own.addresses.includes("unknown");
+  return own.type !== "router" && own.type !== "switch";
+}
+
+/** Checks whether an address is a NAT address or a VIP of the router that is connected to a switch port. */
+function hasNatOrVipAddress(
+  deployment: DeploymentState,
+  view: ZoneView,
+  port: LogicalSwitchPort,
+  key: string,
+): boolean {
+  if (port.type === "remote") {
+    const own = findOriginalPort(deployment, view, port);
+    return own === undefined
+      ? advertisesVip(view, port, key)
+      : hasNatOrVipAddress(deployment, own.view, own.port, key);
+  }
+  const routerPort = findPeerRouterPort(view, port);
+  const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);
+  return router !== undefined && getNatAndVipAddresses(view, router).has(key);
+}
+
+/** Checks whether IC-SB has a route to a VIP through a port. IC-SB has no other record of VIPs or NAT addresses. */
+function advertisesVip(view: ZoneView, { name }: LogicalSwitchPort, key: string): boolean {
+  const binding = view.icSbIndexes.portByName.get(name);
+  if (binding === undefined) return false;
+  return findIcRoutesOnSwitch(view, binding.transit_switch, networkKey(key)).some(
+    (route) => route.origin === "loadbalancer" && findAdvertisingPort(view, route) === binding,
+  );
+}
+
+const getNatAndVipAddresses = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter) =>
+    new Set(
+      hostKeys([
+        ...view.nb.NAT.follow(router.nat).map(({ external_ip }) => external_ip),
+        ...listLoadBalancers(view, router).flatMap(listVipPrefixes),
+      ]),
+    ),
+);

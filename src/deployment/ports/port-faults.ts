@@ -1,0 +1,103 @@
+/** Detects the faults of a port in its own zone. `trace`, `doctor`, `gateway list` and the drains all use them. */
+
+import { describeUnusableChassis, findBoundChassis } from "#core/model/gateways/chassis";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { findTransitSwitchOfPort, routerPortRef, routerRef, switchPortRef } from "#core/model/index";
+import type { FaultZone, PortFault } from "#core/model/routing/router-link-faults";
+import {
+  describeSwitchPort,
+  findGatewayFault,
+  findRouterLinkFault,
+} from "#core/model/routing/router-link-faults";
+import { findPeerRouterPort, findPeerSwitchPort, findPortSwitch } from "#core/model/workloads/switch-ports";
+import { REQUESTED_CHASSIS_OPTION } from "#core/schema/keys/index";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { describeMissingDatapath, findDatapathLocality } from "./local-datapaths.ts";
+
+/** Lists the faults of a zone's own port on a transit switch, including those of the router behind it. */
+export function listPortFaults(zone: FaultZone, port: LogicalSwitchPort): PortFault[] {
+  const { view } = zone;
+  const routerPort = findPeerRouterPort(view, port);
+  return [
+    port.enabled === false ? createDisabledFault(zone, "port-disabled", switchPortRef(port)) : null,
+    ...(routerPort === undefined ? [] : listDisabledFaults(zone, routerPort)),
+    routerPort === undefined
+      ? (findRouterLinkFault(zone, port) ?? findSwitchLinkFault(zone, port))
+      : findGatewayFault(zone, routerPort, view.sbIndexes.portByName.has(port.name)),
+  ].filter((fault) => fault !== null);
+}
+
+/** Lists the faults of a router port that is disabled, or whose router is. */
+export function listDisabledFaults(zone: FaultZone, port: LogicalRouterPort): PortFault[] {
+  const router = zone.view.nbIndexes.routerByPort.get(port._uuid);
+  return [
+    ...(router?.enabled === false ? [createDisabledFault(zone, "router-disabled", routerRef(router))] : []),
+    ...(port.enabled === false
+      ? [createDisabledFault(zone, "router-port-disabled", routerPortRef(port))]
+      : []),
+  ];
+}
+
+const DISABLED_NOUNS = {
+  "port-disabled": "port",
+  "router-port-disabled": "router port",
+  "router-disabled": "router",
+};
+
+/** Creates the fault of a row that has `enabled=false`. */
+export function createDisabledFault(
+  { name: zone }: FaultZone,
+  cause: keyof typeof DISABLED_NOUNS,
+  row: RowRef,
+): PortFault {
+  const reason = `the ${cause === "router-disabled" ? "router" : "port"} is disabled`;
+  return { cause, zone, row, reason, text: `${DISABLED_NOUNS[cause]} ${row.name} is disabled` };
+}
+
+/** Checks that a port of type `switch` on a transit switch can receive traffic from other zones. */
+export function findSwitchLinkFault(zone: FaultZone, port: LogicalSwitchPort): PortFault | null {
+  const reason = port.type === "switch" ? describeUnusableLink(zone.view, port) : null;
+  return reason === null ? null : createSwitchLinkFault(zone, port, reason);
+}
+
+/** Finds a link from a switch to a transit switch whose ports are not each other's peers of type `switch`. */
+export function findIncompleteLinkFault(zone: FaultZone, ls: LogicalSwitch): PortFault | null {
+  const { view } = zone;
+  for (const port of view.nbIndexes.switchPortByType.find("switch")) {
+    const peer = view.nbIndexes.switchPortByName.get(port.peer);
+    if (peer === undefined || findPeerSwitchPort(view, port) !== undefined) continue;
+    const [near, far] = ls.ports.includes(port._uuid) ? [port, peer] : [peer, port];
+    if (ls.ports.includes(near._uuid) && findTransitSwitchOfPort(view, far) !== undefined)
+      return createSwitchLinkFault(
+        zone,
+        far,
+        `it and ${near.name} are not each other's peers of type switch`,
+      );
+  }
+  return null;
+}
+
+function createSwitchLinkFault(
+  { name: zone, view }: FaultZone,
+  port: LogicalSwitchPort,
+  reason: string,
+): PortFault {
+  const text = `other zones cannot reach ${describeSwitchPort(view, port)}: ${reason}`;
+  return { cause: "switch-port-unusable", zone, row: switchPortRef(port), reason, text };
+}
+
+function describeUnusableLink(view: ZoneView, port: LogicalSwitchPort): string | null {
+  if (findPeerSwitchPort(view, port) === undefined)
+    return "the port has no peer of type switch that names it as its own peer";
+  const pinnedTo =
+    view.icNbIndexes.transitSwitchPortByName.get(port.name)?.chassis || REQUESTED_CHASSIS_OPTION.get(port);
+  if (!pinnedTo) return "options:requested-chassis is not set";
+  // The option can also name a chassis by its hostname, and list further chassis for a migration.
+  const [main = ""] = pinnedTo.split(",");
+  const chassis = findBoundChassis(view, port.name)?.name ?? main;
+  const problem = describeUnusableChassis(view, chassis);
+  if (problem !== null) return `${chassis} ${problem}`;
+  const ls = findPortSwitch(view, port);
+  const hasNoFlows = ls !== undefined && findDatapathLocality(view, ls, chassis) === "elsewhere";
+  return hasNoFlows ? describeMissingDatapath(chassis, ls.name) : null;
+}

@@ -1,0 +1,421 @@
+import type {
+  Change,
+  OvsdbClient,
+  OvsSchema,
+  Replica,
+  TableRequest,
+  TableRequests,
+  WaitOptions,
+  Where,
+} from "ovsdb-client-ts";
+import { OvsdbError } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
+import { findSplitError } from "#core/connection/cluster-guard";
+import type { ConnectionPool, DeploymentClients } from "#core/connection/connection-pool";
+import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
+import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
+import type { ProbeReport } from "#core/connection/server-status";
+import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import type { DeploymentLiveness } from "../liveness/liveness.ts";
+import { isMacBindingTable } from "../ports/mac-bindings.ts";
+import { probeServers } from "../probes/probe-servers.ts";
+import type { DumpResult } from "../state/database-dump.ts";
+import { isDatabaseDump } from "../state/database-dump.ts";
+import type { DatabaseId } from "../state/database-id.ts";
+import type { DeploymentDumps, DeploymentRows } from "../state/deployment-state.ts";
+import { createEmptyRowSource, DeploymentState } from "../state/deployment-state.ts";
+import type { DatabaseLookups, DeploymentLookups } from "../state/row-lookups.ts";
+import { toClause } from "../state/row-lookups.ts";
+import type { DatabaseSelection, TableSelection } from "../state/table-selection.ts";
+import { catchUp } from "./catch-up.ts";
+import { BINDING_REQUESTS, followTransitBindings, waitForConditions } from "./transit-bindings.ts";
+import { getUnavailableReason } from "./unavailable-reason.ts";
+
+/** Returns the endpoint of a database, or null if it is not configured. */
+export function findEndpoint(
+  endpoints: DeploymentEndpoints,
+  { database, zone }: DatabaseId,
+): DatabaseEndpoint | null {
+  return database === "icNb" || database === "icSb"
+    ? endpoints[database]
+    : (endpoints.zones[zone ?? -1]?.[database] ?? null);
+}
+
+export interface DeploymentReplicasListener {
+  rowChanged(database: ReplicatedDatabase, change: Change): void;
+  /**
+   * Called once when the initial contents of a database arrive. `rowChanged` is not called for the initial
+   * rows.
+   */
+  loaded(database: ReplicatedDatabase): void;
+  /** Called when a database disconnects or reconnects. */
+  stateChanged(database: ReplicatedDatabase): void;
+}
+
+/** Provides the rows of a replica, for example from a copy that does not change. */
+export interface ReplicaReader {
+  read<D extends DatabaseName>(replicated: ReplicatedDatabase): RowSource<Schemas[D]>;
+}
+
+export class DeploymentReplicas {
+  readonly databases: readonly ReplicatedDatabase[];
+  /** The configured name of each zone. A null entry means that the zone's name comes from NB_Global.name. */
+  readonly zones: readonly (string | null)[];
+  /** The latest result of the liveness analysis, which the owner of the monitor sets. `deployment` includes it. */
+  liveness: DeploymentLiveness | undefined;
+
+  /**
+   * Creates a monitor for the databases of the given clients.
+   * @param selection the tables to monitor; defaults to all supported tables
+   * @param lookups the rows to monitor at first; default: all
+   */
+  constructor(
+    { icNb, icSb, zones }: DeploymentClients,
+    listener: DeploymentReplicasListener,
+    selection?: TableSelection,
+    lookups?: DeploymentLookups,
+  ) {
+    const monitor = <D extends DatabaseName>(
+      database: D,
+      client: OvsdbClient<Schemas[D]> | null,
+      zone: number | null = null,
+    ) =>
+      new ReplicatedDatabase(
+        { database, zone },
+        client as OvsdbClient | null,
+        listener,
+        selection?.[database],
+        lookups?.(database, zone),
+      );
+    this.zones = zones.map(({ name }) => name);
+    this.databases = [
+      monitor("icNb", icNb),
+      monitor("icSb", icSb),
+      ...zones.flatMap(({ nb, sb }, i) => [monitor("nb", nb, i), monitor("sb", sb, i)]),
+    ];
+  }
+
+  /** @param zone an index into `zones`; null for an IC database */
+  find(database: DatabaseName, zone: number | null): ReplicatedDatabase {
+    const found = this.databases.find((one) => one.database === database && one.zone === zone);
+    if (found === undefined) throw new Error(`database ${database} is not replicated`);
+    return found;
+  }
+
+  /** Returns the current state, which is valid until the next batch of changes. */
+  deployment(): DeploymentState {
+    return this.#buildState((replicated, database) => replicated.rows(database));
+  }
+
+  /** Like `deployment`, but the result does not change afterwards. */
+  snapshot(): DeploymentState {
+    return this.#buildState((replicated, database) => replicated.snapshot(database));
+  }
+
+  /**
+   * Like `deployment`, but a database that is disconnected or split is unreachable, instead of keeping its last rows.
+   *
+   * @param buffered provides the rows; default: the replicas
+   */
+  currentDeployment(buffered?: ReplicaReader): DeploymentState {
+    const describe = ({ database, dumpResult, unavailableReason }: ReplicatedDatabase): DumpResult => {
+      const { remote, probe } = dumpResult;
+      const split =
+        database === "icNb" || database === "icSb" ? findSplitError(database, probe?.servers ?? []) : null;
+      const reason = split?.message ?? unavailableReason;
+      return reason === null ? dumpResult : { database, remote, reason, ...(probe && { probe }) };
+    };
+    return this.#buildState((replicated, database) => {
+      if (!isDatabaseDump(describe(replicated))) return createEmptyRowSource(database);
+      return buffered?.read<typeof database>(replicated) ?? replicated.rows(database);
+    }, describe);
+  }
+
+  /** Probes the servers of all databases. `endpoints` must be those of the clients. */
+  async refreshProbes(
+    endpoints: DeploymentEndpoints,
+    pool: ConnectionPool,
+    limits: ProbeLimits,
+  ): Promise<void> {
+    await Promise.all(
+      this.databases.map((one) => {
+        const endpoint = findEndpoint(endpoints, one);
+        return endpoint && one.refreshProbe(pool.getServers(one.database, endpoint), limits);
+      }),
+    );
+  }
+
+  #buildState(
+    read: <D extends DatabaseName>(replicated: ReplicatedDatabase, database: D) => RowSource<Schemas[D]>,
+    describe = ({ dumpResult }: ReplicatedDatabase) => dumpResult,
+  ): DeploymentState {
+    const find = (database: DatabaseName, zone: number | null = null) => this.find(database, zone);
+    const dumps: DeploymentDumps = {
+      icNb: describe(find("icNb")),
+      icSb: describe(find("icSb")),
+      zones: this.zones.map((name, i) => ({
+        name,
+        nb: describe(find("nb", i)),
+        sb: describe(find("sb", i)),
+      })),
+      liveness: this.liveness,
+    };
+    const rows: DeploymentRows = {
+      icNb: read(find("icNb"), "icNb"),
+      icSb: read(find("icSb"), "icSb"),
+      zones: this.zones.map((_, i) => ({ nb: read(find("nb", i), "nb"), sb: read(find("sb", i), "sb") })),
+    };
+    return new DeploymentState(dumps, rows);
+  }
+}
+
+export class ReplicatedDatabase implements DatabaseId {
+  readonly database: DatabaseName;
+  readonly zone: number | null;
+  /** A dump without rows. It has the status of the servers, or the reason why the database has no client. */
+  status: DumpResult | undefined;
+  #client: OvsdbClient | null = null;
+  #replica: Replica | null = null;
+  #switchIds: Replica | undefined;
+  readonly #listener: DeploymentReplicasListener;
+  readonly #selection: DatabaseSelection | undefined;
+  #lookups: DatabaseLookups;
+  /** The failure of a client that `keepConnected` has replaced. It applies until the first load. */
+  #initialError: OvsdbError | null = null;
+  /** The tables that were at first replicated only in part. */
+  readonly #partialTables: readonly string[];
+  #waitForBindings: ((limits: WaitOptions) => Promise<void>) | undefined;
+  #wasLoaded = false;
+  #probe: ProbeReport | null = null;
+
+  constructor(
+    where: DatabaseId,
+    client: OvsdbClient | null,
+    listener: DeploymentReplicasListener,
+    selection?: DatabaseSelection,
+    lookups: DatabaseLookups = {},
+  ) {
+    this.database = where.database;
+    this.zone = where.zone;
+    this.#listener = listener;
+    this.#selection = selection;
+    this.#lookups = lookups;
+    this.#partialTables = Object.keys(lookups).filter((table) => !isMacBindingTable(table));
+    if (client !== null) this.#replicate(client);
+  }
+
+  #replicate(client: OvsdbClient): void {
+    const requests: TableRequests<OvsSchema> = buildTableRequests<OvsSchema>(
+      SCHEMAS[this.database],
+      this.#selection,
+    );
+    const partial = Object.entries(this.#buildConditions()).map(([table, condition]) => [
+      table,
+      { ...requests[table], where: condition, conditionColumns: ["_uuid"] },
+    ]);
+    this.#client = client;
+    // The server answers in order, so this replica is complete when the main one is.
+    if ("Logical_Switch" in this.#lookups)
+      this.#switchIds = client.replica({ Logical_Switch: { columns: [] } });
+    const hasBindings =
+      this.database === "sb" && (this.#selection === undefined || "MAC_Binding" in this.#selection);
+    this.#replica = client.replica({
+      ...requests,
+      ...Object.fromEntries(partial),
+      ...(hasBindings && BINDING_REQUESTS),
+    });
+    if (hasBindings) this.#waitForBindings = followTransitBindings(this.#replica);
+    this.#replica.subscribe((changes) => {
+      if (changes.initial) this.#listener.loaded(this);
+      else for (const change of changes) this.#listener.rowChanged(this, change);
+    });
+    this.#replica.onStateChange((complete) => {
+      this.#wasLoaded ||= complete;
+      if (complete) this.#initialError = null;
+      this.#listener.stateChanged(this);
+    });
+  }
+
+  /**
+   * Waits for the initial contents, and then enables automatic reconnection. Returns without an error if the
+   * database is unreachable; see `unavailableReason`.
+   */
+  async load(pool: ConnectionPool, timeoutMs: number): Promise<void> {
+    const [client, replica] = [this.#client, this.#replica];
+    if (client === null || replica === null) return;
+    try {
+      await pool.read(client.session, timeoutMs, async (limits) => {
+        await replica.synced(limits);
+        await this.#waitForBindings?.(limits);
+      });
+      client.session.setRetry(true);
+    } catch (error) {
+      if (!(error instanceof OvsdbError)) throw error;
+    }
+  }
+
+  /** Enables automatic reconnection even if `load` has failed. A client that has given up is replaced. */
+  keepConnected(pool: ConnectionPool, endpoint: DatabaseEndpoint): void {
+    if (this.#client?.session.state === "closed") {
+      this.#initialError = this.#client.session.lastError;
+      // The client is not shared, because a dump would wait for its first connection until the timeout.
+      this.#replicate(pool.createClient(pool.getServers(this.database, endpoint), SCHEMAS[this.database]));
+    }
+    this.#client?.session.setRetry(true);
+  }
+
+  /**
+   * Waits until the replica contains every transaction that was committed before this call. If that fails, the
+   * database counts as unreachable until it is loaded again, because its rows may be out of date.
+   */
+  async catchUp(servers: DatabaseServers, timeoutMs: number): Promise<void> {
+    await this.waitOrMarkUnreachable((client, replica) => catchUp(client, replica, servers, timeoutMs));
+  }
+
+  /** Replaces the lookups of the constructor, and waits for their rows. A failure has the same effect as in `catchUp`. */
+  async setLookups(lookups: DatabaseLookups, pool: ConnectionPool, timeoutMs: number): Promise<void> {
+    this.#lookups = lookups;
+    const acknowledged = this.#replica?.setConditions(this.#buildConditions());
+    // An unreachable database is not waited for. It uses the new conditions when it connects.
+    acknowledged?.catch(() => {});
+    await this.waitOrMarkUnreachable(({ session }) =>
+      pool.read(session, timeoutMs, async (limits) => {
+        await waitForConditions(acknowledged, limits);
+        await this.#waitForBindings?.(limits);
+      }),
+    );
+  }
+
+  /** The UUIDs of all switches of an NB that is replicated in part. */
+  get switchUuids(): string[] {
+    const rows = this.#wasLoaded ? this.#switchIds?.table("Logical_Switch") : undefined;
+    return Array.from(rows ?? [], ({ _uuid }) => _uuid);
+  }
+
+  /** Stops replicating. The connection stays open. */
+  close(): void {
+    this.#replica?.close();
+    this.#switchIds?.close();
+  }
+
+  #buildConditions(): Record<string, Where> {
+    return Object.fromEntries(
+      this.#partialTables.map((table) => [
+        table,
+        this.#lookups[table]?.map((lookup) => toClause(this.database, table, lookup)) ?? true,
+      ]),
+    );
+  }
+
+  /** Runs a request if the database is loaded. A failure has the same effect as in `catchUp`. */
+  async waitOrMarkUnreachable(wait: (client: OvsdbClient, replica: Replica) => Promise<void>): Promise<void> {
+    if (this.#client === null || this.#replica === null || !this.#wasLoaded) return;
+    try {
+      await wait(this.#client, this.#replica);
+    } catch (error) {
+      if (!(error instanceof OvsdbError)) throw error;
+      this.#wasLoaded = false;
+      const { session } = this.#client;
+      if (session.connected) session.forceReconnect(error.message.replace(`${session.remote}: `, ""));
+    }
+  }
+
+  /**
+   * Returns the replica so that the caller can run transactions. Returns null if the database has never been
+   * loaded.
+   */
+  getReplica<D extends DatabaseName>(_database: D): Replica<Schemas[D]> | null {
+    // The cast is safe because the replica was created from this database's schema.
+    return this.#wasLoaded ? (this.#replica as unknown as Replica<Schemas[D]>) : null;
+  }
+
+  /** The most recent connection failure, or null. */
+  get lastError(): OvsdbError | null {
+    return this.#client?.session.lastError ?? this.#initialError;
+  }
+
+  /** The message of `lastError`. */
+  get connectionError(): string | null {
+    return this.lastError?.message ?? null;
+  }
+
+  /** Whether a server has completed the handshake. The rows can take much longer. */
+  get hasResponded(): boolean {
+    return this.#client?.session.connected === true;
+  }
+
+  get isConfigured(): boolean {
+    return this.#client !== null;
+  }
+
+  /** Why the database is unavailable; null if it is in sync. */
+  get unavailableReason(): string | null {
+    if (this.#client === null || this.#replica === null) return "no remote configured";
+    return getUnavailableReason(this.#replica, this);
+  }
+
+  /** The database's dump, without any rows. Use `rows` to get the contents. */
+  get dumpResult(): DumpResult {
+    const { database, status, unavailableReason: trouble } = this;
+    if (status !== undefined && (this.#wasLoaded || !this.isConfigured)) return status;
+    const remote = this.#client?.session.remote ?? (this.#client === null ? null : "");
+    const probeField = this.#probe === null ? {} : { probe: this.#probe };
+    if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no response yet", ...probeField };
+    const schema = this.#client?.serverSchemaJson;
+    return {
+      database,
+      remote: remote ?? "",
+      timestamp: new Date().toISOString(),
+      schema: isJsonObject(schema) ? schema : {},
+      server: this.#probe?.servers.find((server) => server.remote === remote)?.state ?? null,
+      ...probeField,
+      tables: {},
+    };
+  }
+
+  /** Probes all of the database's servers. `doctor` uses the results. */
+  async refreshProbe(servers: DatabaseServers, limits: ProbeLimits): Promise<void> {
+    this.#probe = await probeServers(servers, limits);
+  }
+
+  rows<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
+    const [client, replica] = [this.#client, this.#replica];
+    if (client === null || replica === null || !this.#wasLoaded) return createEmptyRowSource(database);
+    return {
+      // The cast is safe because the replica was created from this database's schema.
+      table: (name) => (replica as unknown as RowSource<Schemas[D]>).table(name),
+      get serverSchema() {
+        return client.serverSchema;
+      },
+    };
+  }
+
+  /** Like `rows`, but the result does not change afterwards. */
+  snapshot<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
+    const snapshot = this.getReplica(database)?.snapshot();
+    if (snapshot === undefined) return createEmptyRowSource(database);
+    return { table: (name) => snapshot.table(name), serverSchema: this.#client?.serverSchema ?? null };
+  }
+}
+
+/**
+ * Builds the monitor requests for the tables of a database. A table that is not selected gets an empty
+ * request instead of being omitted, because reconcilers expect every table to exist in the replica.
+ */
+export function buildTableRequests<S extends OvsSchema>(
+  schema: S,
+  selection: DatabaseSelection | undefined,
+): TableRequests<S> {
+  const requests = Object.keys(schema.tables).map((name): [string, TableRequest] => {
+    if (SERVER_CONFIG_TABLES.has(name)) return [name, EMPTY_TABLE_REQUEST];
+    const wanted = selection === undefined ? true : selection[name];
+    if (wanted === undefined) return [name, EMPTY_TABLE_REQUEST];
+    const columns = wanted === true || !("columns" in wanted) ? wanted : wanted.columns;
+    return [name, columns === true ? {} : { columns }];
+  });
+  // The cast is safe because the table and column names come from `schema`.
+  return Object.fromEntries(requests) as TableRequests<S>;
+}
+
+const EMPTY_TABLE_REQUEST: TableRequest = { columns: [], where: false };
