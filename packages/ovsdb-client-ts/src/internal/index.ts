@@ -9,6 +9,7 @@ export { Framer } from "../jsonrpc/framer.ts";
 export { isJsonObject } from "../jsonrpc/json.ts";
 export { getPeerCertificates } from "../jsonrpc/peer-certificates.ts";
 export { AnyChange } from "../replica/changes.ts";
+export { matchUuid, readInParts } from "../replica/part-loader.ts";
 export {
   compareAtoms,
   makeMap,

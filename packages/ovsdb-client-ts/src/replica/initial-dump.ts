@@ -15,6 +15,12 @@ import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 import { ProtocolError, RequestError } from "../support/errors.ts";
 
+/**
+ * Disables the initial dump for a table. The server would otherwise copy all of the table's rows, even if no
+ * rows match. Copying 200,000 rows takes 1 s.
+ */
+export const SKIP_INITIAL_ROWS = { select: { initial: false } } as const;
+
 export interface InitialDumpRequest {
   readonly monitor: string;
   readonly method: "monitor_cond_since" | "monitor_cond";

@@ -7,7 +7,7 @@
  * - loading: the monitor request has been sent or is deferred. A reply changes the state to live. An error is
  * reported to the replica and changes the state to idle.
  * - live: the cache receives updates from the server. If a condition uses a column that is not monitored, a
- * second monitor is loaded and then replaces the first.
+ * second monitor is loaded and then replaces the first. A table that is loaded in parts also needs a new monitor.
  *
  * Calling `down` changes any state to idle. If an update cannot be decoded, the monitor clears the
  * transaction ID and requests a reconnect, so that a full dump replaces the possibly corrupt cache.
@@ -30,10 +30,12 @@ import type { DatabaseSchema, TableSchema } from "../schema/schema.ts";
 import { ConnectionError, isUnknownMethod, OvsdbError, ProtocolError } from "../support/errors.ts";
 import { findConditionColumn } from "../wire/condition.ts";
 import type { AnyChange } from "./changes.ts";
-import type { ConditionSet, SentConditions } from "./conditions.ts";
+import type { ConditionSet, SentConditions, Where } from "./conditions.ts";
 import { encodeWhere, getConditionColumns } from "./conditions.ts";
 import { queryTransactionHistory, watchSchemaChanges } from "./empty-monitor.ts";
-import { InitialDump } from "./initial-dump.ts";
+import { InitialDump, SKIP_INITIAL_ROWS } from "./initial-dump.ts";
+import type { RowLister } from "./part-loader.ts";
+import { PartLoader } from "./part-loader.ts";
 import type { TableStore } from "./table.ts";
 import type { UpdateFormat } from "./updates.ts";
 import { decodeDump, decodeUpdates, predecodeRows } from "./updates.ts";
@@ -84,6 +86,8 @@ interface MonitorInstance {
    * selects no rows and then changes the monitor's conditions.
    */
   dump?: InitialDump;
+  /** The tables whose initial rows are being loaded in parts. */
+  readonly loaders: Map<string, PartLoader>;
   live: boolean;
   /** Whether a request to change the monitor conditions is in flight. */
   changing: boolean;
@@ -92,6 +96,8 @@ interface MonitorInstance {
 let monitorCount = 0;
 
 export class Monitor {
+  /** The tables that are loaded in parts when their condition next changes to `true`. */
+  readonly listers = new Map<string, RowLister>();
   readonly #host: MonitorHost;
   readonly #methods: readonly MonitorMethod[];
   #method: MonitorMethod | null = null;
@@ -171,9 +177,10 @@ export class Monitor {
   /** Handles a notification. Notifications for other monitors are ignored. */
   notification(method: string, params: readonly JsonValue[]): void {
     const instance = this.#instance;
+    for (const loader of instance?.loaders.values() ?? []) loader.notification(method, params);
     if (instance === null || params[0] !== instance.id) return;
     try {
-      if (instance.live) this.#host.apply(this.#decodeNotification(method, params));
+      if (instance.live) this.#host.apply(this.#decodeNotification(instance, method, params));
       else instance.dump?.notification(method, params);
     } catch (error) {
       this.#fail(error);
@@ -197,6 +204,61 @@ export class Monitor {
       return;
     }
     const sent = conditions.sendOutstanding();
+    const large = new Map(
+      [...this.listers].filter(([table]) => this.#method !== "monitor" && sent.previous.get(table) !== true),
+    );
+    this.listers.clear();
+    if (large.size > 0) void this.#loadInParts(instance, sent, large);
+    else this.#sendConditions(instance, sent);
+  }
+
+  /**
+   * Replaces the monitor by one that covers the `large` tables, loads them, and then sends the other conditions. The
+   * server sends the pending updates of the old monitor before its reply, so the new one needs no initial rows.
+   */
+  async #loadInParts(
+    instance: MonitorInstance,
+    sent: SentConditions,
+    large: ReadonlyMap<string, RowLister>,
+  ): Promise<void> {
+    const { connection, schema } = instance;
+    const { database, tables } = this.#host;
+    const next = this.#createInstance(connection, schema, instance);
+    const apply = (changes: AnyChange[]) => {
+      if (this.#instance !== next) throw new ConnectionError("the monitor was cancelled");
+      this.#host.apply(changes);
+    };
+    for (const [name, store] of tables)
+      if (large.has(name) && store.exists)
+        next.loaders.set(
+          name,
+          new PartLoader({ connection, database, monitor: `${next.id} ${name}`, apply }, store),
+        );
+    const onResult = () => {
+      if (this.#instance !== instance) return sendMonitorCancel(next);
+      this.#instance = next;
+      next.live = true;
+      sendMonitorCancel(instance);
+    };
+    const method = this.#method ?? "monitor_cond";
+    const getWhere = (table: string) => large.has(table) || (sent.previous.get(table) ?? true);
+    instance.changing = true;
+    next.changing = true;
+    try {
+      await connection.request(method, this.#monitorParams(next, method, ZERO_UUID, getWhere), { onResult });
+      for (const [table, loader] of next.loaders) await loader.load(large.get(table)?.() ?? []);
+      next.loaders.clear();
+      next.changing = false;
+      if (this.#instance === next) this.#sendConditions(next, sent);
+    } catch (error) {
+      // After a lost connection, the next monitor request includes the new conditions.
+      const isCurrent = this.#instance === instance || this.#instance === next;
+      if (isCurrent && !(error instanceof ConnectionError)) this.#fail(error);
+    }
+  }
+
+  #sendConditions(instance: MonitorInstance, sent: SentConditions): void {
+    const { conditions } = this.#host;
     const requests = this.#method === "monitor" ? [] : this.#conditionRequests(instance, sent);
     if (requests.length === 0) {
       conditions.acknowledge(sent);
@@ -255,7 +317,7 @@ export class Monitor {
       await reply;
       return;
     }
-    const params = this.#monitorParams(instance, method, since, false);
+    const params = this.#monitorParams(instance, method, since, () => false);
     const conditions = Object.fromEntries(this.#conditionRequests(instance, sent));
     instance.dump = new InitialDump(connection, { monitor, method, params, conditions, onReply });
     instance.requestId = connection.lastId;
@@ -305,6 +367,7 @@ export class Monitor {
       connection,
       schema,
       conditionOnlyColumns: hidden,
+      loaders: new Map(),
       live: false,
       changing: false,
     };
@@ -362,14 +425,18 @@ export class Monitor {
     return isForThisMonitor && predecodeRows(store.layout, of, members);
   }
 
-  #decodeNotification(method: string, params: readonly JsonValue[]): AnyChange[] {
+  #decodeNotification(
+    { loaders }: MonitorInstance,
+    method: string,
+    params: readonly JsonValue[],
+  ): AnyChange[] {
     const { tables } = this.#host;
     switch (method) {
       case "update":
       case "update2":
-        return decodeUpdates(params[1], method, tables);
+        return decodeUpdates(params[1], method, tables, loaders);
       case "update3": {
-        const changes = decodeUpdates(params[2], "update2", tables);
+        const changes = decodeUpdates(params[2], "update2", tables, loaders);
         this.#lastTransaction = parseTransactionId(params[1]);
         return changes;
       }
@@ -396,18 +463,18 @@ export class Monitor {
     return changes;
   }
 
-  /** @param where a condition to use for every table instead of the table's own condition */
+  /** @param getWhere returns the condition to use instead of a table's own. The server then sends no initial rows. */
   #monitorParams(
     instance: MonitorInstance,
     method: MonitorMethod,
     since: string,
-    where?: false,
+    getWhere?: (table: string) => Where,
   ): JsonValue[] {
     const requests: Record<string, JsonValue> = {};
     for (const store of this.#host.tables.values()) {
       const server = instance.schema.tables.get(store.name);
       if (server === undefined) continue;
-      const wanted = where ?? this.#host.conditions.desired(store.name);
+      const wanted = getWhere?.(store.name) ?? this.#host.conditions.desired(store.name);
       const hidden = method === "monitor" ? [] : (instance.conditionOnlyColumns.get(store.name) ?? []);
       const columns = [...store.layout.monitored, ...hidden];
       requests[store.name] =
@@ -417,7 +484,7 @@ export class Monitor {
               {
                 columns,
                 where: this.#encodeWhere(server, wanted),
-                ...(wanted === false ? SKIP_INITIAL_ROWS : {}),
+                ...(wanted === false || getWhere ? SKIP_INITIAL_ROWS : {}),
               },
             ];
     }
@@ -436,12 +503,6 @@ export class Monitor {
     return encodeWhere(where, server, this.#host.describedTable(server.name));
   }
 }
-
-/**
- * Disables the initial dump for a table. The server would otherwise copy all of the table's rows, even if no
- * rows match. Copying 200,000 rows takes 1 s.
- */
-const SKIP_INITIAL_ROWS = { select: { initial: false } } as const;
 
 /** Sends `monitor_cancel`. Errors are ignored, because an error means that the monitor no longer exists. */
 function sendMonitorCancel(instance: MonitorInstance): void {

@@ -25,6 +25,7 @@ import type { LiveTable } from "./live-table.ts";
 import { LiveTableStore } from "./live-table.ts";
 import type { MonitorMethod, OutstandingRequest } from "./monitor.ts";
 import { Monitor } from "./monitor.ts";
+import type { RowLister } from "./part-loader.ts";
 import type { RefRows } from "./references.ts";
 import { extractReferences, getPreviousRows, getReferencedTable } from "./references.ts";
 import { RowLayout } from "./row-layout.ts";
@@ -298,6 +299,12 @@ export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
     const done = this.#conditions.request(changes);
     this.#monitor.changeConditions();
     return done;
+  }
+
+  /** @internal Like `setConditions`, but loads the tables of `listers` in short requests. Their conditions must be `true`. */
+  setConditionsInParts(requests: WhereRequests<S>, listers: ReadonlyMap<string, RowLister>): Promise<void> {
+    for (const [table, lister] of listers) this.#monitor.listers.set(table, lister);
+    return this.setConditions(requests);
   }
 
   /**

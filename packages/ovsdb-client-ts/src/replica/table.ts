@@ -52,15 +52,17 @@ export class TableStore implements ReplicaTable<AnyRow> {
   readonly #indexes = new Map<string, RowIndex<AnyRow>>();
   /** The values of `#indexes` as an array, so that updating a row does not allocate a Map iterator. */
   #allIndexes: readonly RowIndex<AnyRow>[] = [];
+  #copy: TableStore | undefined;
 
   constructor(layout: RowLayout, rows: ReadonlyMap<Uuid, AnyRow> = new Map()) {
     this.layout = layout;
     this.#rows = new Map(rows);
   }
 
-  /** Returns a point-in-time copy. Rows are shared; indexes are rebuilt on demand. */
+  /** Returns a read-only copy that shares the rows. An unchanged table returns the same copy, with the indexes built so far. */
   copy(): TableStore {
-    return new TableStore(this.layout, this.#rows);
+    if (this.#copy?.layout !== this.layout) this.#copy = new TableStore(this.layout, this.#rows);
+    return this.#copy;
   }
 
   get name(): string {
@@ -108,6 +110,7 @@ export class TableStore implements ReplicaTable<AnyRow> {
 
   /** Inserts or replaces a row. Passing null deletes the row. */
   set(uuid: Uuid, row: AnyRow | null): void {
+    this.#copy = undefined;
     const old = this.#rows.get(uuid);
     if (row === null) this.#rows.delete(uuid);
     else this.#rows.set(uuid, row);

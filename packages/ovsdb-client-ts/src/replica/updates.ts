@@ -3,7 +3,7 @@
  * new rows. In a large message, new rows are decoded as they arrive, because their JSON is several times
  * larger than the decoded rows. The changes in a message are unordered.
  *
- * Invariant: decoding has no side effects, so an invalid message causes an error before any of its changes
+ * Invariant: decoding changes no table, so an invalid message causes an error before any of its changes
  * are applied.
  */
 
@@ -55,15 +55,22 @@ export function predecodeRows(layout: RowLayout, container: JsonObject, updates:
 /**
  * Decodes incremental updates into row changes, using the cached rows as the old values.
  *
+ * @param loading the tables that still lack rows. Their updated rows are recorded, and may be unknown.
  * @throws ProtocolError if an update is malformed or modifies an unknown row.
  */
 export function decodeUpdates(
   json: unknown,
   format: UpdateFormat,
   tables: ReadonlyMap<string, TableStore>,
+  loading?: ReadonlyMap<string, { readonly updatedRows: Set<Uuid> }>,
 ): AnyChange[] {
   const changes: AnyChange[] = [];
-  const decodeRow = format === "update" ? decodeRowUpdate : decodeRowUpdate2;
+  const decodeUpdate = format === "update" ? decodeRowUpdate : decodeRowUpdate2;
+  const decodeRow: DecodeRow = (layout, uuid, old, update) => {
+    const loader = loading?.get(layout.table);
+    loader?.updatedRows.add(uuid);
+    return loader && old === null && update.modify ? null : decodeUpdate(layout, uuid, old, update);
+  };
   forEachRow(json, tables, decodeRow, (store, uuid, old, row) => {
     if (row !== old) changes.push(new AnyChange(store.name, uuid, old, row));
   });
