@@ -116,6 +116,13 @@ export default {
           "^src/core/connection/(cluster-split|component-liveness|database-liveness|server-status)\\.ts$",
       },
     },
+    {
+      name: "no-parts-of-the-reader",
+      comment: "A caller states what it needs, and the reader decides how to fetch it.",
+      severity: "error",
+      from: { path: "^src/", pathNot: "^src/deployment/reader/" },
+      to: { path: "^src/deployment/reader/(?!index\\.ts$)" },
+    },
     ...ordered("src/deployment", [["liveness"], ["state"]]),
     {
       name: "no-upward-import",

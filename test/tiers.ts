@@ -48,6 +48,7 @@ const TOO_SLOW = [
   "test/unit/analysis/reachability/traffic-classes.test.ts",
   "test/unit/analysis/repeated-rows.test.ts",
   "test/unit/deployment/scope/interconnection.test.ts",
+  "test/unit/deployment/scope/scope-tracker.test.ts",
   "test/unit/deployment/scope/select-domains.test.ts",
 ];
 

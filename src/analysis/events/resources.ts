@@ -17,7 +17,6 @@ import { findRouteTenant, findTagTenants } from "#deployment/domains/tag-tenants
 import type { AnyRowSource, DeploymentState, ZoneDumps, ZoneState } from "#deployment/state/deployment-state";
 import { getTable, isPeer } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
-import { ROUTE_TABLES } from "../explain/index.ts";
 
 /** An object that is reported when it is added, removed or changed. */
 export interface Resource {
@@ -57,9 +56,32 @@ export type ResourceKindName =
 
 /** The tables that are read to report changes and to explain withdrawn routes. */
 export const CHANGE_TABLES: TableSelection = {
-  ...ROUTE_TABLES,
   icNb: { Transit_Switch: ["name"], Transit_Router: ["name"] },
-  icSb: { ...ROUTE_TABLES.icSb, ...Object.fromEntries(ZONE_OWNED_TABLES.map((table) => [table, true])) },
+  icSb: {
+    Availability_Zone: true,
+    Encap: true,
+    ...Object.fromEntries(ZONE_OWNED_TABLES.map((table) => [table, true])),
+  },
+  nb: {
+    NB_Global: true,
+    Logical_Router: true,
+    Logical_Router_Port: true,
+    Logical_Router_Static_Route: true,
+    Logical_Router_Policy: true,
+    BFD: ["dst_ip", "status"],
+    Load_Balancer: true,
+    Load_Balancer_Group: true,
+    Logical_Switch: true,
+    Logical_Switch_Port: ["name", "type", "options", "peer", "addresses", "dynamic_addresses", "enabled"],
+  },
+  sb: {
+    Chassis: true,
+    Encap: true,
+    Datapath_Binding: true,
+    Port_Binding: ["logical_port"],
+    Learned_Route: true,
+    Address_Set: ["name", "addresses"],
+  },
 };
 
 export interface ResourceKind {

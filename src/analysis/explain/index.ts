@@ -7,7 +7,7 @@ export { leadsToAggregator } from "./aggregate-paths.ts";
 export { isWithinConfiguredAggregate } from "./aggregates.ts";
 export { findBlockingOption, isPropagationPending, PARTICIPATION_RULES } from "./blocking-rules.ts";
 export { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "./controller-rules.ts";
-export type { RouteExplanation, RoutePath, RouterOutcome, RouteSummary } from "./explain.ts";
+export type { RouteExplanation, RoutePath, RouteQuery, RouterOutcome, RouteSummary } from "./explain.ts";
 export { explainRoute, summarizeRoutes } from "./explain.ts";
 export { listIgnoredOptions, omitIgnoredOptions } from "./ignored-options.ts";
 export type { LearnResult, RouterSelector } from "./learn-results.ts";
@@ -24,6 +24,5 @@ export {
   collectStoredPrefixes,
   needsAllRoutes,
   PREFIX_TABLES,
-  ROUTE_TABLES,
-  selectTablesForNetwork,
+  selectRelatedPrefixes,
 } from "./tables.ts";

@@ -104,6 +104,11 @@ export class IncrementalHealth {
       : findEarliest([this.#memory.dueAt, ...this.#listActive().map((shard) => this.#getDueTime(shard))]);
   }
 
+  /** When a result can change although no row does, because a pending finding or loss is confirmed. */
+  get expiresAt(): number {
+    return findEarliest([this.#memory.dueAt, ...this.#listActive().map((shard) => shard.expiresAt)]);
+  }
+
   /** Invalidates the results that a change can affect. */
   markChanged(database: DatabaseId, change: Change): void {
     if (isHeartbeat(change)) return;

@@ -1,6 +1,6 @@
 /** Simulates a request and its reply, using the database contents of all zones. No packets are sent. */
 
-import type { DatabaseName, RowRef } from "#core/model/index";
+import type { RowRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isMulticast, isSameAddress } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
@@ -9,8 +9,6 @@ import { getOrCreate } from "#core/util/maps";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { DeploymentState, UnavailableDatabase } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
-import type { DatabaseSelection } from "#deployment/state/table-selection";
-import { ROUTE_TABLES } from "../explain/index.ts";
 import { suggestFaultFixes } from "../faults/catalog.ts";
 import type { TracePacket, TraceService } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
@@ -455,40 +453,3 @@ const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = [
 function worstVerdict(...verdicts: readonly TraceVerdict[]): TraceVerdict {
   return VERDICTS_WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? "unknown";
 }
-
-/**
- * The tables that `tracePacket` needs. These are the tables for routes, plus the tables that configure packet
- * filtering and rewriting.
- */
-export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
-  ...ROUTE_TABLES,
-  icNb: {
-    IC_NB_Global: true,
-    Transit_Switch: true,
-    Transit_Switch_Port: true,
-    Transit_Router: true,
-    Transit_Router_Port: true,
-  },
-  icSb: { ...ROUTE_TABLES.icSb, Address_Set: ["name"] },
-  nb: {
-    ...ROUTE_TABLES.nb,
-    Logical_Switch_Port: true,
-    Logical_Router_Policy: true,
-    Gateway_Chassis: true,
-    HA_Chassis_Group: true,
-    HA_Chassis: true,
-    NAT: true,
-    Address_Set: ["name"],
-    ACL: true,
-    QoS: true,
-    Load_Balancer_Health_Check: true,
-    Port_Group: true,
-  },
-  sb: {
-    ...ROUTE_TABLES.sb,
-    Port_Binding: true,
-    Service_Monitor: true,
-    MAC_Binding: true,
-    Static_MAC_Binding: true,
-  },
-};

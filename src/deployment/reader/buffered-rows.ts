@@ -9,65 +9,47 @@ import type { AnyRowSource } from "../state/deployment-state.ts";
 import { getTable } from "../state/deployment-state.ts";
 import type { ReplicaReader, ReplicatedDatabase } from "./deployment-replicas.ts";
 
-/**
- * The copies share the rows with the replicas. Unlike snapshots, they keep their indexes, so the cost of an update
- * depends only on the number of changes.
- */
+/** The copies share their rows with the sources. Unlike snapshots, they keep their indexes after a change. */
 export class BufferedRows implements ReplicaReader {
   readonly #copies = new Map<ReplicatedDatabase, MemoryDatabase>();
   readonly #sources = new Map<ReplicatedDatabase, AnyRowSource>();
-  #queue: (readonly [ReplicatedDatabase, Change])[] = [];
 
-  /** Queues a change of a replica for the next `flush`. */
-  add(database: ReplicatedDatabase, change: Change): void {
-    this.#queue.push([database, change]);
-  }
-
-  /** Queues the changes since the previous call. From then on, the copies have these rows instead of a replica's. */
-  follow(database: ReplicatedDatabase, rows: AnyRowSource): void {
-    const previous = this.#sources.get(database);
+  /** Makes the copy of a database equal to `rows`, which must not change. Passes each difference to `onChange`. */
+  update(database: ReplicatedDatabase, rows: AnyRowSource, onChange: (change: Change) => void): void {
+    const [previous, copy] = [this.#sources.get(database) ?? rows, this.#copies.get(database)];
     this.#sources.set(database, rows);
-    if (previous === undefined || previous === rows) return;
     for (const name of Object.keys(SCHEMAS[database.database].tables)) {
       const [before, after] = [getTable(previous, name), getTable(rows, name)];
-      for (const uuid of new Set([...before, ...after].map(({ _uuid }) => _uuid))) {
-        const [old, row] = [before.get(uuid) ?? null, after.get(uuid) ?? null];
-        if (old !== row) this.add(database, new AnyChange(name, uuid, old, row));
+      if (before === after) continue;
+      for (const old of before) {
+        if (after.get(old._uuid) !== undefined) continue;
+        copy?.unload(name, [old._uuid]);
+        onChange(new AnyChange(name, old._uuid, old, null));
+      }
+      for (const row of after) {
+        const old = before.get(row._uuid) ?? null;
+        if (old === row) continue;
+        copy?.loadDecoded(name, [row]);
+        onChange(new AnyChange(name, row._uuid, old, row));
       }
     }
   }
 
-  /** Makes `read` copy a replica again, because its schema may have changed. Earlier results of `read` stay valid. */
+  /** Makes `read` copy a database again, because its schema may have changed. Earlier results of `read` stay valid. */
   reset(database: ReplicatedDatabase): void {
     this.#copies.delete(database);
   }
 
-  /** Applies the queued changes to the copies, and passes each of them to `onChange`. */
-  flush(onChange: (database: ReplicatedDatabase, change: Change) => void): void {
-    for (const [database, change] of this.#queue) {
-      const copy = this.#copies.get(database);
-      if (change.new === null) copy?.unload(change.table, [change.uuid]);
-      else copy?.loadDecoded(change.table, [change.new]);
-      onChange(database, change);
-    }
-    this.#queue = [];
-  }
-
-  /** Returns the rows of a replica, which do not change until the next `flush`. Call it directly after `flush`. */
+  /** Returns the rows of the last `update`, which do not change until the next one. */
   read<D extends DatabaseName>(replicated: ReplicatedDatabase): RowSource<Schemas[D]> {
-    const copy = getOrCreate(this.#copies, replicated, () =>
-      copyRows(replicated, this.#sources.get(replicated)),
-    );
+    const rows = this.#sources.get(replicated) ?? (replicated.rows(replicated.database) as AnyRowSource);
+    const copy = getOrCreate(this.#copies, replicated, () => copyRows(SCHEMAS[replicated.database], rows));
     // The cast is safe because the copy was created from this database's schema.
     return copy as unknown as RowSource<Schemas[D]>;
   }
 }
 
-function copyRows(
-  replicated: ReplicatedDatabase,
-  rows = replicated.rows(replicated.database) as AnyRowSource,
-): MemoryDatabase {
-  const schema: OvsSchema = SCHEMAS[replicated.database];
+function copyRows(schema: OvsSchema, rows: AnyRowSource): MemoryDatabase {
   const copy = new MemoryDatabase(schema, rows.serverSchema ?? undefined);
   for (const name of Object.keys(schema.tables)) copy.loadDecoded(name, getTable(rows, name));
   return copy;

@@ -3,32 +3,36 @@ import type {
   OvsdbClient,
   OvsSchema,
   Replica,
+  Session,
   TableRequest,
   TableRequests,
+  Uuid,
   WaitOptions,
   Where,
 } from "ovsdb-client-ts";
-import { OvsdbError } from "ovsdb-client-ts";
+import { ConnectionError, OvsdbError } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { findSplitError } from "#core/connection/cluster-guard";
-import type { ConnectionPool, DeploymentClients } from "#core/connection/connection-pool";
+import type { ConnectionPool, DeploymentClients, PoolLimits } from "#core/connection/connection-pool";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import type { ProbeReport } from "#core/connection/server-status";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import type { DeploymentLiveness } from "../liveness/liveness.ts";
-import { isMacBindingTable } from "../ports/mac-bindings.ts";
 import { probeServers } from "../probes/probe-servers.ts";
+import { PARENT_COLUMNS } from "../scope/scoped-database.ts";
 import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DatabaseId } from "../state/database-id.ts";
 import type { DeploymentDumps, DeploymentRows } from "../state/deployment-state.ts";
 import { createEmptyRowSource, DeploymentState } from "../state/deployment-state.ts";
-import type { DatabaseLookups, DeploymentLookups } from "../state/row-lookups.ts";
+import type { DatabaseLookups } from "../state/row-lookups.ts";
 import { toClause } from "../state/row-lookups.ts";
 import type { DatabaseSelection, TableSelection } from "../state/table-selection.ts";
 import { catchUp } from "./catch-up.ts";
+import type { FetchPlan } from "./fetch-planner.ts";
+import { DATAPATH_TABLES, listPlannedTables } from "./fetch-planner.ts";
 import { BINDING_REQUESTS, followTransitBindings, waitForConditions } from "./transit-bindings.ts";
 import { getUnavailableReason } from "./unavailable-reason.ts";
 
@@ -51,6 +55,8 @@ export interface DeploymentReplicasListener {
   loaded(database: ReplicatedDatabase): void;
   /** Called when a database disconnects or reconnects. */
   stateChanged(database: ReplicatedDatabase): void;
+  /** Called when a switch is added or deleted, even if its row is not replicated. */
+  switchesChanged?(): void;
 }
 
 /** Provides the rows of a replica, for example from a copy that does not change. */
@@ -62,21 +68,16 @@ export class DeploymentReplicas {
   readonly databases: readonly ReplicatedDatabase[];
   /** The configured name of each zone. A null entry means that the zone's name comes from NB_Global.name. */
   readonly zones: readonly (string | null)[];
-  /** The latest result of the liveness analysis, which the owner of the monitor sets. `deployment` includes it. */
+  /** The latest result of the liveness analysis, which the owner of the replicas sets. `deployment` includes it. */
   liveness: DeploymentLiveness | undefined;
 
-  /**
-   * Creates a monitor for the databases of the given clients.
-   * @param selection the tables to monitor; defaults to all supported tables
-   * @param lookups the rows to monitor at first; default: all
-   */
+  /** @param selection the tables to replicate in full. By default, the rows of routing domains arrive with `fetch`. */
   constructor(
     { icNb, icSb, zones }: DeploymentClients,
     listener: DeploymentReplicasListener,
     selection?: TableSelection,
-    lookups?: DeploymentLookups,
   ) {
-    const monitor = <D extends DatabaseName>(
+    const replicate = <D extends DatabaseName>(
       database: D,
       client: OvsdbClient<Schemas[D]> | null,
       zone: number | null = null,
@@ -86,13 +87,12 @@ export class DeploymentReplicas {
         client as OvsdbClient | null,
         listener,
         selection?.[database],
-        lookups?.(database, zone),
       );
     this.zones = zones.map(({ name }) => name);
     this.databases = [
-      monitor("icNb", icNb),
-      monitor("icSb", icSb),
-      ...zones.flatMap(({ nb, sb }, i) => [monitor("nb", nb, i), monitor("sb", sb, i)]),
+      replicate("icNb", icNb),
+      replicate("icSb", icSb),
+      ...zones.flatMap(({ nb, sb }, i) => [replicate("nb", nb, i), replicate("sb", sb, i)]),
     ];
   }
 
@@ -170,14 +170,28 @@ export class DeploymentReplicas {
   }
 }
 
+export interface FetchLimits extends PoolLimits {
+  /** Whether to wait for a database that has lost its connection, instead of marking it as unreachable. Default: true. */
+  readonly waitsForReconnect?: boolean;
+}
+
+function rejectOnDisconnect(replica: Replica, wait: () => Promise<void>): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const fail = () => reject(new ConnectionError("the connection was lost"));
+    if (!replica.complete) return fail();
+    const unsubscribe = replica.onStateChange(fail);
+    void wait().then(resolve, reject).finally(unsubscribe);
+  });
+}
+
 export class ReplicatedDatabase implements DatabaseId {
   readonly database: DatabaseName;
   readonly zone: number | null;
-  /** A dump without rows. It has the status of the servers, or the reason why the database has no client. */
-  status: DumpResult | undefined;
+  #status: DumpResult | undefined;
   #client: OvsdbClient | null = null;
   #replica: Replica | null = null;
-  #switchIds: Replica | undefined;
+  /** The replicas that have only the UUIDs of one table. */
+  readonly #uuidReplicas = new Map<string, Replica>();
   readonly #listener: DeploymentReplicasListener;
   readonly #selection: DatabaseSelection | undefined;
   #lookups: DatabaseLookups;
@@ -194,14 +208,13 @@ export class ReplicatedDatabase implements DatabaseId {
     client: OvsdbClient | null,
     listener: DeploymentReplicasListener,
     selection?: DatabaseSelection,
-    lookups: DatabaseLookups = {},
   ) {
     this.database = where.database;
     this.zone = where.zone;
     this.#listener = listener;
     this.#selection = selection;
-    this.#lookups = lookups;
-    this.#partialTables = Object.keys(lookups).filter((table) => !isMacBindingTable(table));
+    this.#partialTables = selection === undefined ? listPlannedTables(this.database) : [];
+    this.#lookups = Object.fromEntries(this.#partialTables.map((table) => [table, []]));
     if (client !== null) this.#replicate(client);
   }
 
@@ -215,9 +228,10 @@ export class ReplicatedDatabase implements DatabaseId {
       { ...requests[table], where: condition, conditionColumns: ["_uuid"] },
     ]);
     this.#client = client;
-    // The server answers in order, so this replica is complete when the main one is.
-    if ("Logical_Switch" in this.#lookups)
-      this.#switchIds = client.replica({ Logical_Switch: { columns: [] } });
+    this.#uuidReplicas.clear();
+    // The server answers in order, so these replicas are complete when the main one is.
+    for (const table of DATAPATH_TABLES) if (this.#partialTables.includes(table)) this.#count(table);
+    this.#uuidReplicas.get("Logical_Switch")?.subscribe(() => this.#listener.switchesChanged?.());
     const hasBindings =
       this.database === "sb" && (this.#selection === undefined || "MAC_Binding" in this.#selection);
     this.#replica = client.replica({
@@ -238,10 +252,11 @@ export class ReplicatedDatabase implements DatabaseId {
   }
 
   /**
-   * Waits for the initial contents, and then enables automatic reconnection. Returns without an error if the
-   * database is unreachable; see `unavailableReason`.
+   * Waits for the initial contents. Returns without an error if the database is unreachable; see `unavailableReason`.
+   *
+   * @param reconnects whether to enable automatic reconnection afterwards
    */
-  async load(pool: ConnectionPool, timeoutMs: number): Promise<void> {
+  async load(pool: ConnectionPool, timeoutMs: number, reconnects = true): Promise<void> {
     const [client, replica] = [this.#client, this.#replica];
     if (client === null || replica === null) return;
     try {
@@ -249,7 +264,7 @@ export class ReplicatedDatabase implements DatabaseId {
         await replica.synced(limits);
         await this.#waitForBindings?.(limits);
       });
-      client.session.setRetry(true);
+      if (reconnects) client.session.setRetry(true);
     } catch (error) {
       if (!(error instanceof OvsdbError)) throw error;
     }
@@ -273,30 +288,69 @@ export class ReplicatedDatabase implements DatabaseId {
     await this.waitOrMarkUnreachable((client, replica) => catchUp(client, replica, servers, timeoutMs));
   }
 
-  /** Replaces the lookups of the constructor, and waits for their rows. A failure has the same effect as in `catchUp`. */
-  async setLookups(lookups: DatabaseLookups, pool: ConnectionPool, timeoutMs: number): Promise<void> {
+  /** Sends the requests of a plan, and waits for their rows. A failure has the same effect as in `catchUp`. */
+  async fetch(
+    { lookups, counted, large }: FetchPlan,
+    { pool, timeout, waitsForReconnect = true }: FetchLimits,
+  ): Promise<void> {
+    for (const table of counted) this.#count(table);
     this.#lookups = lookups;
-    const acknowledged = this.#replica?.setConditions(this.#buildConditions());
+    const listers = new Map(large.map((table) => [table, () => this.listUuids(table) ?? []]));
+    const acknowledged = this.#replica?.setConditionsInParts(this.#buildConditions(), listers);
     // An unreachable database is not waited for. It uses the new conditions when it connects.
     acknowledged?.catch(() => {});
-    await this.waitOrMarkUnreachable(({ session }) =>
-      pool.read(session, timeoutMs, async (limits) => {
+    const read = (session: Session) =>
+      pool.read(session, timeout, async (limits) => {
         await waitForConditions(acknowledged, limits);
         await this.#waitForBindings?.(limits);
-      }),
+        for (const [table, replica] of this.#uuidReplicas) {
+          await replica.synced(limits);
+          if (table in lookups || table === "Logical_Switch") continue;
+          replica.close();
+          this.#uuidReplicas.delete(table);
+        }
+      });
+    await this.waitOrMarkUnreachable(({ session }, replica) =>
+      waitsForReconnect ? read(session) : rejectOnDisconnect(replica, () => read(session)),
     );
   }
 
-  /** The UUIDs of all switches of an NB that is replicated in part. */
-  get switchUuids(): string[] {
-    const rows = this.#wasLoaded ? this.#switchIds?.table("Logical_Switch") : undefined;
-    return Array.from(rows ?? [], ({ _uuid }) => _uuid);
+  #count(table: string): void {
+    if (this.#client !== null && !this.#uuidReplicas.has(table))
+      this.#uuidReplicas.set(table, this.#client.replica({ [table]: { columns: [] } }));
+  }
+
+  /** Lists all rows of a table that is counted, or whose parent table is replicated in full. Otherwise returns null. */
+  listUuids(table: string): Uuid[] | null {
+    const counted = this.#uuidReplicas.get(table);
+    if (counted !== undefined)
+      return counted.monitorMethod === null ? null : Array.from(counted.table(table), ({ _uuid }) => _uuid);
+    const [parent, column = ""] = PARENT_COLUMNS[table] ?? [];
+    if (parent === undefined || parent in this.#lookups || this.#replica === null) return null;
+    const uuids: Uuid[] = [];
+    // The cast is safe because the column is a set of references.
+    for (const row of this.#replica.table(parent))
+      for (const uuid of row[column] as readonly Uuid[]) uuids.push(uuid);
+    return uuids;
   }
 
   /** Stops replicating. The connection stays open. */
   close(): void {
     this.#replica?.close();
-    this.#switchIds?.close();
+    for (const replica of this.#uuidReplicas.values()) replica.close();
+  }
+
+  /** Takes the status of the servers from a dump without rows. If that dump has failed, the database is unreachable. */
+  setStatus(status: DumpResult): void {
+    this.#status = status;
+    if (isDatabaseDump(status)) return;
+    this.#wasLoaded = false;
+    this.close();
+  }
+
+  /** Whether the rows can be used. They may be outdated; see `unavailableReason`. */
+  get isLoaded(): boolean {
+    return this.#wasLoaded;
   }
 
   #buildConditions(): Record<string, Where> {
@@ -318,6 +372,7 @@ export class ReplicatedDatabase implements DatabaseId {
       this.#wasLoaded = false;
       const { session } = this.#client;
       if (session.connected) session.forceReconnect(error.message.replace(`${session.remote}: `, ""));
+      else this.#listener.stateChanged(this);
     }
   }
 
@@ -357,8 +412,9 @@ export class ReplicatedDatabase implements DatabaseId {
 
   /** The database's dump, without any rows. Use `rows` to get the contents. */
   get dumpResult(): DumpResult {
-    const { database, status, unavailableReason: trouble } = this;
-    if (status !== undefined && (this.#wasLoaded || !this.isConfigured)) return status;
+    const { database, unavailableReason: trouble } = this;
+    const status = this.#status;
+    if (status !== undefined && (this.#wasLoaded || !isDatabaseDump(status))) return status;
     const remote = this.#client?.session.remote ?? (this.#client === null ? null : "");
     const probeField = this.#probe === null ? {} : { probe: this.#probe };
     if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no response yet", ...probeField };

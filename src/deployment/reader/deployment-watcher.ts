@@ -3,7 +3,6 @@ import type { DeploymentClients } from "#core/connection/connection-pool";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import { getOrCreate } from "#core/util/maps";
 import type { ChangedRowIds } from "../state/database-id.ts";
-import type { DeploymentLookups } from "../state/row-lookups.ts";
 import type { TableSelection } from "../state/table-selection.ts";
 import type { DeploymentReplicasListener, ReplicatedDatabase } from "./deployment-replicas.ts";
 import { DeploymentReplicas } from "./deployment-replicas.ts";
@@ -22,7 +21,7 @@ export interface DeploymentChangeBatch {
   readonly loaded: readonly ReplicatedDatabase[];
 }
 
-/** Monitors live databases and delivers their changes in batches. */
+/** Replicates live databases and delivers their changes in batches. */
 export class DeploymentWatcher {
   readonly replicas: DeploymentReplicas;
   /** Incremented on every change, for cache invalidation. */
@@ -35,13 +34,11 @@ export class DeploymentWatcher {
   /**
    * @param listsRows whether batches list the changed rows. The list grows until `next` is called, so disable it
    * for a watcher that can be idle for long.
-   * @param lookups the rows to replicate at first; default: all
    */
   constructor(
     clients: DeploymentClients,
     selection?: TableSelection,
     listsRows = true,
-    lookups?: DeploymentLookups,
     listener?: DeploymentReplicasListener,
   ) {
     this.replicas = new DeploymentReplicas(
@@ -61,9 +58,9 @@ export class DeploymentWatcher {
           this.invalidate();
           listener?.stateChanged(database);
         },
+        switchesChanged: () => listener?.switchesChanged?.(),
       },
       selection,
-      lookups,
     );
   }
 

@@ -26,7 +26,6 @@ import { isMacBindingTable } from "../ports/mac-bindings.ts";
 import { probeServers } from "../probes/probe-servers.ts";
 import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
-import type { IncrementalLoader } from "../state/incremental-loader.ts";
 import type { DatabaseSelection } from "../state/table-selection.ts";
 import { toRowSelection } from "../state/table-selection.ts";
 import type { Select } from "./read-tables.ts";
@@ -64,12 +63,10 @@ const DUMP_OPTIONS = is.object<DumpOptions>({
 interface ServerDumpOptions extends PoolLimits, Pick<DumpOptions, "selection" | "complete"> {
   /** Reads only the schema and the status of the servers. */
   readonly omitsRows?: boolean;
-  /** Takes rows from the reply as they arrive. The dump then lacks these rows. */
-  readonly loader?: IncrementalLoader | undefined;
 }
 
 /** How often a dump is tried if the connection is lost while the cluster has a quorum. */
-const MAX_DUMP_ATTEMPTS = 3;
+export const MAX_DUMP_ATTEMPTS = 3;
 
 /**
  * Reads one consistent state of a database. Large tables are read in parts, from an up-to-date follower if possible. Of
@@ -165,11 +162,9 @@ async function fetchTables(
   const description: OvsSchema = SCHEMAS[database];
   await client.session.whenCommandsStarted();
   await client.ready({ timeout });
-  const { session, serverSchemaJson } = client;
+  const { session, serverSchemaJson: schema } = client;
   const timestamp = new Date().toISOString();
-  if (!isJsonObject(serverSchemaJson)) throw new ProtocolError("get_schema: the reply is not a schema");
-  // The loader identifies a dump by its schema object, and must not keep the rows of a failed attempt.
-  const schema = { ...serverSchemaJson };
+  if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
   const served = parseConstantSchema(schema).tables;
   const source = options.complete === true ? (schema as JsonObject & OvsSchema) : description;
   const names = Object.keys(options.omitsRows ? {} : source.tables).filter(
@@ -183,18 +178,24 @@ async function fetchTables(
     .filter((name) => !bindingTables.includes(name))
     .flatMap((name) => buildSelects(name, source, served.get(name)?.columns, selection?.[name]));
   const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
-  const dump = { database, schema, tables: Object.fromEntries(names.map((name) => [name, []])) };
+  const rows = Object.fromEntries(names.map((name) => [name, []]));
   const onlyIfSmall = followers.length > 0 && !followers.includes(session.remote ?? "");
   const [bindings, reply] = await Promise.all([
     pool.read(session, timeout, (limits) => fetchTransitBindings(client, bindingTables, limits)),
-    readTables(session, { ...options, dump, selects, suffix: readsRole ? ZONE_ROLE_QUERY : [], onlyIfSmall }),
+    readTables(session, {
+      ...options,
+      tables: rows,
+      selects,
+      suffix: readsRole ? ZONE_ROLE_QUERY : [],
+      onlyIfSmall,
+    }),
   ]);
   if (reply === undefined) {
     const follower = pool.createClient(group, description, { remotes: followers });
     return fetchTables(group, follower, [], options).finally(() => follower.close());
   }
   const role = readsRole ? { hasZoneRole: isZoneRoleInstalled(reply) } : {};
-  const tables = { ...dump.tables, ...Object.fromEntries(bindings) };
+  const tables = { ...rows, ...Object.fromEntries(bindings) };
   return { database, remote: session.remote ?? "", timestamp, schema, server: null, ...role, tables };
 }
 

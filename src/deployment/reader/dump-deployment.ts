@@ -6,30 +6,22 @@ import type { DeploymentLiveness } from "../liveness/liveness.ts";
 import { identifyControllers } from "../probes/identify-controllers.ts";
 import { probeLiveness } from "../probes/probe-liveness.ts";
 import type { DumpResult } from "../state/database-dump.ts";
-import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DeploymentDumps, ZoneDumps } from "../state/deployment-state.ts";
-import type { IncrementalLoader } from "../state/incremental-loader.ts";
 import type { TableSelection } from "../state/table-selection.ts";
 import { dumpServers } from "./dump-database.ts";
 
-/** Whether and how a read of the databases runs the liveness analysis. */
-export type LivenessMode = "none" | "passive" | "increment";
+/** Whether and how a read of the databases runs the liveness analysis. `identify` only identifies the active controllers. */
+export type LivenessMode = "none" | "identify" | "passive" | "increment";
 
 /** The options of `dumpDeployment`. */
 export interface DumpDeploymentOptions extends ConnectionLimits {
   /** The tables to read. Default: all. */
   readonly tables?: TableSelection | undefined;
-  /** @internal Reads only the schemas and the status of the servers. */
-  readonly omitsRows?: boolean;
-  /** @internal Takes rows from the replies as they arrive. Pass it to `loadDeploymentRows` with the result. */
-  readonly loader?: IncrementalLoader | undefined;
   /** Reads every table and column of the IC databases, as a backup requires. Default false. */
   readonly complete?: boolean | undefined;
-  /** The result of an earlier call. Databases that were unreadable in that call are not retried. */
-  readonly before?: DeploymentDumps | undefined;
   /**
    * How to run the liveness analysis. `increment` writes sequence numbers. Default: `passive` if all tables are
-   * read. Otherwise, only the active controllers are identified.
+   * read, and otherwise `identify`.
    */
   readonly liveness?: LivenessMode | undefined;
 }
@@ -56,10 +48,10 @@ export async function readWithLiveness<R>(
   options: PooledDumpOptions,
   read: () => Promise<R>,
 ): Promise<[R, DeploymentLiveness?]> {
-  const { pool, timeout, tables, liveness: mode = tables === undefined ? "passive" : undefined } = options;
+  const { pool, timeout, tables, liveness: mode = tables === undefined ? "passive" : "identify" } = options;
   if (mode === "none") return [await read()];
   const probe =
-    mode === undefined
+    mode === "identify"
       ? identifyControllers(endpoints.zones, pool, timeout)
       : probeLiveness(endpoints, {
           pool,
@@ -74,14 +66,9 @@ export async function readWithLiveness<R>(
 
 async function dumpDatabases(
   endpoints: DeploymentEndpoints,
-  { tables, complete, before, ...options }: PooledDumpOptions,
+  { tables, complete, ...options }: PooledDumpOptions,
 ): Promise<DeploymentDumps> {
-  const read = async (
-    database: DatabaseName,
-    endpoint: DatabaseEndpoint | null,
-    known: DumpResult | undefined,
-  ): Promise<DumpResult> => {
-    if (known !== undefined && !isDatabaseDump(known)) return known;
+  const read = async (database: DatabaseName, endpoint: DatabaseEndpoint | null): Promise<DumpResult> => {
     if (endpoint === null) return { database, remote: null, reason: "no remote is configured" };
     return dumpServers(options.pool.getServers(database, endpoint), {
       ...options,
@@ -89,14 +76,13 @@ async function dumpDatabases(
       selection: tables?.[database],
     });
   };
-  const zones = endpoints.zones.map(async ({ name, nb, sb }, i): Promise<ZoneDumps> => {
-    const known = before?.zones[i];
-    const [nbDump, sbDump] = await Promise.all([read("nb", nb, known?.nb), read("sb", sb, known?.sb)]);
+  const zones = endpoints.zones.map(async ({ name, nb, sb }): Promise<ZoneDumps> => {
+    const [nbDump, sbDump] = await Promise.all([read("nb", nb), read("sb", sb)]);
     return { name, nb: nbDump, sb: sbDump };
   });
   const [icNb, icSb, ...rest] = await Promise.all([
-    read("icNb", endpoints.icNb, before?.icNb),
-    read("icSb", endpoints.icSb, before?.icSb),
+    read("icNb", endpoints.icNb),
+    read("icSb", endpoints.icSb),
     ...zones,
   ]);
   return { icNb, icSb, zones: rest };

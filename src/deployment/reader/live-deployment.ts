@@ -1,110 +1,156 @@
-/** Keeps replicas of only the selected routing domains, and follows the domains as they grow. */
+/** Replicates the rows that a caller needs, and follows them as the routing domains change. */
 
-import type { OvsdbClient } from "ovsdb-client-ts";
-import type { DeploymentClients, PoolLimits } from "#core/connection/connection-pool";
-import type { DatabaseName } from "#core/model/index";
+import { isDeepStrictEqual } from "node:util";
+import type { Change, OvsdbClient } from "ovsdb-client-ts";
+import type { DeploymentClients } from "#core/connection/connection-pool";
+import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import type { ProblemError } from "#core/util/problem";
+import { markIgnoredZones } from "../scope/ignored-zones.ts";
+import { ScopeTracker } from "../scope/scope-tracker.ts";
 import type { MissingLookup } from "../scope/scoped-database.ts";
-import { createRequestedRows, DOMAIN_TABLES } from "../scope/scoped-database.ts";
-import type { ScopedZone } from "../scope/scoped-zone.ts";
-import { buildScopedState, collectRows, hasSharedLimit, selectAttached } from "../scope/select-domains.ts";
+import { DOMAIN_TABLES, isDomainTable } from "../scope/scoped-database.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
-import type { DeploymentState } from "../state/deployment-state.ts";
-import type { DeploymentReplicasListener } from "./deployment-replicas.ts";
+import { uniteSelectors } from "../state/deployment-scope.ts";
+import { DeploymentState, findRows } from "../state/deployment-state.ts";
+import type { TableSelection } from "../state/table-selection.ts";
+import { BufferedRows } from "./buffered-rows.ts";
+import type { DeploymentReplicas, FetchLimits, ReplicatedDatabase } from "./deployment-replicas.ts";
 import { DeploymentWatcher } from "./deployment-watcher.ts";
+import type { FetchPlan } from "./fetch-planner.ts";
+import { FetchPlanner } from "./fetch-planner.ts";
 import { readPortsWithInvalidKeys } from "./invalid-port-keys.ts";
+import type { Need } from "./need.ts";
+import { EVERYTHING, needInterconnection, ROUTE_TABLES } from "./need.ts";
+import { isWorkloadChange } from "./workload-changes.ts";
 
-/** Each new port resends the conditions of all others. With more ports in a zone, that costs more than it saves. */
-const MAX_MONITORED_PORTS = 10_000;
-
-/** Rows to add to the replica of one database. `zone` is an index into the configured zones, or null. */
-interface RowRequest {
-  readonly database: DatabaseName;
-  readonly zone: number | null;
-  readonly lookups: readonly MissingLookup[];
+interface LiveDeploymentOptions extends FetchLimits {
+  /** Replicates these tables in full, instead of the rows of the need. */
+  readonly tables?: TableSelection | undefined;
+  /** Whether the batches of the watcher list the changed rows. Default: false. */
+  readonly listsRows?: boolean;
+  /** Whether the caller takes only one state, so that later changes need no bookkeeping. Default: false. */
+  readonly isSingleRead?: boolean;
+  /** Whether changes of VMs wait for another change, or for `includeWorkloadChanges`. Default: false. */
+  readonly defersWorkloadChanges?: boolean;
+  /** Called when a needed row may have changed. */
+  readonly onChange?: () => void;
+  /** Called when a database connects or disconnects. */
+  readonly onStateChange?: () => void;
 }
 
-interface LiveDeploymentOptions extends PoolLimits {
-  /**
-   * If the domains cannot be evaluated on their own, `change` replicates more, and the others set `error`.
-   * If the interconnection is large at the start, `monitor` replicates everything.
-   */
-  readonly purpose: "read" | "change" | "monitor";
-  /** See `widen`. */
-  readonly hasLargeZone?: boolean | undefined;
-  readonly listener?: DeploymentReplicasListener;
-}
+type MissingRows = ReadonlyMap<ReplicatedDatabase, readonly MissingLookup[]>;
 
-/** Sets the monitor conditions of a watcher to the rows of some routing domains. */
+/** The replicas of a deployment. A search of their rows reports the rows that it lacks, until it is complete. */
 export class LiveDeployment {
   readonly watcher: DeploymentWatcher;
+  readonly replicas: DeploymentReplicas;
   /** Why the domains cannot be evaluated on their own, or null. */
   error: ProblemError | null = null;
-  readonly #requested = createRequestedRows();
   readonly #options: LiveDeploymentOptions;
-  /** null once everything is replicated. */
-  #selector: DomainSelector | null;
-  /** The last state in which no row of the domains was missing, and the watcher's version at that time. */
-  #complete: { readonly state: DeploymentState; version: number } | null = null;
-  /** Resolves when the running and queued changes of the conditions have ended. */
+  readonly #planners = new Map<ReplicatedDatabase, FetchPlanner>();
+  readonly #buffered = new BufferedRows();
+  #need: Need = EVERYTHING;
+  readonly #tracker: ScopeTracker;
+  /** The result of the last complete search. */
+  #found: DeploymentState | undefined;
+  /** The last result of `getState`, and the watcher's version at that time. */
+  #latest: { readonly state: DeploymentState; readonly version: number } | null = null;
+  #needsSearch = true;
+  #hasWorkloadChanges = false;
+  /** Resolves when the running and queued updates have ended. */
   #queue: Promise<void> = Promise.resolve();
   #queueLength = 0;
 
-  /** @param selector null to replicate everything */
-  constructor(clients: DeploymentClients, selector: DomainSelector | null, options: LiveDeploymentOptions) {
-    this.#selector = selector;
+  /** Starts to replicate the tables that belong to no routing domain. `update` fetches the other rows. */
+  constructor(clients: DeploymentClients, need: Need, options: LiveDeploymentOptions) {
     this.#options = options;
-    this.watcher = new DeploymentWatcher(
-      clients,
-      undefined,
-      false,
-      (database, zone) => (selector === null ? {} : this.#requested(database, zone).lookups),
-      options.listener,
-    );
-  }
-
-  get isScoped(): boolean {
-    return this.#selector !== null;
-  }
-
-  /**
-   * Returns the rows of the domains, or null if everything is replicated. The result does not change afterwards.
-   * While new rows of the domains are being fetched, it is the last complete state; the watcher reports their arrival.
-   */
-  getState(): DeploymentState | null {
-    if (this.#queueLength === 0 && this.#findMissingRows().length > 0) void this.update();
-    return this.#selector === null ? null : (this.#complete?.state ?? null);
-  }
-
-  /** Waits until the replicas contain all rows of the domains. */
-  update(): Promise<void> {
-    return this.#enqueue(() => []);
-  }
-
-  /** Like `getState`, but waits for the rows that the domains have gained. */
-  async getCurrentState(): Promise<DeploymentState | null> {
-    if (this.#findMissingRows().length > 0) await this.update();
-    return this.getState();
-  }
-
-  /** Extends `DomainSelector.names` and `DomainSelector.routers`. */
-  addNames(names: readonly string[], routers: readonly string[] = []): Promise<void> {
-    return this.#enqueue(() => {
-      this.#selector &&= {
-        ...this.#selector,
-        names: [...new Set([...(this.#selector.names ?? []), ...names])],
-        routers: [...new Set([...(this.#selector.routers ?? []), ...routers])],
-      };
-      return [];
+    this.#tracker = new ScopeTracker((name, zone) => {
+      const database = this.replicas.find(name, zone);
+      return database.isLoaded ? this.#getPlanner(database) : undefined;
+    }, options.isSingleRead !== true);
+    const onStateChange = (database: ReplicatedDatabase) => {
+      this.#buffered.reset(database);
+      this.#tracker.reset();
+      options.onStateChange?.();
+      this.#requestSearch();
+    };
+    this.watcher = new DeploymentWatcher(clients, options.tables, options.listsRows === true, {
+      rowChanged: (database, change) => this.#onRowChanged(database, change),
+      loaded: onStateChange,
+      stateChanged: onStateChange,
+      switchesChanged: () => this.#requestSearch(),
     });
+    this.replicas = this.watcher.replicas;
+    if (options.tables === undefined) this.setNeed(need);
   }
 
-  /**
-   * Adds the rows that no monitor condition matches to the interconnection: ports that block ovn-northd, and switches
-   * that it has missed.
-   */
-  async checkUnattachedRows(): Promise<void> {
-    if (!this.#selector?.isInterconnection) return;
+  /** Whether the state omits any routing domain. */
+  get isScoped(): boolean {
+    return this.#need.domains !== null;
+  }
+
+  /** Replaces the need by a wider one. It takes effect with the next `update`. */
+  setNeed(need: Need): void {
+    this.#need = need;
+    this.#tracker.reset();
+    this.#needsSearch = true;
+    const routes = need.routePrefixes?.map((value) => ({ column: "ip_prefix", value }));
+    for (const replicated of this.replicas.databases) {
+      const [planner, table] = [this.#getPlanner(replicated), ROUTE_TABLES[replicated.database]];
+      planner.restrict(routes && table ? { [table]: routes } : {});
+      if (need.domains === null)
+        for (const name of DOMAIN_TABLES[replicated.database]) planner.requestTable(name);
+    }
+  }
+
+  /** Adds some routing domains to the need, and waits for their rows. */
+  include(selector: DomainSelector): Promise<void> {
+    const current = this.#need.domains;
+    const domains = current && uniteSelectors(current, selector);
+    if (current !== null && !isDeepStrictEqual(domains, uniteSelectors(current, {}))) {
+      this.#need = { ...this.#need, domains };
+      this.#tracker.addDomains(selector);
+      this.#needsSearch = true;
+    }
+    return this.update();
+  }
+
+  /** Replicates whole tables of a zone's NB, without adding their rows to the state. */
+  addTables(zone: number, tables: readonly string[]): Promise<void> {
+    for (const table of tables) this.#getPlanner(this.replicas.find("nb", zone)).requestTable(table);
+    return this.update();
+  }
+
+  /** Makes the next state include the changes that `defersWorkloadChanges` has deferred. */
+  includeWorkloadChanges(): void {
+    this.#needsSearch ||= this.#hasWorkloadChanges;
+  }
+
+  /** Waits until the replicas contain all needed rows. Databases that are not loaded are skipped. */
+  update(): Promise<void> {
+    this.#queueLength++;
+    this.#queue = this.#queue.then(async () => {
+      await this.#fetchMissingRows();
+      this.#queueLength--;
+      this.watcher.invalidate();
+    });
+    return this.#queue;
+  }
+
+  /** Like `update`, but the state then equals that of a new read, apart from routers that were attached earlier. */
+  updateExactly(): Promise<void> {
+    if (this.#tracker.hasChanges) {
+      this.#tracker.reset();
+      this.#needsSearch = true;
+    }
+    return this.update();
+  }
+
+  /** Like `updateExactly`, but also searches the servers for ports that block ovn-northd. No monitor condition matches them. */
+  async refresh(): Promise<void> {
+    await this.updateExactly();
+    if (!this.#need.domains?.isInterconnection) return;
     const { pool, timeout } = this.#options;
     const names: string[] = [];
     const search = async (client: OvsdbClient) => {
@@ -113,97 +159,154 @@ export class LiveDeployment {
       );
       for (const name of found) names.push(name);
     };
-    const available = this.watcher.replicas.databases.filter(
-      (one) => one.database === "nb" && one.unavailableReason === null,
+    const partial = this.replicas.databases.filter(
+      (nb) => nb.database === "nb" && nb.unavailableReason === null && !this.#hasAllPorts(nb.zone),
     );
-    await Promise.all(available.map((nb) => nb.waitOrMarkUnreachable(search)));
-    this.watcher.invalidate();
-    if (names.length > 0) await this.addNames(names);
+    await Promise.all(partial.map((nb) => nb.waitOrMarkUnreachable(search)));
+    await this.include({ names });
   }
 
-  /** Replicates whole tables of a zone's NB, without adding their rows to the domains. */
-  addTables(zone: number, tables: readonly string[]): Promise<void> {
-    return this.#enqueue(() => [requestTables("nb", zone, tables)]);
+  /**
+   * Returns the needed rows. The result does not change afterwards. While new rows are being fetched, it is the last
+   * complete state; the watcher reports their arrival.
+   */
+  getState(): DeploymentState {
+    if (this.#queueLength === 0 && this.#search().size > 0) void this.update();
+    const { version } = this.watcher;
+    if (this.#latest === null || (this.#latest.version !== version && !this.#needsSearch))
+      this.#latest = { state: replaceDomainRows(this.replicas.snapshot(), this.#found), version };
+    return this.#latest.state;
   }
 
-  /** Replicates more from now on: first the interconnection if a zone is large, and then everything. */
-  widen(): Promise<void> {
-    return this.#enqueue(() => this.#widen());
+  /**
+   * Like `getState`, for a caller that evaluates each change. The tables keep their indexes, and change only during the
+   * next call. A database that is disconnected or split is unreachable, instead of keeping its last rows.
+   *
+   * @param onChange receives the changes since the previous call
+   */
+  takeChanges(onChange: (database: ReplicatedDatabase, change: Change) => void): DeploymentState {
+    const state = this.getState();
+    for (const database of this.replicas.databases) {
+      const rows = findRows(state.rows, database);
+      if (rows !== undefined) this.#buffered.update(database, rows, (change) => onChange(database, change));
+    }
+    const { dumps, rows } = this.replicas.currentDeployment(this.#buffered);
+    const { omittedDatapaths } = state.dumps;
+    return markIgnoredZones(new DeploymentState({ ...dumps, omittedDatapaths }, rows));
   }
 
-  #enqueue(listRequests: () => readonly RowRequest[]): Promise<void> {
-    this.#queueLength++;
-    this.#queue = this.#queue.then(async () => {
-      await this.#request(listRequests());
-      for (
-        let missing = this.#findMissingRows(true);
-        missing.length > 0;
-        missing = this.#findMissingRows(true)
-      )
-        await this.#request(missing);
-      this.#queueLength--;
-      this.watcher.invalidate();
-      if (this.#complete !== null) this.#complete.version = this.watcher.version;
-    });
-    return this.#queue;
+  /** Stops replicating. The connections stay open. */
+  close(): void {
+    for (const database of this.replicas.databases) database.close();
   }
 
-  /** Updates the complete state, or returns the rows that it lacks. */
-  #findMissingRows(isForced = false): readonly RowRequest[] {
-    const [selector, { version, replicas }] = [this.#selector, this.watcher];
-    if (selector === null || (!isForced && this.#complete?.version === version)) return [];
-    const { purpose } = this.#options;
-    for (const one of replicas.databases)
-      this.#requested(one.database, one.zone).switchUuids = one.switchUuids;
-    // Unlike a snapshot, the replicas keep their indexes from one search to the next.
-    const deployment = replicas.deployment();
-    const { rows, missing, error } = collectRows(deployment, selector, this.#requested);
-    const isFirstOfMonitor = purpose === "monitor" && this.#complete === null;
-    if (isFirstOfMonitor && rows.zones.some(hasManySelectedPorts)) return this.#requestAll();
-    if (missing.length > 0)
-      return missing.map(({ source, zone }) => ({ database: source.name, zone, lookups: source.missing }));
-    // A change can exceed a shared limit, and the error for an unknown name suggests the names of other domains.
-    const isFirstOfChange = purpose === "change" && this.#complete === null && !selector.isInterconnection;
-    if (isFirstOfChange && (error !== null || hasSharedLimit(deployment))) return this.#widen();
+  #onRowChanged(source: ReplicatedDatabase, change: Change): void {
+    if (!this.#tracker.addChange(source, change)) {
+      if (!isDomainTable(source.database, change.table)) this.#options.onChange?.();
+    } else if (this.#options.defersWorkloadChanges && isWorkloadChange(source, change))
+      this.#hasWorkloadChanges = true;
+    else this.#requestSearch();
+  }
+
+  #requestSearch(): void {
+    this.#needsSearch = true;
+    this.#options.onChange?.();
+  }
+
+  async #fetchMissingRows(): Promise<void> {
+    let isSearchUseful = true;
+    for (;;) {
+      const missing = isSearchUseful ? this.#search() : null;
+      const loaded = this.replicas.databases.filter(({ isLoaded }) => isLoaded);
+      if (missing?.size === 0 && this.#listAwaitingTables().length === 0) return;
+      const plans = new Map<ReplicatedDatabase, FetchPlan>();
+      for (const database of loaded) {
+        const plan = this.#getPlanner(database).plan(
+          missing?.get(database) ?? [],
+          this.#hasAllPorts(database.zone),
+        );
+        if (plan !== null) plans.set(database, plan);
+      }
+      await Promise.all(Array.from(plans, ([database, plan]) => database.fetch(plan, this.#options)));
+      // A search would only list the rows of the tables that are about to be replicated in full.
+      isSearchUseful = this.#listAwaitingTables().length === 0;
+    }
+  }
+
+  /** Updates the state if the replicas have all of its rows. Otherwise, returns the rows that they lack. */
+  #search(): MissingRows {
+    if (!this.#needsSearch) return new Map();
+    const { replicas } = this;
+    if (this.#need.domains === null) {
+      const incomplete = this.#listAwaitingTables();
+      if (incomplete.length > 0) return new Map(incomplete.map((database) => [database, []]));
+      this.#found = undefined;
+      this.#latest = null;
+      this.error = null;
+      this.#needsSearch = false;
+      return new Map();
+    }
+    const { domains, fallsBack } = this.#need;
+    const result = this.#tracker.search(replicas.snapshot(), domains);
+    if ("missing" in result)
+      return new Map(
+        result.missing.map(({ source, zone }) => [replicas.find(source.name, zone), source.missing]),
+      );
+    const { state, error, isFull } = result;
+    if (error !== null && fallsBack) {
+      this.setNeed({ ...this.#need, ...needInterconnection(domains) });
+      return this.#search();
+    }
+    for (const planner of this.#planners.values()) planner.endSearch(isFull);
+    this.#found = state;
+    this.#latest = { state, version: this.watcher.version };
     this.error = error;
-    for (const { database, zone } of replicas.databases) this.#requested(database, zone).forgetUnused();
-    const state = buildScopedState(deployment, selector, rows, { shared: replicas.snapshot().rows });
-    this.#complete = { state, version };
-    // A router that is detached must not appear to be deleted.
-    const attached = selector.isInterconnection ? selectAttached(state).datapaths : [];
-    this.#selector = { ...selector, datapaths: [...new Set([...(selector.datapaths ?? []), ...attached])] };
-    return [];
+    this.#needsSearch = false;
+    this.#hasWorkloadChanges = false;
+    return new Map();
   }
 
-  #widen(): readonly RowRequest[] {
-    if (!this.#options.hasLargeZone || this.#selector?.isInterconnection) return this.#requestAll();
-    this.#selector &&= { ...this.#selector, isInterconnection: true };
-    return this.#findMissingRows(true);
-  }
-
-  #requestAll(): RowRequest[] {
-    this.#selector = null;
-    return this.watcher.replicas.databases.map(({ database, zone }) =>
-      requestTables(database, zone, DOMAIN_TABLES[database]),
+  #listAwaitingTables(): ReplicatedDatabase[] {
+    return this.replicas.databases.filter(
+      (database) => database.isLoaded && this.#getPlanner(database).hasWantedTables,
     );
   }
 
-  async #request(requests: readonly RowRequest[]): Promise<void> {
-    const { pool, timeout } = this.#options;
-    await Promise.all(
-      requests.map(({ database, zone, lookups }) => {
-        const requested = this.#requested(database, zone);
-        requested.add(lookups);
-        return this.watcher.replicas.find(database, zone).setLookups(requested.lookups, pool, timeout);
-      }),
+  #hasAllPorts(zone: number | null): boolean {
+    return (
+      zone !== null && this.#getPlanner(this.replicas.find("nb", zone)).covers("Logical_Switch_Port", null)
+    );
+  }
+
+  #getPlanner(source: ReplicatedDatabase): FetchPlanner {
+    return getOrCreate(
+      this.#planners,
+      source,
+      () => new FetchPlanner(source.database, (table) => source.listUuids(table)),
     );
   }
 }
 
-function requestTables(database: DatabaseName, zone: number | null, tables: readonly string[]): RowRequest {
-  return { database, zone, lookups: tables.map((table) => ({ table, lookup: null })) };
-}
-
-function hasManySelectedPorts({ nb }: ScopedZone): boolean {
-  return nb.listSelectedIn("Logical_Switch").flatMap(({ ports }) => ports).length > MAX_MONITORED_PORTS;
+/** Takes the tables of routing domains from the result of a search, and everything else from `current`. */
+function replaceDomainRows(current: DeploymentState, found = current): DeploymentState {
+  const combine = <D extends DatabaseName>(
+    database: D,
+    rows: RowSource<Schemas[D]>,
+    selected = rows,
+  ): RowSource<Schemas[D]> => ({
+    serverSchema: rows.serverSchema,
+    table: (name) => (isDomainTable(database, name) ? selected : rows).table(name),
+  });
+  const { icNb, icSb, zones } = found.rows;
+  return new DeploymentState(
+    { ...found.dumps, ...current.dumps },
+    {
+      icNb: combine("icNb", current.rows.icNb, icNb),
+      icSb: combine("icSb", current.rows.icSb, icSb),
+      zones: current.rows.zones.map(({ nb, sb }, i) => ({
+        nb: combine("nb", nb, zones[i]?.nb),
+        sb: combine("sb", sb, zones[i]?.sb),
+      })),
+    },
+  );
 }

@@ -4,25 +4,19 @@
  * the other tables. The server sends pending updates before each reply, so the result is the state at that transaction.
  */
 import { randomUUID } from "node:crypto";
-import type { JsonObject, JsonValue, Session, Uuid } from "ovsdb-client-ts";
+import type { JsonObject, JsonValue, Session } from "ovsdb-client-ts";
 import { ProtocolError } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts/internal";
+import { isJsonObject, matchUuid, readInParts } from "ovsdb-client-ts/internal";
 import type { PoolLimits } from "#core/connection/connection-pool";
-import type { IncrementalLoader } from "../state/incremental-loader.ts";
 
-/** A table with more rows is read in parts, at twice the CPU time. Only a cluster member risks an election. */
-const getMaxRowsPerSelect = ({ status }: Session) => (status?.model === "clustered" ? 1000 : 30_000);
-/** In parts of 1,000, a row costs the server three times as much CPU time, mostly in `malloc`. */
-const ROWS_PER_PART = 32;
-/** The server takes one request of a connection at a time, so pending parts do not delay its other clients. */
-const MAX_PENDING_PARTS = 256;
+/** A table with more rows is read in parts. */
+const MAX_ROWS_PER_SELECT = 1000;
 
 export type Select = { op: string; table: string; columns: string[]; where: JsonValue[] };
 
 interface TableRead extends PoolLimits {
-  /** Receives the rows that `loader` does not take. */
-  readonly dump: { database: string; schema: JsonObject; tables: Record<string, JsonValue[]> };
-  readonly loader?: IncrementalLoader | undefined;
+  /** Receives the rows. */
+  readonly tables: Record<string, JsonValue[]>;
   readonly selects: readonly Select[];
   /** The operations with which the last transaction ends. */
   readonly suffix: readonly JsonValue[];
@@ -31,17 +25,16 @@ interface TableRead extends PoolLimits {
 
 /** Returns the reply to the last transaction, or undefined if a table is too large for `onlyIfSmall`. */
 export async function readTables(session: Session, read: TableRead): Promise<JsonValue | undefined> {
-  const { pool, timeout, dump, loader, selects } = read;
+  const { pool, timeout, tables, selects } = read;
   const request = (method: string, params: readonly JsonValue[]) =>
     pool.read(session, timeout, (limits) => session.request(method, [session.database, ...params], limits));
   const store = (batch: readonly Select[], reply: JsonValue) => {
     for (const [i, { table }] of batch.entries())
-      for (const row of extractRows(reply, i, table)) dump.tables[table]?.push(row);
-    loader?.takeRows(dump);
+      for (const row of extractRows(reply, i, table)) tables[table]?.push(row);
   };
   const listIfLarge = async (select: Select) => {
     const rows = extractRows(await request("transact", [{ ...select, columns: ["_uuid"] }]), 0, select.table);
-    return rows.length > getMaxRowsPerSelect(session) ? [[select, rows.map(getUuid)] as const] : [];
+    return rows.length > MAX_ROWS_PER_SELECT ? [[select, rows.map(getUuid)] as const] : [];
   };
   const whole = selects.filter(({ where, columns }) => where.length === 0 && columns[0] === "_uuid");
   const monitors = whole.map(({ table, columns }) => [table, { columns, select: { initial: false } }]);
@@ -58,23 +51,16 @@ export async function readTables(session: Session, read: TableRead): Promise<Jso
     const [, ...listed] = await Promise.all([monitored, ...whole.map(listIfLarge)]);
     const large = new Map(listed.flat());
     if (large.size > 0 && read.onlyIfSmall) return undefined;
-    const parts = splitSelects(large);
-    const readParts = async () => {
-      for (const part of parts) store(part, await request("transact", part));
-    };
-    await Promise.all(Array.from({ length: MAX_PENDING_PARTS }, readParts));
+    for (const [select, uuids] of large)
+      await readInParts(uuids, async (part) => {
+        const batch = part.map((uuid) => ({ ...select, where: [matchUuid(uuid)] }));
+        store(batch, await request("transact", batch));
+      });
     const others = selects.filter((select) => !large.has(select));
     const operations = [session.database, ...others, ...read.suffix];
-    const reply = await pool.read(session, timeout, (limits) => {
-      const pending = session.request("transact", operations, { ...limits, onResult: detach });
-      const requestId = session.connection?.lastId;
-      const removeReader = session.connection?.addPartialMessageReader(({ message }) => {
-        const arrived = others.map(({ table }, i) => [table, findRows(message.result, i) ?? []]);
-        if (message.id === requestId) loader?.takeRows({ ...dump, tables: Object.fromEntries(arrived) });
-        return false;
-      });
-      return pending.finally(removeReader);
-    });
+    const reply = await pool.read(session, timeout, (limits) =>
+      session.request("transact", operations, { ...limits, onResult: detach }),
+    );
     if (large.size > 0 && interruption !== undefined) throw interruption;
     store(others, reply);
     for (const { table } of large.keys()) applyUpdates(read, table, updates);
@@ -85,34 +71,21 @@ export async function readTables(session: Session, read: TableRead): Promise<Jso
   }
 }
 
-function* splitSelects(tables: ReadonlyMap<Select, string[]>): Generator<Select[]> {
-  for (const [select, ids] of tables)
-    while (ids.length > 0)
-      yield ids.splice(0, ROWS_PER_PART).map((id) => ({ ...select, where: [["_uuid", "==", ["uuid", id]]] }));
-}
-
 /** Applies `<table-updates>` (RFC 7047 §4.1.6), in which `new` is a complete row. */
-function applyUpdates({ dump, loader }: TableRead, table: string, updates: readonly JsonObject[]): void {
+function applyUpdates({ tables }: TableRead, table: string, updates: readonly JsonObject[]): void {
   const changes = new Map(updates.flatMap((update) => Object.entries(update[table] ?? {})));
-  loader?.databases.get(dump.schema)?.unload(table, changes.keys() as Iterable<Uuid>);
   const current = [...changes.values()].flatMap((change) => (isJsonObject(change) && change.new) || []);
-  dump.tables[table] = (dump.tables[table] ?? []).filter((row) => !changes.has(getUuid(row))).concat(current);
+  tables[table] = (tables[table] ?? []).filter((row) => !changes.has(getUuid(row))).concat(current);
 }
 
 function getUuid(row: JsonValue): string {
   return String(isJsonObject(row) && Array.isArray(row._uuid) && row._uuid[1]);
 }
 
-function findRows(reply: JsonValue | undefined, index: number): readonly JsonValue[] | undefined {
-  const result = Array.isArray(reply) ? reply[index] : undefined;
-  return isJsonObject(result) && Array.isArray(result.rows) ? result.rows : undefined;
-}
-
 /** Returns the rows of one `select` in the reply to a transaction. */
 export function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
-  const rows = findRows(reply, index);
-  if (rows !== undefined) return rows;
   const result = Array.isArray(reply) ? reply[index] : undefined;
+  if (isJsonObject(result) && Array.isArray(result.rows)) return result.rows;
   const details = isJsonObject(result) ? `: ${String(result.error)} ${String(result.details ?? "")}` : "";
   throw new ProtocolError(`cannot read table ${table}${details}`);
 }

@@ -5,8 +5,10 @@ import { getDatapathNbUuid, hasGatewayChassis, isLearnedRoute } from "#core/mode
 import {
   IS_REMOTE_KEY,
   LEARNED_ADDRESS_SET_KEY,
+  MAX_PORT_KEY,
   ROUTER_PORT_OPTION,
   TRANSIT_SWITCH_KEY,
+  TUNNEL_KEY_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { ScopedDatabase } from "./scoped-database.ts";
@@ -15,6 +17,9 @@ import { isDisconnected, listPorts } from "./scoped-zone.ts";
 
 /** The keys of the interconnection, including misspelled ones. A requested tunnel key can block ovn-northd. */
 const KEY_PATTERN = /^(?:(?:ovn-)?ic[-_]|interconn|requested-tnl-key$)/i;
+
+/** The types of the switch ports through which packets reach another datapath or network. */
+const LINK_PORT_TYPES = ["router", "switch", "remote", "localnet", "l2gateway"];
 
 /** Lists the transit switches and routers, including the remains of deleted ones in IC-SB. */
 export function listTransitNames(icNb: ScopedDatabase<"icNb">, icSb: ScopedDatabase<"icSb">): string[] {
@@ -25,18 +30,16 @@ export function listTransitNames(icNb: ScopedDatabase<"icNb">, icSb: ScopedDatab
   return [...new Set([...declared.map(({ name }) => name), ...registered.map((row) => row.transit_switch)])];
 }
 
-/**
- * Lists the rows of a zone that belong to the interconnection, or only look as if they did.
- *
- * @param earlier the UUIDs of routers and switches that are listed in any case
- */
-export function listAttachedRows(zone: ScopedZone, earlier: readonly string[]) {
+/** Lists the rows of a zone that belong to the interconnection, or only look as if they did, unless an earlier search has them. */
+export function listAttachedRows(zone: ScopedZone) {
   const { nb, sb } = zone;
-  const datapaths = new Set([...earlier, ...listPendingDatapaths(zone)]);
+  const datapaths = new Set(listPendingDatapaths(zone));
+  // With these rows, a reader can recognize a new port that it has not read as a VM port.
+  for (const type of LINK_PORT_TYPES) nb.request("Logical_Switch_Port", { column: "type", value: type });
+  nb.request("Logical_Switch", { column: "other_config" });
+  nb.request("Logical_Router_Static_Route", { column: "external_ids" });
   const switches = [
-    ...(nb.find("Logical_Switch", { column: "other_config" }) ?? []).filter((row) =>
-      hasKey(row.other_config),
-    ),
+    ...nb.filterFetched("Logical_Switch", "has an interconnection key", (row) => hasKey(row.other_config)),
     ...[...datapaths].flatMap((uuid) => nb.list("Logical_Switch", "_uuid", uuid)),
   ];
   // A CMS can schedule any router on another zone's gateway by mistake.
@@ -59,20 +62,35 @@ export function listAttachedRows(zone: ScopedZone, earlier: readonly string[]) {
     hasKey(port.options, port.external_ids) ||
     listGatewayRows(port).some((uuid) => gatewayRows.has(uuid)) ||
     (hasGatewayChassis(port) && isDisconnected(zone, port));
-  const ports = nb.listAll("Logical_Router_Port").filter(isAttachedPort);
-  const routes = nb.find("Logical_Router_Static_Route", { column: "external_ids" })?.filter(isLearnedRoute);
-  const children = new Set<string>([...ports, ...(routes ?? [])].map(({ _uuid }) => _uuid));
+  const ports = nb
+    .listAll("Logical_Router_Port")
+    .filter(isNew(nb, "Logical_Router_Port"))
+    .filter(isAttachedPort);
+  const routes = nb.filterFetched("Logical_Router_Static_Route", "is a learned route", isLearnedRoute);
+  const children = new Set<string>([...ports, ...routes].map(({ _uuid }) => _uuid));
   const isAttached = (router: LogicalRouter) =>
     datapaths.has(router._uuid) ||
     hasKey(router.options, router.external_ids) ||
     remoteChassis.some(({ name }) => name === getPinnedChassis(router)) ||
     [router.ports, router.static_routes].some((uuids) => uuids.some((uuid) => children.has(uuid)));
   return {
-    switches,
-    routers: nb.listAll("Logical_Router").filter(isAttached),
-    monitors: ["remote", "ic_learned"].flatMap((column) => sb.list("Service_Monitor", column, true)),
+    switches: switches.filter(isNew(nb, "Logical_Switch")),
+    routers: nb.listAll("Logical_Router").filter(isNew(nb, "Logical_Router")).filter(isAttached),
+    // No condition matches these ports, so the reader searches for them; see `readPortsWithInvalidKeys`.
+    ports: nb.filterFetched(
+      "Logical_Switch_Port",
+      "invalid tunnel key",
+      (port) => Number(TUNNEL_KEY_OPTION.get(port)) > MAX_PORT_KEY,
+    ),
+    monitors: ["remote", "ic_learned"]
+      .flatMap((column) => sb.list("Service_Monitor", column, true))
+      .filter(isNew(sb, "Service_Monitor")),
     bindings: remoteChassis.flatMap(({ _uuid }) => sb.list("Port_Binding", "chassis", _uuid)),
   };
+}
+
+function isNew(source: ScopedZone["nb" | "sb"], table: string) {
+  return ({ _uuid }: { readonly _uuid: string }) => !source.wasSelected(table, _uuid);
 }
 
 function listGatewayRows({ gateway_chassis, ha_chassis_group }: LogicalRouterPort): readonly string[] {

@@ -9,16 +9,17 @@
  * lookups that the servers must evaluate next.
  */
 
-import type { AnyRow } from "ovsdb-client-ts";
+import type { AnyRow, TableSchema } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { DatabaseName, TableOf } from "#core/model/index";
-import { joinKey, listReservations, SCHEMAS } from "#core/model/index";
+import { getDatapathNbUuid, hasGatewayChassis, joinKey, listReservations, SCHEMAS } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 import { parsePortGroupSetName } from "#core/model/workloads/generated-address-sets";
 import { listPortAddresses } from "#core/model/workloads/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
-import { parseAddress } from "#core/net/prefix";
+import type { Prefix } from "#core/net/prefix";
+import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import {
   DATAPATH_ROUTER_KEY,
   DATAPATH_SWITCH_KEY,
@@ -35,6 +36,7 @@ import {
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { DatapathBinding } from "#core/schema/sb";
 import { listLocalNames } from "#core/util/local-names";
+import { getOrCreate } from "#core/util/maps";
 import { listImpliedSwitchNames } from "../names/port-naming.ts";
 import { expandTransitName } from "../names/transit-names.ts";
 import { listTransitRouterPorts, MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
@@ -42,8 +44,8 @@ import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { listExternalNeighbors } from "./external-neighbors.ts";
 import { listAttachedRows, listExchangedSetNames, listTransitNames } from "./interconnection.ts";
-import type { RequestedRowsSource } from "./scoped-database.ts";
-import { isDomainTable, ScopedDatabase } from "./scoped-database.ts";
+import type { PartialRows } from "./scoped-database.ts";
+import { isDomainTable, PARENT_COLUMNS, ScopedDatabase } from "./scoped-database.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
 import {
   hasAllPorts,
@@ -78,25 +80,34 @@ export class RowCollector {
   readonly #bindingSteps: (() => void)[] = [];
   readonly #selector: DomainSelector;
 
-  /** @param requested the rows that `deployment` contains; default: all */
-  constructor(deployment: DeploymentState, selector: DomainSelector, requested?: RequestedRowsSource) {
+  /** @param partial the rows to search if `deployment` is not complete */
+  constructor(deployment: DeploymentState, selector: DomainSelector, partial?: PartialRows) {
+    const { rows } = partial ?? deployment;
     const names = new Map(
       [...deployment.zones.keys()].map((name) => [deployment.getConfigIndex(name), name]),
     );
-    this.icNb = new ScopedDatabase("icNb", deployment.rows.icNb, requested?.("icNb", null));
-    this.icSb = new ScopedDatabase("icSb", deployment.rows.icSb, requested?.("icSb", null));
-    this.zones = deployment.rows.zones.map(({ nb, sb }, i) => ({
+    this.icNb = new ScopedDatabase("icNb", null, rows.icNb, partial);
+    this.icSb = new ScopedDatabase("icSb", null, rows.icSb, partial);
+    this.zones = rows.zones.map(({ nb, sb }, i) => ({
       name: names.get(i) ?? "",
-      nb: new ScopedDatabase("nb", nb, requested?.("nb", i)),
-      sb: new ScopedDatabase("sb", sb, requested?.("sb", i)),
+      nb: new ScopedDatabase("nb", i, nb, partial),
+      sb: new ScopedDatabase("sb", i, sb, partial),
     }));
     this.#selector = selector;
-    if (selector.isInterconnection) this.#addInterconnection(selector.datapaths ?? []);
+    if (partial?.earlier) this.#addChangedRows();
+    else if (selector.isInterconnection) this.#addIcRows();
+    if (selector.isInterconnection) this.#addAttachedRows();
+    for (const { zone: name, table, uuid } of selector.rows ?? [])
+      for (const zone of this.zones) if (zone.name === name) this.#addOwners(zone, table, uuid);
     for (const text of selector.switches ?? [])
       for (const name of expandTransitName(deployment, text)) this.#addTransit(name);
     const { routers = [], endpoints = [] } = selector;
     for (const text of [...routers, ...endpoints]) this.#addNamedRouters(text);
     for (const text of endpoints) this.#addNamedPorts(text);
+    if (selector.network) this.#addNetworkOwners(selector.network);
+    for (const { sb } of this.zones)
+      for (const { _uuid } of selector.chassis?.flatMap((name) => sb.list("Chassis", "name", name)) ?? [])
+        sb.request("Port_Binding", { column: "chassis", value: _uuid });
     for (const name of selector.names ?? []) this.#addNamesakes(name);
     for (const zone of this.zones)
       for (const name of listExchangedSetNames(this.icSb, zone)) this.#addNamedSet(zone, `$${name}`);
@@ -109,7 +120,7 @@ export class RowCollector {
     }
     if (!this.#isComplete) return;
     for (const step of this.#bindingSteps) step();
-    if (this.#isComplete) for (const zone of this.zones) addForeignDatapaths(zone);
+    if (this.#isComplete && !partial?.earlier) for (const zone of this.zones) addForeignDatapaths(zone);
   }
 
   get #isComplete(): boolean {
@@ -143,16 +154,62 @@ export class RowCollector {
     if (!this.#steps.has(key)) this.#steps.set(key, step);
   }
 
-  #addInterconnection(datapaths: readonly string[]): void {
+  #addIcRows(): void {
     for (const name of listTransitNames(this.icNb, this.icSb)) this.#addTransit(name);
+    for (const row of this.icSb.listAll("Service_Monitor")) this.#addBackend(row.logical_port);
+  }
+
+  /** Adds the domains of the IC rows that have changed, and of the changed rows that the earlier search has selected. */
+  #addChangedRows(): void {
+    for (const { source } of this.listDatabases()) source.confirmDeletions();
+    for (const { table, row } of this.icNb.listChanged())
+      if (table.endsWith("_Port")) this.#addPortName(String(row.name));
+      else this.#addTransit(String(row.name));
+    for (const { table, row } of this.icSb.listChanged())
+      if (table === "Service_Monitor") this.#addBackend(String(row.logical_port));
+      else this.#addTransit(String(row.transit_switch));
     for (const zone of this.zones) {
-      const { routers, switches, monitors, bindings } = listAttachedRows(zone, datapaths);
+      const { nb, sb } = zone;
+      for (const { table, row } of nb.listChanged()) {
+        if (!nb.wasSelected(table, row._uuid)) continue;
+        this.#addOwners(zone, table, row._uuid);
+        // A router port on an external network is not selected together with its switch.
+        if (table === "Logical_Switch_Port") this.#addPortName(String(row.name), [zone]);
+        else this.#selectWithReferences(nb, table, row);
+      }
+      const datapaths = sb
+        .listChanged()
+        .filter(({ table, row }) => table === "Datapath_Binding" || !sb.wasSelected(table, row._uuid))
+        .map(({ row }) => String(row.datapath ?? row._uuid));
+      for (const uuid of sb.follow("Datapath_Binding", datapaths).map(getDatapathNbUuid))
+        for (const table of ["Logical_Switch", "Logical_Router"])
+          if (uuid && nb.wasSelected(table, uuid)) this.#addOwners(zone, table, uuid);
+    }
+  }
+
+  #addAttachedRows(): void {
+    for (const zone of this.zones) {
+      const { routers, switches, ports, monitors, bindings } = listAttachedRows(zone);
+      for (const row of ports) this.#addSwitchOf(zone, row);
       for (const row of routers) this.#addRouter(zone, row);
       for (const row of switches) this.#addSwitch(zone, row);
       for (const row of monitors) this.#addBackend(row.logical_port);
       for (const row of bindings) zone.sb.select("Port_Binding", row);
     }
-    for (const row of this.icSb.listAll("Service_Monitor")) this.#addBackend(row.logical_port);
+  }
+
+  /** Adds a router or switch, or those that contain a row of one of the tables in `PARENT_COLUMNS`. */
+  #addOwners(zone: ScopedZone, table: string, uuid: string): void {
+    const { nb } = zone;
+    const parent = PARENT_COLUMNS[table];
+    if (parent !== undefined)
+      for (const row of nb.list(...parent, uuid)) this.#addOwners(zone, parent[0], row._uuid);
+    else if (table === "Logical_Router")
+      for (const row of nb.list(table, "_uuid", uuid)) this.#addRouter(zone, row);
+    else if (table === "Logical_Switch")
+      for (const row of nb.list(table, "_uuid", uuid)) this.#addSwitch(zone, row);
+    else if (table === "HA_Chassis_Group")
+      for (const row of nb.list(table, "_uuid", uuid)) this.#addNamesakes(row.name);
   }
 
   /** Adds the ports, switches and HA chassis groups with a name that a change uses, and the users of such a group. */
@@ -177,6 +234,18 @@ export class RowCollector {
     if (text.startsWith("@")) return;
     for (const row of nb.list("Address_Set", "name", name)) nb.select("Address_Set", row);
     for (const row of sb.list("Address_Set", "name", name)) sb.select("Address_Set", row);
+  }
+
+  /** Gateway ports do not count, because all routers of a zone can have one on the same external network. */
+  #addNetworkOwners({ address: text, minLength }: NonNullable<DomainSelector["network"]>): void {
+    const address = parseAddress(text);
+    if (address === null) return;
+    const isMatch = (prefix: Prefix | null) =>
+      prefix !== null && prefix.length >= minLength && prefixContains(prefix, address);
+    for (const zone of this.zones)
+      for (const port of zone.nb.listAll("Logical_Router_Port"))
+        if (!hasGatewayChassis(port) && port.networks.some((network) => isMatch(parsePrefix(network))))
+          this.#addRouterOf(zone, port);
   }
 
   #addNamedRouters(text: string): void {
@@ -205,7 +274,7 @@ export class RowCollector {
       const datapaths = [...icSb.list("Datapath_Binding", "transit_switch", name)];
       for (const row of icNb.list("Transit_Switch", "name", name)) {
         this.#selectWithReferences(icNb, "Transit_Switch", row);
-        for (const port of row.ports.flatMap((uuid) => icNb.list("Transit_Switch_Port", "_uuid", uuid)))
+        for (const port of icNb.follow("Transit_Switch_Port", row.ports))
           for (const one of [port.name, port.peer]) this.#addPortName(one);
         for (const { assertions } of listStoredAssertions(row.external_ids))
           for (const { from, to } of assertions) this.#assertedEnds?.push(from, to);
@@ -215,7 +284,7 @@ export class RowCollector {
       }
       for (const row of icNb.list("Transit_Router", "name", name)) {
         this.#selectWithReferences(icNb, "Transit_Router", row);
-        for (const port of row.ports.flatMap((uuid) => icNb.list("Transit_Router_Port", "_uuid", uuid))) {
+        for (const port of icNb.follow("Transit_Router_Port", row.ports)) {
           this.#addPortName(port.name);
           // The controllers delete their copies of a port that has no gateway, but its links remain.
           for (const zone of this.zones) this.#addLinksTo(zone, port.name);
@@ -323,14 +392,23 @@ export class RowCollector {
         for (const other of nb.list("Logical_Router", "name", router.name)) this.#addRouter(zone, other);
       const transit = TRANSIT_ROUTER_OPTION.get(router);
       if (transit !== undefined) this.#addTransit(transit);
-      for (const port of router.ports.flatMap((uuid) => nb.list("Logical_Router_Port", "_uuid", uuid))) {
+      for (const port of nb.follow("Logical_Router_Port", router.ports)) {
         for (const peer of port.peer === null ? [] : nb.list("Logical_Router_Port", "name", port.peer))
           this.#addRouterOf(zone, peer);
         this.#addLinksTo(zone, port.name);
-        if (isDisconnected(zone, port) && !REQUESTED_CHASSIS_OPTION.has(port))
-          this.#addStrandedSwitches(zone, port);
+        if (!isDisconnected(zone, port) || REQUESTED_CHASSIS_OPTION.has(port)) continue;
+        this.#addStrandedSwitches(zone, port);
+        this.#addFormerTransits(zone, router, port);
       }
     });
+  }
+
+  /** Adds the transit switches that a port without a link is named after, or on which its router has a reservation. */
+  #addFormerTransits(zone: ScopedZone, router: LogicalRouter, port: LogicalRouterPort): void {
+    const implied = listImpliedSwitchNames(port.name, [router.name, zone.name]);
+    const owner = `${zone.name}/${router.name}`;
+    for (const { name, external_ids } of this.icNb.listAll("Transit_Switch"))
+      if (implied.includes(name) || [...external_ids.values()].includes(owner)) this.#addTransit(name);
   }
 
   /** Adds the routers and switches that have a port which refers to a router port. */
@@ -395,19 +473,20 @@ export class RowCollector {
   }
 
   /** Adds the SB rows of a logical switch or router. */
-  #addBindings({ nb, sb }: ScopedZone, owner: LogicalSwitch | LogicalRouter, key: string): void {
+  #addBindings(zone: ScopedZone, owner: LogicalSwitch | LogicalRouter, key: string): void {
+    const { nb, sb } = zone;
     this.#bindingSteps.push(() => {
       // An external network also has the ports of other domains.
       const foreign = new Set(
-        (key === DATAPATH_SWITCH_KEY.name ? owner.ports : [])
-          .flatMap((uuid) => nb.list("Logical_Switch_Port", "_uuid", uuid))
-          .flatMap((port) => (nb.isSelected("Logical_Switch_Port", port) ? [] : port.name)),
+        ("acls" in owner ? listPorts(zone, owner) : [])
+          .filter((port) => !nb.isSelected("Logical_Switch_Port", port))
+          .map((port) => port.name),
       );
       const datapaths = [
         ...sb.list("Datapath_Binding", "external_ids", owner._uuid, key),
         ...sb.list("Datapath_Binding", "nb_uuid", owner._uuid),
       ];
-      for (const datapath of datapaths) {
+      for (const datapath of new Set(datapaths)) {
         sb.select("Datapath_Binding", datapath);
         for (const row of sb.list("Learned_Route", "datapath", datapath._uuid))
           sb.select("Learned_Route", row);
@@ -445,22 +524,27 @@ export class RowCollector {
     const sets = table === "Address_Set" ? [`$${row.name}`] : String(row.match).match(SET_PATTERN);
     const zone = this.zones.find(({ nb }) => Object.is(nb, source));
     if (zone !== undefined) for (const text of sets ?? []) this.#addNamedSet(zone, text);
-    for (const { name, key } of parseConstantSchema(SCHEMAS[source.name])
-      .tables.get(table)
-      ?.columns.values() ?? []) {
-      if (
-        key.refTable === null ||
-        key.refTable === "Logical_Switch_Port" ||
-        !isDomainTable(source.name, key.refTable)
-      )
-        continue;
-      // The cast is safe because `isDomainTable` has checked the name.
-      const target = key.refTable as TableOf<D>;
-      for (const uuid of [row[name] ?? []].flat())
-        for (const child of source.list(target, "_uuid", String(uuid)))
-          this.#selectWithReferences(source, target, child);
+    for (const { column, target } of listFollowedColumns(source.name, table)) {
+      const value = row[column] ?? [];
+      for (const child of source.follow(target, Array.isArray(value) ? value : [String(value)]))
+        this.#selectWithReferences(source, target, child);
     }
   }
+}
+
+const followedColumns = new Map<TableSchema | undefined, { column: string; target: string }[]>();
+
+/** Lists the columns of a table that refer to rows of routing domains, other than switch ports. */
+function listFollowedColumns<D extends DatabaseName>(database: D, table: TableOf<D>) {
+  const schema = parseConstantSchema(SCHEMAS[database]).tables.get(table);
+  const columns = getOrCreate(followedColumns, schema, () =>
+    Array.from(schema?.columns.values() ?? [], ({ name, key }) => ({
+      column: name,
+      target: key.refTable ?? "",
+    })).filter(({ target }) => target !== "Logical_Switch_Port" && isDomainTable(database, target)),
+  );
+  // The cast is safe because `isDomainTable` has checked the names.
+  return columns as { column: string; target: TableOf<D> }[];
 }
 
 /** Adds the datapaths of an SB that was not generated from the zone's NB, as evidence of the mismatch. */

@@ -1,12 +1,16 @@
 /** Tracks which rows of one database are available, and which of them belong to the selected routing domains. */
-import type { AnyRow, OvsSchema } from "ovsdb-client-ts";
+
+import type { AnyRow, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, RowSource, Schemas, TableOf } from "#core/model/index";
-import { joinKey, SCHEMAS } from "#core/model/index";
-import { NEUTRON_PORT_NAME_KEY, ROUTER_PORT_OPTION } from "#core/schema/keys/index";
+import { SCHEMAS } from "#core/model/index";
+import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import { getOrCreate } from "#core/util/maps";
-import type { DatabaseLookups, RowLookup } from "../state/row-lookups.ts";
-import { findMatchingRows, toClause } from "../state/row-lookups.ts";
+import type { DatabaseId } from "../state/database-id.ts";
+import type { AnyRowSource, DeploymentRows } from "../state/deployment-state.ts";
+import { findRows, getTable } from "../state/deployment-state.ts";
+import type { RowLookup } from "../state/row-lookups.ts";
+import { findMatchingRows } from "../state/row-lookups.ts";
 
 /** The tables whose rows belong to routing domains. The rows of any other table are part of every scope. */
 export const DOMAIN_TABLES: { readonly [D in DatabaseName]: readonly TableOf<D>[] } = {
@@ -54,82 +58,43 @@ export function isDomainTable(database: DatabaseName, table: string): boolean {
  * largest table therefore gets this clause instead of one `includes` for each `options:router-port`.
  */
 export const ROUTER_LINKS: RowLookup = { column: "type", value: "router" };
-/** If a condition has another clause, the server compares each row with each clause. Above this, it reads the table. */
-const MAX_UNHASHED_LOOKUPS = 500;
-/** The new lookups per table and request, so that no reply is large. One by UUID matches one row, and others several. */
-const MAX_NEW_LOOKUPS = { byUuid: 2000, other: 250 };
 
-/** The rows that are requested from one database. */
-class RequestedRows {
-  readonly #database: DatabaseName;
-  /** The lookups of each table that is not read in full. */
-  readonly #tables = new Map<string, Map<string, RowLookup>>();
-  /** The lookups that searches have used since the last `forgetUnused`. */
-  readonly #used = new Set<RowLookup | undefined>();
-  /** The lookups that the server evaluates. */
-  lookups: DatabaseLookups = {};
-  /** See `ReplicatedDatabase.switchUuids`. */
-  switchUuids: readonly string[] = [];
+/** The tables of NB whose rows are listed by one column of another table, and exist only as long as they are. */
+export const PARENT_COLUMNS: Readonly<Record<string, readonly [table: TableOf<"nb">, column: string]>> = {
+  Gateway_Chassis: ["Logical_Router_Port", "gateway_chassis"],
+  HA_Chassis: ["HA_Chassis_Group", "ha_chassis"],
+  Logical_Router_Policy: ["Logical_Router", "policies"],
+  Logical_Router_Port: ["Logical_Router", "ports"],
+  Logical_Router_Static_Route: ["Logical_Router", "static_routes"],
+  Logical_Switch_Port: ["Logical_Switch", "ports"],
+  NAT: ["Logical_Router", "nat"],
+};
+
+/** Describes which rows a partly read database contains. */
+export interface FetchedRows {
+  /** Checks whether the rows include all matches of a lookup. Null stands for the whole table. */
+  covers(table: string, lookup: RowLookup | null): boolean;
+  /** Lists all rows of a table, including those that were not read. Returns null if they are unknown. */
+  listUuids(table: string): readonly string[] | null;
   /** See `ScopedDatabase.keepPendingDatapaths`. */
-  pendingDatapaths: readonly string[] | null = null;
-
-  /** Starts with no row of any domain. IC-NB is small, and is read in full. */
-  constructor(database: DatabaseName) {
-    this.#database = database;
-    if (database !== "icNb") for (const table of DOMAIN_TABLES[database]) this.#tables.set(table, new Map());
-    this.add([]);
-  }
-
-  /** Checks whether the requested rows include all matches of a lookup. Null stands for the whole table. */
-  covers(table: string, lookup: RowLookup | null): boolean {
-    const known = this.#tables.get(table);
-    const found = lookup === null ? undefined : known?.get(getLookupKey(lookup));
-    this.#used.add(found);
-    return known === undefined || found !== undefined;
-  }
-
-  /** Leaves the lookups of deleted rows out of later conditions. Call it after a complete search. */
-  forgetUnused(): void {
-    for (const known of this.#tables.values())
-      for (const [key, lookup] of known) if (!this.#used.has(lookup)) known.delete(key);
-    this.#used.clear();
-    this.pendingDatapaths = null;
-  }
-
-  /** Also requests the matches of some of `missing`. The next search reports the others again. */
-  add(missing: readonly MissingLookup[]): void {
-    for (const { table, lookup } of missing) if (lookup === null) this.#tables.delete(table);
-    const lookups: Record<string, RowLookup[]> = {};
-    for (const [table, known] of this.#tables) {
-      // A search for a Neutron name is not hashed, so it is left out of the later, longer conditions.
-      const clauses = [...known.values()].filter(({ key }) => key !== NEUTRON_PORT_NAME_KEY.name);
-      const room = { ...MAX_NEW_LOOKUPS };
-      for (const { lookup } of missing.filter((one) => one.table === table)) {
-        if (lookup === null || known.has(getLookupKey(lookup))) continue;
-        if (room[lookup.column === "_uuid" ? "byUuid" : "other"]-- <= 0) continue;
-        known.set(getLookupKey(lookup), lookup);
-        clauses.push(lookup);
-      }
-      const isHashed = clauses.every((one) => toClause(this.#database, table, one)[1] === "==");
-      if (isHashed || clauses.length <= MAX_UNHASHED_LOOKUPS) lookups[table] = clauses;
-      else this.#tables.delete(table);
-    }
-    this.lookups = lookups;
-  }
+  pendingDatapaths: readonly string[] | null;
 }
 
-/** Returns the rows that were requested from a database. `zone` is an index into `DeploymentDumps.zones`, or null. */
-export type RequestedRowsSource = (database: DatabaseName, zone: number | null) => RequestedRows;
-
-/** Creates the record of the rows that a reader has requested from each database. */
-export function createRequestedRows(): RequestedRowsSource {
-  const all = new Map<string, RequestedRows>();
-  return (database, zone) =>
-    getOrCreate(all, joinKey(database, String(zone)), () => new RequestedRows(database));
+/** The rows of partly read databases. */
+export interface PartialRows {
+  readonly rows: DeploymentRows;
+  /** Returns undefined if no more rows can be read. `zone` is an index into `DeploymentDumps.zones`, or null. */
+  findFetched(database: DatabaseName, zone: number | null): FetchedRows | undefined;
+  /** The result of an earlier search for the interconnection. Only the domains of the changed rows are searched again. */
+  readonly earlier?: { readonly rows: DeploymentRows; readonly changes: readonly RowChange[] } | undefined;
 }
 
-function getLookupKey({ column, key = "", value }: RowLookup): string {
-  return joinKey(joinKey(column, key), String(value));
+/** A row that was inserted, modified or deleted. */
+export interface RowChange extends DatabaseId {
+  readonly table: string;
+  readonly uuid: string;
+  /** The current version, or null after a deletion. */
+  readonly row: AnyRow | null;
 }
 
 /** A lookup whose matches have not been requested. A null `lookup` stands for the whole table. */
@@ -144,14 +109,44 @@ export class ScopedDatabase<D extends DatabaseName> {
   /** The lookups that `find` could not evaluate. */
   readonly missing: MissingLookup[] = [];
   readonly #rows: RowSource<Schemas[D]>;
-  readonly #requested: RequestedRows | undefined;
+  readonly #fetched: FetchedRows | undefined;
+  readonly #earlier: AnyRowSource | undefined;
+  readonly #changes: readonly RowChange[];
   readonly #selected = new Map<string, Set<AnyRow>>();
 
-  /** @param requested the rows that `rows` contains; default: all */
-  constructor(name: D, rows: RowSource<Schemas[D]>, requested?: RequestedRows) {
+  /** @param zone an index into `DeploymentDumps.zones`, or null for an IC database */
+  constructor(name: D, zone: number | null, rows: RowSource<Schemas[D]>, partial?: PartialRows) {
     this.name = name;
     this.#rows = rows;
-    this.#requested = requested;
+    this.#fetched = partial?.findFetched(name, zone);
+    this.#earlier = partial?.earlier && findRows(partial.earlier.rows, { database: name, zone });
+    this.#changes =
+      partial?.earlier?.changes.filter((change) => change.database === name && change.zone === zone) ?? [];
+  }
+
+  /** Checks whether the earlier search has selected a row. */
+  wasSelected(table: string, uuid: string): boolean {
+    return this.#earlier !== undefined && getTable(this.#earlier, table).get(uuid) !== undefined;
+  }
+
+  /** Lists the rows of routing domains that were inserted or modified since the earlier search. */
+  listChanged(): { readonly table: TableOf<D>; readonly row: AnyRow }[] {
+    // The cast is safe because `isDomainTable` checks the name.
+    return this.#changes.flatMap(({ table, row }) =>
+      row !== null && isDomainTable(this.name, table) ? { table: table as TableOf<D>, row } : [],
+    );
+  }
+
+  /** Requests the selected rows that have disappeared, because a row also does so when it stops matching a condition. */
+  confirmDeletions(): void {
+    for (const { table, uuid, row } of this.#changes)
+      if (row === null && this.wasSelected(table, uuid))
+        this.request(table, { column: "_uuid", value: uuid });
+  }
+
+  /** Reports a lookup as missing unless its rows were read. The search does not depend on those rows. */
+  request(table: string, lookup: RowLookup): void {
+    if (this.#fetched?.covers(table, lookup) === false) this.missing.push({ table, lookup });
   }
 
   /** Returns the matching rows, or all rows for a null `lookup`. Returns null if they have yet to be read. */
@@ -160,7 +155,7 @@ export class ScopedDatabase<D extends DatabaseName> {
     const rows = this.#getTable(table);
     // A row that another lookup has matched needs no clause of its own.
     const isPresent = () => lookup?.column === "_uuid" && rows.get(String(lookup.value)) !== undefined;
-    if (this.#requested?.covers(table, request) === false && !isPresent()) {
+    if (this.#fetched?.covers(table, request) === false && !isPresent()) {
       this.missing.push({ table, lookup: request });
       return null;
     }
@@ -173,14 +168,32 @@ export class ScopedDatabase<D extends DatabaseName> {
     return this.find(table, key === undefined ? { column, value } : { column, key, value }) ?? [];
   }
 
+  /** Like `list` with the column `_uuid`, for all references of a row. */
+  follow<T extends TableOf<D>>(table: T, uuids: readonly string[]): RowOf<D, T>[] {
+    const rows = this.#getTable(table);
+    const isWhole = this.#fetched?.covers(table, null) !== false;
+    const found = uuids.map((uuid) => (isWhole ? rows.get(uuid) : this.list(table, "_uuid", uuid)[0]));
+    // The cast is safe because the rows come from `table`.
+    return found.filter((row) => row !== undefined) as RowOf<D, T>[];
+  }
+
   /** Returns all rows of a table, or none if they have yet to be read. */
   listAll<T extends TableOf<D>>(table: T) {
     return this.find(table, null) ?? [];
   }
 
+  /** Returns the rows that were read so far and satisfy a predicate. `index` names the predicate. */
+  filterFetched<T extends TableOf<D>>(table: T, index: string, matches: (row: RowOf<D, T>) => boolean) {
+    // The casts are safe because the rows come from `table`.
+    const getKey = (row: AnyRow) => matches(row as RowOf<D, T>) || undefined;
+    return this.#getTable(table).indexBy(index, getKey).find(true) as readonly RowOf<D, T>[];
+  }
+
   /** Lists the UUIDs of all switches, including those that have not been read. */
   listSwitchUuids(this: ScopedDatabase<"nb">): readonly string[] {
-    return this.#requested?.switchUuids ?? this.listAll("Logical_Switch").map(({ _uuid }) => _uuid);
+    return (
+      this.#fetched?.listUuids("Logical_Switch") ?? this.listAll("Logical_Switch").map(({ _uuid }) => _uuid)
+    );
   }
 
   /**
@@ -188,15 +201,17 @@ export class ScopedDatabase<D extends DatabaseName> {
    * would not end while ovn-northd lags behind a busy CMS.
    */
   keepPendingDatapaths(uuids: readonly string[]): readonly string[] {
-    if (this.#requested === undefined) return uuids;
-    this.#requested.pendingDatapaths ??= uuids;
-    return this.#requested.pendingDatapaths;
+    if (this.#fetched === undefined) return uuids;
+    this.#fetched.pendingDatapaths ??= uuids;
+    return this.#fetched.pendingDatapaths;
   }
 
   /** Adds a row to the scope. Returns false if the row was already selected. */
   select(table: TableOf<D>, row: AnyRow): boolean {
     const rows = getOrCreate(this.#selected, table, () => new Set<AnyRow>());
-    return rows.size < rows.add(row).size;
+    if (rows.has(row)) return false;
+    rows.add(row);
+    return true;
   }
 
   isSelected(table: TableOf<D>, row: AnyRow): boolean {
@@ -213,24 +228,46 @@ export class ScopedDatabase<D extends DatabaseName> {
     return [...this.#selected.values()].flatMap((rows) => [...rows]);
   }
 
-  /** Returns the selected rows, and the tables of `shared` that belong to no domain. */
-  toRowSource(keepsOrder: boolean, shared = this.#rows): RowSource<Schemas[D]> {
-    const { serverSchema } = this.#rows;
-    if (serverSchema === null) return this.#rows;
-    const copy = new MemoryDatabase<Schemas[D]>(SCHEMAS[this.name], serverSchema);
-    for (const [name, selected] of this.#selected) {
-      const table = this.#getTable(name);
-      const rows =
-        selected.size === 1 || !keepsOrder ? [...selected] : [...table].filter((row) => selected.has(row));
+  /**
+   * Returns the rows that this or the earlier search has selected, and the tables that belong to no domain.
+   *
+   * @param source the same rows as in the search. The result shares its tables.
+   */
+  toRowSource(keepsOrder: boolean, source = this.#rows): RowSource<Schemas[D]> {
+    const { serverSchema } = source;
+    if (serverSchema === null) return source;
+    const copy = new MemoryDatabase<OvsSchema>(SCHEMAS[this.name], serverSchema);
+    const buildTable = (name: string) => {
+      const table = getTable(source as AnyRowSource, name);
+      const selected = this.#selected.get(name) ?? new Set<AnyRow>();
+      const earlier = this.#earlier && getTable(this.#earlier, name);
+      const isChanged = this.#changes.some((change) => change.table === name);
+      if (earlier && !isChanged && [...selected].every((row) => earlier.get(row._uuid))) return earlier;
+      const needsScan = earlier !== undefined || (keepsOrder && selected.size > 1);
+      const rows = needsScan
+        ? [...table].filter((row) => selected.has(row) || earlier?.get(row._uuid))
+        : [...selected];
+      if (needsScan && rows.length === table.size) return table;
       copy.loadDecoded(name, rows);
-    }
-    return {
-      serverSchema,
-      table: (name) => (isDomainTable(this.name, name) ? copy : shared).table(name),
+      return copy.table(name);
     };
+    const tables = new Map<string, ReplicaTable>(
+      DOMAIN_TABLES[this.name].map((name) => [name, buildTable(name)]),
+    );
+    return replaceTables(source, tables);
   }
 
   #getTable(name: string) {
     return (this.#rows as RowSource<OvsSchema>).table(name);
   }
+}
+
+/** A closure inside `ScopedDatabase` would keep the search, and with it all earlier searches, in memory. */
+function replaceTables<S extends OvsSchema>(
+  source: RowSource<S>,
+  tables: ReadonlyMap<string, ReplicaTable>,
+): RowSource<S> {
+  const table = (name: string) => tables.get(name) ?? (source as RowSource<OvsSchema>).table(name);
+  // The cast is safe because each of `tables` has rows of the table of `source` with the same name.
+  return { serverSchema: source.serverSchema, table } as RowSource<S>;
 }

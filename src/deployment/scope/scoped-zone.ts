@@ -3,6 +3,7 @@
 import { memoizeByIdentity } from "#core/model/index";
 import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
 import type { ScopedDatabase } from "./scoped-database.ts";
 import { ROUTER_LINKS } from "./scoped-database.ts";
 
@@ -13,12 +14,26 @@ export interface ScopedZone {
   readonly sb: ScopedDatabase<"sb">;
 }
 
-export function listPorts({ nb }: ScopedZone, { ports }: LogicalSwitch): LogicalSwitchPort[] {
-  return ports.flatMap((uuid) => nb.list("Logical_Switch_Port", "_uuid", uuid));
+const getPortCache = memoizeByIdentity(
+  (_: ScopedZone) => new Map<LogicalSwitch, { ports: LogicalSwitchPort[]; isComplete: boolean }>(),
+);
+
+/** A switch can have 10,000s of ports, and several steps of a search need them. */
+function findPorts(zone: ScopedZone, row: LogicalSwitch) {
+  return getOrCreate(getPortCache(zone), row, () => {
+    const { nb } = zone;
+    const missingBefore = nb.missing.length;
+    const ports = nb.follow("Logical_Switch_Port", row.ports);
+    return { ports, isComplete: nb.missing.length === missingBefore };
+  });
 }
 
-export function hasAllPorts({ nb }: ScopedZone, { ports }: LogicalSwitch): boolean {
-  return ports.every((value) => nb.find("Logical_Switch_Port", { column: "_uuid", value }) !== null);
+export function listPorts(zone: ScopedZone, row: LogicalSwitch): LogicalSwitchPort[] {
+  return findPorts(zone, row).ports;
+}
+
+export function hasAllPorts(zone: ScopedZone, row: LogicalSwitch): boolean {
+  return findPorts(zone, row).isComplete;
 }
 
 /** Checks whether a switch has no router port. Returns false until all of its ports are read. */

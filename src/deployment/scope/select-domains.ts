@@ -15,7 +15,7 @@ import { DOMAIN_SELECTOR } from "../state/deployment-scope.ts";
 import type { DeploymentRows } from "../state/deployment-state.ts";
 import { DEPLOYMENT, DeploymentState, isPeer, listUnavailableDatabases } from "../state/deployment-state.ts";
 import { RowCollector } from "./row-collector.ts";
-import type { RequestedRowsSource } from "./scoped-database.ts";
+import type { PartialRows } from "./scoped-database.ts";
 
 /** The zone options that limit the rows of all domains together, and the IC-SB tables that they count. */
 const SHARED_LIMITS = [
@@ -44,10 +44,14 @@ export function exceedsSharedLimit(deployment: DeploymentState): boolean {
  */
 export function selectDomains(deployment: DeploymentState, selector: DomainSelector): DeploymentState {
   requireArguments(arguments, { deployment: DEPLOYMENT, selector: is.required(DOMAIN_SELECTOR) });
-  const rows = new RowCollector(deployment, selector);
-  const error = listSelectionErrors(deployment, selector, rows).find((one) => one !== null);
-  if (error !== undefined) throw error;
+  const { rows, error } = collectRows(deployment, selector);
+  if (error !== null) throw error;
   return buildScopedState(deployment, selector, rows);
+}
+
+/** Like `selectDomains`, but unknown names select nothing, and the limits are not checked. */
+export function restrictToDomains(deployment: DeploymentState, selector: DomainSelector): DeploymentState {
+  return buildScopedState(deployment, selector, new RowCollector(deployment, selector));
 }
 
 /**
@@ -58,15 +62,20 @@ export function selectDomains(deployment: DeploymentState, selector: DomainSelec
  * @throws ProblemError if a switch or router is unknown
  */
 export function listSelectedDomains(deployment: DeploymentState, selector: DomainSelector): RoutingDomain[] {
-  const rows = new RowCollector(deployment, {});
-  const error = listUnknownNameErrors(deployment, selector, rows).find((one) => one !== null);
-  if (error !== undefined) throw error;
+  requireKnownDomains(deployment, selector);
   const members = listSelectedMembers(deployment, selector);
   const domains = members.flatMap((member) => {
     const ports = listMemberTenantPorts(deployment, member);
     return ports.length > 0 ? uniteTenants(deployment, ports) : (findRoutingDomain(deployment, member) ?? []);
   });
   return [...new Set(domains)];
+}
+
+/** @throws ProblemError if a switch or router is unknown */
+export function requireKnownDomains(deployment: DeploymentState, selector: DomainSelector): void {
+  const rows = new RowCollector(deployment, {});
+  const error = listUnknownNameErrors(deployment, selector, rows).find((one) => one !== null);
+  if (error !== undefined) throw error;
 }
 
 /** Lists the routers that a selector names, and a transit switch and a transit router for each of its other names. */
@@ -127,13 +136,9 @@ function listMembers(states: readonly DeploymentState[]) {
   return { switches: [...new Set(switches)], routers: [...new Set(routers)] };
 }
 
-/** Searches partly read databases. The lookups of `listSelectionErrors` are included, so that it can be called later. */
-export function collectRows(
-  deployment: DeploymentState,
-  selector: DomainSelector,
-  requested: RequestedRowsSource,
-) {
-  const rows = new RowCollector(deployment, selector, requested);
+/** Returns the rows of the domains, the databases that lack some of them, and any reason why they cannot be selected. */
+export function collectRows(deployment: DeploymentState, selector: DomainSelector, partial?: PartialRows) {
+  const rows = new RowCollector(deployment, selector, partial);
   const findMissing = () => rows.listDatabases().filter(({ source }) => source.missing.length > 0);
   const errors = findMissing().length > 0 ? [] : listSelectionErrors(deployment, selector, rows);
   return { rows, missing: findMissing(), error: errors.find((error) => error !== null) ?? null };
@@ -141,8 +146,8 @@ export function collectRows(
 
 /**
  * Builds the state from the result of a complete search. Analyses report the first of several equivalent rows, so
- * the rows keep their order by default. This requires a scan of each table. `shared` provides the tables that belong
- * to no domain; by default, they are those of the search.
+ * the rows keep their order by default. This requires a scan of each table. `shared` is a copy of the searched
+ * rows, for a state that must outlive their next change.
  */
 export function buildScopedState(
   deployment: DeploymentState,
@@ -159,8 +164,10 @@ export function buildScopedState(
     })),
   };
   if (selector.isInterconnection) {
-    const omittedDatapaths = rows.zones.map(({ nb }) => {
-      const kept = nb.listSelectedIn("Logical_Switch").length + nb.listSelectedIn("Logical_Router").length;
+    const omittedDatapaths = rows.zones.map(({ nb }, i) => {
+      const count = (table: "Logical_Switch" | "Logical_Router") =>
+        selected.zones[i]?.nb.table(table).size ?? 0;
+      const kept = count("Logical_Switch") + count("Logical_Router");
       return nb.listSwitchUuids().length + nb.listAll("Logical_Router").length - kept;
     });
     const { icNb, icSb } = shared ?? deployment.rows;
@@ -173,12 +180,16 @@ export function buildScopedState(
 }
 
 /** Returns a selector for the routers and switches of the domains that have a transit switch or transit router. */
-export function selectAttached(deployment: DeploymentState) {
+export function selectAttached(deployment: DeploymentState): DomainSelector {
   const domains = listRoutingDomains(deployment).filter(hasTransit);
   const routers = domains.flatMap((domain) => domain.routers);
+  const switches = domains.flatMap((domain) => domain.switches);
   return {
     routers: routers.flatMap(({ zone, name }) => (name ? `${zone}/${name}` : [])),
-    datapaths: [...routers, ...domains.flatMap((domain) => domain.switches)].map(({ uuid }) => uuid),
+    rows: [
+      ...routers.map(({ zone, uuid }) => ({ zone, table: "Logical_Router", uuid })),
+      ...switches.map(({ zone, uuid }) => ({ zone, table: "Logical_Switch", uuid })),
+    ],
   };
 }
 

@@ -1,4 +1,5 @@
 import { is } from "#core/util/arguments";
+import { selectDistinct } from "#core/util/group-by";
 
 /** Describes which part of a deployment a state contains. */
 
@@ -17,8 +18,14 @@ export interface DomainSelector {
    * no `scope`, and the selected switches and routers need not exist.
    */
   readonly isInterconnection?: boolean | undefined;
-  /** @internal The UUIDs of logical routers and switches that count as interconnected, because they were earlier. */
-  readonly datapaths?: readonly string[] | undefined;
+  /** @internal Selects the routers with an internal network that contains an address, and has at least this length. */
+  readonly network?: { readonly address: string; readonly minLength: number } | undefined;
+  /** @internal The chassis whose port bindings a reader must replicate. They select no domain. */
+  readonly chassis?: readonly string[] | undefined;
+  /** @internal Routers and switches, or rows that they contain. They need not exist. */
+  readonly rows?:
+    | readonly { readonly zone: string; readonly table: string; readonly uuid: string }[]
+    | undefined;
 }
 
 export const DOMAIN_SELECTOR = is.object<DomainSelector>({
@@ -27,8 +34,27 @@ export const DOMAIN_SELECTOR = is.object<DomainSelector>({
   endpoints: is.strings,
   names: is.strings,
   isInterconnection: is.boolean,
-  datapaths: is.strings,
+  network: is.data,
+  chassis: is.strings,
+  rows: is.data,
 });
+
+/** Returns a selector for the domains of both selectors. */
+export function uniteSelectors(a: DomainSelector, b: DomainSelector): DomainSelector {
+  const unite = (key: "switches" | "routers" | "endpoints" | "names" | "chassis") => [
+    ...new Set([...(a[key] ?? []), ...(b[key] ?? [])]),
+  ];
+  return {
+    switches: unite("switches"),
+    routers: unite("routers"),
+    endpoints: unite("endpoints"),
+    names: unite("names"),
+    chassis: unite("chassis"),
+    network: b.network ?? a.network,
+    isInterconnection: a.isInterconnection === true || b.isInterconnection === true,
+    rows: selectDistinct([...(a.rows ?? []), ...(b.rows ?? [])], ({ zone, uuid }) => `${uuid} ${zone}`),
+  };
+}
 
 /** Marks a state that contains only some routing domains, and the rows that belong to no domain. */
 export interface DeploymentScope {

@@ -2,22 +2,15 @@ import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts/internal";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
-import type { TableSelection } from "./table-selection.ts";
 
 /**
- * Moves the rows of a snapshot or a server's reply into in-memory databases while it is still being parsed. A row's JSON is
+ * Moves the rows of a snapshot into in-memory databases while it is still being parsed. A row's JSON is
  * larger than the decoded row, and garbage-collecting the JSON is cheap only if it is released immediately.
  */
 export class IncrementalLoader {
   /** The databases that have received rows, keyed by the `schema` object of their dump. */
   readonly databases = new Map<JsonObject, MemoryDatabase>();
-  readonly #selection: TableSelection | undefined;
   #hasFailed = false;
-
-  /** @param selection the tables to load; default: all. Partly selected tables stay in the dump. */
-  constructor(selection?: TableSelection) {
-    this.#selection = selection;
-  }
 
   /** Loads the complete rows of a partly parsed dump, and removes those rows from the dump. */
   readonly takeRows = (dump: JsonObject): void => {
@@ -32,8 +25,7 @@ export class IncrementalLoader {
         new MemoryDatabase<OvsSchema>(SCHEMAS[name], parseConstantSchema(schema));
       this.databases.set(schema, database);
       for (const [table, rows] of Object.entries(tables)) {
-        const isSelected = this.#selection === undefined || this.#selection[name][table] === true;
-        if (isSelected && Object.hasOwn(SCHEMAS[name].tables, table) && Array.isArray(rows))
+        if (Object.hasOwn(SCHEMAS[name].tables, table) && Array.isArray(rows))
           moveCompleteRows(rows, database, table);
       }
     } catch {

@@ -49,10 +49,11 @@ export class ReadSet {
     const tables = new Map<string, ReplicaTable>();
     const table = (name: string) =>
       getOrCreate(tables, name, () => {
-        const reads = { isScanned: false, lookups: new Map() };
-        const tracked = trackTable((source as RowSource<OvsSchema>).table(name), reads);
-        this.#tables.set(getTableKey(database, name), reads);
-        return tracked;
+        const reads = getOrCreate(this.#tables, getTableKey(database, name), () => ({
+          isScanned: false,
+          lookups: new Map(),
+        }));
+        return trackTable((source as RowSource<OvsSchema>).table(name), reads);
       });
     // The cast is safe because each tracked table returns the rows of `source`.
     return { serverSchema: source.serverSchema, table } as RowSource<S>;

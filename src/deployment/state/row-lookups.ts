@@ -1,8 +1,9 @@
 /** Selects rows by the value of one column, in a form that a server and an in-memory table can both evaluate. */
-import type { AnyRow, Condition, ReplicaTable } from "ovsdb-client-ts";
+import type { AnyRow, Condition, Index, ReplicaTable } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "#core/model/index";
-import { SCHEMAS } from "#core/model/index";
+import { memoizeByIdentity, SCHEMAS } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 
 /** Matches the rows in which a column equals or contains `value`. For a map column, `key` selects the entry. */
 export interface RowLookup {
@@ -16,21 +17,23 @@ export interface RowLookup {
 /** The rows to read from some tables of one database: those that match any lookup. Other tables are read in full. */
 export type DatabaseLookups = Readonly<Record<string, readonly RowLookup[]>>;
 
-/** Returns the rows to read from a database. `zone` is an index into the configured zones, or null. */
-export type DeploymentLookups = (database: DatabaseName, zone: number | null) => DatabaseLookups;
-
 /** Evaluates a lookup on a table, through an index. */
 export function findMatchingRows(table: ReplicaTable, { column, key, value }: RowLookup): readonly AnyRow[] {
   if (column === "_uuid") {
     const row = table.get(String(value));
     return row === undefined ? [] : [row];
   }
-  const hasEntry = ({ [column]: map }: AnyRow) => (map instanceof Map && map.size > 0) || undefined;
-  if (value === undefined) return table.indexBy(`${column}:`, hasEntry).find(true);
-  if (key === undefined) return table.index([column]).find(value);
-  const getEntry = ({ [column]: map }: AnyRow) => (map instanceof Map ? map.get(key) : undefined);
-  return table.indexBy(`${column}:${key}`, getEntry).find(value);
+  const name = value === undefined ? `${column}:` : key === undefined ? column : `${column}:${key}`;
+  return getOrCreate(getIndexes(table), name, () => {
+    if (name === column) return table.index([column]);
+    const getEntry = (map: ReadonlyMap<unknown, string>) =>
+      key === undefined ? map.size > 0 || undefined : map.get(key);
+    return table.indexBy(name, ({ [column]: map }) => (map instanceof Map ? getEntry(map) : undefined));
+  }).find(value ?? true);
 }
+
+/** A search makes several lookups for each port, and finding an index costs more than using it. */
+const getIndexes = memoizeByIdentity((_: ReplicaTable) => new Map<string, Index<AnyRow>>());
 
 /** Converts a lookup to a clause of a monitor condition. */
 export function toClause(

@@ -40,8 +40,12 @@ export async function resolveAttachmentContext(
   if (link.routerPort !== undefined) requireName("router port", link.routerPort);
   // The names and networks of transit router ports are chosen among those of all routing domains.
   const isTransitRouter = session.icNb.table("Transit_Router").index(["name"]).count(link.transit) > 0;
-  if (isTransitRouter && session.deployment().scope !== null) await session.domains?.widen();
-  if (isTransitRouter) await session.domains?.addNames([link.router]);
+  await session.live.include({
+    routers: [link.zone === undefined ? link.router : `${link.zone}/${link.router}`],
+    switches: [link.transit],
+    names: [link.router],
+    isInterconnection: isTransitRouter,
+  });
   const { router, zone = inferZone(session, router, selectZone) } = link;
   const nb = session.openZone("nb", zone);
   const sb = session.deployment().loadedZones.has(zone) ? session.openZone("sb", zone) : null;

@@ -54,7 +54,7 @@ export async function waitForRoutes(
     }
     if (performance.now() >= deadline) return { state: "timeout", pending: explain(pending) };
     onPending(explain(pending));
-    await session.watcher.next(deadline, signal);
+    await session.live.watcher.next(deadline, signal);
   }
   return { state: "aborted" };
 }

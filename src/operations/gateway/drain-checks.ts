@@ -13,7 +13,7 @@ import {
   resolvePortGateways,
 } from "#core/model/gateways/gateways";
 import type { GatewayPriority, ZoneView } from "#core/model/index";
-import { hasGatewayDrainRecord, listRouterPorts } from "#core/model/index";
+import { hasGatewayDrainRecord, listRouterPorts, parseRedirectPortName } from "#core/model/index";
 import { findGatewayFault } from "#core/model/routing/router-link-faults";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
@@ -26,6 +26,7 @@ import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways
 import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer } from "#deployment/state/deployment-state";
+import type { ChangeSession } from "../pipeline/index.ts";
 import { getConfiguredPriority, isPriorityOverwritten } from "./gateway-drain.ts";
 
 /** A router port that has a given gateway among its gateway chassis. */
@@ -156,14 +157,34 @@ export function listMovedPorts(zone: LoadedZone, chassis: string): string[] {
   return hasGatewayDrainRecord(zone.view, chassis) ? listMovingPorts(zone, chassis, false) : [];
 }
 
+/** Lists the gateway ports that are active on a chassis, and whose routers are not interconnected. */
+export async function listUnattachedPorts(
+  session: ChangeSession,
+  { name, view }: LoadedZone,
+  chassis: string,
+): Promise<string[]> {
+  await session.live.include({ chassis: [chassis] });
+  const uuid = view.sbIndexes.chassisByName.get(chassis)?._uuid ?? "";
+  const bindings = session.openZone("sb", name).table("Port_Binding").index(["chassis"]).find(uuid);
+  return bindings
+    .flatMap(
+      ({ type, logical_port }) => (type === "chassisredirect" && parseRedirectPortName(logical_port)) || [],
+    )
+    .filter((port) => !view.nbIndexes.routerPortByName.has(port))
+    .sort();
+}
+
 /**
  * Reports the side effects of a drain or undrain: other ports that move or remain on the gateway, and lost
  * connection state.
+ *
+ * @param unattached the result of `listUnattachedPorts`
  */
 export function findMoveWarnings(
   { name: zone, view }: LoadedZone,
   chassis: string,
   isDrain: boolean,
+  unattached: readonly string[] = [],
 ): Problem[] {
   const ports = listAssignedPorts(view, chassis);
   const transitRows = new Set(ports.flatMap(({ isTransit, own }) => (isTransit ? own.row._uuid : [])));
@@ -176,13 +197,12 @@ export function findMoveWarnings(
       transitRows.has(port.own.row._uuid) && (isDrain ? port.gateways.active === chassis : willReturn(port)),
   );
   const sharing = moving.flatMap(({ isTransit, name }) => (isTransit ? [] : name));
-  const unread = isDrain && view.sources.omittedDatapaths ? ["the ports of unattached routers"] : [];
   const stateful = new Set(moving.flatMap(({ router }) => (translatesAddresses(router) ? router.name : [])));
   return [
     ...summarizeNames("port", sharing).map(
       (names) => `${names} will also move, because a transit port uses the same HA chassis group`,
     ),
-    ...[...summarizeNames("port", staying), ...unread].map(
+    ...summarizeNames("port", [...staying, ...unattached]).map(
       (names) => `${names} will stay active on ${chassis}, because a drain moves only transit ports`,
     ),
     ...summarizeNames("router", [...stateful]).map(

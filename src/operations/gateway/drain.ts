@@ -38,6 +38,7 @@ import {
   listGatewayTransits,
   listMovedPorts,
   listMovingPorts,
+  listUnattachedPorts,
 } from "./drain-checks.ts";
 import { setGatewayDrained } from "./gateway-drain.ts";
 
@@ -59,7 +60,7 @@ export async function drainGateway(
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
   requireArguments(arguments, { session: SESSION, name: is.name, options: CHANGE_OPTIONS });
-  const buildRequest = (): ChangeRequest => {
+  const buildRequest = async (): Promise<ChangeRequest> => {
     const { zone, chassis } = resolveGateway(session, name, true);
     return {
       edits: [buildEdit(zone.name, chassis, true)],
@@ -67,7 +68,7 @@ export async function drainGateway(
       errors: findDrainErrors(session.deployment(), zone, chassis),
       warnings: [
         ...findResetWarnings(zone, chassis, "draining the gateway again"),
-        ...findMoveWarnings(zone, chassis, true),
+        ...findMoveWarnings(zone, chassis, true, await listUnattachedPorts(session, zone, chassis)),
       ],
       reversal: {
         argv: suggestArgv("gateway", "undrain", chassis),

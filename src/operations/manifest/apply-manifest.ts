@@ -114,13 +114,11 @@ export async function applyManifest(
   }
 }
 
-/** Makes a session that has only the interconnection read the other rows that the manifests can affect. */
-async function addManifestRows(
-  { domains, watcher }: ChangeSession,
-  manifests: readonly Manifest[],
-): Promise<void> {
-  const deployment = watcher.replicas.deployment();
-  for (const { name: zone, view } of domains?.isScoped ? deployment.loadedZones.values() : []) {
+/** Makes the session read the rows outside the interconnection that the manifests can affect. */
+async function addManifestRows({ live }: ChangeSession, manifests: readonly Manifest[]): Promise<void> {
+  const deployment = live.replicas.deployment();
+  const [names, routers]: [string[][], string[][]] = [[], []];
+  for (const { name: zone, view } of deployment.loadedZones.values()) {
     const specs = new Map(manifests.map((one) => [getManifestName(one), one.zones?.[zone] ?? {}]));
     const used = listDesiredAttachments(specs).flatMap(({ router, transitSwitch, spec }) => {
       const row = findRouter(view, router);
@@ -131,18 +129,19 @@ async function addManifestRows(
     });
     const listKeys = (section: "routers" | "ha_chassis_groups") =>
       [...specs.values()].flatMap((spec) => Object.keys(spec[section] ?? {}));
-    await domains?.addTables(deployment.getConfigIndex(zone), GATEWAY_LOAD_TABLES);
+    await live.addTables(deployment.getConfigIndex(zone), GATEWAY_LOAD_TABLES);
     const owned = [...view.nb.HA_Chassis_Group].filter((row) =>
       specs.has(getCreator("HA_Chassis_Group", row) ?? ""),
     );
     const groups = [...listKeys("ha_chassis_groups"), ...owned.map(({ name }) => name)];
-    await domains?.addNames([...used, ...groups], listKeys("routers"));
+    names.push(used, groups);
+    routers.push(listKeys("routers"));
   }
   const assertedRouters = manifests
     .flatMap((manifest) => Object.values(manifest.transit_switches ?? {}))
     .flatMap((spec) => spec?.assertions ?? [])
     .flatMap(({ from, to }) => [from, to]);
-  await domains?.addNames([], assertedRouters);
+  await live.include({ names: names.flat(), routers: [...routers.flat(), ...assertedRouters] });
 }
 
 function buildRequest(

@@ -6,9 +6,13 @@ import { findClosestMatch } from "#core/util/nearest";
 import { ProblemError } from "#core/util/problem";
 import type { Manifest } from "./manifest.ts";
 
-const validate = new Ajv2020({ allErrors: true, allowUnionTypes: true, verbose: true }).compile<Manifest>(
-  schema,
-);
+// The tests validate the schema itself, which would take longer than compiling it.
+const validate = new Ajv2020({
+  allErrors: true,
+  allowUnionTypes: true,
+  verbose: true,
+  validateSchema: false,
+}).compile<Manifest>(schema);
 
 /**
  * @param locate returns the source of the entry to which some keys lead

@@ -4,13 +4,13 @@ import { createHash } from "node:crypto";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { listConnectedZones } from "#deployment/ports/resolved-ports";
-import { isDomainTable } from "#deployment/scope/scoped-database";
-import type { AnyRowSource, DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { findRows, getTable, isPeer } from "#deployment/state/deployment-state";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
 import { commitStep, rollBackStep } from "./commit/commit-steps.ts";
 import { acquireWriterLock } from "./commit/writer-lock.ts";
 import { executeChange } from "./execute-change.ts";
 import type { ChangePlan, ChangeRequest } from "./plan/change.ts";
+import { readChangeScope } from "./plan/change-scope.ts";
 import { listDetachments, planLeftoverRouteRemoval } from "./plan/leftover-routes.ts";
 import { planChange } from "./plan/plan-change.ts";
 import { ComponentProbe, describeFault, isBlockingFault } from "./plan/probe-components.ts";
@@ -53,12 +53,8 @@ export async function applyChange(
         acquireWriterLock(session.endpoints.icNb, { ...lockOptions, timeout, pool: session.pool }),
       async prepare() {
         await session.catchUp(timeout);
-        let request = await buildRequest();
-        while (await reachesBeyondScope(session, request)) {
-          await session.domains?.widen();
-          request = await buildRequest();
-        }
-        const { plan, expected } = await preparePlan(session, request, probe, moves, allow);
+        const scoped = await buildScopedRequest(session, buildRequest);
+        const { plan, expected } = await preparePlan(session, scoped, probe, moves, allow);
         predictions.set(plan, expected);
         return plan;
       },
@@ -137,38 +133,29 @@ export function applyUndo(
   );
 }
 
-/** Checks whether an edit changes a row outside the session's routing domains, such as an option of the zone. */
-async function reachesBeyondScope(session: ChangeSession, { edits }: ChangeRequest): Promise<boolean> {
-  const deployment = session.domains?.getState() ?? null;
-  if (deployment === null) return false;
-  for (const edit of edits) {
-    const { database, zone } = edit;
-    const target = session.openTarget(edit);
-    const { changes } = await simulateEdit(edit, target);
-    const rows = findRows(deployment.rows, { database, zone: deployment.getConfigIndex(zone ?? "") });
-    // A row that the replica lacks is new, or is created by the edit's prerequisite.
-    const isInScope = ({ table, uuid }: (typeof changes)[number]) =>
-      isDomainTable(database, table)
-        ? !getTable(target as AnyRowSource, table).get(uuid) ||
-          (rows && getTable(rows, table).get(uuid)) !== undefined
-        : deployment.scope === null;
-    if (!changes.every(isInScope)) return true;
-  }
-  return false;
+type ScopedRequest = Pick<ExpectedChange, "request" | "scope">;
+
+async function buildScopedRequest(
+  session: ChangeSession,
+  buildRequest: BuildRequest,
+): Promise<ScopedRequest> {
+  const request = await buildRequest();
+  // Fail if a zone cannot be read. Otherwise the edit would be simulated on an empty database.
+  for (const { database, zone } of request.edits)
+    if (zone !== null) session.openZone(database === "sb" ? "sb" : "nb", zone);
+  const scope = await readChangeScope(session, request);
+  return scope === "outdated" ? buildScopedRequest(session, buildRequest) : { request, scope };
 }
 
 async function preparePlan(
   session: ChangeSession,
-  request: ChangeRequest,
+  { request, scope }: ScopedRequest,
   probe: ComponentProbe,
   moves: MoveGuard,
   allow: readonly string[],
 ): Promise<{ plan: EditPlan; expected: ExpectedChange }> {
-  // Fail if a zone cannot be read. Otherwise the edit would be simulated on an empty database.
-  for (const { database, zone } of request.edits)
-    if (zone !== null) session.openZone(database === "sb" ? "sb" : "nb", zone);
-  const deployment = session.snapshot();
-  const requested = await planChange(deployment, request);
+  const deployment = session.deployment();
+  const requested = await planChange(deployment, request, scope);
   const { outcome } = requested;
   const detachments = [
     ...(request.detachments ?? []),
@@ -228,6 +215,7 @@ async function preparePlan(
       ...simulated,
       components,
       request: { ...request, detachments },
+      scope: outcome && scope,
       faults,
       isWritten: outcome !== null,
     },
@@ -240,7 +228,7 @@ async function prepareRecheck(
   request: ChangeRequest,
   options: { readonly timeout: number; readonly signal: AbortSignal | undefined },
 ): Promise<ExpectedChange> {
-  const remaining = await predictRemainingWork(session.snapshot(), request);
+  const remaining = await predictRemainingWork(session.deployment(), request);
   // The wait for the flows increments nb_cfg. This probe only avoids a long wait for a stopped ovn-northd.
   const faults = await new ComponentProbe(session, options).findFaults(remaining.components);
   return { ...remaining, request, faults, isWritten: false };

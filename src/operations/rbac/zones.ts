@@ -1,8 +1,7 @@
-import { ROUTE_TABLES } from "#analysis/explain/index";
 import { withPool } from "#core/connection/connection-pool";
 import { IC_NB_UUID_KEY, RBAC_RESTRICTED_OPTION } from "#core/schema/keys/index";
 import { identifyControllers } from "#deployment/probes/identify-controllers";
-import { dumpDeployment } from "#deployment/reader/dump-deployment";
+import { needInterconnection, readDeployment, readDumps } from "#deployment/reader/index";
 import { detectController } from "#deployment/state/controller-release";
 import type { ZoneState } from "#deployment/state/deployment-state";
 import { DeploymentState, isPeer } from "#deployment/state/deployment-state";
@@ -30,7 +29,10 @@ function getGlobalRow(zone: ZoneState | undefined) {
 async function readGlobalRows({ endpoints, ...limits }: RbacConnection): Promise<DeploymentState> {
   const zones = endpoints.zones.map((zone) => ({ ...zone, sb: null }));
   return new DeploymentState(
-    await dumpDeployment({ ...endpoints, zones }, { ...limits, tables: GLOBAL_ROWS }),
+    await readDumps(
+      { ...limits, endpoints: { ...endpoints, zones }, diagnosesSplit: true },
+      { tables: GLOBAL_ROWS },
+    ),
   );
 }
 
@@ -57,7 +59,7 @@ export async function readZoneAccess(
   names: readonly string[],
   connection: RbacConnection,
 ): Promise<ZoneAccess[]> {
-  const { endpoints, ...limits } = connection;
+  const { endpoints } = connection;
   const globals = await readGlobalRows(connection);
   const reports = names.map((name): ZoneAccess => {
     const global = getGlobalRow(globals.zones.get(name));
@@ -74,8 +76,9 @@ export async function readZoneAccess(
   });
   if (reports.every((report) => report.connection !== "restricted")) return reports;
   // The report remains in NB after OVN's controller has taken over the zone.
-  const { loadedZones } = new DeploymentState(
-    await dumpDeployment(endpoints, { ...limits, tables: ROUTE_TABLES }),
+  const { loadedZones } = await readDeployment(
+    { ...connection, liveness: "identify", diagnosesSplit: true },
+    needInterconnection(),
   );
   return reports.map((report) => {
     const zone = loadedZones.get(report.name);

@@ -54,7 +54,7 @@ export async function applyFixes(
   const rowChecks = checks.filter((check) => check.group !== "servers");
   let skipped: readonly DoctorProblem[] = [];
   const buildRequest = async (): Promise<ChangeRequest> => {
-    await session.domains?.addNames([], domains?.routers);
+    await session.live.include({ routers: domains?.routers });
     const deployment = domains === null ? session.deployment() : selectDomains(session.deployment(), domains);
     const report = runChecks(deployment, rowChecks, { verbose, withoutPaths: true });
     const { diagnosis } = applyMutes(
@@ -96,7 +96,7 @@ async function findRefusals(
     try {
       for (const edit of edits) session.openTarget(edit);
       const requiresPeers = edits.some(({ zone }) => zone === null);
-      const { errors, domainJoins } = await planChange(session.snapshot(), { edits, requiresPeers });
+      const { errors, domainJoins } = await planChange(session.deployment(), { edits, requiresPeers });
       const joins = domainJoins.map(describeJoin);
       return [...joins, ...(force ? [] : errors)].filter((error) => !isWaived(error, allow));
     } catch (error) {

@@ -13,6 +13,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
+import { selectAttached } from "#deployment/scope/select-domains";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DEPLOYMENT, DeploymentState } from "#deployment/state/deployment-state";
@@ -114,6 +115,8 @@ export async function restoreSnapshot(
       icNb: await openTarget(session, "icNb", clients),
       icSb: await openTarget(session, "icSb", clients),
     };
+    // A router that has lost its transit port may no longer look attached.
+    await session.live.include(selectAttached(restore.snapshot));
     let tlsListeners: Record<IcDatabaseName, readonly string[]> = { icNb: [], icSb: [] };
     const buildRequest = async (): Promise<ChangeRequest> => {
       const icNb = await planDatabase(restore.saved.icNb, restore.spec, targets.icNb, session.timeout);
@@ -165,7 +168,7 @@ async function openTarget(
 ): Promise<RestoreTarget> {
   const { timeout, pool } = session;
   pool.closedSignal.throwIfAborted();
-  const dump = session.watcher.replicas.find(database, null).dumpResult;
+  const dump = session.live.replicas.find(database, null).dumpResult;
   if (!isDatabaseDump(dump))
     throw new ProblemError(`cannot read ${describeUnreachable(dump)}`, { code: "unreachable" });
   const description = mergeSchemas(database, dump);

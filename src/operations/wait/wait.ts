@@ -10,7 +10,7 @@ import type { Clock } from "#core/util/clock";
 import { getConnectionErrorCode } from "#core/util/connection-failures";
 import { requireKnownNames } from "#core/util/known-names";
 import { ProblemError } from "#core/util/problem";
-import { readRegisteredZones } from "#deployment/reader/read-names";
+import { readRegisteredZones } from "#deployment/reader/index";
 import type { FlowBarrier } from "../pipeline/verify/flow-barrier.ts";
 import { createFlowBarrier } from "../pipeline/verify/flow-barrier.ts";
 import { requireLogicalFlows } from "./route-in-flows.ts";

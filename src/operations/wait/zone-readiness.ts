@@ -13,10 +13,8 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import type { DeploymentLiveness, ZoneLiveness } from "#deployment/liveness/liveness";
 import { describeZoneComponent, listZoneComponents } from "#deployment/liveness/zone-components";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
-import { dumpDeployment } from "#deployment/reader/dump-deployment";
-import { readDomains } from "#deployment/reader/read-domains";
-import { surveyDeployment } from "#deployment/reader/survey";
-import { DeploymentState, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { needInterconnection, readDeployment } from "#deployment/reader/index";
+import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { WaitResult, ZoneResults } from "./wait-conditions.ts";
 
 /** The pause between two rounds of probes. OVSDB does not report when another client acquires a lock. */
@@ -242,9 +240,10 @@ export class ZoneReadiness implements ZoneResults {
     if (activeController !== "cron") return null;
     const options = { pool: this.#options.pool, timeout: DEFAULT_TIMEOUT_MS, liveness: "none" } as const;
     const endpoints = { ...this.#endpoints, zones: [zone] };
-    const deployment = (await surveyDeployment(this.#endpoints, options)).hasLargeZone
-      ? await readDomains(endpoints, { isInterconnection: true }, options)
-      : new DeploymentState(await dumpDeployment(endpoints, options));
+    const deployment = await readDeployment(
+      { endpoints, ...options, diagnosesSplit: true },
+      needInterconnection(),
+    );
     const loaded = deployment.loadedZones.get(zone.name);
     if (loaded === undefined) {
       const reason = listUnavailableDatabases(deployment)[0]?.reason ?? "its name has changed";

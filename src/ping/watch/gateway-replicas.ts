@@ -3,7 +3,7 @@ import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
 import { ProblemError } from "#core/util/problem";
-import { getUnavailableReason } from "#deployment/reader/unavailable-reason";
+import { getUnavailableReason } from "#deployment/reader/index";
 import type { LocalGateway } from "../local-gateway.ts";
 import {
   createSbUnreadableError,

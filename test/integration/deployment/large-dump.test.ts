@@ -8,7 +8,6 @@ import { nb } from "#core/schema/nb";
 import { dumpDatabase, dumpServers } from "#deployment/reader/dump-database";
 import type { DatabaseDump, DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump, loadDump } from "#deployment/state/database-dump";
-import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { WAIT_TIMEOUT_MS as timeout, waitUntil } from "#test/harness/wait";
 import { WideAreaNetwork } from "#test/harness/wan/wide-area-network";
 
@@ -57,7 +56,7 @@ test("an idle database is read in parts, and yields the rows of a single transac
   expect(sent.match(/"transact"/g)?.length).toBeGreaterThan(ROWS / 20);
 });
 
-test.for([false, true])("a database that keeps changing yields one state (loader: %s)", async (hasLoader) => {
+test("a database that keeps changing yields one state", async () => {
   await using cluster = await startCluster({ schema: nb, seed, size: 1, electionTimer: NO_ELECTION_MS });
   const transact = await connect(cluster.remotes);
   // Each round records its number in NB_Global, marks one switch, and replaces the oldest router.
@@ -75,13 +74,13 @@ test.for([false, true])("a database that keeps changing yields one state (loader
     }
   };
   const writing = write();
-  const [pool, loader] = [createPool(), hasLoader ? new IncrementalLoader() : undefined];
+  const pool = createPool();
   const servers = pool.getServers("nb", { remotes: cluster.remotes, tls: {} });
-  const dump = requireDump(await dumpServers(servers, { pool, timeout, loader }));
+  const dump = requireDump(await dumpServers(servers, { pool, timeout }));
   isReading = false;
   await writing;
 
-  const database = loadDump(nb, dump, loader?.databases.get(dump.schema) as never);
+  const database = loadDump(nb, dump);
   const round = Number([...database.table("NB_Global")][0]?.name);
   const listNames = (rows: Iterable<{ name: string }>) => Array.from(rows, ({ name }) => name).sort();
   const generateNames = (prefix: string, first: number, length: number) =>
@@ -92,7 +91,7 @@ test.for([false, true])("a database that keeps changing yields one state (loader
   expect(round).toBeGreaterThan(1);
   expect(listNames(database.table("Logical_Router"))).toEqual(generateNames("lr", round, ROWS));
   expect(listNames(updated)).toEqual(generateNames("ls", 0, Math.min(round, ROWS)));
-  if (!hasLoader) expect(dump.tables.Logical_Switch).toHaveLength(ROWS);
+  expect(dump.tables.Logical_Switch).toHaveLength(ROWS);
 });
 
 test("a large read moves to an up-to-date follower, and never to a lagging or disconnected one", async () => {

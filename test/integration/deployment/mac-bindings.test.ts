@@ -1,8 +1,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { withPool } from "#core/connection/connection-pool";
-import { DeploymentWatcher } from "#deployment/reader/deployment-watcher";
 import { dumpDeployment } from "#deployment/reader/dump-deployment";
-import { readDomains } from "#deployment/reader/read-domains";
+import { EVERYTHING, LiveDeployment, readDeployment } from "#deployment/reader/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DatabaseId } from "#test/harness/databases/names";
 import type { Lab } from "#test/harness/lab/lab";
@@ -53,15 +52,22 @@ function listBindings({ rows }: DeploymentState): string[] {
 test("a dump and a scoped read contain only the MAC bindings of transit ports", async () => {
   const dumps = await dumpDeployment(getEndpoints(), OPTIONS);
   expect(listBindings(new DeploymentState(dumps))).toEqual(TRANSIT_BINDINGS);
-  expect(listBindings(await readDomains(getEndpoints(), { switches: ["ts1"] }, OPTIONS))).toEqual(
-    TRANSIT_BINDINGS,
-  );
+  expect(
+    listBindings(
+      await readDeployment({ endpoints: getEndpoints(), ...OPTIONS }, { domains: { switches: ["ts1"] } }),
+    ),
+  ).toEqual(TRANSIT_BINDINGS);
 });
 
 test("a watcher follows the MAC bindings of a port only while it is on a transit switch", () =>
   withPool(OPTIONS, async (pool) => {
-    const { replicas } = new DeploymentWatcher(pool.openAll(getEndpoints(), { retry: true }));
+    const live = new LiveDeployment(pool.openAll(getEndpoints(), { retry: true }), EVERYTHING, {
+      ...OPTIONS,
+      pool,
+    });
+    const { replicas } = live;
     await Promise.all(replicas.databases.map((database) => database.load(pool, WAIT_TIMEOUT_MS)));
+    await live.update();
     expect(listBindings(replicas.deployment())).toEqual(TRANSIT_BINDINGS);
     const link = "{az1.nb Logical_Switch_Port options:router-port=lr1-ts1}";
     await lab.run([`az1 set Logical_Switch_Port ${link} options:router-port=missing`]);

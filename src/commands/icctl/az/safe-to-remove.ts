@@ -8,7 +8,7 @@ import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { isZoneDown } from "#operations/zone/controller-check";
 import { checkZoneRemoval } from "#operations/zone/removal-check";
 import type { QueryOptions } from "../shared/change/options.ts";
-import { readDeployment } from "../shared/databases/read-deployment.ts";
+import { readSelected } from "../shared/databases/read-deployment.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 
 const MAX_LISTED_REASONS = 20;
@@ -17,7 +17,7 @@ export async function checkSafeToRemove(
   name: string,
   options: QueryOptions & { readonly verbose?: boolean },
 ): Promise<number> {
-  const deployment = await readDeployment(options, process.env);
+  const deployment = await readSelected(options);
   if (!deployment.isAvailable("icSb"))
     throw new CommandError("cannot read OVN_IC_Southbound", { hints: [{ argv: suggestArgv("status") }] });
   requireKnownNames("zone", [name], deployment.zones.keys());

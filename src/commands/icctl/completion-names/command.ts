@@ -6,8 +6,8 @@ import { addEndpointOptions, resolveDeploymentEndpoints } from "#commands/shared
 import { print, runSubcommand } from "#commands/shared/output";
 import type { DeploymentEndpoints } from "#core/connection/endpoints";
 import { toPrintable } from "#core/util/printable";
-import type { NameKind } from "#deployment/reader/read-names";
-import { readNames } from "#deployment/reader/read-names";
+import type { NameKind } from "#deployment/reader/index";
+import { readNames } from "#deployment/reader/index";
 
 /**
  * Prints names as soon as they are read, so that a slow server does not delay the output for the other

@@ -3,12 +3,13 @@ import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
+import { needInterconnection } from "#deployment/reader/index";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
 import { listSelectedDomains } from "#deployment/scope/select-domains";
 import { listPeerZones } from "#deployment/state/deployment-state";
 import { exportManifest } from "#operations/manifest/export";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { addDeploymentOptions, omitScope, readDeployment } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, readSelected } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 
@@ -25,7 +26,7 @@ export function exportCommand(): Command {
 
 async function runExport(options: ExportOptions): Promise<number> {
   // A tenant's manifest depends on which rows other tenants share, so all routing domains are read.
-  const deployment = await readDeployment(omitScope(options), process.env);
+  const deployment = await readSelected(options, needInterconnection(toDomainSelector(options)));
   const selector = toDomainSelector(options);
   const manifest = exportManifest(deployment, selector);
   if (options.json === true) writeEscaped(1, `${JSON.stringify(manifest, null, 2)}\n`);

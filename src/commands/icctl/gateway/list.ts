@@ -1,7 +1,6 @@
 import { Command } from "commander";
 import type { GatewayList } from "#analysis/status/gateways";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
-import { TRACE_TABLES } from "#analysis/trace/index";
 import { selectPalette } from "#commands/shared/colors";
 import { zoneOption } from "#commands/shared/names";
 import type { FailOnSeverity } from "#commands/shared/output";
@@ -10,7 +9,7 @@ import { requireKnownNames } from "#core/util/known-names";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, readSelected } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
 import { formatGatewayList } from "./list-format.ts";
@@ -35,7 +34,7 @@ export function gatewayListCommand(): Command {
 }
 
 async function runGatewayList(options: GatewayListOptions): Promise<number> {
-  const deployment = await readDeployment({ ...options, liveness: "passive" }, process.env, TRACE_TABLES);
+  const deployment = await readSelected(options);
   if (deployment.isAvailable("icSb")) requireKnownNames("zone", options.zone, deployment.zones.keys());
   const isSelected = (zone: string | null) => options.zone?.some((name) => name === zone) ?? true;
   const all = listGateways(deployment);

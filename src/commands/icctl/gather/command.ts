@@ -1,6 +1,3 @@
-// A support bundle contains a snapshot, the findings of `doctor`, version information and the state of the
-// local controllers.
-
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
@@ -10,9 +7,10 @@ import { formatJsonOutput } from "#commands/shared/json-output";
 import { runSubcommand } from "#commands/shared/output";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { callUnixctl } from "#daemon/unixctl-client";
+import { needInterconnection, readDeployment } from "#deployment/reader/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { redactBundle } from "#deployment/state/redact";
-import { addDeploymentOptions, buildDeploymentState } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import type { SaveSnapshotOptions, SnapshotContents } from "../shared/databases/save-snapshot.ts";
 import { saveSnapshot } from "../shared/databases/save-snapshot.ts";
 
@@ -34,7 +32,8 @@ async function buildBundle(unredacted: DeploymentDumps): Promise<SnapshotContent
   ]);
   const { dumps, reports } = redactBundle({ dumps: unredacted, reports: collected });
   // The checks run on the redacted rows, because findings can quote values.
-  const doctor = formatJsonOutput("doctor", runChecks(buildDeploymentState(dumps), DOCTOR_CHECKS));
+  const deployment = await readDeployment({ dumps }, needInterconnection());
+  const doctor = formatJsonOutput("doctor", runChecks(deployment, DOCTOR_CHECKS));
   return { dumps, reports: new Map([["doctor", doctor], ...reports]) };
 }
 

@@ -11,7 +11,6 @@ import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { parseSeconds, toTimeoutMs } from "#commands/shared/seconds";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
-import { surveyDeployment } from "#deployment/reader/survey";
 import { setUpV8 } from "#platform/v8-tuning";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
@@ -32,7 +31,7 @@ export function monitorCommand(): Command {
     .option("--http-token-file <FILE>", "Require the token in FILE for the web UI")
     .option(
       "--interval <SECONDS>",
-      "Pause between liveness probes; changed rows are analyzed at once",
+      "Pause between liveness probes, and between analyses of changed VM ports",
       parseSeconds,
       10,
     );
@@ -45,10 +44,7 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
   if (options.interval === 0) throw new CommandError("invalid --interval: expected more than 0 seconds");
   setUpV8();
   const endpoints = resolveDeploymentEndpoints(options, process.env);
-  // The monitor needs clients that reconnect, so the survey has its own.
-  const survey = await surveyDeployment(endpoints, { timeout: getConnections().timeout });
   const monitor = new HealthMonitor(endpoints, {
-    isScoped: survey.hasLargeZone,
     ...getConnections(),
     interval: toTimeoutMs(options.interval),
     readMutes: followMuteFile(getMuteFilePath(options.config, process.env)),

@@ -1,4 +1,3 @@
-/** Follows a live deployment: replicates its databases, probes its components, and keeps its health up to date. */
 import { onAbort } from "ovsdb-client-ts/internal";
 import type { Mute } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
@@ -10,15 +9,8 @@ import { getResponseTimeout } from "#core/connection/timeouts";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { Steps } from "#core/util/steps";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
-import { BufferedRows } from "#deployment/reader/buffered-rows";
-import type {
-  DeploymentReplicas,
-  DeploymentReplicasListener,
-  ReplicatedDatabase,
-} from "#deployment/reader/deployment-replicas";
-import { LiveDeployment } from "#deployment/reader/live-deployment";
-import { markIgnoredZones } from "#deployment/scope/ignored-zones";
-import { DeploymentState, findRows } from "#deployment/state/deployment-state";
+import { LiveDeployment, needInterconnection } from "#deployment/reader/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** The settings of a `HealthMonitor`. Durations are in milliseconds. */
 interface HealthMonitorOptions extends ConnectionLimits {
@@ -26,8 +18,6 @@ interface HealthMonitorOptions extends ConnectionLimits {
   readonly interval: number;
   /** Returns the current mutes. It is called once per interval. */
   readonly readMutes: () => readonly Mute[];
-  /** Whether to replicate only the interconnection, unless it turns out to be very large. Default: false. */
-  readonly isScoped?: boolean;
 }
 
 /** How long to wait after a change, so that one evaluation covers the reactions of the controllers. */
@@ -57,10 +47,7 @@ export class HealthMonitor {
   readonly #endpoints: DeploymentEndpoints;
   readonly #options: HealthMonitorOptions;
   readonly #pool: ConnectionPool;
-  readonly #domains: LiveDeployment;
-  readonly #replicas: DeploymentReplicas;
-  /** The replicas keep changing during an evaluation, which therefore reads these copies. */
-  readonly #rows = new BufferedRows();
+  readonly #live: LiveDeployment;
   readonly #incremental: IncrementalHealth;
   /** The running or the last evaluation. */
   #evaluation = Promise.resolve();
@@ -86,28 +73,18 @@ export class HealthMonitor {
     this.#pool = options.pool ?? new ConnectionPool(options);
     // Without inactivity probes, the replica of a frozen server on a Unix socket would appear to be current.
     const clients = this.#pool.openAll(endpoints, { retry: true, probeInterval: responseTimeout });
-    const onStateChange = (database: ReplicatedDatabase) => {
-      this.#rows.reset(database);
-      this.#hasStateChange = true;
-      this.#wakeProbes();
-      this.#requestEvaluation();
-    };
-    const listener: DeploymentReplicasListener = {
-      rowChanged: (database, change) => {
-        if (!this.#domains.isScoped) this.#rows.add(database, change);
-        this.#requestEvaluation();
+    this.#live = new LiveDeployment(clients, needInterconnection(), {
+      pool: this.#pool,
+      timeout: options.timeout,
+      defersWorkloadChanges: true,
+      waitsForReconnect: false,
+      onChange: () => this.#requestEvaluation(),
+      onStateChange: () => {
+        this.#hasStateChange = true;
+        this.#wakeProbes();
       },
-      loaded: onStateChange,
-      stateChanged: onStateChange,
-    };
-    const settings = { pool: this.#pool, timeout: options.timeout, purpose: "monitor", listener } as const;
-    this.#domains = new LiveDeployment(
-      clients,
-      options.isScoped ? { isInterconnection: true } : null,
-      settings,
-    );
-    this.#replicas = this.#domains.watcher.replicas;
-    this.#report = this.#buildReport(this.#replicas.currentDeployment());
+    });
+    this.#report = this.#buildReport(this.#live.replicas.currentDeployment());
   }
 
   /** The results of the last completed evaluation. */
@@ -148,7 +125,7 @@ export class HealthMonitor {
   async #waitForReplicas(signal: AbortSignal): Promise<void> {
     const deadline = performance.now() + this.#options.timeout;
     const isLoading = () =>
-      this.#replicas.databases.some(
+      this.#live.replicas.databases.some(
         (one) => one.isConfigured && one.unavailableReason !== null && one.connectionError === null,
       );
     while (isLoading() && !signal.aborted && performance.now() < deadline)
@@ -171,7 +148,11 @@ export class HealthMonitor {
 
   async #probe(signal: AbortSignal, includesServers: boolean): Promise<void> {
     if (signal.aborted) return;
-    const [replicas, { timeout }, hasStateChange] = [this.#replicas, this.#options, this.#hasStateChange];
+    const [replicas, { timeout }, hasStateChange] = [
+      this.#live.replicas,
+      this.#options,
+      this.#hasStateChange,
+    ];
     this.#hasStateChange = false;
     this.#probingSince = performance.now();
     const liveness = await probeLiveness(this.#endpoints, { pool: this.#pool, timeout, signal });
@@ -182,11 +163,12 @@ export class HealthMonitor {
         timeout: getResponseTimeout(timeout),
         signal,
       });
-    if (includesServers) await this.#domains.checkUnattachedRows();
+    if (includesServers) await this.#live.refresh();
     replicas.liveness = liveness;
     this.#mutes = this.#options.readMutes();
     this.#probingSince = null;
     this.#probedAt = performance.now();
+    this.#live.includeWorkloadChanges();
     this.#requestEvaluation();
   }
 
@@ -203,9 +185,9 @@ export class HealthMonitor {
 
   async #runEvaluations(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
     while (!signal.aborted) {
-      this.#evaluation = this.#domains
-        .getCurrentState()
-        .then((scoped) => runInTimeSlices(this.#evaluate(scoped), signal));
+      // A pending finding must not be confirmed on rows whose deferred changes have already cleared it.
+      if (this.#incremental.expiresAt <= performance.now()) this.#live.includeWorkloadChanges();
+      this.#evaluation = this.#live.update().then(() => runInTimeSlices(this.#evaluate(), signal));
       await this.#evaluation;
       if (signal.aborted) return;
       onUpdate(this.#report);
@@ -218,18 +200,13 @@ export class HealthMonitor {
     }
   }
 
-  /** Evaluates the replicas, or their `scoped` part, and replaces the report in the last step. */
-  *#evaluate(scoped: DeploymentState | null): Steps<void> {
+  /** Evaluates the changed rows, and replaces the report in the last step. */
+  *#evaluate(): Steps<void> {
     const [incremental, probedAt] = [this.#incremental, this.#probedAt];
     this.#hasNewInput = false;
-    for (const one of this.#replicas.databases) {
-      const rows = scoped && findRows(scoped.rows, one);
-      if (rows) this.#rows.follow(one, rows);
-    }
-    this.#rows.flush((database, change) => incremental.markChanged(database, change));
-    const { dumps, rows } = this.#replicas.currentDeployment(this.#rows);
-    const omittedDatapaths = scoped?.dumps.omittedDatapaths;
-    const deployment = markIgnoredZones(new DeploymentState({ ...dumps, omittedDatapaths }, rows));
+    const deployment = this.#live.takeChanges((database, change) =>
+      incremental.markChanged(database, change),
+    );
     yield* incremental.evaluate(deployment, this.#mutes, this.maxBlockingMs);
     if (incremental.isComplete) this.#advanceAnalysisTime(Math.min(probedAt, incremental.currentAt));
     this.#report = this.#buildReport(deployment);

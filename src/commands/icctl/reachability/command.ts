@@ -7,7 +7,7 @@ import { selectPalette } from "#commands/shared/colors";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, readSelected } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
 import type { ReachabilityReport } from "./format.ts";
@@ -28,7 +28,7 @@ export function reachabilityCommand(): Command {
 }
 
 async function runReachability(options: ReachabilityOptions): Promise<number> {
-  const deployment = await readDeployment(options, process.env);
+  const deployment = await readSelected(options);
   const { unreadZones } = analyzeReachability(deployment);
   const groups = listSelectedPaths(deployment);
   const summary = summarizeReachability({ groups });

@@ -17,8 +17,7 @@ import { toPrintable } from "#core/util/printable";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { listPeerZones } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { addDeploymentOptions, readNamedDomains } from "../shared/databases/read-deployment.ts";
-import type { PrefixDeploymentState } from "../shared/databases/read-prefix.ts";
+import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { readDeploymentForPrefix } from "../shared/databases/read-prefix.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
@@ -62,17 +61,12 @@ function parseZoneRouter(text: string): RouterSelector {
   return location;
 }
 
-/** Reads the routing domain of the `--to` router if there is one, and otherwise the routes related to a prefix. */
-async function readRoutes(text: string, options: ExplainOptions): Promise<PrefixDeploymentState> {
-  const routers = [options.to, options.source].flatMap((one) =>
-    one?.router ? `${one.zone}/${one.router}` : [],
-  );
-  const deployment = options.to?.router ? await readNamedDomains({ routers }, options, process.env) : null;
-  return deployment === null ? readDeploymentForPrefix(text, options, routers) : { deployment };
-}
-
 async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {
-  const { deployment, knownPrefixes } = await readRoutes(text, { ...options, liveness: "passive" });
+  const query = { text, from: options.source ?? null, to: options.to ?? null };
+  const { deployment, knownPrefixes } = await readDeploymentForPrefix(query, {
+    ...options,
+    liveness: "passive",
+  });
   const source = options.source ? requireRouterSelector(deployment, options.source) : null;
   const to = options.to ? requireRouterSelector(deployment, options.to) : null;
   const found: RouteExplanation = explainRoute(deployment, { text, from: source, to }, knownPrefixes);

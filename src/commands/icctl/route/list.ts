@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { RouteState } from "#analysis/explain/index";
-import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#analysis/explain/index";
+import { listRoutes, ROUTE_STATES } from "#analysis/explain/index";
 import { selectPalette } from "#commands/shared/colors";
 import { writeEscaped } from "#commands/shared/index";
 import { collectNames, zoneOption } from "#commands/shared/names";
@@ -21,7 +21,7 @@ import { toPrintable } from "#core/util/printable";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, readSelected } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zones.ts";
 import { parsePrefixArgument } from "../shared/events/filter.ts";
@@ -76,7 +76,7 @@ export function routeListCommand(): Command {
 
 async function runRouteList(options: RouteListOptions): Promise<number> {
   const { state, zone, origin, json } = options;
-  const deployment = await readDeployment(options, process.env, ROUTE_TABLES);
+  const deployment = await readSelected({ ...options, liveness: "identify" });
   if (deployment.isAvailable("icSb")) requireKnownNames("zone", zone, deployment.zones.keys());
   const is = (wanted: readonly string[] | undefined, value: string | null) =>
     wanted === undefined || (value !== null && wanted.includes(value));

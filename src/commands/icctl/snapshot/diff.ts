@@ -8,16 +8,14 @@ import type { TerminalPalette } from "#commands/shared/colors";
 import { selectPalette } from "#commands/shared/colors";
 import { shortenLines } from "#commands/shared/format/shorten";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
+import { showProgress } from "#commands/shared/progress";
 import { toPrintable } from "#core/util/printable";
+import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { TenantSelection } from "#deployment/scope/selected-tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import {
-  addDeploymentOptions,
-  buildDeploymentState,
-  readDatabases,
-} from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, openSource } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { formatChangedResource, formatDifference, getChangeStyle } from "../shared/format/differences.ts";
@@ -49,13 +47,18 @@ export function snapshotDiffCommand(): Command {
 }
 
 async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOptions): Promise<number> {
-  const [before, now] = await Promise.all([
-    readDatabases({ ...options, from: [a] }, process.env),
-    readDatabases(b === undefined ? { ...options, complete: true } : { ...options, from: [b] }, process.env),
-  ]);
+  const read = async (file: string | undefined) =>
+    readDumps(await openSource({ ...options, from: file === undefined ? undefined : [file] }), {
+      complete: true,
+    });
+  const [before, now] = await Promise.all([read(a), read(b)]);
+  showProgress("Analyzing the deployment");
   const selector = toDomainSelector(options);
   const selected = selectDomainsInBoth(
-    { before: buildDeploymentState(before), now: buildDeploymentState(now) },
+    {
+      before: await readDeployment({ dumps: before }, EVERYTHING),
+      now: await readDeployment({ dumps: now }, EVERYTHING),
+    },
     selector,
   );
   const deployments = [selected.before, selected.now] as const;

@@ -7,10 +7,11 @@ import { CommandError } from "#commands/shared/index";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
+import { EVERYTHING } from "#deployment/reader/index";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { addDeploymentOptions, omitScope, readDeployment } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, needComparison, readSelected } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
 import { diagnoseWithMutes } from "../shared/mute-file.ts";
@@ -51,7 +52,7 @@ async function topology(options: TopologyOptions): Promise<number> {
     });
   const { before, now: deployment } =
     earlier === undefined
-      ? { before: null, now: await readDeployment(options, process.env) }
+      ? { before: null, now: await readSelected(options) }
       : await readDeploymentPair(earlier, options);
   const current = buildCheckedTopology(deployment, options);
   const all =
@@ -78,8 +79,8 @@ function buildCheckedTopology(deployment: DeploymentState, { config }: Deploymen
 
 /** Reads a snapshot and the current state, both restricted to the same routing domains. */
 async function readDeploymentPair(file: string, options: TopologyOptions) {
-  const before = await readDeployment({ ...omitScope(options), from: [file] }, process.env);
-  const now = await readDeployment(omitScope(options, before), process.env);
+  const before = await readSelected({ ...options, from: [file] }, EVERYTHING);
+  const now = await readSelected(options, needComparison(options, before));
   return selectDomainsInBoth({ before, now }, toDomainSelector(options));
 }
 

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { TraceResult, TraceService } from "#analysis/trace/index";
-import { findTraceEndpoints, TRACE_TABLES, traceTraffic } from "#analysis/trace/index";
+import { findTraceEndpoints, traceTraffic } from "#analysis/trace/index";
 import { selectPalette } from "#commands/shared/colors";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
@@ -16,15 +16,11 @@ import {
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { parseAddress } from "#core/net/prefix";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
+import type { Need } from "#deployment/reader/index";
+import { EVERYTHING, needInterconnection } from "#deployment/reader/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import {
-  addDeploymentOptions,
-  buildDeploymentState,
-  readDatabases,
-  readDeployment,
-  readNamedDomains,
-} from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, getSelectedNeed, readSelected } from "../shared/databases/read-deployment.ts";
 import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
 import { formatOvnTraceComparison, formatTrace } from "./format.ts";
 import type { OvnTraceComparison } from "./ovn-trace.ts";
@@ -65,7 +61,8 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   const service = parseServiceOptions(options);
   if (options.ovnTrace === true && options.from !== undefined)
     throw new CommandError("--ovn-trace cannot be used with --from: snapshots contain no logical flows");
-  const deployment = await readEndpointDomains(source, target, { ...options, liveness: "passive" });
+  const need = getSelectedNeed(options) ?? needEndpoints(source, target);
+  const deployment = (await readSelected(options, need)).withOptionalIc();
   const found = traceTraffic(deployment, { source, target, service });
   const compared = options.ovnTrace === true ? await runOvnTraceComparison(deployment, found, options) : null;
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
@@ -86,29 +83,27 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   return reportUnreadableDatabases("trace", deployment.dumps, isUnknown ? EXIT_STATUS.unknown : status);
 }
 
-/** Reads the routing domains of named endpoints if both are found there, and otherwise all domains that can matter. */
-async function readEndpointDomains(
-  source: string,
-  target: string,
-  options: DeploymentOptions,
-): Promise<DeploymentState> {
+/** A trace needs the routing domains of named endpoints if both are found there, and otherwise all that can matter. */
+function needEndpoints(source: string, target: string): Need {
   // An address cannot be looked up on a server, but the router or port after `%` can.
   const toNames = (text: string) =>
     parseAddress(text.replace(/^[^/]+\//, "")) === null ? [text.replace(/[^/%]*%/, "")] : [];
   const [isNamed, endpoints] = [toNames(source).length > 0, [source, target].flatMap(toNames)];
-  const scoped = (
-    isNamed ? await readNamedDomains({ endpoints }, options, process.env) : null
-  )?.withOptionalIc();
   const isLocated = (deployment: DeploymentState, text: string) =>
-    findTraceEndpoints(deployment, text).some(({ at }) => at !== null);
-  if (scoped !== undefined && isLocated(scoped, source) && isLocated(scoped, target)) return scoped;
-  const settings = { ...options, getExtraDomains: () => ({ endpoints: [...endpoints, target] }) };
-  const wider = (await readDeployment(settings, process.env, TRACE_TABLES, scoped?.dumps)).withOptionalIc();
-  if (isNamed || wider.dumps.omittedDatapaths === undefined || isLocated(wider, source)) return wider;
-  // A tenant that is not interconnected may have the address.
-  return buildDeploymentState(
-    await readDatabases(options, process.env, TRACE_TABLES, wider.dumps),
-  ).withOptionalIc();
+    findTraceEndpoints(deployment.withOptionalIc(), text).some(({ at }) => at !== null);
+  const others = { endpoints: [...endpoints, target] };
+  const network = { address: target.replace(/^[^/]+\//, ""), minLength: 0 };
+  const interconnection: Need = {
+    ...needInterconnection(others),
+    // A tenant that is not interconnected may have either address.
+    widen(deployment) {
+      if (!isNamed && !isLocated(deployment, source)) return EVERYTHING;
+      return isLocated(deployment, target) ? null : needInterconnection({ ...others, network });
+    },
+  };
+  const widen = (deployment: DeploymentState) =>
+    isLocated(deployment, source) && isLocated(deployment, target) ? null : interconnection;
+  return isNamed ? { domains: { endpoints }, fallsBack: true, widen } : interconnection;
 }
 
 function runOvnTraceComparison(

@@ -130,8 +130,11 @@ function parseRouteOption(text: string): AwaitedRoute {
 async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<string | null> {
   for (const route of options.route ?? []) {
     const { prefix, zone, router } = parseRouteOption(route);
-    const routers = router === null ? [] : [`${zone}/${router}`];
-    const { deployment, knownPrefixes } = await readDeploymentForPrefix(prefix, options, routers);
+    const query = { text: prefix, from: null, to: { zone, router } };
+    const { deployment, knownPrefixes } = await readDeploymentForPrefix(query, {
+      ...options,
+      liveness: "identify",
+    });
     const to = resolveRouterSelector(deployment, { zone, router });
     const found = explainRoute(deployment, { text: prefix, from: null, to }, knownPrefixes);
     const stop = findBlockingOption(found);

@@ -11,10 +11,10 @@ import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
-import { DeploymentWatcher } from "#deployment/reader/deployment-watcher";
+import { EVERYTHING, LiveDeployment } from "#deployment/reader/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { OutageEventSource } from "../shared/databases/outage-events.ts";
-import { readDeployment } from "../shared/databases/read-deployment.ts";
+import { readSelected } from "../shared/databases/read-deployment.ts";
 import { addZoneEndpointOptions } from "../shared/databases/zone-endpoint-options.ts";
 import type { EventPrinterOptions } from "./event-printer.ts";
 import { addEventPrinterOptions, EventPrinter } from "./event-printer.ts";
@@ -35,12 +35,13 @@ const IDLE_INTERVAL_MS = 60_000;
 
 async function runWatch(options: WatchOptions): Promise<number> {
   const signals = new TerminationSignals();
-  const { pool } = getConnections();
+  const { pool, timeout } = getConnections();
   try {
     const endpoints = resolveDeploymentEndpoints(options, process.env);
     const printer = new EventPrinter(options, await selectPalette(process.stdout, process.env));
-    const watcher = new DeploymentWatcher(pool.openAll(endpoints, { retry: true }), CHANGE_TABLES);
-    const { replicas } = watcher;
+    const clients = pool.openAll(endpoints, { retry: true });
+    const settings = { pool, timeout, tables: CHANGE_TABLES, listsRows: true };
+    const { watcher, replicas } = new LiveDeployment(clients, EVERYTHING, settings);
     const { databases } = replicas;
     const outages = new OutageEventSource(databases);
     await watcher.ready(AbortSignal.any([signals.abortSignal, pool.splitSignal]));
@@ -87,7 +88,7 @@ async function listChangesSince(
   printer: EventPrinter,
 ): Promise<ChangeEvent[]> {
   if (options.compare === undefined) return [];
-  const before = await readDeployment({ from: [options.compare], timeout: 0 }, process.env);
+  const before = await readSelected({ from: [options.compare], timeout: 0 }, EVERYTHING);
   printer.filter.updateDomains(before);
   const { differences } = compareDeployments(before, now);
   hideProgress();

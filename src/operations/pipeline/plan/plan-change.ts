@@ -10,6 +10,8 @@ import { summarizeImpact } from "#core/sync/impact/impact";
 import { yieldToIo } from "#core/util/event-loop";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
+import { restrictToDomains } from "#deployment/scope/select-domains";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DeploymentState, isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { omitUnusedCopies, subtractWrites } from "../simulate/controller-writes.ts";
 import { summarizeForwarding } from "../simulate/deployment-forwarding.ts";
@@ -47,15 +49,20 @@ function createNotConvergingProblem(): Problem {
  * Planning can take longer than a server's inactivity probe, so the function yields to the event loop between its
  * phases. The writer lock would otherwise be lost in every attempt.
  *
- * @param deployment must not change while the result is in use
+ * @param unscoped must not change while the result is in use
+ * @param scope the routing domains whose controllers and paths are simulated; default: all. The edits can read all rows.
  * @throws PreconditionError if an edit cannot be applied
  */
-export async function planChange(deployment: DeploymentState, request: ChangeRequest): Promise<ChangePlan> {
+export async function planChange(
+  unscoped: DeploymentState,
+  request: ChangeRequest,
+  scope: DomainSelector | null = null,
+): Promise<ChangePlan> {
   const { edits, errors = [], warnings = [], retiredZones = [] } = request;
-  const simulation = new SimulatedDeployment(deployment, retiredZones);
+  const editing = new SimulatedDeployment(unscoped, retiredZones);
   const steps: PlanStep[] = [];
   for (const edit of edits) {
-    const simulated = await simulation.apply(edit);
+    const simulated = await editing.apply(edit);
     const rows = describeEdit(edit.database, simulated);
     if (rows.length > 0) steps.push({ edit, rows, simulated });
   }
@@ -74,9 +81,14 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
     };
 
   await yieldToIo();
+  const deployment = scope === null ? unscoped : restrictToDomains(unscoped, scope);
+  const simulation =
+    scope === null
+      ? editing
+      : new SimulatedDeployment(deployment, retiredZones, restrictToDomains(editing.getState(), scope).rows);
   const edited = simulation.getState();
   const editErrors = [
-    ...findOtherIcNbErrors(deployment, retiredZones),
+    ...findOtherIcNbErrors(unscoped, retiredZones),
     ...findMismatchErrors(edited),
     ...findDeletedInUseErrors(edited, steps),
   ];
@@ -108,7 +120,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
   // reveals the zone's existing problems, which must not prevent the recovery.
   const isIcOnly = steps.every(({ edit }) => edit.zone === null);
   const recovering = isIcOnly
-    ? [...listDisconnectedZones(deployment), ...listRecreatedZones(deployment, edited)]
+    ? [...listDisconnectedZones(unscoped), ...listRecreatedZones(deployment, edited)]
     : [];
   // The unchanged state omits the databases of a retired zone, and therefore the paths that it loses.
   const before = retiredZones.some((name) => deployment.loadedZones.has(name)) ? deployment : unchanged.state;

@@ -18,12 +18,17 @@ import { getConnectionErrorCode } from "#core/util/connection-failures";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { identifyControllers } from "#deployment/probes/identify-controllers";
-import { findEndpoint } from "#deployment/reader/deployment-replicas";
-import { DeploymentWatcher } from "#deployment/reader/deployment-watcher";
-import { dumpDeployment } from "#deployment/reader/dump-deployment";
-import { LiveDeployment } from "#deployment/reader/live-deployment";
+import {
+  EVERYTHING,
+  findEndpoint,
+  LiveDeployment,
+  needInterconnection,
+  readDeployment,
+} from "#deployment/reader/index";
+import { requireKnownDomains, restrictToDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
-import { DeploymentState, isPeer } from "#deployment/state/deployment-state";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
 
 /** How long a database can take to catch up. The writer lock is held meanwhile, so other changes wait too. */
@@ -41,13 +46,21 @@ export interface OpenDatabase<D extends DatabaseName> extends RowSource<Schemas[
 /** The tables to read from the IC databases. */
 export type IcTableSelection = Pick<TableSelection, "icNb" | "icSb">;
 
+/** The rows that `ChangeSession.read` reads in addition to the interconnection. */
+export interface ReadOptions {
+  /** The routing domains of these routers, as `[ZONE/]ROUTER`, even if they are not attached. Default: none. */
+  readonly routers?: readonly string[] | undefined;
+  /** All routers and switches of the configured zones. Default: false. */
+  readonly everything?: boolean | undefined;
+}
+
+const READ_OPTIONS = is.object<ReadOptions>({ routers: is.strings, everything: is.boolean });
+
 interface SessionSettings extends ConnectionLimits {
   /** If set, only these tables of the IC databases are read, and the zone databases are skipped. */
   readonly icTables?: IcTableSelection | undefined;
-  /** If set, only these routing domains are read, until a change needs more. */
+  /** The routing domains that are read until a change needs more. Default: the interconnection. */
   readonly domains?: DomainSelector | undefined;
-  /** Whether a change that needs more than `domains` should try the interconnection before everything. */
-  readonly hasLargeZone?: boolean | undefined;
   /** The zones that are read only if they respond promptly. */
   readonly waivedZones?: readonly string[];
   /** Whether the session opens even if an IC database cannot be read. Only for an undo. */
@@ -65,9 +78,7 @@ export class ChangeSession {
   /** @internal */
   readonly endpoints: DeploymentEndpoints;
   /** @internal */
-  readonly watcher: DeploymentWatcher;
-  /** @internal Selects the replicated routing domains; null if the session has always replicated everything. */
-  readonly domains: LiveDeployment | null;
+  readonly live: LiveDeployment;
   /** @internal The time limit for each server response, in milliseconds. */
   readonly timeout: number;
   /** @internal */
@@ -78,7 +89,7 @@ export class ChangeSession {
   /** Use `openSession`. */
   private constructor(
     endpoints: DeploymentEndpoints,
-    { timeout, maxMessageSize, pool: shared, icTables, domains, hasLargeZone }: SessionSettings,
+    { timeout, maxMessageSize, pool: shared, icTables, domains }: SessionSettings,
   ) {
     this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
     this.timeout = timeout;
@@ -87,13 +98,9 @@ export class ChangeSession {
     this.#ownsPool = shared === undefined;
     // Do not retry the first connection: an interactive command should fail at once.
     const clients = pool.connect(this.endpoints);
-    this.domains =
-      domains === undefined
-        ? null
-        : new LiveDeployment(clients, domains, { pool, timeout, purpose: "change", hasLargeZone });
-    this.watcher =
-      this.domains?.watcher ??
-      new DeploymentWatcher(clients, icTables && { ...icTables, nb: {}, sb: {} }, false);
+    const need = domains === undefined ? needInterconnection() : { domains, fallsBack: true };
+    const tables = icTables && { ...icTables, nb: {}, sb: {} };
+    this.live = new LiveDeployment(clients, need, { pool, timeout, tables });
   }
 
   /**
@@ -109,16 +116,15 @@ export class ChangeSession {
       pool.splitSignal.throwIfAborted();
       // A session with its own connections can outlive an outage. A command lends its pool, and ends soon.
       if (session.#ownsPool) session.#keepConnected();
-      if (settings.isIcOptional === true) return session;
       // No change can be validated without both IC databases.
-      for (const database of IC_DATABASES) {
-        if (session.watcher.replicas.find(database, null).getReplica(database) !== null) continue;
+      const required = settings.isIcOptional === true ? [] : IC_DATABASES;
+      for (const database of required) {
+        if (session.live.replicas.find(database, null).getReplica(database) !== null) continue;
         const error = await findDatabaseError(pool.getServers(database, endpoints[database]), timeout);
         if (error !== null) throw error;
       }
-      await session.domains?.checkUnattachedRows();
-      await session.domains?.update();
-      void [session.icNb, session.icSb];
+      await session.live.refresh();
+      for (const database of required) session.#open(database, null);
       return session;
     } catch (error) {
       await session.close();
@@ -128,7 +134,7 @@ export class ChangeSession {
 
   async #load(waivedZones: readonly string[]): Promise<void> {
     const { pool, timeout } = this;
-    const { databases, zones } = this.watcher.replicas;
+    const { databases, zones } = this.live.replicas;
     const waived = databases.filter(({ zone }) => waivedZones.includes(zones[zone ?? -1] ?? ""));
     await Promise.all(databases.filter((one) => !waived.includes(one)).map((one) => one.load(pool, timeout)));
     await Promise.all(waived.map((one) => one.load(pool, pool.allowForDistance(WAIVED_ZONE_GRACE_MS))));
@@ -136,23 +142,29 @@ export class ChangeSession {
   }
 
   #keepConnected(): void {
-    for (const replicated of this.watcher.replicas.databases) {
+    for (const replicated of this.live.replicas.databases) {
       const endpoint = findEndpoint(this.endpoints, replicated);
       if (endpoint !== null) replicated.keepConnected(this.pool, endpoint);
     }
   }
 
   /**
-   * Reads all databases, and probes their servers and the zones' controllers. The result is the input of the
-   * analyses, and does not change afterwards. Unreachable databases are marked as such.
+   * Reads the interconnection as `ovn-icctl status` does, and probes the servers and the zones' controllers. The result
+   * is the input of the analyses, and does not change afterwards. Unreachable databases are marked as such.
+   *
+   * @throws ProblemError if one of `options.routers` is unknown
+   * @example const deployment = await session.read({ routers: ["az1/not-attached-yet"] });
    */
-  async read(): Promise<DeploymentState> {
-    requireArguments(arguments, {});
+  async read(options: ReadOptions = {}): Promise<DeploymentState> {
+    requireArguments(arguments, { options: READ_OPTIONS });
     this.#requireOpen();
-    const dumps = await dumpDeployment(this.endpoints, { timeout: this.timeout, pool: this.pool });
+    const { endpoints, timeout, pool } = this;
+    const need = options.everything ? EVERYTHING : needInterconnection({ routers: options.routers });
+    const deployment = await readDeployment({ endpoints, timeout, pool, diagnosesSplit: true }, need);
     // If the session was closed meanwhile, healthy databases appear to be unreachable.
     this.#requireOpen();
-    return new DeploymentState(dumps);
+    requireKnownDomains(deployment, { routers: options.routers });
+    return deployment;
   }
 
   /**
@@ -162,7 +174,7 @@ export class ChangeSession {
   async close(): Promise<void> {
     this.#isClosed = true;
     if (this.#ownsPool) await this.pool.close();
-    else for (const database of this.watcher.replicas.databases) database.close();
+    else this.live.close();
   }
 
   /** Calls `close` at the end of the scope of an `await using` declaration. */
@@ -179,7 +191,7 @@ export class ChangeSession {
    */
   async catchUp(timeout: number): Promise<void> {
     this.#requireOpen();
-    const { replicas } = this.watcher;
+    const { replicas } = this.live;
     const isLoaded = (zone: number) => replicas.find("sb", zone).getReplica("sb") !== null;
     const zones = this.endpoints.zones.map(({ name, sb }, i) => ({ name, sb: isLoaded(i) ? sb : null }));
     [replicas.liveness] = await Promise.all([
@@ -192,20 +204,19 @@ export class ChangeSession {
         );
       }),
     ]);
-    await this.domains?.update();
+    await this.live.updateExactly();
     void [this.icNb, this.icSb];
   }
 
-  /** @internal Returns the contents of the replicas. The result is valid until their next change. */
-  deployment(): DeploymentState {
+  /**
+   * @internal Returns the rows that the session needs. The result does not change afterwards.
+   *
+   * @param scope restricts the result to the routing domains of one change
+   */
+  deployment(scope: DomainSelector | null = null): DeploymentState {
     this.#requireOpen();
-    return this.domains?.getState() ?? this.watcher.replicas.deployment();
-  }
-
-  /** @internal Returns a copy of the replicas' contents, for computations that yield to the event loop. */
-  snapshot(): DeploymentState {
-    this.#requireOpen();
-    return this.domains?.getState() ?? this.watcher.replicas.snapshot();
+    const state = this.live.getState();
+    return scope === null ? state : restrictToDomains(state, scope);
   }
 
   /** @internal @throws ProblemError if the database cannot be read */
@@ -278,9 +289,9 @@ export class ChangeSession {
     return this.#open(database, this.deployment().getConfigIndex(zone));
   }
 
-  /** @internal Uses the load of all ports. A session with `domains` must first add `GATEWAY_LOAD_TABLES`. */
+  /** @internal Uses the load of all ports. The caller must first add `GATEWAY_LOAD_TABLES`. */
   suggestGateways(zone: string) {
-    return suggestGateways(this.watcher.replicas.deployment().loadedZones.get(zone)?.view);
+    return suggestGateways(this.live.replicas.deployment().loadedZones.get(zone)?.view);
   }
 
   /** @internal Returns the configured endpoints of the zone whose `NB_Global.name` is `zone`. */
@@ -306,7 +317,7 @@ export class ChangeSession {
 
   #open<D extends DatabaseName>(database: D, zone: number | null): OpenDatabase<D> {
     this.#requireOpen();
-    const replicated = this.watcher.replicas.find(database, zone);
+    const replicated = this.live.replicas.find(database, zone);
     const replica = replicated.getReplica(database);
     if (replica === null) {
       const { lastError: cause } = replicated;

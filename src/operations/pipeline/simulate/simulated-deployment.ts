@@ -44,9 +44,12 @@ export class SimulatedDeployment {
   readonly #controllers: readonly { name: string; index: number; zone: SimulatedZone; original: ZoneView }[];
   readonly #retiredZones: ReadonlySet<string>;
 
-  /** @param retiredZones the zones whose controllers are not simulated */
-  constructor(original: DeploymentState, retiredZones: readonly string[] = []) {
-    const { icNb, icSb, zones } = original.rows;
+  /**
+   * @param retiredZones the zones whose controllers are not simulated
+   * @param rows the rows of `original` after the edits so far
+   */
+  constructor(original: DeploymentState, retiredZones: readonly string[] = [], rows = original.rows) {
+    const { icNb, icSb, zones } = rows;
     this.#original = original;
     this.#retiredZones = new Set(retiredZones);
     this.#ic = { icNb: copyDatabase("icNb", icNb), icSb: copyDatabase("icSb", icSb) };

@@ -12,6 +12,7 @@ import type { Impact } from "#core/sync/impact/impact";
 import { affectsTraffic, summarizeImpact } from "#core/sync/impact/impact";
 import type { Problem } from "#core/util/problem";
 import { findConnectedRouterPort, isUnusedTransitSwitch } from "#deployment/ports/resolved-ports";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangePlan, ChangeRequest, PredictedOutcome } from "../plan/change.ts";
 import type { Probed } from "../plan/probe-components.ts";
@@ -22,6 +23,8 @@ import { ChangeFootprint } from "./own-effects.ts";
 /** The prediction that a verification compares with the live databases. */
 export interface ExpectedChange extends Pick<ChangePlan, "outcome" | "unknownZones" | "components"> {
   readonly request: ChangeRequest;
+  /** The routing domains on which `outcome` was predicted. Default: all rows of the session. */
+  readonly scope?: DomainSelector | null;
   /** The components that were not working or unknown before the change. */
   readonly faults: readonly Probed[];
   /** False if the requested edits were already applied, so that no reaction to a recent write is expected. */

@@ -47,7 +47,7 @@ export async function verifyChange(
   const deadline = performance.now() + options.timeout;
   let { outcome, faults } = expected;
   let facts: VerificationFacts = { manualSteps: request.manualSteps ?? [], rows: NOTHING_COMPARED };
-  let version = session.watcher.version;
+  let version = session.live.watcher.version;
   /** Whether `outcome` has been compared with that version of the databases. */
   let isCompared = false;
   const updateRows = (changes: Partial<Comparison>) => {
@@ -60,17 +60,18 @@ export async function verifyChange(
   ): Promise<Partial<VerificationFacts> | undefined> => {
     switch (action) {
       case "wait":
-        await session.watcher.next(performance.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
+        await session.live.watcher.next(performance.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
         return;
       case "compare": {
-        if (isCompared && version === session.watcher.version) return updateRows({});
-        [version, isCompared] = [session.watcher.version, true];
+        if (isCompared && version === session.live.watcher.version) return updateRows({});
+        [version, isCompared] = [session.live.watcher.version, true];
         return updateRows(
           await compareRows(session, { ...expected, outcome }, facts.flows ? undefined : reporter),
         );
       }
       case "revise": {
-        const revised = expected.outcome && (await revisePrediction(session.snapshot(), expected.outcome));
+        const revised =
+          expected.outcome && (await revisePrediction(session.deployment(expected.scope), expected.outcome));
         if (revised === "overwritten") return updateRows({ revert: OVERWRITTEN });
         [outcome, isCompared] = [revised, false];
         return;
@@ -128,13 +129,13 @@ export async function verifyChange(
 /** Deletes the leftover routes that have appeared so far, and compares the live rows with the expectations. */
 async function compareRows(
   session: ChangeSession,
-  { outcome, request }: ExpectedChange,
+  { outcome, request, scope }: ExpectedChange,
   reporter: ChangeOptions["reporter"],
 ): Promise<Partial<Comparison>> {
   const cleanupFailure = await removeLeftoverRoutes(session, request.detachments ?? []);
   if (cleanupFailure !== null) return { cleanupFailure };
   const deployment = session.deployment();
-  const observed = outcome === null ? NOTHING_COMPARED : observeOutcome(deployment, outcome);
+  const observed = outcome === null ? NOTHING_COMPARED : observeOutcome(session.deployment(scope), outcome);
   const reason = request.findPendingReason?.(deployment) ?? null;
   const revert = request.findRevert?.(deployment) ?? null;
   const [first] = [...observed.pending, ...observed.unclaimed];
@@ -154,7 +155,7 @@ async function omitRecoveredControllers(
   const deadline = performance.now() + session.pool.allowForDistance(CONTROLLER_START_WAIT_MS);
   let impaired = faults.filter(isImpaired);
   while (impaired.length > 0 && performance.now() < deadline && !signal.aborted) {
-    await session.watcher.next(performance.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
+    await session.live.watcher.next(performance.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
     const probed = await probeComponents(session, impaired, {
       timeout: session.pool.allowForDistance(STALL_PROBE_TIMEOUT_MS),
       signal,

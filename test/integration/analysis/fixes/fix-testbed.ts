@@ -1,4 +1,5 @@
 /** Loads doctor test cases into real servers, and runs suggested commands on them. */
+
 import type { JsonValue } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect } from "vitest";
@@ -7,11 +8,14 @@ import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways/
 import type { ZoneView } from "#core/model/index";
 import type { PortBinding } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
+import type { DeploymentSource } from "#deployment/reader/index";
+import { needInterconnection, readDeployment, readDumps } from "#deployment/reader/index";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { getZoneEnv } from "#sandbox/environment";
+import { describeDiagnosis } from "#test/harness/analysis/interconnection";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { GLOBAL_TABLES, getSandboxRemotes } from "#test/harness/databases/names";
@@ -23,6 +27,8 @@ import { startLab } from "#test/harness/lab/releases";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import { OVN_ICCTL_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { getEndpoints } from "#test/harness/zones/endpoints";
 import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 
 /** The SB tables that are loaded. ovn-northd derives the others from NB. */
@@ -96,9 +102,21 @@ export class FixTestbed {
   async read(): Promise<DeploymentState> {
     for (;;) {
       await (this.#hasControllers ? this.#lab.settle() : this.#lab.waitForNorthd());
-      const deployment = await readLabState(this.#lab, {});
+      const deployment = await readLabState(this.#lab);
       if (!(await this.#updateChassisRows(deployment))) return deployment;
     }
+  }
+
+  /** Expects that the reader gives the same diagnosis from the servers as from a dump of them. */
+  async expectSameDiagnosisFromDump(): Promise<void> {
+    const all = getEndpoints(this.#lab.sandbox);
+    const zones = all.zones.filter(({ name }) => this.#lab.activeZones.some((zone) => zone === name));
+    const servers = { endpoints: { ...all, zones }, timeout: WAIT_TIMEOUT_MS, liveness: "none" } as const;
+    const diagnose = async (source: DeploymentSource) => {
+      const { findings, paths } = describeDiagnosis(await readDeployment(source, needInterconnection()));
+      return [...findings, ...paths].sort();
+    };
+    expect(await diagnose(servers)).toEqual(await diagnose({ dumps: await readDumps(servers) }));
   }
 
   /** Starts the controllers if necessary, and reads all databases when nothing changes anymore. */

@@ -105,6 +105,7 @@ test.each(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES)))(
     // A running controller would clear these findings without the fix.
     const isPending = checks[0]?.awaits === "controller" || UNCONVERGED_CASES.includes(title);
     const before = await (isPending ? testbed.read() : testbed.converge());
+    await testbed.expectSameDiagnosisFromDump();
     const commands = diagnose(before).flatMap(({ fix }) =>
       fix.filter((one) => !one.placeholders && (!one.host || one.argv[0] === "ovn-appctl")),
     );

@@ -140,7 +140,7 @@ test("another change commits during a prompt, and the prompt is repeated with a 
 test("planning lets connections respond, and ignores the changes that arrive meanwhile", async () => {
   const north = await startIcNb();
   const session = await openSession(north.remote);
-  const snapshot = session.snapshot();
+  const snapshot = session.deployment();
   await addSwitch(north, "ts2");
   await session.catchUp(WAIT_TIMEOUT_MS);
   const edit: DatabaseEdit<"icNb"> = {

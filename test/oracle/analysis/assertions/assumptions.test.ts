@@ -1,7 +1,6 @@
 /** Compares assertions with real packets where the result depends on more than the path between two networks. */
 import { beforeAll, expect, test } from "vitest";
 import { evaluateAssertions } from "#analysis/assertions/assertions";
-import { TRACE_TABLES } from "#analysis/trace/index";
 import type { Assertion } from "#core/model/transit/assertions";
 import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
@@ -21,10 +20,7 @@ beforeAll(async () => {
 async function decide(assertion: Assertion): Promise<string | undefined> {
   const value = JSON.stringify(JSON.stringify([assertion]));
   await oracle.change([`ic set Transit_Switch ts1 'external_ids:${ASSERTIONS_KEY_PREFIX}test=${value}'`]);
-  const deployment = await readLabState(oracle.lab, {
-    ...TRACE_TABLES,
-    nb: { ...TRACE_TABLES.nb, Mirror: true },
-  });
+  const deployment = await readLabState(oracle.lab);
   const [whole, scoped] = [deployment, selectDomains(deployment, { switches: ["ts1"] })].map(
     (one) => evaluateAssertions(one)[0]?.state,
   );

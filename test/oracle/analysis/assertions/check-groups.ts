@@ -35,7 +35,7 @@ export async function checkGroups(
   exchangesDefaultRoutes: boolean,
 ): Promise<GroupResults> {
   await oracle.deploy(buildDeployment(groups, exchangesDefaultRoutes));
-  const state = await readLabState(oracle.lab, {});
+  const state = await readLabState(oracle.lab);
   const results = new Map(evaluateAssertions(state).map((one) => [describeAssertion(one.assertion), one]));
   const cases = groups.flatMap((group) => {
     const probes = listProbes(group);

@@ -79,11 +79,11 @@ test("each mutation of the second of two equal networks has the results of traci
   for (const { description, commands } of instances) {
     // An undo can recreate a port, which its chassis must bind again.
     await expect
-      .poll(async () => new Set(listTraits(await readLabState(lab, {}))).size, { timeout: 60_000 })
+      .poll(async () => new Set(listTraits(await readLabState(lab))).size, { timeout: 60_000 })
       .toBe(1);
     await lab.run(commands);
     await lab.waitForNorthd(["az2"]);
-    const state = await readLabState(lab, {});
+    const state = await readLabState(lab);
     expect.soft(() => expectPathsOfEveryPair(state), description).not.toThrow();
     await restoreRows(clients, "az2.nb", rows);
     await lab.waitForNorthd(["az2"]);

@@ -74,7 +74,7 @@ async function checkReachability({ lab }: Deployment): Promise<void> {
   const report = parseJsonOutput(stdout) as PathCountReport;
   checkUnknownPaths(report);
   expect.soft(report, stdout).toMatchObject({ verdict: "healthy", zonePairs: [{ counts }, { counts }] });
-  checkZoneViews(await readLabState(lab, {}));
+  checkZoneViews(await readLabState(lab));
 }
 
 /** Returns an aggregate of four times the size of a subnet, and an address in the aggregate's other half. */

@@ -74,7 +74,7 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
     const name = transitLinks[0]?.switch;
     if (name === undefined) return;
     await oracle.lab.run([storeAssertionsCommand(name, assertions)]);
-    const state = await readLabState(oracle.lab, {});
+    const state = await readLabState(oracle.lab);
     expectAssertionsOfEveryPair(state);
     const results = evaluateAssertions(state);
     const reasons = results.flatMap(({ key, reason }) => (reason === undefined ? [] : [`${key}: ${reason}`]));
@@ -132,7 +132,7 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
       });
       await checkPackets(setup);
       await checkStatus(setup);
-      const state = await readLabState(oracle.lab, {});
+      const state = await readLabState(oracle.lab);
       expectPathsOfEveryPair(state);
       if (setup.zoneViewAlarms === undefined) checkZoneViews(state);
       else expect.soft(listAddedAlarms(state)).toEqual(setup.zoneViewAlarms);

@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import type { PacketPath, TraceResult } from "#analysis/trace/index";
-import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#analysis/trace/index";
+import { findTraceEndpoints, tracePacket } from "#analysis/trace/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { readLabState } from "#test/harness/deployment/lab-state";
 import type { PacketHeader } from "#test/harness/packets/frames";
@@ -38,7 +38,7 @@ export async function compareDeployedFlows(
   oracle: PacketOracle,
   flows: readonly PacketFlow[],
 ): Promise<FlowComparison[]> {
-  const state = await readLabState(oracle.lab, TRACE_TABLES);
+  const state = await readLabState(oracle.lab);
   const comparisons: FlowComparison[] = [];
   for (const flow of flows) {
     const [packets, trace] = [await oracle.send(flow), traceFlow(state, flow)];
@@ -69,7 +69,7 @@ export async function expectAgreement(
 
 /** Lists the errors and warnings of `doctor` in the oracle's current deployment, or all problems with a code. */
 export async function listProblems(oracle: PacketOracle, selected?: string): Promise<string[]> {
-  return runChecks(await readLabState(oracle.lab, {}), DOCTOR_CHECKS)
+  return runChecks(await readLabState(oracle.lab), DOCTOR_CHECKS)
     .problems.filter(({ code, severity }) =>
       selected === undefined ? severity !== "info" : code === selected,
     )

@@ -2,7 +2,7 @@
 import { beforeAll, beforeEach, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute } from "#analysis/explain/index";
-import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#analysis/trace/index";
+import { findTraceEndpoints, tracePacket } from "#analysis/trace/index";
 import { formatRouteExplanation } from "#commands/icctl/route/format";
 import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanation";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
@@ -38,7 +38,7 @@ const learnFromBgp = (n: number) =>
   dynamicRouteCommands(`az${n}`, n, `ip_prefix=${PREFIX} nexthop=10.0.${n}.9`);
 const explain = async () => explainRoute(await readLabState(lab), { text: PREFIX, from: null, to: null });
 const diagnose = async () =>
-  runChecks(await readLabState(lab, TRACE_TABLES), ROUTE_CHECKS).problems.map(
+  runChecks(await readLabState(lab), ROUTE_CHECKS).problems.map(
     ({ severity, code, text }) => `${severity} ${code} ${text}`,
   );
 
@@ -99,7 +99,7 @@ test("trace and doctor report the loss if a BGP route is also learned at the tra
   await change("az1.sb lsp-bind vm gw1", ...learnFromBgp(1), ...atTransitPort);
   expect(await diagnose()).toEqual([expect.stringMatching(/^warning IC0640 .* at transit port lr1-ts1, /)]);
 
-  const deployment = await readLabState(lab, TRACE_TABLES);
+  const deployment = await readLabState(lab);
   const [[from], [to]] = [
     findTraceEndpoints(deployment, "vm"),
     findTraceEndpoints(deployment, "203.0.113.7"),

@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { runChecks } from "#analysis/doctor/index";
 import { nexthopUnreachable } from "#analysis/doctor/registry";
-import { TRACE_TABLES, traceTraffic } from "#analysis/trace/index";
+import { traceTraffic } from "#analysis/trace/index";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { readLabState } from "#test/harness/deployment/lab-state";
@@ -495,7 +495,7 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     // The oracle does not wait for ARP, so a later attempt carries its frames.
     const flow: PacketFlow = { ...OUTBOUND, protocol: "udp", port: 80, sourcePort: 20_000 };
     await waitUntil(async () => (await oracle.send(flow)).works, "the next hop is resolved");
-    const whole = await readLabState(oracle.lab, TRACE_TABLES);
+    const whole = await readLabState(oracle.lab);
     const results = [whole, ...listZoneViews(whole).slice(0, 1)].map((deployment) => [
       traceTraffic(deployment, { source: flow.from, target: flow.to }).verdict,
       ...runChecks(deployment, [nexthopUnreachable]).problems.map(({ severity }) => severity),

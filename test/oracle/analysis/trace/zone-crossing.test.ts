@@ -1,7 +1,6 @@
 /** Compares `trace` with real packets for tunnels, transit routers and layer 2 across zones. */
 import { beforeAll, expect, it } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
-import { TRACE_TABLES } from "#analysis/trace/index";
 import { selectInterconnection } from "#test/harness/analysis/interconnection";
 import { readLabState } from "#test/harness/deployment/lab-state";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
@@ -36,7 +35,7 @@ async function expectLostPath(to: string, verdict: string, row: string) {
   expect
     .soft(await oracle.send({ from: "vm1-1", to, protocol: "udp", port: 80 }))
     .toMatchObject({ works: false });
-  const { groups } = analyzeReachability(await readLabState(oracle.lab, TRACE_TABLES));
+  const { groups } = analyzeReachability(await readLabState(oracle.lab));
   const path = groups.find(
     ({ sources, destinations }) =>
       sources.some(({ prefix }) => prefix === "10.1.1.0/24") &&
@@ -104,7 +103,7 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
   ]);
   await oracle.deploy({ zones: ["az1", "az2"], steps: [["ic tr-add tr1", ...ports], commands], hosts });
   await expectFlow("vm1-2", "10.2.1.22");
-  const { groups } = analyzeReachability(await readLabState(oracle.lab, TRACE_TABLES));
+  const { groups } = analyzeReachability(await readLabState(oracle.lab));
   expect.soft(groups).toMatchObject([{ verdict: "reachable" }, { verdict: "reachable" }]);
   await withoutInterconnection("az1-gw2", async () => {
     await expectFlow("vm1-2", "10.2.1.22", ["request", "no-tunnel"]);
@@ -134,7 +133,7 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
     "ic set Transit_Router_Port tr1-az2 chassis=retired",
   ]);
   await expectLostPath("10.2.1.22", "broken", "tr1-az2");
-  const state = await readLabState(oracle.lab, TRACE_TABLES);
+  const state = await readLabState(oracle.lab);
   expect(analyzeReachability(selectInterconnection(state)).groups).toEqual(analyzeReachability(state).groups);
   await oracle.change(["az2 lsp-del ls-tr1", "ic set Transit_Router_Port tr1-az2 chassis=az2-gw1"]);
   await expectLostPath("10.2.1.22", "broken", "tr1-az2");

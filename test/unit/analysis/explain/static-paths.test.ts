@@ -1,18 +1,21 @@
 // Tests how `route explain` treats src-ip routes and static routes that cross a transit switch.
+
 import { expect, test } from "vitest";
 import {
   collectStoredPrefixes,
   explainRoute,
   PREFIX_TABLES,
-  selectTablesForNetwork,
+  selectRelatedPrefixes,
 } from "#analysis/explain/index";
-import { DeploymentState, filterDeploymentDumps } from "#deployment/state/deployment-state";
+import { needInterconnection, readDeployment } from "#deployment/reader/index";
+import { filterDeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 /** Explains a prefix for az1, using only the rows that the command reads. */
-function explain({ dumps }: DeploymentFixture, text: string) {
+async function explain({ dumps }: DeploymentFixture, text: string) {
   const stored = collectStoredPrefixes(filterDeploymentDumps(dumps, PREFIX_TABLES));
-  const deployment = new DeploymentState(filterDeploymentDumps(dumps, selectTablesForNetwork(stored, text)));
+  const routePrefixes = selectRelatedPrefixes(stored, text);
+  const deployment = await readDeployment({ dumps }, { ...needInterconnection(), routePrefixes });
   return explainRoute(
     deployment,
     { text, from: null, to: { zone: "az1", router: null } },
@@ -37,18 +40,20 @@ test.each([
   ["10.0.3.0/24", "169.254.100.2", "rejected"],
   ["10.0.2.0/24", "169.254.100.9", "rejected"],
   ["10.0.2.0/24", "10.0.1.9", "rejected"],
-])("a static route to %s via %s gives az2's network the verdict %s", (prefix, nexthop, verdict) => {
-  expect(explain(buildStaticZones(prefix, nexthop), "10.0.2.0/24").verdict).toBe(verdict);
+])("a static route to %s via %s gives az2's network the verdict %s", async (prefix, nexthop, verdict) => {
+  expect((await explain(buildStaticZones(prefix, nexthop), "10.0.2.0/24")).verdict).toBe(verdict);
 });
 
-test("lists a policy that diverts traffic from a static route", () => {
+test("lists a policy that diverts traffic from a static route", async () => {
   const fixture = buildStaticZones("10.0.2.0/24", "169.254.100.2")
     .add("az1.nb", "Logical_Router_Policy", { _uuid: "p", priority: 9, match: "ip4", action: "drop" })
     .set("az1.nb", "Logical_Router", "lr1", { policies: ["p"] });
-  expect(explain(fixture, "10.0.2.0/24").staticPaths).toMatchObject([{ overrides: [{ kind: "policy" }] }]);
+  expect((await explain(fixture, "10.0.2.0/24")).staticPaths).toMatchObject([
+    { overrides: [{ kind: "policy" }] },
+  ]);
 });
 
-test("a src-ip route is an override in its own zone and is not a destination for other zones", () => {
+test("a src-ip route is an override in its own zone and is not a destination for other zones", async () => {
   const fixture = new DeploymentFixture();
   for (const n of [1, 2] as const)
     fixture
@@ -59,7 +64,7 @@ test("a src-ip route is an override in its own zone and is not a destination for
         policy: "src-ip",
       })
       .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { static_routes: [`10.0.${3 - n}.1/24`, "pod"] });
-  expect(explain(fixture, "10.0.2.13")).toMatchObject({
+  expect(await explain(fixture, "10.0.2.13")).toMatchObject({
     prefix: "10.0.2.0/24",
     routers: [{ overrides: [{ kind: "source-route", row: { name: "10.0.1.13" } }] }],
   });

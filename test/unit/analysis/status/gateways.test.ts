@@ -1,15 +1,10 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { GatewayMove } from "#analysis/reachability/gateway-moves";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
-import { TRACE_TABLES } from "#analysis/trace/index";
 import { formatGatewayList } from "#commands/icctl/gateway/list-format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
-import {
-  DeploymentState,
-  filterDeploymentDumps,
-  listUnavailableDatabases,
-} from "#deployment/state/deployment-state";
+import { DeploymentState, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import {
   addChassis,
@@ -35,7 +30,7 @@ const tieStandbys: Mutation[] = [
 function buildDeployment(...mutations: Mutation[]): DeploymentState {
   const fixture = new DeploymentFixture();
   for (const mutate of [addChassis("gw3", "registered"), ...mutations]) mutate(fixture);
-  return new DeploymentState(filterDeploymentDumps(fixture.dumps, TRACE_TABLES));
+  return new DeploymentState(fixture.dumps);
 }
 
 test.each<[string, Mutation[], string]>([
@@ -163,7 +158,7 @@ test.each<[string, Mutation[], string]>([
 ])("traces the paths of a port with %s", (_, mutations, expected) => {
   const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
   for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3"), ...mutations]) mutate(fixture);
-  const [port] = listGateways(new DeploymentState(filterDeploymentDumps(fixture.dumps, TRACE_TABLES))).ports;
+  const [port] = listGateways(new DeploymentState(fixture.dumps)).ports;
   expect(`${port?.state}: ${port?.text}`).toContain(expected);
 });
 

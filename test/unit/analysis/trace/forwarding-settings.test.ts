@@ -1,16 +1,51 @@
 import { readFileSync } from "node:fs";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
-import { TRACE_TABLES } from "#analysis/trace/index";
 import { SCHEMAS } from "#core/model/tables/databases";
 import { COLUMN_CLASSES, classifySetting } from "#core/schema/forwarding-settings";
 
 const STORED_COLUMNS = readFileSync("test/harness/schemas/columns.txt", "utf8").split("\n");
 
+/** The tables whose rows can decide how a packet is forwarded. */
+const TRACED_TABLES = {
+  nb: [
+    "ACL",
+    "Address_Set",
+    "BFD",
+    "Gateway_Chassis",
+    "HA_Chassis",
+    "HA_Chassis_Group",
+    "Load_Balancer",
+    "Load_Balancer_Group",
+    "Load_Balancer_Health_Check",
+    "Logical_Router",
+    "Logical_Router_Policy",
+    "Logical_Router_Port",
+    "Logical_Router_Static_Route",
+    "Logical_Switch",
+    "Logical_Switch_Port",
+    "NAT",
+    "NB_Global",
+    "Port_Group",
+    "QoS",
+  ],
+  sb: [
+    "Address_Set",
+    "Chassis",
+    "Datapath_Binding",
+    "Encap",
+    "Learned_Route",
+    "MAC_Binding",
+    "Port_Binding",
+    "Service_Monitor",
+    "Static_MAC_Binding",
+  ],
+};
+
 const TABLES = (["nb", "sb"] as const).flatMap((database) => {
   const installed: OvsSchema = JSON.parse(readFileSync(`/usr/share/ovn/ovn-${database}.ovsschema`, "utf8"));
   const declared: OvsSchema = SCHEMAS[database];
-  return Object.keys(TRACE_TABLES[database]).map((table) => {
+  return TRACED_TABLES[database].map((table) => {
     const key = `${database}.${table}`;
     const stored = STORED_COLUMNS.flatMap((line) =>
       line.startsWith(`${key} `) ? line.slice(key.length + 1) : [],

@@ -2,10 +2,9 @@ import type { JsonValue } from "ovsdb-client-ts";
 import { expect, it } from "vitest";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
-import { filterDeploymentDumps, loadDeploymentRows } from "#deployment/state/deployment-state";
+import { loadDeploymentRows } from "#deployment/state/deployment-state";
 import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { parseSnapshot, writeSnapshot } from "#deployment/state/snapshot";
-import type { TableSelection } from "#deployment/state/table-selection";
 import { buildDeploymentDumps } from "./dump-fixtures.ts";
 
 /** The JSON of these rows spans several parser batches. */
@@ -22,8 +21,8 @@ function buildDumps(Route: readonly JsonValue[]): DeploymentDumps {
   return { ...dumps, icSb: { ...dumps.icSb, tables: { ...dumps.icSb.tables, Route } } };
 }
 
-async function parseIncrementally(dumps: DeploymentDumps, selection?: TableSelection) {
-  const loader = new IncrementalLoader(selection);
+async function parseIncrementally(dumps: DeploymentDumps) {
+  const loader = new IncrementalLoader();
   const snapshot = await parseSnapshot(await writeSnapshot(dumps, ""), loader.takeRows);
   return { loader, rest: snapshot.dumps };
 }
@@ -43,11 +42,4 @@ it("reports an invalid row in the middle of a large table", async () => {
   const invalid = { _uuid: ["uuid", "00000000-0000-4000-8000-ffffffffffff"], ip_prefix: 7 };
   const { loader, rest } = await parseIncrementally(buildDumps(ROUTES.with(4000, invalid)));
   expect(() => listRoutes(rest, loader)).toThrow("column ip_prefix: 7 is not a value of type string");
-});
-
-it("does not load the columns that a selection omits", async () => {
-  const selection: TableSelection = { icNb: {}, icSb: { Route: ["ip_prefix"] }, nb: {}, sb: {} };
-  const { loader, rest } = await parseIncrementally(buildDumps(ROUTES), selection);
-  const routes = listRoutes(filterDeploymentDumps(rest, selection), loader);
-  expect(routes.map(({ nexthop }) => nexthop)).toEqual(ROUTES.map(() => ""));
 });

@@ -2,6 +2,7 @@
  * Checks on random deployments that reading only the selected rows gives the same results as reading all rows.
  * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` sets the number of deployments.
  */
+
 import { expect, test } from "vitest";
 import {
   collectStoredPrefixes,
@@ -9,9 +10,9 @@ import {
   listRoutes,
   needsAllRoutes,
   PREFIX_TABLES,
-  ROUTE_TABLES,
-  selectTablesForNetwork,
+  selectRelatedPrefixes,
 } from "#analysis/explain/index";
+import { EVERYTHING, readDeployment } from "#deployment/reader/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState, filterDeploymentDumps } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
@@ -25,7 +26,7 @@ const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 
 test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(
   "selected rows give the same explanations for seed %i",
-  (seed) => {
+  async (seed) => {
     const { nb, sb, icNb, icSb } = new MemoryZone(generateInitialRows(new RandomSource(seed))).databases;
     const captures = {
       nb: toDatabaseDump(nb),
@@ -43,8 +44,9 @@ test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(
     const prefixes = new Set(listRoutes(whole).map(({ prefix }) => prefix));
     const written = collectStoredPrefixes(read(PREFIX_TABLES));
     for (const text of [...prefixes, "10.2.0.77", "10.9.9.0/24", "fd02::5"]) {
-      const some = new DeploymentState(read(selectTablesForNetwork(written, text)));
-      const world = needsAllRoutes(some) ? new DeploymentState(read(ROUTE_TABLES)) : some;
+      const routePrefixes = selectRelatedPrefixes(written, text);
+      const some = await readDeployment({ dumps }, { ...EVERYTHING, routePrefixes });
+      const world = needsAllRoutes(some) ? whole : some;
       const question = { text, from: null, to: null };
       expect(explainRoute(world, question, written.destinations)).toEqual(explainRoute(whole, question));
     }

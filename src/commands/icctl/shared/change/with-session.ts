@@ -3,7 +3,6 @@ import { getConnections } from "#commands/shared/databases/connections";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
 import { showProgress } from "#commands/shared/progress";
-import { surveyDeployment } from "#deployment/reader/survey";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { IcTableSelection } from "#operations/pipeline/index";
 import { ChangeSession, listWaivedZones } from "#operations/pipeline/index";
@@ -14,7 +13,7 @@ import type { WriteOptions } from "./options.ts";
 export interface SessionPart {
   /** Only these tables of the IC databases, and no zone databases. */
   readonly icTables?: IcTableSelection;
-  /** Only these routing domains. A small deployment is read in full nevertheless. */
+  /** The routing domains to read at first. The pipeline adds those that the edits need. */
   readonly domains?: DomainSelector;
   /** Whether the command can work without the IC databases. */
   readonly isIcOptional?: boolean;
@@ -30,19 +29,15 @@ export interface SessionPart {
 export async function withChangeSession<T>(
   options: WriteOptions,
   work: (session: ChangeSession) => Promise<T>,
-  { domains, ...part }: SessionPart = {},
+  part: SessionPart = {},
 ): Promise<T> {
   setUpV8();
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   showProgress("Reading the databases");
-  const survey = part.icTables ? null : await surveyDeployment(endpoints, getConnections());
-  const isScoped = domains === undefined ? survey?.hasLargeZone : survey?.hasManyDomains;
   const session = await ChangeSession.open(endpoints, {
     ...getConnections(),
     waivedZones: listWaivedZones(options.allow),
     ...part,
-    hasLargeZone: survey?.hasLargeZone,
-    domains: isScoped ? (domains ?? { isInterconnection: true }) : undefined,
   });
   try {
     return await work(session);

@@ -1,14 +1,13 @@
-// The `--baseline` option of `status` and `doctor`.
-
 import { Option } from "commander";
 import { CommandError } from "#commands/shared/index";
 import { toPrintable } from "#core/util/printable";
+import { EVERYTHING } from "#deployment/reader/index";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { describeDeploymentMismatch } from "#operations/snapshot/restore-checks";
 import type { DeploymentOptions } from "./read-deployment.ts";
-import { omitScope, readDeployment } from "./read-deployment.ts";
+import { needComparison, readSelected } from "./read-deployment.ts";
 import { toDomainSelector } from "./scope-options.ts";
 
 export interface ComparisonOptions extends DeploymentOptions {
@@ -27,7 +26,7 @@ interface DeploymentWithBaseline {
 }
 
 /**
- * Like `readDeployment`, but also reads the baseline. All routing domains are then read, because a fault can remove a
+ * Like `readSelected`, but also reads the baseline. All routing domains are then read, because a fault can remove a
  * router from the domain that `--switch` or `--router` selects.
  *
  * @throws CommandError if the baseline cannot be read, or is of another deployment
@@ -35,12 +34,11 @@ interface DeploymentWithBaseline {
 export async function readWithBaseline(options: ComparisonOptions): Promise<DeploymentWithBaseline> {
   const { baseline: file } = options;
   if (file === undefined) {
-    const read = (before?: DeploymentDumps) => readDeployment(options, process.env, undefined, before);
+    const read = (before?: DeploymentDumps) => readSelected(options, undefined, before);
     return { deployment: await read(), readAgain: read };
   }
-  const saved = await readDeployment({ ...omitScope(options), from: [file] }, process.env);
-  const read = (before?: DeploymentDumps) =>
-    readDeployment(omitScope(options, saved), process.env, undefined, before);
+  const saved = await readSelected({ ...options, from: [file] }, EVERYTHING);
+  const read = (before?: DeploymentDumps) => readSelected(options, needComparison(options, saved), before);
   const first = await read();
   const defect = describeDefect(saved, first);
   if (defect !== null)

@@ -1,6 +1,6 @@
 import type { ChangeEvent } from "#analysis/events/index";
 import { SCHEMAS } from "#core/model/index";
-import type { ReplicatedDatabase } from "#deployment/reader/deployment-replicas";
+import type { ReplicatedDatabase } from "#deployment/reader/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 

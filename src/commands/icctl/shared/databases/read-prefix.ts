@@ -1,18 +1,21 @@
+import type { RouteQuery, RouterSelector } from "#analysis/explain/index";
 import {
   collectStoredPrefixes,
   explainRoute,
   isWithinConfiguredAggregate,
   needsAllRoutes,
   PREFIX_TABLES,
-  ROUTE_TABLES,
-  selectTablesForNetwork,
+  resolveRouterSelector,
+  selectRelatedPrefixes,
 } from "#analysis/explain/index";
+import { showProgress } from "#commands/shared/progress";
+import { parseAddress, parsePrefix } from "#core/net/prefix";
 import { getAllDomainRows } from "#deployment/domains/domain-rows";
+import type { Need } from "#deployment/reader/index";
+import { EVERYTHING, needInterconnection, readDeployment, readDumps } from "#deployment/reader/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { filterDeploymentDumps } from "#deployment/state/deployment-state";
-import type { TableSelection } from "#deployment/state/table-selection";
 import type { DeploymentOptions } from "./read-deployment.ts";
-import { buildDeploymentState, readDatabases, readDeployment, survey } from "./read-deployment.ts";
+import { openSource, readSelected } from "./read-deployment.ts";
 import { toDomainSelector } from "./scope-options.ts";
 
 export interface PrefixDeploymentState {
@@ -29,45 +32,70 @@ export interface PrefixDeploymentState {
 }
 
 /**
- * Reads the databases, but skips the routes that are unrelated to the given prefix. If a route limit is
- * configured, all routes are read, because they all count towards the limit. All routes are also read if the
- * prefix is within an aggregate, because the aggregate depends on its contributors.
+ * Reads the routing domain of the query's `to` router if it names one. Otherwise, reads the interconnection, but skips
+ * the routes that are unrelated to the prefix.
  *
- * @param text a prefix or an IP address
- * @param routers the routers that the query names, as `ZONE/ROUTER`
- * @throws CommandError in the same cases as `readDatabases`
+ * @throws CommandError in the same cases as `readSelected`
  */
 export async function readDeploymentForPrefix(
-  text: string,
+  query: RouteQuery,
   options: DeploymentOptions,
-  routers: readonly string[],
 ): Promise<PrefixDeploymentState> {
-  if (toDomainSelector(options) !== null) return { deployment: await readDeployment(options, process.env) };
-  if ((await survey(options, process.env))?.hasLargeZone) {
-    const deployment = await readDeployment(
-      { ...options, getExtraDomains: () => ({ routers }) },
-      process.env,
-    );
-    // Otherwise, a router that is not interconnected may have the prefix.
-    const { paths, prefix } = explainRoute(deployment, { text, from: null, to: null });
-    if (paths.length > 0 && (prefix === text || !prefix?.endsWith("/0"))) return { deployment };
+  if (toDomainSelector(options) !== null) return { deployment: await readSelected(options) };
+  const routers = [query.to, query.from].flatMap((end) => (end?.router ? `${end.zone}/${end.router}` : []));
+  if (query.to?.router) {
+    // The error for an unknown router lists all others.
+    const widen = (deployment: DeploymentState) => (lacksRouter(deployment, query) ? EVERYTHING : null);
+    return { deployment: await readSelected(options, { domains: { routers }, fallsBack: true, widen }) };
   }
-  const isStored = options.from !== undefined;
-  const first = await readDatabases(options, process.env, isStored ? undefined : PREFIX_TABLES);
-  const stored = collectStoredPrefixes(first);
-  // Only the first read runs the liveness analysis.
-  const reread = async (tables: TableSelection) => ({
-    ...(await readDatabases({ ...options, liveness: "none" }, process.env, tables, first)),
-    liveness: first.liveness,
-  });
-  const read = async (tables: TableSelection) =>
-    buildDeploymentState(isStored ? filterDeploymentDumps(first, tables) : await reread(tables));
-  const deployment = await read(selectTablesForNetwork(stored, text, routers.length > 0));
-  return {
-    deployment:
-      needsAllRoutes(deployment) || isWithinConfiguredAggregate(getAllDomainRows(deployment), text)
-        ? await read(ROUTE_TABLES)
-        : deployment,
-    knownPrefixes: stored.destinations,
+  const source = await openSource(options);
+  const before = await readDumps(source, { tables: PREFIX_TABLES });
+  const stored = collectStoredPrefixes(before);
+  const routePrefixes = selectRelatedPrefixes(stored, query.text, routers.length > 0);
+  const need = widenUntilAnswered({ ...needInterconnection({ routers }), routePrefixes }, query);
+  const deployment = await readDeployment({ ...source, before }, need);
+  showProgress("Analyzing the deployment");
+  return { deployment, knownPrefixes: stored.destinations };
+}
+
+function widenUntilAnswered(need: Need, query: RouteQuery): Need {
+  const widen = (deployment: DeploymentState) => {
+    const wider = findWiderNeed(deployment, need, query);
+    return wider && widenUntilAnswered(wider, query);
   };
+  return { ...need, widen };
+}
+
+function findWiderNeed(
+  deployment: DeploymentState,
+  { domains, routePrefixes }: Need,
+  query: RouteQuery,
+): Need | null {
+  const { text } = query;
+  // All routes count towards a route limit, and an aggregate depends on its contributors.
+  if (
+    routePrefixes &&
+    (needsAllRoutes(deployment) || isWithinConfiguredAggregate(getAllDomainRows(deployment), text))
+  )
+    return { domains };
+  if (domains === null || deployment.dumps.omittedDatapaths?.every((count) => count === 0)) return null;
+  // A router that is not interconnected may have the prefix, or a more specific network for the address.
+  const from = query.from && resolveRouterSelector(deployment, query.from);
+  const { paths, prefix } = explainRoute(deployment, { text, from, to: null });
+  const length = parsePrefix(prefix ?? "")?.length ?? 0;
+  const isFound = paths.length > 0 && (prefix === text || length > 0);
+  if (!isFound || lacksRouter(deployment, query)) return { ...EVERYTHING, routePrefixes };
+  if (domains.network !== undefined || parseAddress(text) === null) return null;
+  return { domains: { ...domains, network: { address: text, minLength: length + 1 } }, routePrefixes };
+}
+
+/** Checks whether a state lacks the router at an end of the query. An end without a name needs any router. */
+function lacksRouter(deployment: DeploymentState, { from, to }: RouteQuery): boolean {
+  const { loadedZones } = deployment;
+  const isMissing = (end: RouterSelector) => {
+    const { zone, router } = resolveRouterSelector(deployment, end);
+    const rows = loadedZones.get(zone)?.view.nb.Logical_Router;
+    return rows !== undefined && ![...rows].some(({ name }) => name === (router ?? name));
+  };
+  return [from, to].some((end) => end !== null && isMissing(end));
 }

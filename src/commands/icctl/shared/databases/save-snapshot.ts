@@ -2,6 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";
+import { readDumps } from "#deployment/reader/index";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -10,7 +11,7 @@ import type { SnapshotReports } from "#deployment/state/snapshot";
 import { writeSnapshot } from "#deployment/state/snapshot";
 import { checkOverwrite, writeFileAtomically } from "../files.ts";
 import type { DeploymentOptions } from "./read-deployment.ts";
-import { readDatabases } from "./read-deployment.ts";
+import { openSource } from "./read-deployment.ts";
 import { describeReadFailures } from "./unreadable-zones.ts";
 
 export interface SaveSnapshotOptions extends DeploymentOptions {
@@ -38,7 +39,7 @@ export async function saveSnapshot(
   prepare?: (dumps: DeploymentDumps) => Promise<SnapshotContents>,
 ): Promise<number> {
   checkOverwrite(file, options.overwrite === true);
-  const dumps = await readDatabases({ ...options, complete: true }, process.env);
+  const dumps = await readDumps(await openSource(options), { complete: true });
   const unreachable = flattenDumps(dumps).flatMap(([zone, dump]) =>
     isDatabaseDump(dump) ? [] : { ...dump, name: formatDatabaseName(zone, dump) },
   );

@@ -19,7 +19,7 @@ async function keepLocalZone(command: Command, environment: Environment): Promis
     const [local] = resolveDeploymentEndpoints(options, environment).zones;
     if (local?.name !== null || local.nb === null || local.sb === null) return;
     const endpoints = resolveDeploymentEndpoints({ ...options, az }, environment);
-    const { identifyUnlistedZone } = await import("#deployment/reader/unlisted-zone");
+    const { identifyUnlistedZone } = await import("#deployment/reader/index");
     const name = await identifyUnlistedZone(local.nb, endpoints, getConnections());
     if (name !== null) command.setOptionValue("localZone", { ...local, name });
   } catch (error) {

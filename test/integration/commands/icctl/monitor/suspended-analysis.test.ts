@@ -1,4 +1,5 @@
 // Holds an analysis of `monitor` between two of its steps, in a deployment that is evaluated as one shard.
+
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { Shard } from "#analysis/monitoring/shard";
@@ -6,7 +7,7 @@ import { HealthMonitor } from "#commands/icctl/monitor/health-monitor";
 import { createMonitorExporter } from "#commands/icctl/monitor/metrics";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { serveExporter } from "#commands/shared/metrics/exporter";
-import { BufferedRows } from "#deployment/reader/buffered-rows";
+import { LiveDeployment } from "#deployment/reader/index";
 import { describeTenant } from "#sandbox/layouts/tenants";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
@@ -68,7 +69,7 @@ test("during the first analysis, the monitor is alive but not ready, and reports
 test("a change during an analysis affects only the next one, during which scrapes return the last result", async () => {
   const sandbox = await getSandbox();
   const analyses = holdAnalyses();
-  const received = vi.spyOn(BufferedRows.prototype, "add");
+  const { contexts } = vi.spyOn(LiveDeployment.prototype, "takeChanges").mock;
   const { get, reports } = await runMonitor();
   await waitUntil(() => analyses.started === 1, "the first analysis has started");
   const ports = Array.from({ length: TENANTS }, (_, i) => describeTenant(i + 1, { name: "az1", n: 1 }));
@@ -80,8 +81,9 @@ test("a change during an analysis affects only the next one, during which scrape
     );
   await setPorts("disabled");
   onTestFinished(async () => void (await setPorts("enabled")));
+  const replicated = (contexts[0] as LiveDeployment).replicas.find("nb", 0).rows("nb");
   await waitUntil(
-    () => received.mock.calls.some(([, { table }]) => table === "Logical_Router_Port"),
+    () => [...replicated.table("Logical_Router_Port")].some(({ enabled }) => enabled === false),
     "the replica has the change",
   );
 

@@ -8,7 +8,7 @@ import { analyzeReachability } from "#analysis/reachability/index";
 import { traceTraffic } from "#analysis/trace/index";
 import { SCHEMAS } from "#core/model/index";
 import { dumpDeployment } from "#deployment/reader/dump-deployment";
-import { readDomains } from "#deployment/reader/read-domains";
+import { EVERYTHING, readDeployment } from "#deployment/reader/index";
 import { selectDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
@@ -40,6 +40,10 @@ const SETTINGS = { timeout: WAIT_TIMEOUT_MS };
 
 function getTenant(number: number, zone = "az1"): ChangedTenant {
   return { ...describeTenant(number, { name: zone, n: ZONES.indexOf(zone) + 1 }), number, zone };
+}
+
+function readDomains(sandbox: Sandbox, domains: DomainSelector): Promise<DeploymentState> {
+  return readDeployment({ endpoints: getEndpoints(sandbox), ...SETTINGS }, { domains });
 }
 
 /** Lists the UUIDs of all rows, by table. */
@@ -94,13 +98,14 @@ function listFindings(deployment: DeploymentState, rows: ReadonlySet<string>): s
   return [...new Set(findings)].sort();
 }
 
-/** Plans an operation, and returns everything that the operator would see. */
+/** Plans an operation, and returns everything that the operator would see. Without `domains`, it plans on all rows. */
 async function plan(
   sandbox: Sandbox,
   domains: DomainSelector | undefined,
   operation: (session: ChangeSession) => Promise<ChangeResult>,
 ) {
   const session = await ChangeSession.open(getEndpoints(sandbox), { ...SETTINGS, domains });
+  if (domains === undefined) session.live.setNeed(EVERYTHING);
   try {
     const result = await operation(session).catch((error: unknown) => {
       if (error instanceof ChangeError) return error.result as ChangeResult;
@@ -129,8 +134,9 @@ describe.sequential(`random changes with seed ${SEED}`, () => {
       if (round === 0) {
         await sandbox.run("ovn-nbctl", joinCtlCommands(...PUBLIC_NETWORK_COMMANDS), "az1");
         const databases = new DatabaseClients(getSandboxRemotes(sandbox));
+        // With 200 more tenants, az1 is read with monitor conditions. The other zones are read in full.
         await databases
-          .transact("az1.nb", buildUnattachedTenants({ tenants: 3, vms: 2 }))
+          .transact("az1.nb", buildUnattachedTenants({ tenants: 200, vms: 2 }))
           .finally(() => databases.close());
       }
       const changed = new Set<number>();
@@ -154,7 +160,7 @@ describe.sequential(`random changes with seed ${SEED}`, () => {
       }
       const whole = await readSettledDeployment(sandbox);
       const context = [...applied].join(", ");
-      const interconnection = await readDomains(getEndpoints(sandbox), { isInterconnection: true }, SETTINGS);
+      const interconnection = await readDomains(sandbox, { isInterconnection: true });
       expect(listRows(interconnection).sort(), context).toEqual(
         listRows(selectInterconnection(whole)).sort(),
       );
@@ -167,7 +173,7 @@ describe.sequential(`random changes with seed ${SEED}`, () => {
       for (const number of changed) {
         const { transitSwitch, router, vms } = getTenant(number);
         const selector = pickRandom(random, [{ switches: [transitSwitch] }, { routers: [router] }]);
-        const scoped = await readDomains(getEndpoints(sandbox), selector, SETTINGS);
+        const scoped = await readDomains(sandbox, selector);
         const rows = new Set(listRows(scoped));
         const message = `tenant ${number} after ${context}`;
         expect([...rows].sort(), message).toEqual(listRows(selectDomains(whole, selector)).sort());

@@ -1,4 +1,4 @@
-// `--switch` and `--router`, and the commands that select a routing domain on their own in a large deployment.
+// `--switch` and `--router`, and the commands that select a routing domain on their own.
 
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

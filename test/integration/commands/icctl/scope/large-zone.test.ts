@@ -1,4 +1,4 @@
-// Commands in a zone in which most tenants are not interconnected. A snapshot has all rows, and is the reference.
+// Commands in a zone in which most tenants are not interconnected. The same commands on a snapshot are the reference.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -79,7 +79,7 @@ function writeManifest(zone: object): string {
 async function addUnattachedTenants(sandbox: Sandbox): Promise<void> {
   const databases = new DatabaseClients(getSandboxRemotes(sandbox));
   await databases
-    .transact("az1.nb", buildUnattachedTenants({ tenants: 40, vms: 2 }))
+    .transact("az1.nb", buildUnattachedTenants({ tenants: 200, vms: 2 }))
     .finally(() => databases.close());
 }
 
@@ -118,7 +118,7 @@ beforeAll(async () => {
   );
 }, WAIT_TIMEOUT_MS);
 
-describe.sequential("3 attached and 40 other tenants", () => {
+describe.sequential("3 attached and 200 other tenants", () => {
   let snapshot: string | undefined;
 
   test.each([
@@ -166,9 +166,16 @@ describe.sequential("3 attached and 40 other tenants", () => {
     expect(await run(...line.split(" "))).toMatchObject({ status, hasReadBystander: false });
   });
 
-  test("gateway drain warns that the ports of other tenants stay", async () => {
-    const { stdout, stderr } = await run("gateway", "drain", "az1-gw1", "--dry-run");
-    expect(stdout + stderr).toContain("the ports of unattached routers will stay active on az1-gw1");
+  test("gateway drain warns that another tenant's port stays only if the port is active on the gateway", async () => {
+    const drain = () => run("gateway", "drain", "az1-gw1", "--dry-run");
+    expect(JSON.stringify(await drain())).not.toContain("will stay active");
+    const port = "lrp-vpc-u9-net-u9";
+    await nbctl(`lrp-set-gateway-chassis ${port} az1-gw1`);
+    await (await getTenants()).run("ovn-sbctl", ["lsp-bind", `cr-${port}`, "az1-gw1"], "az1");
+    onTestFinished(async () => {
+      await nbctl(`clear Logical_Router_Port ${port} gateway_chassis`);
+    });
+    expect(JSON.stringify(await drain())).toContain(`port ${port} will stay active on az1-gw1`);
   });
 
   test("gateway drain names another tenant's port that shares the gateway rows of a transit port", async () => {

@@ -1,0 +1,140 @@
+/**
+ * Keeps the result of a search up to date while rows change.
+ *
+ * A change that no lookup of the search matches is ignored. A search of a large interconnection takes seconds, so other
+ * changes only extend the last result by their own domains. Rows leave it when they are deleted, or with a full search.
+ */
+
+import type { Change } from "ovsdb-client-ts";
+import type { ProblemError } from "#core/util/problem";
+import type { DatabaseId } from "../state/database-id.ts";
+import type { DomainSelector } from "../state/deployment-scope.ts";
+import { uniteSelectors } from "../state/deployment-scope.ts";
+import type { DeploymentState } from "../state/deployment-state.ts";
+import { findRows, getTable } from "../state/deployment-state.ts";
+import { ReadSet } from "../state/read-set.ts";
+import type { RowCollector } from "./row-collector.ts";
+import type { PartialRows, RowChange } from "./scoped-database.ts";
+import { isDomainTable } from "./scoped-database.ts";
+import { buildScopedState, collectRows, restrictToDomains, selectAttached } from "./select-domains.ts";
+
+/** After more changes, a full search is about as fast. This also limits the memory of an idle session. */
+const MAX_CHANGES = 5000;
+
+/** The selected rows, or the databases that lack some of them. */
+type SearchResult =
+  | { readonly state: DeploymentState; readonly error: ProblemError | null; readonly isFull: boolean }
+  | { readonly missing: ReturnType<RowCollector["listDatabases"]> };
+
+export class ScopeTracker {
+  /** Whether a row that a search has read has changed since the last full search. */
+  hasChanges = false;
+  readonly #findFetched: PartialRows["findFetched"];
+  readonly #followsChanges: boolean;
+  /** The last result, with the lookups of its searches; null if the next search must be a full one. */
+  #last: { readonly state: DeploymentState; readonly reads: ReadSet } | null = null;
+  readonly #changes = new Map<string, RowChange>();
+  #added: DomainSelector = {};
+  /** The routers and switches that were attached. A router that is detached must not appear to be deleted. */
+  readonly #attached = new Map<string, NonNullable<DomainSelector["rows"]>[number]>();
+
+  constructor(findFetched: PartialRows["findFetched"], followsChanges: boolean) {
+    this.#findFetched = findFetched;
+    this.#followsChanges = followsChanges;
+  }
+
+  /** Makes the next search a full one. */
+  reset(): void {
+    this.#last = null;
+  }
+
+  /** Records that the selector of the next search has gained these domains. */
+  addDomains(selector: DomainSelector): void {
+    this.#added = uniteSelectors(this.#added, selector);
+  }
+
+  /** Records a change. Returns false if it cannot affect the selected rows. */
+  addChange({ database, zone }: DatabaseId, { table, uuid, old, new: row }: Change): boolean {
+    if ((table === "NB_Global" && old?.name !== row?.name) || this.#changes.size > MAX_CHANGES) this.reset();
+    if (this.#last === null) return true;
+    const change = { database, zone, table, uuid, row };
+    const key = `${database} ${zone} ${uuid}`;
+    // An extended result can have rows that no lookup matches anymore.
+    const isSelected =
+      this.hasChanges && isDomainTable(database, table) && findRow(this.#last.state, change) !== null;
+    const isKnown = isSelected || this.#changes.has(key);
+    if (!isKnown && this.#last.reads.match(change, table, [old, row]) === null) return false;
+    this.#changes.set(key, change);
+    this.hasChanges = true;
+    return true;
+  }
+
+  /** @param deployment the rows that were read so far. They must not change. */
+  search(deployment: DeploymentState, selector: DomainSelector): SearchResult {
+    const result = this.#extend(deployment) ?? this.#searchAll(deployment, selector);
+    if ("missing" in result) return result;
+    this.#changes.clear();
+    this.#added = {};
+    this.hasChanges &&= !result.isFull;
+    return result;
+  }
+
+  #searchAll(deployment: DeploymentState, selector: DomainSelector): SearchResult {
+    this.reset();
+    const reads = new ReadSet();
+    const { rows, missing, error } = collectRows(
+      deployment,
+      uniteSelectors(selector, { rows: [...this.#attached.values()] }),
+      {
+        rows: this.#followsChanges ? reads.track(deployment.rows) : deployment.rows,
+        findFetched: this.#findFetched,
+      },
+    );
+    if (missing.length > 0) return { missing };
+    const state = buildScopedState(deployment, selector, rows, { shared: deployment.rows });
+    if (this.#followsChanges && selector.isInterconnection) this.#keepAttached(state);
+    this.#last = { state, reads };
+    return { state, error, isFull: true };
+  }
+
+  /** Returns null if a full search is needed. */
+  #extend(deployment: DeploymentState): SearchResult | null {
+    if (!this.#followsChanges || this.#last?.state.scope !== null) return null;
+    const { state: earlier, reads } = this.#last;
+    const changes = [...this.#changes.values()];
+    const repeated = new ReadSet();
+    const selector = { ...this.#added, isInterconnection: true };
+    const { rows, missing } = collectRows(deployment, selector, {
+      rows: reads.track(repeated.track(deployment.rows)),
+      findFetched: this.#findFetched,
+      earlier: { rows: earlier.rows, changes },
+    });
+    if (missing.length > 0) return { missing };
+    const state = buildScopedState(deployment, selector, rows, { shared: deployment.rows });
+    // An unselected row can match the lookup of an unchanged domain, for example by the name of a port.
+    const isUnexamined = (change: RowChange) => {
+      const isLookedUp = (set: ReadSet) => set.match(change, change.table, [change.row]) === "key";
+      return findRow(state, change) === null && isLookedUp(reads) && !isLookedUp(repeated);
+    };
+    if (changes.some(isUnexamined)) return null;
+    const transits = [
+      ...rows.icNb.listSelectedIn("Transit_Switch"),
+      ...rows.icNb.listSelectedIn("Transit_Router"),
+    ];
+    // Only a router port, or a switch port with a type, can attach a router or switch.
+    const isLink = ({ table, row }: RowChange) => table === "Logical_Router_Port" || Boolean(row?.type);
+    if (changes.some(isLink))
+      this.#keepAttached(restrictToDomains(state, { switches: transits.map(({ name }) => name) }));
+    this.#last = { state, reads };
+    return { state, error: null, isFull: false };
+  }
+
+  #keepAttached(state: DeploymentState): void {
+    for (const row of selectAttached(state).rows ?? []) this.#attached.set(`${row.uuid} ${row.zone}`, row);
+  }
+}
+
+function findRow(deployment: DeploymentState, change: RowChange) {
+  const rows = findRows(deployment.rows, change);
+  return (rows && getTable(rows, change.table).get(change.uuid)) ?? null;
+}

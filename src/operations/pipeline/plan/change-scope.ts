@@ -1,0 +1,158 @@
+/** Determines from the edits of a change on which routing domains it is planned and verified. */
+
+import { isDeepStrictEqual } from "node:util";
+import type { AnyRow, Change } from "ovsdb-client-ts";
+import { findInconsistentZones } from "#analysis/doctor/index";
+import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { listStoredAssertions } from "#core/model/transit/assertions";
+import { getDatapathKeyUsage } from "#core/sync/plan/index";
+import { HIGH_KEY_USAGE } from "#core/sync/reconcilers/index";
+import { EVERYTHING } from "#deployment/reader/index";
+import { RowCollector } from "#deployment/scope/row-collector";
+import { isDomainTable, PARENT_COLUMNS } from "#deployment/scope/scoped-database";
+import { hasSharedLimit } from "#deployment/scope/select-domains";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
+import { uniteSelectors } from "#deployment/state/deployment-scope";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { findRows, getTable } from "#deployment/state/deployment-state";
+import type { ChangeSession } from "../session/session.ts";
+import { SimulatedDeployment } from "../simulate/simulated-deployment.ts";
+import type { ChangeRequest } from "./change.ts";
+
+/** The tables of NB for which `DomainSelector.rows` finds every domain that uses a row. */
+const OWNED_TABLES = new Set(Object.entries(PARENT_COLUMNS).flatMap(([table, [parent]]) => [table, parent]));
+const TRANSIT_TABLES = ["Transit_Switch", "Transit_Router"] as const;
+const DATAPATH_TABLES = ["Logical_Switch", "Logical_Router"] as const;
+
+interface EditedRow extends Pick<DatabaseEdit, "database" | "zone"> {
+  readonly change: Change;
+}
+
+/**
+ * Returns the routing domains of a change, and makes the session read them. Returns null if the change needs all rows
+ * of the session, and `outdated` if the session now has so many more rows that the request must be built again.
+ *
+ * @throws PreconditionError if an edit cannot be applied
+ */
+export async function readChangeScope(
+  session: ChangeSession,
+  request: ChangeRequest,
+): Promise<DomainSelector | null | "outdated"> {
+  const { live } = session;
+  if (!live.isScoped) return null;
+  const before = live.replicas.snapshot();
+  const simulation = new SimulatedDeployment(before);
+  const edited: EditedRow[] = [];
+  for (const edit of request.edits)
+    for (const change of (await simulation.apply(edit)).changes)
+      edited.push({ database: edit.database, zone: edit.zone, change });
+  if (edited.length === 0) return null;
+
+  const isShared = affectsAllDomains(session.deployment(), request, edited);
+  if (isShared && session.deployment().scope !== null) {
+    await live.include({ isInterconnection: true });
+    return "outdated";
+  }
+  const seeds = selectEditedRows(edited);
+  const scope = isShared ? null : selectLinkedDomains([before, simulation.getState()], seeds);
+  await live.include(scope ?? seeds);
+  // A row that `before` lacks is new, or is created by an edit's prerequisite.
+  if (edited.every((row) => !hasRow(before, row) || hasRow(session.deployment(), row) || isOwned(row)))
+    return scope;
+  live.setNeed(EVERYTHING);
+  await live.update();
+  return "outdated";
+}
+
+function hasRow(deployment: DeploymentState, { database, zone, change }: EditedRow): boolean {
+  const rows = findRows(deployment.rows, { database, zone: deployment.getConfigIndex(zone ?? "") });
+  return (
+    isDomainTable(database, change.table) &&
+    rows !== undefined &&
+    getTable(rows, change.table).get(change.uuid) !== undefined
+  );
+}
+
+function isOwned({ database, change: { table } }: EditedRow): boolean {
+  return database === "nb" ? OWNED_TABLES.has(table) : database === "icNb" && isDomainTable(database, table);
+}
+
+/** All domains share the options and the gateways of a zone, its limits, and the tunnel keys. */
+function affectsAllDomains(
+  deployment: DeploymentState,
+  request: ChangeRequest,
+  edited: readonly EditedRow[],
+): boolean {
+  if (request.changesOnlyPriorities || request.requiresPeers || request.retiredZones?.length) return true;
+  if (!edited.every(isOwned) || hasSharedLimit(deployment) || mayBeMismatched(deployment)) return true;
+  const tables: readonly string[] = [...TRANSIT_TABLES, ...DATAPATH_TABLES];
+  const added = edited.filter(({ change }) => change.old === null && tables.includes(change.table)).length;
+  const usages = Array.from(deployment.loadedZones.values(), ({ view }) => {
+    const size = getMaxDatapathKeys(view) ?? Number.POSITIVE_INFINITY;
+    return { size, used: countUsedKeys(view, size) };
+  });
+  const isNearLimit = [getDatapathKeyUsage(deployment.ic), ...usages].some(
+    ({ size, used }) => used + added >= size * HIGH_KEY_USAGE,
+  );
+  return added > 0 && (isNearLimit || deployment.scope !== null);
+}
+
+/** The evidence that the databases belong to different zones or deployments can be in any domain. */
+function mayBeMismatched(deployment: DeploymentState): boolean {
+  if (findInconsistentZones(deployment).size > 0) return true;
+  const { ic, loadedZones, scope } = deployment;
+  const declared = new Set(Array.from(ic.icNb.Transit_Switch, ({ name }) => name));
+  const hasSameSwitches = ({ view }: LoadedZone) =>
+    isDeepStrictEqual(new Set(view.nbIndexes.switchByTransitSwitch.keys()), declared);
+  return scope !== null && ![...loadedZones.values()].every(hasSameSwitches);
+}
+
+function selectEditedRows(edited: readonly EditedRow[]): DomainSelector {
+  const listNames = (...tables: string[]) =>
+    edited
+      .flatMap(({ change }): (AnyRow | null)[] =>
+        tables.includes(change.table) ? [change.old, change.new] : [],
+      )
+      .flatMap((row) => (row === null ? [] : String(row.name)));
+  return {
+    switches: listNames(...TRANSIT_TABLES),
+    names: listNames(
+      "Transit_Switch_Port",
+      "Transit_Router_Port",
+      "Logical_Switch_Port",
+      "Logical_Router_Port",
+      "HA_Chassis_Group",
+    ),
+    rows: edited.flatMap(({ database, zone, change: { table, uuid } }) =>
+      database === "nb" && zone !== null ? { zone, table, uuid } : [],
+    ),
+  };
+}
+
+/**
+ * Adds everything that `seeds` reaches before or after the edits, so that the scope is the same in both states. Also adds
+ * the transit switches that have an assertion about one of those routers.
+ */
+function selectLinkedDomains(states: readonly DeploymentState[], seeds: DomainSelector): DomainSelector {
+  const selectors = states.map((state): DomainSelector => {
+    const found = new RowCollector(state, seeds);
+    const isFound = (end: string) =>
+      found.findRouters(end).some(([{ nb }, router]) => nb.isSelected("Logical_Router", router));
+    const asserting = [...state.ic.icNb.Transit_Switch].filter(({ external_ids }) =>
+      listStoredAssertions(external_ids).some(({ assertions }) =>
+        assertions.some(({ from, to }) => isFound(from) || isFound(to)),
+      ),
+    );
+    const transits = TRANSIT_TABLES.flatMap((table) => found.icNb.listSelectedIn(table));
+    return {
+      switches: [...transits, ...asserting].map(({ name }) => name),
+      rows: found.zones.flatMap(({ name: zone, nb }) =>
+        DATAPATH_TABLES.flatMap((table) =>
+          nb.listSelectedIn(table).map(({ _uuid: uuid }) => ({ zone, table, uuid })),
+        ),
+      ),
+    };
+  });
+  return selectors.reduce(uniteSelectors, seeds);
+}

@@ -1,0 +1,78 @@
+// Compares a result that was extended after a change with that of a full search, for the failing case of each check.
+
+import { isDeepStrictEqual } from "node:util";
+import { AnyChange } from "ovsdb-client-ts/internal";
+import { expect, test } from "vitest";
+import { SCHEMAS } from "#core/model/index";
+import { ScopeTracker } from "#deployment/scope/scope-tracker";
+import type { DatabaseId } from "#deployment/state/database-id";
+import { DeploymentState, findRows, getTable } from "#deployment/state/deployment-state";
+import { selectInterconnection } from "#test/harness/analysis/interconnection";
+import { CASES } from "#test/unit/analysis/doctor/cases/all";
+import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+
+const DATABASES: readonly DatabaseId[] = [
+  { database: "icNb", zone: null },
+  { database: "icSb", zone: null },
+  ...[0, 1].flatMap((zone) => (["nb", "sb"] as const).map((database) => ({ database, zone }))),
+];
+
+function build(mutate: FixtureMutation = () => {}): DeploymentState {
+  const fixture = new DeploymentFixture();
+  mutate(fixture);
+  return new DeploymentState(fixture.dumps);
+}
+
+function listChanges(before: DeploymentState, after: DeploymentState) {
+  return DATABASES.flatMap((id) =>
+    Object.keys(SCHEMAS[id.database].tables).flatMap((name) => {
+      const [old, now] = [before, after].map((state) => {
+        const rows = findRows(state.rows, id);
+        return rows && getTable(rows, name);
+      });
+      const uuids = new Set([...(old ?? []), ...(now ?? [])].map(({ _uuid }) => _uuid));
+      return [...uuids]
+        .filter((uuid) => !isDeepStrictEqual(old?.get(uuid), now?.get(uuid)))
+        .map((uuid) => ({
+          id,
+          change: new AnyChange(name, uuid, old?.get(uuid) ?? null, now?.get(uuid) ?? null),
+        }));
+    }),
+  );
+}
+
+/** Searches `before`, reports its differences from `after`, and searches again. */
+function follow(before: DeploymentState, after: DeploymentState) {
+  const tracker = new ScopeTracker(() => undefined, true);
+  tracker.search(before, { isInterconnection: true });
+  for (const { id, change } of listChanges(before, after)) tracker.addChange(id, change);
+  const result = tracker.search(after, { isInterconnection: true });
+  if ("missing" in result) throw new Error("a search of all rows lacks rows");
+  return result;
+}
+
+test.each(CASES)(
+  "the fault of $code and its repair leave no row missing or outdated (case %$)",
+  ({ mutate }) => {
+    const [healthy, faulty] = [build(), build(mutate)];
+    for (const [before, after] of [
+      [healthy, faulty],
+      [faulty, healthy],
+    ] as const) {
+      const { state } = follow(before, after);
+      const missing = listChanges(state, selectInterconnection(after)).filter(
+        ({ change }) => change.new !== null,
+      );
+      const outdated = listChanges(state, after).filter(({ change }) => change.old !== null);
+      expect([...missing, ...outdated].map(({ change }) => change)).toEqual([]);
+    }
+  },
+);
+
+test("a disabled transit port needs no full search", () => {
+  const disabled = build((fixture) =>
+    fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
+  );
+  expect(follow(build(), disabled).isFull).toBe(false);
+});
