@@ -1,5 +1,5 @@
 /**
- * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes about thirty
+ * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes about forty-five
  * minutes on two idle cores. The failover section requires root.
  *
  *     npm run bench [-- --trial]
@@ -16,7 +16,7 @@ import { reportController, reportLogicalFlows } from "./results/controller.ts";
 import { reportDiagnosis } from "./results/diagnosis.ts";
 import { reportFailover } from "./results/failover.ts";
 import { reportLargeZone } from "./results/large-zone.ts";
-import { describeCommit, LARGE_ZONE_TITLE, REPORT_PATH } from "./results/report-file.ts";
+import { describeCommit, LARGE_ZONE_TITLES, REPORT_PATH } from "./results/report-file.ts";
 import { runOnce } from "./sync/controller-process.ts";
 import { describeMachine } from "./sync/report.ts";
 
@@ -32,7 +32,9 @@ const sections = {
   "Time to logical flows": () => reportLogicalFlows(scale(10_000), runs),
   "Diagnosis of large deployments": async () => reportDiagnosis(runs, trial),
   "Gateway failover": () => reportFailover(runs),
-  [LARGE_ZONE_TITLE]: async () => reportLargeZone(runs, trial),
+  [LARGE_ZONE_TITLES.tenants]: async () => reportLargeZone("tenants", runs, trial),
+  [LARGE_ZONE_TITLES.provider]: async () => reportLargeZone("provider", runs, trial),
+  [LARGE_ZONE_TITLES.kube]: async () => reportLargeZone("kube", runs, trial),
 };
 
 const introduction = `# Benchmark results

@@ -1,41 +1,59 @@
 /**
  * Measures what the commands and the controller cost a large zone in which few routers are interconnected.
- * The output is the section of RESULTS.md.
+ * The output is the shape's section of RESULTS.md.
  *
- *     npm run bench -- large-zone [--tenants=N] [--routes=N] [--runs=N] [--election-runs=N] [--parts=NAME,...]
- *                                 [--only=NAME,...] [--against=CHECKOUT] [--elections-against] [--update-report]
+ *     npm run bench -- large-zone [--shape=tenants|provider|kube] [--size=N] [--routes=N] [--runs=N]
+ *                                 [--election-runs=N] [--churn-seconds=N] [--parts=NAME,...] [--only=NAME,...]
+ *                                 [--against=CHECKOUT] [--elections-against] [--update-report]
  *
- * `--tenants` is the number of unattached tenants. `--parts` selects keys of `PARTS`, and `--only` selects keys of
- * `COMMANDS`. `--against` compares with another built checkout, which is labelled with the name of its directory.
+ * `--size` is the number of unattached tenants, provider networks or nodes. `--routes` applies only to `tenants`.
+ * `--parts` selects keys of `PARTS`, and `--only` selects commands from `defineCommands`. The shape sets the defaults.
+ * `--against` compares with another built checkout, which is labelled with the name of its directory.
  * Its elections are counted only with `--elections-against`. `--update-report` replaces the section in RESULTS.md.
  */
+import { execFileSync } from "node:child_process";
 import { loadavg } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "#test/harness/programs/built-programs";
-import { parseCount, selectEntries } from "./ctl/options.ts";
+import { exitWithError, parseCount, selectEntries } from "./ctl/options.ts";
+import { measureChurn } from "./large-zone/churn.ts";
 import type { Build, Subcommand } from "./large-zone/commands.ts";
-import { COMMANDS } from "./large-zone/commands.ts";
+import { defineCommands } from "./large-zone/commands.ts";
 import { measureControllers } from "./large-zone/controllers.ts";
 import { formatCostRows, formatHead, formatRow, measureCost, measureSeries } from "./large-zone/cost.ts";
-import { ATTACHED_TENANTS, LargeZone, VMS_PER_TENANT } from "./large-zone/deployment.ts";
+import { LargeZone } from "./large-zone/deployment.ts";
 import { NbCluster } from "./large-zone/elections.ts";
-import { describeCommit, LARGE_ZONE_TITLE, replaceSection } from "./results/report-file.ts";
+import { KUBE_SHAPE } from "./large-zone/kube-shape.ts";
+import { PROVIDER_SHAPE } from "./large-zone/provider-shape.ts";
+import { TENANTS_SHAPE } from "./large-zone/tenants-shape.ts";
+import { describeCommit, LARGE_ZONE_TITLES, replaceSection } from "./results/report-file.ts";
 import { findNativeVariants, nodeVariant, variantFromPath } from "./sync/controller-process.ts";
 import { describeMachine } from "./sync/report.ts";
 import { NODE_VARIANT_NAME } from "./sync/variant-names.ts";
 import { findUpstreamDirectories } from "./upstream.ts";
 
 /** The parts always run in this order, because the last part stops az1's daemons. */
-const PARTS = { commands: reportCommands, elections: reportElections, controller: reportControllers };
-const ELECTION_COMMANDS: readonly Subcommand[] = [COMMANDS.status, COMMANDS.trace, COMMANDS.snapshot];
+const PARTS = {
+  commands: reportCommands,
+  churn: reportChurn,
+  elections: reportElections,
+  controller: reportControllers,
+};
+const SHAPES = new Map([
+  ["tenants", { ...TENANTS_SHAPE, title: LARGE_ZONE_TITLES.tenants }],
+  ["provider", { ...PROVIDER_SHAPE, title: LARGE_ZONE_TITLES.provider }],
+  ["kube", { ...KUBE_SHAPE, title: LARGE_ZONE_TITLES.kube }],
+]);
 
 const { values } = parseArgs({
   options: {
-    tenants: { type: "string", default: "2000" },
+    shape: { type: "string", default: "tenants" },
+    size: { type: "string" },
     routes: { type: "string", default: "200" },
     runs: { type: "string", default: "3" },
-    "election-runs": { type: "string", default: "20" },
+    "election-runs": { type: "string" },
+    "churn-seconds": { type: "string", default: "30" },
     parts: { type: "string" },
     only: { type: "string" },
     against: { type: "string" },
@@ -43,12 +61,25 @@ const { values } = parseArgs({
     "update-report": { type: "boolean", default: false },
   },
 });
-const tenants = parseCount("--tenants", values.tenants, 0);
+const shape =
+  SHAPES.get(values.shape) ??
+  exitWithError(`--shape: unknown name "${values.shape}": expected ${[...SHAPES.keys()].join(", ")}`);
+const size = parseCount("--size", values.size ?? String(shape.defaultSize), shape.minSize);
+if (size > shape.maxSize) exitWithError(`--size: expected at most ${shape.maxSize}, got ${size}`);
 const routes = parseCount("--routes", values.routes, 0);
 const runs = parseCount("--runs", values.runs, 1);
-const electionRuns = parseCount("--election-runs", values["election-runs"], 1);
-const parts = new Map(selectEntries("--parts", values.parts, PARTS));
-const commands = selectEntries<Subcommand>("--only", values.only, COMMANDS).map(([, command]) => command);
+const electionRuns = parseCount("--election-runs", values["election-runs"] ?? String(shape.electionRuns), 1);
+const churnSeconds = parseCount("--churn-seconds", values["churn-seconds"], 1);
+const parts = new Map(selectEntries("--parts", values.parts ?? shape.parts.join(), PARTS));
+if (parts.has("churn") && shape.churn === undefined)
+  exitWithError(`--parts: shape ${values.shape} does not support churn`);
+const allCommands = defineCommands(shape.targets);
+const commands = selectEntries<Subcommand>("--only", values.only ?? shape.commands.join(), allCommands).map(
+  ([, command]) => command,
+);
+const electionCommands = shape.electionCommands
+  .map((name) => allCommands[name])
+  .filter((command) => commands.includes(command));
 const builds: Build[] = [{ name: NODE_VARIANT_NAME, checkout: ROOT }];
 if (values.against !== undefined)
   builds.push({ name: basename(resolve(values.against)), checkout: resolve(values.against) });
@@ -71,6 +102,18 @@ async function reportCommands(zone: LargeZone): Promise<void> {
   }
 }
 
+async function reportChurn(zone: LargeZone): Promise<void> {
+  const { churn } = shape;
+  if (churn === undefined) return;
+  print(`
+In the next table, \`monitor\` is already running, and one port of az1 is replaced every second for ${churnSeconds} s.
+\`ovn-northd\` is suspended, and the benchmark writes the port bindings.
+
+${formatHead()}`);
+  const measure = (build: Build) => measureChurn(zone, build, churn, churnSeconds);
+  print(formatCostRows("`monitor`", await measureSeries(builds, runs, measure)));
+}
+
 async function reportElections(zone: LargeZone): Promise<void> {
   print(`
 In the next table, az1's NB is an otherwise idle cluster of three members with the default election timer of one second.
@@ -79,7 +122,7 @@ In the next table, az1's NB is an otherwise idle cluster of three members with t
 ${formatHead(["Runs", "Failed runs", "Elections"])}`);
   const cluster = await NbCluster.start(zone);
   try {
-    for (const command of commands.filter((one) => ELECTION_COMMANDS.includes(one)))
+    for (const command of electionCommands)
       for (const build of values["elections-against"] ? builds : builds.slice(0, 1)) {
         const { failedRuns, elections } = await cluster.countElections(command, build, electionRuns);
         print(formatRow([`\`${command.label}\``, build.name, electionRuns, failedRuns, elections]));
@@ -103,17 +146,20 @@ ${formatHead()}`);
   print(formatCostRows("Controller", await measureControllers(zone, variants, upstream, runs)));
 }
 
-const count = (value: number) => value.toLocaleString("en");
 const reportProgress = (step: string) =>
   console.error(`bench: ${step} done after ${process.uptime().toFixed(0)} s`);
 
-print(`Zone az1 has ${ATTACHED_TENANTS} routers that are attached to transit switches, and ${count(tenants)} unattached tenants with ${count(tenants * VMS_PER_TENANT)} VM ports.
-Zone az2 advertises ${count(routes)} static routes. *Longest wait* is the longest response time for another client of az1's NB or SB.
+// `npm run bench` rebuilds only the programs.
+if (commands.includes(allCommands.library))
+  execFileSync(process.execPath, [join(ROOT, "scripts/build.mjs"), "--libraries"]);
+
+print(`${shape.describe(size, routes)}
+*Longest wait* is the longest response time for another client of az1's NB or SB.
 *Servers* are those of az1's NB and SB and of the IC databases. Times and peak memory are medians of ${runs} runs.
 
-Measured by \`npm run bench -- large-zone\` at commit ${describeCommit()}.
+Measured by \`npm run bench -- large-zone --shape=${values.shape}\` at commit ${describeCommit()}.
 Machine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)} at the start.`);
-const zone = await LargeZone.start({ tenants, routes });
+const zone = await LargeZone.start((empty) => shape.populate(empty, size, routes));
 try {
   reportProgress("setup");
   for (const [name, report] of Object.entries(PARTS).filter(([name]) => parts.has(name))) {
@@ -123,4 +169,4 @@ try {
 } finally {
   await zone.stop();
 }
-if (values["update-report"]) replaceSection(LARGE_ZONE_TITLE, lines.join("\n"));
+if (values["update-report"]) replaceSection(shape.title, lines.join("\n"));

@@ -12,29 +12,52 @@ import { SETUP_TIMEOUT_MS } from "./deployment.ts";
 /** The exit status of a dry run whose plan is valid and not empty. */
 const PENDING_CHANGES_STATUS = 2;
 
+/** A library program that fails, like `status`, unless all zones are healthy. */
+const LIBRARY_PROGRAM = `
+import { computeStatus, openSession } from "ovn-ic-tools/deployment";
+const session = await openSession({ config: process.env.OVN_IC_CONFIG });
+const { zones } = computeStatus(await session.read());
+await session.close();
+for (const { zone, state } of zones) if (state !== "healthy") throw new Error("zone " + zone + " is " + state);
+`;
+
 /** A built checkout. */
 export interface Build {
   readonly name: string;
   readonly checkout: string;
 }
 
-/** A subcommand of `ovn-icctl`. */
+/** A subcommand of `ovn-icctl`, or a program that uses the library. */
 export interface Subcommand {
   readonly label: string;
   /** @throws Error if the command fails, or reports a problem in the deployment. */
   run(build: Build, environment: Readonly<Record<string, string>>): Promise<ProgramUsage>;
 }
 
-export const COMMANDS = {
-  status: defineCommand("status"),
-  trace: defineCommand("trace", "t7-az1-vm1 t7-az2-vm1"),
-  drain: defineCommand("az drain --dry-run", "az2", PENDING_CHANGES_STATUS),
-  "status-switch": defineCommand("status --switch", "ts-t7"),
-  doctor: defineCommand("doctor"),
-  sync: defineCommand("sync --dry-run", "--zone=az1"),
-  snapshot: defineCommand("snapshot save", "--overwrite SANDBOX/large.snap"),
-  monitor: { label: "monitor", run: runMonitor },
-} satisfies Record<string, Subcommand>;
+/** The arguments of `status --switch` and `trace`. */
+export interface CommandTargets {
+  readonly transitSwitch: string;
+  readonly source: string;
+  readonly destination: string;
+}
+
+/** A name that `--only` accepts. */
+export type CommandName = keyof ReturnType<typeof defineCommands>;
+
+/** Returns the commands for one deployment, keyed by name. */
+export function defineCommands({ transitSwitch, source, destination }: CommandTargets) {
+  return {
+    status: defineCommand("status"),
+    trace: defineCommand("trace", `${source} ${destination}`),
+    drain: defineCommand("az drain --dry-run", "az2", PENDING_CHANGES_STATUS),
+    "status-switch": defineCommand("status --switch", transitSwitch),
+    doctor: defineCommand("doctor"),
+    sync: defineCommand("sync --dry-run", "--zone=az1"),
+    snapshot: defineCommand("snapshot save", "--overwrite SANDBOX/large.snap"),
+    library: { label: "computeStatus()", run: runLibraryProgram },
+    monitor: { label: "monitor", run: (build, environment) => withMonitor(build, environment, readUsage) },
+  } satisfies Record<string, Subcommand>;
+}
 
 /** @param args further arguments, in which `SANDBOX` stands for the sandbox's directory */
 function defineCommand(label: string, args = "", exitStatus = 0): Subcommand {
@@ -52,11 +75,26 @@ function defineCommand(label: string, args = "", exitStatus = 0): Subcommand {
   };
 }
 
-/** Runs `monitor` until its first analysis is complete. */
-async function runMonitor(
+function runLibraryProgram(
   { name, checkout }: Build,
   environment: Readonly<Record<string, string>>,
 ): Promise<ProgramUsage> {
+  // Node.js resolves the package's name from the working directory.
+  const command = ["env", "-C", checkout, process.execPath, "--input-type=module", "-e", LIBRARY_PROGRAM];
+  return measureUsage({ name: `library (${name})`, command, environment });
+}
+
+/** Returns the resources that a running process has used since its start. */
+export function readUsage(pid: number): ProgramUsage {
+  return { cpuSeconds: readCpuTimeMs(pid) / 1000, memory: readMemory(pid).peak };
+}
+
+/** Starts `monitor`, calls `measure` when the first analysis is complete, and then stops the monitor. */
+export async function withMonitor<T>(
+  { name, checkout }: Build,
+  environment: Readonly<Record<string, string>>,
+  measure: (pid: number) => T | Promise<T>,
+): Promise<T> {
   const child = spawn(process.execPath, [join(checkout, "bin/ovn-icctl"), "monitor", "--metrics-listen=0"], {
     env: { ...process.env, ...environment },
     stdio: ["ignore", "ignore", "pipe"],
@@ -79,8 +117,7 @@ async function runMonitor(
   };
   try {
     await waitUntil(isReady, "the monitor is ready", SETUP_TIMEOUT_MS);
-    const pid = child.pid ?? 0;
-    return { cpuSeconds: readCpuTimeMs(pid) / 1000, memory: readMemory(pid).peak };
+    return await measure(child.pid ?? 0);
   } finally {
     child.kill("SIGKILL");
     await closed;

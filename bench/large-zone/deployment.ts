@@ -1,36 +1,33 @@
-/** Two zones in which few tenants are interconnected. ovn-northd and this checkout's controllers are running. */
+/** Two zones of which az1 is large. ovn-northd and this checkout's controllers are running. */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { JsonValue } from "ovsdb-client-ts";
-import { joinCtlCommands } from "#sandbox/command-line";
+import { createExampleTopology, createPlatformExample } from "#commands/icctl/sandbox/example-topology";
 import type { Sandbox, SandboxProcess } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
-import { describeTenant } from "#sandbox/layouts/tenants";
-import { createTenants } from "#sandbox/tenants";
+import type { PlatformLayout } from "#sandbox/layouts/index";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { getSandboxRemotes } from "#test/harness/databases/names";
 import { getSelectedRows, insert, namedUuid } from "#test/harness/databases/transact";
 import { ROOT } from "#test/harness/programs/built-programs";
 import { waitUntil } from "#test/harness/wait";
-import { buildUnattachedTenants } from "#test/harness/zones/unattached-tenants";
 import { readCpuTimeMs } from "../sync/cpu.ts";
 
-export const ATTACHED_TENANTS = 10;
-export const VMS_PER_TENANT = 20;
-const TENANTS_PER_HYPERVISOR = 10;
-const ZONES = ["az1", "az2"];
+export const ZONES = ["az1", "az2"];
 /** ovn-northd can take minutes for a large zone on a busy machine. */
 export const SETUP_TIMEOUT_MS = 600_000;
 const IDLE_WINDOW_MS = 500;
 const MAX_IDLE_CPU_MS = 25;
 
-/** The size of the deployment. */
-export interface ZoneSize {
-  /** The number of unattached tenants in az1. */
-  readonly tenants: number;
-  /** The number of static routes that az2 advertises. It is rounded down to a multiple of `ATTACHED_TENANTS`. */
-  readonly routes: number;
+/** The ports that make az1 large, and the chassis that they are bound to. */
+export interface Workloads {
+  /** The NB operations that create the ports and all related rows. */
+  readonly operations: readonly JsonValue[];
+  /** The number of chassis to register. */
+  readonly hypervisors: number;
+  /** Returns the number of the hypervisor for an unbound VM port, or undefined to leave the port unbound. */
+  selectHypervisor(port: string, index: number): number | undefined;
 }
 
 export class LargeZone {
@@ -43,7 +40,7 @@ export class LargeZone {
   }
 
   /** Starts the deployment, and waits until all processes are idle. The caller must stop it. */
-  static async start({ tenants, routes }: ZoneSize): Promise<LargeZone> {
+  static async start(populate: (zone: LargeZone) => Promise<void>): Promise<LargeZone> {
     const zone = new LargeZone(
       await startSandbox({
         azs: ZONES,
@@ -53,9 +50,7 @@ export class LargeZone {
       }),
     );
     try {
-      // The interconnection converges first, while each recompute of ovn-northd is still cheap.
-      await zone.#addAttachedTenants(Math.floor(routes / ATTACHED_TENANTS));
-      await zone.#addUnattachedTenants(tenants);
+      await populate(zone);
       await waitUntilIdle([...zone.sandbox.processes.values()]);
       return zone;
     } catch (error) {
@@ -81,53 +76,43 @@ export class LargeZone {
     await this.sandbox.stop();
   }
 
-  async #addAttachedTenants(routesPerTenant: number): Promise<void> {
-    await createTenants(this.sandbox, { tenants: ATTACHED_TENANTS, vms: VMS_PER_TENANT });
-    for (const [i, name] of ZONES.entries()) {
-      for (let tenant = 1; tenant <= ATTACHED_TENANTS; tenant++) {
-        const { router, vms } = describeTenant(tenant, { name, n: i + 1 }, VMS_PER_TENANT);
-        const group = `pg_t${tenant}`;
-        const routes = Array.from(
-          { length: name === "az2" ? routesPerTenant : 0 },
-          (_, n) => `lr-route-add ${router} 172.${16 + (n >> 8)}.${n & 255}.0/24 ${vms[0]?.address}`,
-        );
-        const commands = joinCtlCommands(
-          `pg-add ${group} ${vms.map((vm) => vm.name).join(" ")}`,
-          `acl-add ${group} to-lport 1002 'outport == @${group} && ip4' allow-related`,
-          `acl-add ${group} from-lport 1002 'inport == @${group} && ip4' allow-related`,
-          ...routes,
-        );
-        await this.sandbox.run("ovn-nbctl", commands, name);
-      }
+  /** Creates an example of `ovn-icctl sandbox`, and waits until all routes are learned. */
+  async addExample(layout?: PlatformLayout): Promise<void> {
+    const signal = AbortSignal.timeout(SETUP_TIMEOUT_MS);
+    const { argv } = process;
+    // The examples run `attach` and `wait` by executing argv[1], which would start another benchmark.
+    process.argv = argv.with(1, join(ROOT, "bin/ovn-icctl"));
+    try {
+      if (layout === undefined) await createExampleTopology(this.sandbox, signal);
+      else await createPlatformExample(this.sandbox, layout, signal);
+    } finally {
+      process.argv = argv;
     }
-    const countRoutes = async () =>
-      (await this.databases.select("az1.nb", "Logical_Router_Static_Route")).length;
-    // Each router also learns the subnet of its tenant in az2.
-    const expected = ATTACHED_TENANTS * (routesPerTenant + 1);
-    await waitUntil(async () => (await countRoutes()) === expected, "az1 has learned all routes");
-    await waitUntilIdle([...this.sandbox.processes.values()]);
   }
 
-  async #addUnattachedTenants(tenants: number): Promise<void> {
-    const hypervisors = await this.#addHypervisors(Math.ceil(tenants / TENANTS_PER_HYPERVISOR));
-    await this.#commitToSb(buildUnattachedTenants({ tenants, vms: VMS_PER_TENANT, chassis: "hv0" }));
+  /** Creates and binds ports in az1. Set up the interconnection first, while ovn-northd still recomputes quickly. */
+  async addWorkloads({ operations, hypervisors: count, selectHypervisor }: Workloads): Promise<void> {
+    const hypervisors = await this.#addHypervisors(count);
+    await this.commitToSb(operations);
     // Each recompute takes seconds, so ovn-northd must receive the bindings and their effect on NB together.
     const northd = this.getProcess("az1/northd");
     northd.kill("SIGSTOP");
     const isVm = ["type", "==", ""];
-    const ports = await this.#select("az1.sb", "Port_Binding", "_uuid", [
-      isVm,
-      ["chassis", "==", ["set", []]],
-    ]);
-    await this.databases.transact(
-      "az1.sb",
-      ports.map((uuid, i) => ({
-        op: "update",
+    const [unbound] = await this.databases.transact("az1.sb", [
+      {
+        op: "select",
         table: "Port_Binding",
-        where: [["_uuid", "==", uuid]],
-        row: { chassis: hypervisors[i % hypervisors.length] ?? null, up: true },
-      })),
-    );
+        where: [isVm, ["chassis", "==", ["set", []]]],
+        columns: ["_uuid", "logical_port"],
+      },
+    ]);
+    const updates = getSelectedRows(unbound).flatMap(({ _uuid = null, logical_port }, i) => {
+      const hypervisor = selectHypervisor(String(logical_port), i);
+      if (hypervisor === undefined) return [];
+      const row = { chassis: hypervisors[hypervisor] ?? null, up: true };
+      return [{ op: "update", table: "Port_Binding", where: [["_uuid", "==", _uuid]], row }];
+    });
+    await this.databases.transact("az1.sb", updates);
     await this.databases.transact("az1.nb", [
       { op: "update", table: "Logical_Switch_Port", where: [isVm], row: { up: true } },
     ]);
@@ -139,7 +124,7 @@ export class LargeZone {
     const encaps = Array.from({ length: count }, (_, n) =>
       insert("Encap", `encap${n}`, {
         type: "geneve",
-        ip: `198.18.${n >> 8}.${n & 255}`,
+        ip: formatHypervisorAddress(n),
         chassis_name: `hv${n}`,
       }),
     );
@@ -151,17 +136,17 @@ export class LargeZone {
   }
 
   /** Changes az1's NB, and waits until ovn-northd has written the result to SB. */
-  async #commitToSb(operations: readonly JsonValue[]): Promise<void> {
+  async commitToSb(operations: readonly JsonValue[]): Promise<void> {
     const increment = { op: "mutate", table: "NB_Global", where: [], mutations: [["nb_cfg", "+=", 1]] };
     await this.databases.transact("az1.nb", [...operations, increment]);
-    const [requested] = await this.#select("az1.nb", "NB_Global", "nb_cfg");
+    const [requested] = await this.selectColumn("az1.nb", "NB_Global", "nb_cfg");
     const isWritten = async () =>
-      Number((await this.#select("az1.sb", "SB_Global", "nb_cfg"))[0]) >= Number(requested);
+      Number((await this.selectColumn("az1.sb", "SB_Global", "nb_cfg"))[0]) >= Number(requested);
     await waitUntil(isWritten, "ovn-northd has written SB", SETUP_TIMEOUT_MS);
   }
 
   /** Returns one column of the matching rows. */
-  async #select(
+  async selectColumn(
     database: DatabaseId,
     table: string,
     column: string,
@@ -172,6 +157,11 @@ export class LargeZone {
     ]);
     return getSelectedRows(result).map((row) => row[column] ?? null);
   }
+}
+
+/** Returns the tunnel address of chassis hvN. */
+export function formatHypervisorAddress(n: number): string {
+  return `198.18.${n >> 8}.${n & 255}`;
 }
 
 /** Returns the total CPU time of the processes in milliseconds. */

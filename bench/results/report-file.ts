@@ -5,8 +5,12 @@ import { ROOT } from "#test/harness/programs/built-programs";
 import { runOnce } from "../sync/controller-process.ts";
 
 export const REPORT_PATH = join(ROOT, "bench/RESULTS.md");
-/** The title of the section that the `large-zone` benchmark prints. */
-export const LARGE_ZONE_TITLE = "Few attached routers in a large zone";
+/** The titles of the sections that the `large-zone` benchmark prints, keyed by shape. */
+export const LARGE_ZONE_TITLES = {
+  tenants: "Few attached routers in a large zone",
+  provider: "Many VMs on provider networks",
+  kube: "A large kube-ovn cluster",
+};
 
 export function describeCommit(): string {
   const git = (...args: string[]) => runOnce("git", "-C", ROOT, ...args);
