@@ -12,7 +12,7 @@ import { showProgress } from "#commands/shared/progress";
 import { parseAddress, parsePrefix } from "#core/net/prefix";
 import { getAllDomainRows } from "#deployment/domains/domain-rows";
 import type { Need } from "#deployment/reader/index";
-import { EVERYTHING, needInterconnection, readDeployment, readDumps } from "#deployment/reader/index";
+import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "./read-deployment.ts";
 import { openSource, readSelected } from "./read-deployment.ts";
@@ -32,8 +32,8 @@ export interface PrefixDeploymentState {
 }
 
 /**
- * Reads the routing domain of the query's `to` router if it names one. Otherwise, reads the interconnection, but skips
- * the routes that are unrelated to the prefix.
+ * Reads the routing domain of the query's `to` router if it names one, and otherwise the interconnection. Skips the
+ * routes that are unrelated to the prefix.
  *
  * @throws CommandError in the same cases as `readSelected`
  */
@@ -43,16 +43,12 @@ export async function readDeploymentForPrefix(
 ): Promise<PrefixDeploymentState> {
   if (toDomainSelector(options) !== null) return { deployment: await readSelected(options) };
   const routers = [query.to, query.from].flatMap((end) => (end?.router ? `${end.zone}/${end.router}` : []));
-  if (query.to?.router) {
-    // The error for an unknown router lists all others.
-    const widen = (deployment: DeploymentState) => (lacksRouter(deployment, query) ? EVERYTHING : null);
-    return { deployment: await readSelected(options, { domains: { routers }, fallsBack: true, widen }) };
-  }
   const source = await openSource(options);
   const before = await readDumps(source, { tables: PREFIX_TABLES });
   const stored = collectStoredPrefixes(before);
   const routePrefixes = selectRelatedPrefixes(stored, query.text, routers.length > 0);
-  const need = widenUntilAnswered({ ...needInterconnection({ routers }), routePrefixes }, query);
+  const domains = { routers, isInterconnection: !query.to?.router };
+  const need = widenUntilAnswered({ domains, routePrefixes }, query);
   const deployment = await readDeployment({ ...source, before }, need);
   showProgress("Analyzing the deployment");
   return { deployment, knownPrefixes: stored.destinations };
@@ -63,7 +59,7 @@ function widenUntilAnswered(need: Need, query: RouteQuery): Need {
     const wider = findWiderNeed(deployment, need, query);
     return wider && widenUntilAnswered(wider, query);
   };
-  return { ...need, widen };
+  return { ...need, fallsBack: true, widen };
 }
 
 function findWiderNeed(
@@ -79,12 +75,14 @@ function findWiderNeed(
   )
     return { domains };
   if (domains === null || deployment.dumps.omittedDatapaths?.every((count) => count === 0)) return null;
+  if (lacksRouter(deployment, query)) return { ...EVERYTHING, routePrefixes };
+  if (!domains.isInterconnection) return null;
   // A router that is not interconnected may have the prefix, or a more specific network for the address.
   const from = query.from && resolveRouterSelector(deployment, query.from);
   const { paths, prefix } = explainRoute(deployment, { text, from, to: null });
   const length = parsePrefix(prefix ?? "")?.length ?? 0;
   const isFound = paths.length > 0 && (prefix === text || length > 0);
-  if (!isFound || lacksRouter(deployment, query)) return { ...EVERYTHING, routePrefixes };
+  if (!isFound) return { ...EVERYTHING, routePrefixes };
   if (domains.network !== undefined || parseAddress(text) === null) return null;
   return { domains: { ...domains, network: { address: text, minLength: length + 1 } }, routePrefixes };
 }
