@@ -14,6 +14,7 @@ import {
   runSubcommand,
 } from "#commands/shared/output";
 import { toTimeoutMs } from "#commands/shared/seconds";
+import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { parseAddress } from "#core/net/prefix";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import type { Need } from "#deployment/reader/index";
@@ -98,12 +99,20 @@ function needEndpoints(source: string, target: string): Need {
     // A tenant that is not interconnected may have either address.
     widen(deployment) {
       if (!isNamed && !isLocated(deployment, source)) return EVERYTHING;
-      return isLocated(deployment, target) ? null : needInterconnection({ ...others, network });
+      const isKnown = isLocated(deployment, target) || isOnRouterNetwork(deployment, target);
+      return isKnown ? null : needInterconnection({ ...others, network });
     },
   };
   const widen = (deployment: DeploymentState) =>
     isLocated(deployment, source) && isLocated(deployment, target) ? null : interconnection;
   return isNamed ? { domains: { endpoints }, fallsBack: true, widen } : interconnection;
+}
+
+/** Such an address is a VIP or is unused, and any number of other tenants can have the same network. */
+function isOnRouterNetwork({ loadedZones }: DeploymentState, text: string): boolean {
+  const address = parseAddress(text);
+  const ports = [...loadedZones.values()].flatMap(({ view }) => [...view.nb.Logical_Router_Port]);
+  return address !== null && ports.some((port) => isOnPortNetwork(port, address));
 }
 
 function runOvnTraceComparison(
