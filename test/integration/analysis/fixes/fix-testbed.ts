@@ -3,6 +3,8 @@
 import type { JsonValue } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { analyzeReachability } from "#analysis/reachability/index";
 import { findRedirectBinding } from "#core/model/gateways/chassis";
 import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
@@ -15,7 +17,6 @@ import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { getZoneEnv } from "#sandbox/environment";
-import { describeDiagnosis } from "#test/harness/analysis/interconnection";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { GLOBAL_TABLES, getSandboxRemotes } from "#test/harness/databases/names";
@@ -113,7 +114,14 @@ export class FixTestbed {
     const zones = all.zones.filter(({ name }) => this.#lab.activeZones.some((zone) => zone === name));
     const servers = { endpoints: { ...all, zones }, timeout: WAIT_TIMEOUT_MS, liveness: "none" } as const;
     const diagnose = async (source: DeploymentSource) => {
-      const { findings, paths } = describeDiagnosis(await readDeployment(source, needInterconnection()));
+      const deployment = await readDeployment(source, needInterconnection());
+      // The text of a finding names the first of its rows, and the order of the rows depends on the request.
+      const findings = runChecks(deployment, DOCTOR_CHECKS, { verbose: true }).problems.map(
+        ({ id, severity }) => `${id} ${severity}`,
+      );
+      const paths = analyzeReachability(deployment).groups.flatMap(({ sources, destinations, verdict }) =>
+        sources.flatMap((from) => destinations.map((to) => JSON.stringify([from, to, verdict]))),
+      );
       return [...findings, ...paths].sort();
     };
     expect(await diagnose(servers)).toEqual(await diagnose({ dumps: await readDumps(servers) }));
