@@ -21,7 +21,7 @@ import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import type { DeploymentLiveness } from "../liveness/liveness.ts";
 import { probeServers } from "../probes/probe-servers.ts";
-import { PARENT_COLUMNS } from "../scope/scoped-database.ts";
+import { DATAPATH_TABLES, PARENT_COLUMNS } from "../scope/scoped-database.ts";
 import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DatabaseId } from "../state/database-id.ts";
@@ -32,7 +32,7 @@ import { toClause } from "../state/row-lookups.ts";
 import type { DatabaseSelection, TableSelection } from "../state/table-selection.ts";
 import { catchUp } from "./catch-up.ts";
 import type { FetchPlan } from "./fetch-planner.ts";
-import { DATAPATH_TABLES, listPlannedTables } from "./fetch-planner.ts";
+import { listPlannedTables } from "./fetch-planner.ts";
 import { BINDING_REQUESTS, followTransitBindings, waitForConditions } from "./transit-bindings.ts";
 import { getUnavailableReason } from "./unavailable-reason.ts";
 

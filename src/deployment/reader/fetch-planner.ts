@@ -10,7 +10,7 @@ import { groupByKeys, joinKey } from "#core/model/index";
 import { NEUTRON_PORT_NAME_KEY } from "#core/schema/keys/index";
 import { isMacBindingTable } from "../ports/mac-bindings.ts";
 import type { FetchedRows, MissingLookup } from "../scope/scoped-database.ts";
-import { DOMAIN_TABLES, PARENT_COLUMNS } from "../scope/scoped-database.ts";
+import { DATAPATH_TABLES, DOMAIN_TABLES, PARENT_COLUMNS } from "../scope/scoped-database.ts";
 import type { DatabaseLookups, RowLookup } from "../state/row-lookups.ts";
 import { toClause } from "../state/row-lookups.ts";
 
@@ -26,9 +26,6 @@ const MAX_LOOKUPS = { hashed: 10_000, unhashed: 500 };
 const MAX_NEW_LOOKUPS = { byUuid: 2000, other: 250 };
 /** The rows of whole tables in one request. Further tables are loaded in parts. */
 const MAX_ROWS_PER_REQUEST = 5000;
-
-/** The tables that are counted from the start. The sizes of most other tables of NB follow from their rows. */
-export const DATAPATH_TABLES: readonly string[] = ["Logical_Switch", "Logical_Router"];
 
 /** The next requests to one database. */
 export interface FetchPlan {
@@ -155,7 +152,9 @@ export class FetchPlanner implements FetchedRows {
     }
     const all = [...known.values(), ...added.values()].filter(isRepeated);
     const isHashed = all.every((lookup) => toClause(this.#database, table, lookup)[1] === "==");
-    const maxSmall = DATAPATH_TABLES.includes(table) ? MAX_SMALL_TABLE_DATAPATHS : MAX_SMALL_TABLE_ROWS;
+    const maxSmall = DATAPATH_TABLES.some((name) => name === table)
+      ? MAX_SMALL_TABLE_DATAPATHS
+      : MAX_SMALL_TABLE_ROWS;
     const isCheaper = size !== undefined && (size <= maxSmall || all.length >= size * MAX_LOOKUPS_PER_ROW);
     const isTooLong = all.length > MAX_LOOKUPS[isHashed ? "hashed" : "unhashed"];
     // A lookup without a value can match the rows of many others, as that for learned routes does, so it goes first.

@@ -45,7 +45,7 @@ import type { DeploymentState } from "../state/deployment-state.ts";
 import { listExternalNeighbors } from "./external-neighbors.ts";
 import { listAttachedRows, listExchangedSetNames, listTransitNames } from "./interconnection.ts";
 import type { PartialRows } from "./scoped-database.ts";
-import { isDomainTable, PARENT_COLUMNS, ScopedDatabase } from "./scoped-database.ts";
+import { DATAPATH_TABLES, isDomainTable, PARENT_COLUMNS, ScopedDatabase } from "./scoped-database.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
 import {
   hasAllPorts,
@@ -182,7 +182,7 @@ export class RowCollector {
         .filter(({ table, row }) => table === "Datapath_Binding" || !sb.wasSelected(table, row._uuid))
         .map(({ row }) => String(row.datapath ?? row._uuid));
       for (const uuid of sb.follow("Datapath_Binding", datapaths).map(getDatapathNbUuid))
-        for (const table of ["Logical_Switch", "Logical_Router"])
+        for (const table of DATAPATH_TABLES)
           if (uuid && nb.wasSelected(table, uuid)) this.#addOwners(zone, table, uuid);
     }
   }

@@ -14,7 +14,7 @@ import type { DeploymentState } from "../state/deployment-state.ts";
 import { findRows, getTable } from "../state/deployment-state.ts";
 import { ReadSet } from "../state/read-set.ts";
 import type { RowCollector } from "./row-collector.ts";
-import type { PartialRows, RowChange } from "./scoped-database.ts";
+import type { PartialRows, TrackedRowChange } from "./scoped-database.ts";
 import { isDomainTable } from "./scoped-database.ts";
 import { buildScopedState, collectRows, restrictToDomains, selectAttached } from "./select-domains.ts";
 
@@ -33,7 +33,7 @@ export class ScopeTracker {
   readonly #followsChanges: boolean;
   /** The last result, with the lookups of its searches; null if the next search must be a full one. */
   #last: { readonly state: DeploymentState; readonly reads: ReadSet } | null = null;
-  readonly #changes = new Map<string, RowChange>();
+  readonly #changes = new Map<string, TrackedRowChange>();
   #added: DomainSelector = {};
   /** The routers and switches that were attached. A router that is detached must not appear to be deleted. */
   readonly #attached = new Map<string, NonNullable<DomainSelector["rows"]>[number]>();
@@ -112,7 +112,7 @@ export class ScopeTracker {
     if (missing.length > 0) return { missing };
     const state = buildScopedState(deployment, selector, rows, { shared: deployment.rows });
     // An unselected row can match the lookup of an unchanged domain, for example by the name of a port.
-    const isUnexamined = (change: RowChange) => {
+    const isUnexamined = (change: TrackedRowChange) => {
       const isLookedUp = (set: ReadSet) => set.match(change, change.table, [change.row]) === "key";
       return findRow(state, change) === null && isLookedUp(reads) && !isLookedUp(repeated);
     };
@@ -122,7 +122,8 @@ export class ScopeTracker {
       ...rows.icNb.listSelectedIn("Transit_Router"),
     ];
     // Only a router port, or a switch port with a type, can attach a router or switch.
-    const isLink = ({ table, row }: RowChange) => table === "Logical_Router_Port" || Boolean(row?.type);
+    const isLink = ({ table, row }: TrackedRowChange) =>
+      table === "Logical_Router_Port" || Boolean(row?.type);
     if (changes.some(isLink))
       this.#keepAttached(restrictToDomains(state, { switches: transits.map(({ name }) => name) }));
     this.#last = { state, reads };
@@ -134,7 +135,7 @@ export class ScopeTracker {
   }
 }
 
-function findRow(deployment: DeploymentState, change: RowChange) {
+function findRow(deployment: DeploymentState, change: TrackedRowChange) {
   const rows = findRows(deployment.rows, change);
   return (rows && getTable(rows, change.table).get(change.uuid)) ?? null;
 }

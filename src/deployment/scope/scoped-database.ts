@@ -59,6 +59,9 @@ export function isDomainTable(database: DatabaseName, table: string): boolean {
  */
 export const ROUTER_LINKS: RowLookup = { column: "type", value: "router" };
 
+/** The tables of NB whose rows have a datapath in SB. */
+export const DATAPATH_TABLES = ["Logical_Switch", "Logical_Router"] as const;
+
 /** The tables of NB whose rows are listed by one column of another table, and exist only as long as they are. */
 export const PARENT_COLUMNS: Readonly<Record<string, readonly [table: TableOf<"nb">, column: string]>> = {
   Gateway_Chassis: ["Logical_Router_Port", "gateway_chassis"],
@@ -86,11 +89,13 @@ export interface PartialRows {
   /** Returns undefined if no more rows can be read. `zone` is an index into `DeploymentDumps.zones`, or null. */
   findFetched(database: DatabaseName, zone: number | null): FetchedRows | undefined;
   /** The result of an earlier search for the interconnection. Only the domains of the changed rows are searched again. */
-  readonly earlier?: { readonly rows: DeploymentRows; readonly changes: readonly RowChange[] } | undefined;
+  readonly earlier?:
+    | { readonly rows: DeploymentRows; readonly changes: readonly TrackedRowChange[] }
+    | undefined;
 }
 
 /** A row that was inserted, modified or deleted. */
-export interface RowChange extends DatabaseId {
+export interface TrackedRowChange extends DatabaseId {
   readonly table: string;
   readonly uuid: string;
   /** The current version, or null after a deletion. */
@@ -111,7 +116,7 @@ export class ScopedDatabase<D extends DatabaseName> {
   readonly #rows: RowSource<Schemas[D]>;
   readonly #fetched: FetchedRows | undefined;
   readonly #earlier: AnyRowSource | undefined;
-  readonly #changes: readonly RowChange[];
+  readonly #changes: readonly TrackedRowChange[];
   readonly #selected = new Map<string, Set<AnyRow>>();
 
   /** @param zone an index into `DeploymentDumps.zones`, or null for an IC database */

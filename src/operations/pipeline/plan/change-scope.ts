@@ -10,7 +10,7 @@ import { getDatapathKeyUsage } from "#core/sync/plan/index";
 import { HIGH_KEY_USAGE } from "#core/sync/reconcilers/index";
 import { EVERYTHING } from "#deployment/reader/index";
 import { RowCollector } from "#deployment/scope/row-collector";
-import { isDomainTable, PARENT_COLUMNS } from "#deployment/scope/scoped-database";
+import { DATAPATH_TABLES, isDomainTable, PARENT_COLUMNS } from "#deployment/scope/scoped-database";
 import { hasSharedLimit } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { uniteSelectors } from "#deployment/state/deployment-scope";
@@ -23,7 +23,6 @@ import type { ChangeRequest } from "./change.ts";
 /** The tables of NB for which `DomainSelector.rows` finds every domain that uses a row. */
 const OWNED_TABLES = new Set(Object.entries(PARENT_COLUMNS).flatMap(([table, [parent]]) => [table, parent]));
 const TRANSIT_TABLES = ["Transit_Switch", "Transit_Router"] as const;
-const DATAPATH_TABLES = ["Logical_Switch", "Logical_Router"] as const;
 
 interface EditedRow extends Pick<DatabaseEdit, "database" | "zone"> {
   readonly change: Change;
