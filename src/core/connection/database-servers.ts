@@ -52,29 +52,39 @@ export class DatabaseServers {
    * Returns the status of all servers, after an election in progress has ended. The wait for a silent server counts
    * from the unanswered request, so that it delays only one stage of a command.
    */
-  async identify({
-    required,
-    needsLeader = false,
-    needsAll = false,
-    ...limits
-  }: IdentifyOptions): Promise<ProbedServer[]> {
-    const isOverdue = ({ remote, pendingSince, isQueued }: ServerConnection, now: number) => {
+  async identify(options: IdentifyOptions): Promise<ProbedServer[]> {
+    const awaited = new Set(this.connections);
+    for (const connection of awaited) void connection.refresh().then(() => awaited.delete(connection));
+    await this.#waitForResponses((connection) => awaited.has(connection), options);
+    for (const connection of awaited) connection.markSilent();
+    await this.#waitForElection(options.needsLeader === true, options);
+    if (options.needsAll) await this.waitForSilentServers(options);
+    return this.servers;
+  }
+
+  /**
+   * Gives each silent server the longer grace period of `needsAll`. Another stage can give up on a server earlier,
+   * for example on a former leader to which the connection is being replaced.
+   */
+  waitForSilentServers(limits: ProbeLimits): Promise<void> {
+    return this.#waitForResponses(({ result }) => result.reason !== null, { ...limits, needsAll: true });
+  }
+
+  #waitForResponses(
+    isAwaited: (connection: ServerConnection) => boolean,
+    { required, needsAll, ...limits }: IdentifyOptions,
+  ): Promise<void> {
+    const isSettled = ({ remote, pendingSince, isQueued }: ServerConnection, now: number) => {
+      if (pendingSince === null) return true;
       const responding = this.connections.filter(({ client }) => client !== null);
       const isNeeded = remote === required || 2 * responding.length <= this.connections.length;
       const gracePeriod = this.allowForDistance(needsAll ? limits.timeout / 2 : GRACE_PERIOD_MS);
-      return (
-        pendingSince !== null && !isQueued && now >= pendingSince + (isNeeded ? limits.timeout : gracePeriod)
-      );
+      return !isQueued && now >= pendingSince + (isNeeded ? limits.timeout : gracePeriod);
     };
-    const awaited = new Set(this.connections);
-    for (const connection of awaited) void connection.refresh().then(() => awaited.delete(connection));
-    await this.#waitUntil(
-      (now) => [...awaited].every((one) => one.pendingSince === null || isOverdue(one, now)),
+    return this.#waitUntil(
+      (now) => this.connections.filter(isAwaited).every((connection) => isSettled(connection, now)),
       limits,
     );
-    for (const connection of awaited) connection.markSilent();
-    await this.#waitForElection(needsLeader, limits);
-    return this.servers;
   }
 
   /** Waits until no command of these connections is queued for a start slot. */
@@ -115,11 +125,13 @@ export class DatabaseServers {
     const isSettled = ({ pendingSince, isQueued, client }: ServerConnection, now: number) =>
       pendingSince === null ? client?.connected !== false : !isQueued && now >= pendingSince + limits.timeout;
     this.refresh();
-    await this.#waitUntil(
-      (now) => find() !== null || this.connections.every((one) => isSettled(one, now)),
-      limits,
-    );
-    return find();
+    // The result is kept, because the refresh of another stage can hide the client before this call resumes.
+    let found: OvsdbClient | null = null;
+    await this.#waitUntil((now) => {
+      found = find();
+      return found !== null || this.connections.every((connection) => isSettled(connection, now));
+    }, limits);
+    return found;
   }
 
   /** Describes why `findClient` has rejected each server. */

@@ -117,6 +117,8 @@ export class ServerConnection {
     try {
       const client = (await this.#ping()) ?? (await this.#connect());
       this.#identity = await this.#readIdentity(client);
+      // The new status can arrive together with the reply, and has then closed the client.
+      if (this.#hasSteppedDown) return this.#awaitResponse();
       this.#error = null;
       this.#respondedAt = performance.now();
     } catch (error) {

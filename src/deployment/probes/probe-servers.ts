@@ -32,6 +32,7 @@ export async function probeServers(group: DatabaseServers, limits: ProbeLimits):
   const timestamp = new Date().toISOString();
   await group.identify({ ...limits, needsLeader: true, needsAll: true });
   const index = await group.waitForLog();
+  await group.waitForSilentServers(limits);
   const servers = await Promise.all(
     group.connections.map(async (one) => {
       const { result } = one;

@@ -30,6 +30,12 @@ test("status names the client that keeps deleting a learned route, until the rou
     isDeleting = false;
     await deleting;
   }
-  await expect.poll(isPublished, { timeout: 2 * WAIT_TIMEOUT_MS }).toBe(false);
-  expect(await nbctl("az1", "lr-route-list", "lr1")).toContain("10.0.2.0/24");
+  // The last deletion can follow a repair, after which the conflict is briefly not published.
+  const readState = async () => ({
+    routes: await nbctl("az1", "lr-route-list", "lr1"),
+    isPublished: await isPublished(),
+  });
+  await expect
+    .poll(readState, { timeout: 2 * WAIT_TIMEOUT_MS })
+    .toEqual({ routes: expect.stringContaining("10.0.2.0/24"), isPublished: false });
 });
