@@ -41,6 +41,7 @@ const FAST_TIER = [
 const TOO_SLOW = [
   "packages/ovsdb-client-ts/test/relays/relay-manager.test.ts",
   "test/unit/analysis/doctor/platforms.test.ts",
+  "test/unit/analysis/loss-agreement.test.ts",
   "test/unit/analysis/monitoring/incremental-health.test.ts",
   "test/unit/analysis/reachability/every-pair.test.ts",
   "test/unit/analysis/reachability/gateway-moves.test.ts",

@@ -97,6 +97,21 @@ tests:
               summary: "2 zones have lost all paths to other zones"
               description: az1, az2
               runbook_url: docs/runbook.md#ovniczonecutoff
+  - name: removed paths of two tenants raise one alert of severity info
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_transit_removed_paths{transit_switch="ts1", instance="m1"}', values: "2x60" }
+      - { series: 'ovn_ic_transit_removed_paths{transit_switch="ts2", instance="m1"}', values: "1x60" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: OvnIcPathsRemoved
+        exp_alerts:
+          - exp_labels: { severity: info }
+            exp_annotations:
+              summary: "3 paths between zones were removed"
+              runbook_url: docs/runbook.md#ovnicpathsremoved
   - name: a deleted port that cuts off two zones pages only as a disconnected tenant
     interval: 10s
     input_series:

@@ -41,6 +41,7 @@ export type { ReachabilityChangeSummary } from "#analysis/reachability/descripti
 export { summarizeReachabilityChanges } from "#analysis/reachability/descriptions";
 export type {
   CrossingEnd,
+  LossGrade,
   PathCause,
   PathCrossing,
   PathGroup,
@@ -54,6 +55,7 @@ export type {
 export { analyzeReachability, compareReachability } from "#analysis/reachability/reachability";
 export type {
   CausePaths,
+  LossCounts,
   PathCounts,
   ReachabilitySummary,
   ZonePairPaths,

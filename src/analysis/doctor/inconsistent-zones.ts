@@ -1,4 +1,4 @@
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { controllerMiswired, foreignIcDatabase, nbSbMismatch } from "./registry.ts";
 import { detectForeignIcDatabases } from "./shared/foreign-ic-databases.ts";
 import { detectDatabaseMismatches } from "./shared/mismatched-databases.ts";
@@ -27,4 +27,15 @@ export function findInconsistentZones(deployment: DeploymentState): ReadonlyMap<
       ({ zone }) => [zone.name, `the NB and SB belong to different zones (${nbSbMismatch.code})`] as const,
     ),
   ]);
+}
+
+/** Returns a state in which the zones of `findInconsistentZones` count as not read. */
+export function omitInconsistentZones(
+  deployment: DeploymentState,
+  inconsistent = findInconsistentZones(deployment),
+): DeploymentState {
+  const { dumps, rows } = deployment;
+  return inconsistent.size === 0
+    ? deployment
+    : new DeploymentState(dumps, rows, new Set(inconsistent.keys()));
 }

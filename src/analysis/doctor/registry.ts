@@ -73,6 +73,7 @@ export { natRuleIgnored } from "./checks/routes/nat-rule-ignored.ts";
 export { nexthopUnreachable } from "./checks/routes/nexthop-unreachable.ts";
 export { originUnknown } from "./checks/routes/origin-unknown.ts";
 export { pathLost } from "./checks/routes/path-lost.ts";
+export { portGroupChanged } from "./checks/routes/port-group-changed.ts";
 export { prefixOverlaps } from "./checks/routes/prefix-overlaps.ts";
 export { requiredPathMissing } from "./checks/routes/required-path-missing.ts";
 export { routeCopies } from "./checks/routes/route-copies.ts";

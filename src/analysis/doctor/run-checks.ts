@@ -10,12 +10,12 @@ import { runSteps } from "#core/util/steps";
 import { formatTenant } from "#deployment/domains/tag-tenants";
 import { listRouterTenants } from "#deployment/domains/tenant-domains";
 import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
-import type { LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import {
   DEPLOYMENT_STATE,
-  DeploymentState,
   isLoaded,
   isPeer,
   listPeerZones,
@@ -27,14 +27,14 @@ import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
-import type { BaselineComparison } from "../reachability/baseline.ts";
-import { compareWithBaseline } from "../reachability/baseline.ts";
 import { describeCause } from "../reachability/descriptions.ts";
 import type { PathGroup, PathNetwork, PathSet } from "../reachability/paths.ts";
 import { listEnds, listEndZones, splitByRouter } from "../reachability/paths.ts";
 import { analyzeReachability, analyzeReachabilityInSteps } from "../reachability/reachability.ts";
-import type { PathCounts } from "../reachability/summary.ts";
-import { countByVerdict } from "../reachability/summary.ts";
+import type { LossCounts, PathCounts } from "../reachability/summary.ts";
+import { countByGrade, countByVerdict } from "../reachability/summary.ts";
+import type { BaselineComparison } from "./baseline/comparison.ts";
+import { compareWithBaseline } from "./baseline/comparison.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isDeploymentCheck } from "./framework/check.ts";
 import { completeExplainFix } from "./framework/explain-fix.ts";
@@ -48,7 +48,7 @@ import { assessProblem, findAwaitedCronJob } from "./framework/severity.ts";
 import { selectSupportedFixes } from "./framework/supported-fixes.ts";
 import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
 import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
-import { findInconsistentZones } from "./inconsistent-zones.ts";
+import { findInconsistentZones, omitInconsistentZones } from "./inconsistent-zones.ts";
 import * as registry from "./registry.ts";
 import { listAssertionTenants } from "./shared/assertion-findings.ts";
 import { describeIcOutage } from "./shared/zone-liveness.ts";
@@ -91,6 +91,8 @@ export interface DoctorReport {
    * path and an attached zone was not read.
    */
   readonly paths: PathCounts | null;
+  /** The paths that deliver less than in the baseline. Absent without a baseline; null if no path could be evaluated. */
+  readonly losses?: LossCounts | null;
   /** Absent if there are no assertions, or if the paths were not evaluated. */
   readonly assertions?: AssertionCounts | undefined;
 }
@@ -133,8 +135,8 @@ interface Inspection {
 /** The options of `diagnoseDeployment` and `computeStatus`. */
 export interface BaselineOptions {
   /**
-   * An earlier state of the same deployment, with the same routing domains. A path that worked in it and is lost now
-   * is an error. By default, only the current state is evaluated.
+   * An earlier state of the same deployment, with the same routing domains. A path that delivers less now is
+   * reported according to its `LossGrade`. By default, only the current state is evaluated.
    */
   readonly baseline?: DeploymentState | undefined;
 }
@@ -162,10 +164,7 @@ export function* inspectInSteps(
   { verbose, withoutPaths, baseline, overdue, dryRuns = new ZoneDryRuns() }: InspectOptions,
 ): Steps<Inspection> {
   const inconsistent = findInconsistentZones(rawDeployment);
-  const names = new Set(inconsistent.keys());
-  const deployment = omitIgnoredOptions(
-    names.size === 0 ? rawDeployment : new DeploymentState(rawDeployment.dumps, rawDeployment.rows, names),
-  );
+  const deployment = omitIgnoredOptions(omitInconsistentZones(rawDeployment, inconsistent));
   const found = new Map<string, Detection>();
   const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
     for (const finding of findings) {
@@ -241,7 +240,7 @@ export function* inspectInSteps(
     // A check that needs the paths would otherwise trace all of them in one step.
     if (hasPaths) yield* analyzeReachabilityInSteps(deployment);
     const comparison =
-      hasPaths && baseline ? compareWithBaseline(omitIgnoredOptions(baseline), deployment) : undefined;
+      hasPaths && baseline ? yield* compareWithBaseline(omitIgnoredOptions(baseline), deployment) : undefined;
     for (const check of hasPaths ? DOCTOR_CHECKS : checks) yield* runCheck(check, comparison);
     const sorted = [...found.values()].sort((a, b) => compareProblems(a.problem, b.problem));
     const { detections, groups, pathsByProblem } = hasPaths
@@ -274,6 +273,7 @@ export function* inspectInSteps(
           : []),
       ],
       paths: canCount ? countByVerdict(groups) : null,
+      ...(baseline && { losses: comparison ? countSelectedLosses(deployment, comparison) : null }),
       ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
     };
     const waiting = detections.filter((one) => one.pending.length > 0);
@@ -361,8 +361,18 @@ function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGr
   });
 }
 
+function countSelectedLosses(
+  deployment: DeploymentState,
+  { baseline, losses }: BaselineComparison,
+): LossCounts {
+  const isOfOtherTenant = (paths: PathSet) =>
+    [baseline, deployment].every((state) => getTenantSelection(state)?.excludesPaths(paths));
+  return countByGrade(losses.filter((loss) => !isOfOtherTenant(loss)));
+}
+
 /** A zone or a tenant with a path that may have been lost is not known to be healthy. */
-function listUnknownLosses({ zones }: DeploymentState, { unknown }: BaselineComparison): SkippedChecks[] {
+function listUnknownLosses({ zones }: DeploymentState, { losses }: BaselineComparison): SkippedChecks[] {
+  const unknown = losses.filter(({ grade }) => grade === "unknown");
   const gaps = unknown.flatMap(({ transits, causes: [cause], ...paths }) => {
     const ends = listEndZones(paths);
     // The checks of such a zone are already reported as skipped.

@@ -6,6 +6,7 @@ import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { PathLoss } from "../doctor/baseline/comparison.ts";
 import type { DoctorProblem, DoctorReport, Mute, ProblemTracker } from "../doctor/index.ts";
 import { applyMutes } from "../doctor/index.ts";
 import { createPathMatcher } from "../doctor/problem-tracker.ts";
@@ -16,11 +17,16 @@ import type { ListedTransitPort } from "../status/gateways.ts";
 import { listGatewaysInSteps } from "../status/gateways.ts";
 import type { TenantStatus, ZoneStatus } from "../status/status.ts";
 import { deriveStatus, HEALTH_STATES, isDoubtful, listTagZones, listUsedZones } from "../status/status.ts";
-import type { LostPaths } from "./path-memory.ts";
 
 interface TenantSummary extends TenantStatus {
   /** The zones on which the state depends. */
   readonly zones: readonly string[];
+}
+
+/** Paths that the monitor has seen working, and that deliver less now. */
+export interface LostPaths extends PathLoss {
+  /** When the monitor first saw the loss, in ISO 8601 format. */
+  readonly since: string;
 }
 
 /** The health of some or all routing domains. It does not refer to the rows from which it was computed. */

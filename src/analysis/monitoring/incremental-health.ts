@@ -1,4 +1,5 @@
 /** Keeps the health of a changing deployment up to date by evaluating only the routing domains that have changed. */
+
 import { isDeepStrictEqual } from "node:util";
 import type { Change } from "ovsdb-client-ts";
 import { CRON_LAST_RUN_KEY } from "#core/schema/keys/index";
@@ -8,6 +9,7 @@ import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Mute } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";
+import type { EvaluationUnit } from "./evaluation-unit.ts";
 import type { HealthSummary } from "./health-summary.ts";
 import { mergeHealth, toUnknownHealth } from "./health-summary.ts";
 import { LossHealth } from "./loss-health.ts";
@@ -85,6 +87,11 @@ export class IncrementalHealth {
     return this.#merged;
   }
 
+  /** How often a path was retired. */
+  get retiredPaths(): number {
+    return this.#memory.retiredCount;
+  }
+
   /** Whether every routing domain has a result for the databases that can be read now. */
   get isComplete(): boolean {
     const isKnown = ({ result }: Shard) => result?.inputs.readable === this.#inputs?.readable;
@@ -101,7 +108,7 @@ export class IncrementalHealth {
   get dueAt(): number {
     return this.#needsAssignment
       ? 0
-      : findEarliest([this.#memory.dueAt, ...this.#listActive().map((shard) => this.#getDueTime(shard))]);
+      : findEarliest([this.#memory.dueAt, ...this.#listUnits().map((unit) => this.#getDueTime(unit))]);
   }
 
   /** When a result can change although no row does, because a pending finding or loss is confirmed. */
@@ -114,6 +121,8 @@ export class IncrementalHealth {
     if (isHeartbeat(change)) return;
     this.#needsAssignment = true;
     this.#remainder?.markChanged(database, change);
+    for (const baseline of this.#memory.baselines)
+      if (!baseline.isOtherHypervisor(database, change)) baseline.markChanged(database, change);
     const affected = this.#shards.filter((shard) => !shard.isOtherHypervisor(database, change));
     if (affected.length < this.#shards.length) {
       this.#representative ??= this.#shards[0] ?? null;
@@ -143,22 +152,24 @@ export class IncrementalHealth {
     }
     if (this.#needsAssignment) this.#assign(deployment);
     const wasComplete = this.isComplete;
-    const due = this.#listActive().filter(
-      (shard) => this.#getDueTime(shard) <= now && shard.duration <= maxDuration,
+    const due = this.#listUnits().filter(
+      (unit) => this.#getDueTime(unit) <= now && unit.duration <= maxDuration,
     );
     // The oldest result is next in any case, so that a stream of urgent changes does not starve the others.
     const [oldest, ...others] = due.sort((a, b) => a.finishedAt - b.finishedAt || 0);
     others.sort((a, b) => Number(b.isUrgent) - Number(a.isUrgent));
-    for (const [i, shard] of (oldest === undefined ? [] : [oldest, ...others]).entries()) {
+    for (const [i, unit] of (oldest === undefined ? [] : [oldest, ...others]).entries()) {
       if (i > 1 && performance.now() - now > MAX_ROUND_MS) break;
-      yield* this.#evaluateShard(shard, deployment, inputs, now);
+      if (unit instanceof Shard) yield* this.#evaluateShard(unit, deployment, inputs, now);
+      else yield* unit.evaluate(deployment, inputs, now);
     }
     this.#needsAssignment ||= !wasComplete && this.isComplete;
     if (this.#needsAssignment) this.#assign(deployment);
-    for (const shard of this.#listActive()) if (!this.#isOutdated(shard)) shard.currentAt = now;
+    for (const unit of this.#listUnits()) if (!this.#isOutdated(unit)) unit.currentAt = now;
     const merged = this.#mergeShards();
-    yield* this.#memory.update(deployment, merged, now, this.currentAt);
-    const losses = yield* this.#losses.summarize(deployment, this.#memory.lost, inputs);
+    yield* this.#memory.update(this.#shards, now);
+    const lost = this.#mode === "without-ic" ? [] : this.#memory.lost;
+    const losses = yield* this.#losses.summarize(deployment, lost, this.isComplete ? merged : null, inputs);
     this.#withLosses = losses && mergeHealth([merged, losses]);
   }
 
@@ -189,24 +200,29 @@ export class IncrementalHealth {
     return this.#remainder === null ? shards : [...shards, this.#remainder];
   }
 
-  #isCounting(shard: Shard): boolean {
-    return shard === this.#remainder && this.#mode === "sharded";
+  /** Lists the active shards, and the baselines that can be compared now. */
+  #listUnits(): EvaluationUnit[] {
+    return [...this.#listActive(), ...(this.#mode === "without-ic" ? [] : this.#memory.baselines)];
   }
 
-  #isOutdated({ hasChange, result }: Shard): boolean {
+  #isCounting(unit: EvaluationUnit): boolean {
+    return unit === this.#remainder && this.#mode === "sharded";
+  }
+
+  #isOutdated({ hasChange, result }: EvaluationUnit): boolean {
     return hasChange || result?.inputs.key !== this.#inputs?.key;
   }
 
-  #getDueTime(shard: Shard): number {
-    const { expiresAt, finishedAt, cpuTime } = shard;
-    const outdatedAt = this.#isOutdated(shard) ? 0 : expiresAt;
-    return Math.max(outdatedAt, finishedAt + cpuTime * this.#getPauseFactor(shard));
+  #getDueTime(unit: EvaluationUnit): number {
+    const { expiresAt, finishedAt, cpuTime } = unit;
+    const outdatedAt = this.#isOutdated(unit) ? 0 : expiresAt;
+    return Math.max(outdatedAt, finishedAt + cpuTime * this.#getPauseFactor(unit));
   }
 
-  #getPauseFactor(shard: Shard): number {
-    const { result, hasSharedChange, expiresAt } = shard;
-    if (!this.#isCounting(shard) || result?.inputs.key !== this.#inputs?.key) return PAUSE_FACTOR;
-    const hasError = result?.health.problems.some(({ severity }) => severity === "error");
+  #getPauseFactor(unit: EvaluationUnit): number {
+    const { result, hasSharedChange, expiresAt } = unit;
+    if (!this.#isCounting(unit) || result?.inputs.key !== this.#inputs?.key) return PAUSE_FACTOR;
+    const hasError = this.#remainder?.result?.health.problems.some(({ severity }) => severity === "error");
     const isLikelyChanged = hasSharedChange || hasError || Number.isFinite(expiresAt);
     return COUNTING_PAUSE_FACTORS[isLikelyChanged ? "likelyChanged" : "otherwise"];
   }

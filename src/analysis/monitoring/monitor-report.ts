@@ -11,4 +11,6 @@ export interface MonitorReport {
   /** The results include all changes up to this time, in milliseconds on each clock; 0 before the first analysis. */
   readonly analyzedAt: { readonly monotonic: number; readonly epoch: number };
   readonly evaluations: number;
+  /** How often a path was retired. */
+  readonly retiredPaths: number;
 }

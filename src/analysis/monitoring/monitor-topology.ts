@@ -8,7 +8,7 @@ import type { Topology } from "../topology/index.ts";
 import { assembleTopology } from "../topology/index.ts";
 import { listComponentStates, listZoneStates } from "./infrastructure.ts";
 import type { MonitorReport } from "./monitor-report.ts";
-import { createPathDivider } from "./path-divider.ts";
+import { PathDivider } from "./path-divider.ts";
 
 const INCOMPLETE_ANALYSIS = {
   zone: null,
@@ -34,12 +34,12 @@ export function buildMonitorTopology(report: MonitorReport): Topology {
   };
   const topology = assembleTopology(deployment, status, problems, groups);
   const components = listComponentStates(deployment);
-  const divide = createPathDivider(health.lostPaths);
+  const lost = new PathDivider(health.lostPaths);
   return {
     ...topology,
     causes: topology.causes.map((cause) => {
       const paths = cause.problem === undefined ? undefined : topology.problems[cause.problem]?.paths;
-      const parts = listSummarizedPaths(paths).flatMap((set) => divide(set));
+      const parts = listSummarizedPaths(paths).flatMap((set) => lost.divide(set));
       const [since] = parts.flatMap(({ match }) => match?.since ?? []).sort();
       return since === undefined ? cause : { ...cause, since };
     }),

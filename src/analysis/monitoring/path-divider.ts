@@ -2,6 +2,7 @@
 
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import type { PathNetwork, PathSet } from "../reachability/paths.ts";
 import { countPaths } from "../reachability/paths.ts";
 
@@ -10,15 +11,28 @@ export interface MatchedPaths<T> extends PathSet {
   readonly match: T | undefined;
 }
 
-/** Returns a function that divides a set into its intersections with `sets`, and the paths that none of them contains. */
-export function createPathDivider<T extends PathSet>(
-  sets: readonly T[],
-): (set: PathSet) => MatchedPaths<T>[] {
-  const index = groupByKeys(sets, listOwnerPairs);
-  return (set) => {
+/** An index of sets of paths. */
+export class PathDivider<T extends PathSet> {
+  readonly #index = new Map<string, T[]>();
+
+  constructor(sets: readonly T[]) {
+    for (const set of sets) this.add(set);
+  }
+
+  add(set: T): void {
+    for (const key of listOwnerPairs(set)) getOrCreate(this.#index, key, () => []).push(set);
+  }
+
+  /** Returns the paths of a set that no indexed set contains. */
+  subtract(set: PathSet): PathSet[] {
+    return this.divide(set).filter(({ match }) => match === undefined);
+  }
+
+  /** Divides a set into its intersections with the indexed sets, and the paths that none of them contains. */
+  divide(set: PathSet): MatchedPaths<T>[] {
     const matched: MatchedPaths<T>[] = [];
     let rest = [{ sources: set.sources, destinations: set.destinations }];
-    for (const match of new Set(listOwnerPairs(set).flatMap((key) => index.get(key) ?? [])))
+    for (const match of new Set(listOwnerPairs(set).flatMap((key) => this.#index.get(key) ?? [])))
       rest = rest.flatMap((part) => {
         const [sources, otherSources] = partition(part.sources, match.sources);
         if (sources.length === 0) return part;
@@ -31,7 +45,7 @@ export function createPathDivider<T extends PathSet>(
         ].filter((one) => countPaths(one) > 0);
       });
     return [...matched, ...rest.map((part) => ({ ...part, match: undefined }))];
-  };
+  }
 }
 
 function getOwnerKey({ zone, router, switch: name }: PathNetwork): string {

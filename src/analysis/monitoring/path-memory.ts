@@ -1,172 +1,150 @@
-/** Remembers the paths that have worked, so that the monitor detects their loss without a baseline. */
+/**
+ * Keeps the states in which lost paths last worked, so that the monitor needs no snapshot.
+ *
+ * When a shard has a new result, its previous rows become a baseline, unless all of their paths are known to work. The
+ * baseline is kept for as long as it shows a loss that no older baseline shows.
+ */
 
-import { joinKey } from "#core/model/index";
+import { isHostPrefix, parsePrefix } from "#core/net/prefix";
+import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
-import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { StoppedPaths } from "../reachability/baseline.ts";
-import type { UsedAttachment } from "../reachability/lost-paths.ts";
-import { assessLoss, listUsedAttachments } from "../reachability/lost-paths.ts";
-import type { PathGroup, PathVerdict } from "../reachability/paths.ts";
-import { listEndZones } from "../reachability/paths.ts";
-import { NO_PATH_CAUSE } from "../reachability/reachability.ts";
-import { createPathDivider } from "./path-divider.ts";
+import type { PathLoss } from "../doctor/baseline/comparison.ts";
+import { isStopped } from "../doctor/checks/routes/path-lost.ts";
+import type { PathGroup } from "../reachability/paths.ts";
+import { countPaths, LOSS_GRADES } from "../reachability/paths.ts";
+import type { HealthSummary, LostPaths } from "./health-summary.ts";
+import { KeptBaseline } from "./kept-baseline.ts";
+import { PathDivider } from "./path-divider.ts";
+import type { Shard, ShardResult } from "./shard.ts";
 
 /** After this time, a loss counts as accepted. */
 const RETENTION_MS = 24 * 3_600_000;
 
-/** Paths that the monitor has seen working, and that are lost now. */
-export interface LostPaths extends StoppedPaths {
-  /** The current verdict; null if the paths have disappeared. */
-  readonly verdict: PathVerdict | null;
-  /** When the monitor first saw the loss, in ISO 8601 format. */
-  readonly since: string;
-}
-
-/** Paths that deliver less than they did, or that cannot be evaluated. */
-interface MissingPaths extends Omit<StoppedPaths, "causes"> {
-  /** The result of `rateDelivery` while the paths worked. */
-  readonly delivery: number;
-  /** The start of the loss. Before that, the time at which the paths became unknown. */
-  readonly changedAt: number;
-  /** null while the paths are not known to be lost. */
-  readonly since: string | null;
-  readonly isConfirmed: boolean;
-}
-
-/** The part of a `HealthSummary` that `PathMemory` reads. */
-interface PathResults {
-  readonly zones: readonly { readonly zone: string; readonly state: string }[];
-  readonly paths: readonly { readonly transit: string; readonly groups: readonly PathGroup[] }[];
-}
-
-/** The last results for a transit datapath. The groups are shared with the `HealthSummary`, so they need no memory. */
-interface SeenPaths {
-  readonly groups: readonly PathGroup[];
-  /** By zone and transit port. */
-  readonly attachments: ReadonlyMap<string, UsedAttachment>;
-}
-
-/** Returns 2 if all traffic of the paths is delivered, 1 if some is, and otherwise 0. */
-export function rateDelivery({ verdict, crossings }: PathGroup): number {
-  if (verdict === "reachable" || verdict === "peer") return 2;
-  return verdict === "partly-broken" || crossings.length > 0 ? 1 : 0;
-}
-
 /**
- * Compares the merged results of all shards, because a path can move to another shard when its routing domain is split.
- * All times are in milliseconds, on the clock of `performance.now`.
+ * Each baseline costs one comparison after each change of its domains. A further baseline is needed only for paths that
+ * started to work after the previous one, and are lost again.
  */
+const MAX_BASELINES_PER_SHARD = 8;
+
+interface TrackedLoss extends LostPaths {
+  readonly baseline: KeptBaseline;
+  /** The same time as `since`. */
+  readonly startedAt: number;
+  /** Whether the paths have been closed or removed since that time. */
+  readonly wasStopped: boolean;
+}
+
+/** All times are in milliseconds, on the clock of `performance.now`. */
 export class PathMemory {
-  /** The confirmed losses, oldest first. */
+  /** The caller evaluates them. The oldest is first. */
+  baselines: readonly KeptBaseline[] = [];
+  /** The confirmed losses, except for retired paths. */
   lost: readonly LostPaths[] = [];
-  /** When `update` has another result although the health is the same. */
+  /** How often a path was retired. Such a path keeps no baseline, because VMs and VIPs are deleted all the time. */
+  retiredCount = 0;
+  /** When `update` has another result although no row changes. */
   dueAt = Number.POSITIVE_INFINITY;
   readonly #timeout: number;
-  #health: PathResults | null = null;
-  #seen = new Map<string, SeenPaths>();
-  #missing: readonly MissingPaths[] = [];
+  /** The current result of each shard, and how long its evaluation took. */
+  #results = new Map<ShardResult, number>();
+  #tracked: readonly TrackedLoss[] = [];
+  /** The results of the baselines that `#tracked` includes. */
+  readonly #merged = new WeakSet<object>();
 
-  /** @param timeout how long a loss must last, so that a removal in several transactions is not reported */
+  /** @param timeout how long a loss must last, so that a change in several transactions is not reported */
   constructor(timeout: number) {
     this.#timeout = timeout;
   }
 
-  /**
-   * Must be called with each new result, while `deployment` has the rows from which it was computed.
-   *
-   * @param currentAt the time up to which the results of all domains include all changes
-   */
-  *update(deployment: DeploymentState, health: PathResults, now: number, currentAt: number): Steps<void> {
-    const isWaiting = this.#missing.some(({ since, isConfirmed }) => since !== null && !isConfirmed);
-    if (health === this.#health && now < this.dueAt && !isWaiting) return;
-    this.#health = health;
-    const replaced = this.#replaceSeen(deployment, health);
-    if (replaced.length === 0 && this.#missing.length === 0) return;
-    const divide = createPathDivider(health.paths.flatMap(({ groups }) => groups));
-    const divideByMissing = createPathDivider(this.#missing);
-    const candidates = this.#missing.filter(({ changedAt }) => now < changedAt + RETENTION_MS);
-    for (const { groups, attachments } of replaced)
-      for (const group of groups.filter((one) => rateDelivery(one) > 0)) {
-        yield;
-        if (divide(group).every(({ match }) => delivers(match, rateDelivery(group)))) continue;
-        // A path that stops in two steps is remembered once.
-        for (const { match, ...paths } of divideByMissing(group))
-          if (match === undefined) candidates.push({ ...toMissing(group, attachments, now), ...paths });
-      }
-    const unchecked = new Set(health.zones.flatMap(({ zone, state }) => (state === "unknown" ? zone : [])));
-    const [missing, lost]: [MissingPaths[], LostPaths[]] = [[], []];
-    for (const candidate of candidates)
-      for (const { match, ...paths } of divide(candidate)) {
-        yield;
-        if (delivers(match, candidate.delivery)) continue;
-        const part = { ...candidate, ...paths };
-        const loss = assessLoss(deployment, part);
-        const isUnknown = match
-          ? match.verdict === "unknown"
-          : listEndZones(part).some((zone) => unchecked.has(zone));
-        for (const set of isUnknown ? [...loss.lost, ...loss.unknown] : loss.unknown)
-          missing.push({ ...part, ...set, since: part.isConfirmed ? part.since : null });
-        for (const set of isUnknown ? [] : loss.lost) {
-          const next = { ...part, ...set, ...this.#advance(part, now, currentAt) };
-          missing.push(next);
-          const causes = match?.causes ?? [NO_PATH_CAUSE];
-          if (next.isConfirmed) lost.push({ ...next, verdict: match?.verdict ?? null, causes });
-        }
-      }
-    this.#missing = missing;
-    this.lost = lost.sort((a, b) => a.since.localeCompare(b.since));
-    this.dueAt = missing
-      .flatMap(({ changedAt }) => [changedAt + this.#timeout, changedAt + RETENTION_MS])
+  /** Must be called after each evaluation of shards or baselines. */
+  *update(shards: readonly Shard[], now: number): Steps<void> {
+    yield* this.#addBaselines(shards);
+    if (this.baselines.some(({ result }) => result !== null && !this.#merged.has(result)))
+      yield* this.#mergeLosses(now);
+    const isOpen = ({ grade, startedAt }: TrackedLoss) =>
+      grade !== "retired" && now < startedAt + RETENTION_MS;
+    const kept = this.#selectBaselines(this.#tracked.filter(isOpen));
+    this.baselines = this.baselines.filter((baseline) => baseline.result === null || kept.has(baseline));
+    this.#tracked = this.#tracked.filter(({ baseline }) => kept.has(baseline));
+    const open = this.#tracked.filter(isOpen);
+    // A pending change of the rows may have ended the loss.
+    const confirmed = open.filter(
+      ({ baseline, startedAt }) => baseline.currentAt >= startedAt + this.#timeout,
+    );
+    if (confirmed.length !== this.lost.length || confirmed.some((loss, i) => loss !== this.lost[i]))
+      this.lost = confirmed;
+    this.dueAt = open
+      .flatMap(({ startedAt }) => [startedAt + this.#timeout, startedAt + RETENTION_MS])
       .reduce((due, time) => (time > now ? Math.min(due, time) : due), Number.POSITIVE_INFINITY);
   }
 
-  /** Starts or confirms a loss. Until all shards have caught up, the paths may only have moved to another one. */
-  #advance({ since, changedAt, isConfirmed }: MissingPaths, now: number, currentAt: number) {
-    if (since === null) return { since: new Date().toISOString(), changedAt: now, isConfirmed: false };
-    const hasLasted = now >= changedAt + this.#timeout && currentAt >= changedAt;
-    return { since, changedAt, isConfirmed: isConfirmed || hasLasted };
-  }
-
-  /** Stores the current results, and returns those that they replace. */
-  #replaceSeen(deployment: DeploymentState, { paths }: PathResults): SeenPaths[] {
-    const earlier = this.#seen;
-    this.#seen = new Map();
-    for (const { transit, groups } of paths) {
-      const known = earlier.get(transit);
-      this.#seen.set(transit, known?.groups === groups ? known : toSeen(deployment, groups));
+  *#addBaselines(shards: readonly Shard[]): Steps<void> {
+    const earlier = this.#results;
+    this.#results = new Map(shards.flatMap(({ result, duration }) => (result ? [[result, duration]] : [])));
+    const added = [...this.#results.keys()].filter((result) => !earlier.has(result));
+    const working = new PathDivider(added.flatMap(({ health }) => listGroups(health)).filter(deliversAll));
+    for (const [result, duration] of earlier) {
+      if (this.#results.has(result) || result.saved === null) continue;
+      yield;
+      const used = listGroups(result.health).filter(deliversAny);
+      if (used.some((group) => mayEndAtVip(group) || working.subtract(group).length > 0))
+        this.baselines = [...this.baselines, new KeptBaseline(result.saved, duration)];
     }
-    return [...earlier].flatMap(([transit, seen]) => (this.#seen.get(transit) === seen ? [] : seen));
+  }
+
+  /** Gives each path its worst grade among the baselines. The losses are then sorted by grade. */
+  *#mergeLosses(now: number): Steps<void> {
+    const all = this.baselines
+      .flatMap((baseline) => baseline.result?.losses.map((loss) => ({ ...loss, baseline })) ?? [])
+      .sort((a, b) => LOSS_GRADES.indexOf(a.grade) - LOSS_GRADES.indexOf(b.grade));
+    const [earlier, assigned] = [new PathDivider(this.#tracked), new PathDivider<PathLoss>([])];
+    const fresh = { since: new Date().toISOString(), startedAt: now, wasStopped: false };
+    const tracked: TrackedLoss[] = [];
+    for (const loss of all) {
+      yield;
+      for (const { match, ...paths } of assigned.subtract(loss).flatMap((part) => earlier.divide(part))) {
+        if (loss.grade === "retired" && match?.grade !== "retired") this.retiredCount += countPaths(paths);
+        const { since, startedAt, wasStopped } = match && continuesLoss(match, loss) ? match : fresh;
+        tracked.push({ ...loss, ...paths, since, startedAt, wasStopped: wasStopped || isStopped(loss) });
+      }
+      assigned.add(loss);
+    }
+    this.#tracked = tracked;
+    for (const { result } of this.baselines) if (result !== null) this.#merged.add(result);
+  }
+
+  /** Above the limit, the baselines with the least severe losses are dropped, and among those the oldest. */
+  #selectBaselines(losses: readonly TrackedLoss[]): Set<KeptBaseline> {
+    const ranked = losses.toSorted(
+      (a, b) => LOSS_GRADES.indexOf(a.grade) - LOSS_GRADES.indexOf(b.grade) || b.startedAt - a.startedAt,
+    );
+    const needed = new Set(ranked.map(({ baseline }) => baseline));
+    const byShard = groupByKeys(needed, ({ seeds }) => [seeds?.switches?.[0]]);
+    return new Set([...byShard.values()].flatMap((own) => own.slice(0, MAX_BASELINES_PER_SHARD)));
   }
 }
 
-function delivers(group: PathGroup | undefined, delivery: number): boolean {
-  return group !== undefined && group.verdict !== "unknown" && rateDelivery(group) >= delivery;
+/** An outage continues while its paths are unknown, and while they change between closed and removed. */
+function continuesLoss(earlier: TrackedLoss, { grade }: PathLoss): boolean {
+  return grade === earlier.grade || (earlier.wasStopped && (grade === "unknown" || isStopped({ grade })));
 }
 
-function toSeen(deployment: DeploymentState, groups: readonly PathGroup[]): SeenPaths {
-  const used = listUsedAttachments(
-    deployment,
-    groups.flatMap(({ crossings }) => crossings),
-  );
-  return {
-    groups,
-    attachments: new Map(used.map((one) => [joinKey(one.zone, one.ports[0]?.name ?? ""), one])),
-  };
+function listGroups({ paths }: HealthSummary): PathGroup[] {
+  return paths.flatMap(({ groups }) => groups);
 }
 
-function toMissing(group: PathGroup, known: SeenPaths["attachments"], now: number): MissingPaths {
-  const { sources, destinations, transits, crossings } = group;
-  const ends = crossings.flatMap(({ from, to }) => [from, to]);
-  const attachments = [...new Set(ends.flatMap(({ zone, port }) => known.get(joinKey(zone, port)) ?? []))];
-  const delivery = rateDelivery(group);
-  return {
-    sources,
-    destinations,
-    transits,
-    attachments,
-    delivery,
-    changedAt: now,
-    since: null,
-    isConfirmed: false,
-  };
+function deliversAll({ verdict }: PathGroup): boolean {
+  return verdict === "reachable" || verdict === "peer";
+}
+
+/** A VIP stays reachable if it loses some of its ports, so its verdict proves nothing. */
+function mayEndAtVip({ destinations }: PathGroup): boolean {
+  return destinations.some(({ router, prefix: text }) => {
+    const prefix = router === null ? null : parsePrefix(text);
+    return prefix !== null && isHostPrefix(prefix);
+  });
+}
+
+function deliversAny(group: PathGroup): boolean {
+  return deliversAll(group) || group.verdict === "partly-broken" || group.crossings.length > 0;
 }

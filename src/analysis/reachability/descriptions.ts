@@ -8,6 +8,7 @@ import { compareNatural } from "#core/util/natural-order";
 import { formatNameList } from "#core/util/summarize-names";
 import type {
   CrossingEnd,
+  LossGrade,
   PathCause,
   PathCrossing,
   PathNetwork,
@@ -15,14 +16,16 @@ import type {
   ReachabilityChange,
   ReachabilityEffect,
 } from "./paths.ts";
-import { getCauseKey } from "./paths.ts";
+import { getCauseKey, LOSS_GRADES } from "./paths.ts";
 import { EFFECTS_BY_SEVERITY } from "./reachability.ts";
 import { countAllPaths, sortPathSets } from "./summary.ts";
 
 /** The changes that have the same effect for the same reason. */
 export interface ReachabilityChangeSummary {
   readonly effect: ReachabilityEffect;
-  /** The number of paths, the effect and its reason: `2 paths lost: in az1, port lrp1 is disabled`. */
+  /** See `ReachabilityChange.grade`. */
+  readonly grade?: LossGrade;
+  /** The number of paths, the effect and its reason: `2 paths lost (closed): in az1, port lrp1 is disabled`. */
   readonly text: string;
   /** The most severe cause of the first change; null unless the effect is `lost` or `unknown`. */
   readonly cause: PathCause | null;
@@ -41,20 +44,29 @@ export function summarizeReachabilityChanges(
   all: readonly ReachabilityChange[],
 ): ReachabilityChangeSummary[] {
   requireArguments([all], { changes: is.required(is.array(is.having("a ReachabilityChange", "effect"))) });
-  const groups = groupByKeys(sortPathSets(all), (change) => [joinKey(change.effect, getReasonKey(change))]);
+  const groups = groupByKeys(sortPathSets(all), (change) => [
+    joinKey(change.effect, change.grade ?? "", getReasonKey(change)),
+  ]);
   return [...groups.values()]
     .flatMap((changes) => {
       const [first] = changes;
       if (first === undefined) return [];
       const pathCount = countAllPaths(changes);
       const text = `${formatCountedNoun(pathCount, "path")} ${describeEffect(first, changes)}`;
-      return { effect: first.effect, text, cause: first.causes[0] ?? null, pathCount, changes };
+      const { effect, grade, causes } = first;
+      return { effect, ...(grade && { grade }), text, cause: causes[0] ?? null, pathCount, changes };
     })
     .sort(
       (a, b) =>
         EFFECTS_BY_SEVERITY.indexOf(a.effect) - EFFECTS_BY_SEVERITY.indexOf(b.effect) ||
+        LOSS_GRADES.indexOf(a.grade ?? "retired") - LOSS_GRADES.indexOf(b.grade ?? "retired") ||
         b.pathCount - a.pathCount,
     );
+}
+
+/** Returns the words that follow a number of paths: `lost (closed)`, or `narrowed since the baseline`. */
+export function describeLoss(grade: LossGrade = "unknown", since = ""): string {
+  return grade === "narrowed" ? `narrowed${since}` : `lost${since} (${grade})`;
 }
 
 /** Describes a cause with its zone: `in az1, port lrp1 is disabled`. */
@@ -95,7 +107,7 @@ function describeEffect(first: ReachabilityChange, changes: readonly Reachabilit
   const reason = first.causes[0] === undefined ? "" : `: ${describeCause(first.causes[0])}`;
   switch (first.effect) {
     case "lost":
-      return `lost${reason}`;
+      return `${describeLoss(first.grade)}${reason}`;
     case "unknown":
       return `with an unknown result${reason}`;
     case "gained":

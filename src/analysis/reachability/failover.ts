@@ -16,7 +16,8 @@ import type { PathCause } from "./paths.ts";
 import { countPaths } from "./paths.ts";
 import { comparePairWith, getProbedPairs, traceInStates } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
-import { isUnknown, listNewFaults } from "./reachability.ts";
+import { isUnknown } from "./probes.ts";
+import { listNewFaults } from "./reachability.ts";
 
 /** The move of a transit port's router port from its active gateway to a standby. */
 export interface PortFailover {

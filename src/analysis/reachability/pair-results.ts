@@ -2,6 +2,7 @@
 
 import type { ChassisDependency } from "../trace/dependency-kinds.ts";
 import type { EndGroup } from "./end-groups.ts";
+import type { PartialLoss } from "./losses/extent.ts";
 import type { PathGroup } from "./paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import type { TrafficClass } from "./traffic-classes.ts";
@@ -23,6 +24,8 @@ export interface ProbedPair {
   readonly classes: readonly Omit<TrafficClass<StateResults>, "packets">[];
   /** The chassis dependencies of these requests. Empty if the pair was evaluated in several states. */
   readonly dependencies: readonly ChassisDependency[];
+  /** Set if the pair was evaluated before and after a change, and has lost only a part of its traffic. */
+  readonly partialLoss?: PartialLoss | undefined;
 }
 
 /** The result of a request in each state; null if the state lacks its path. */

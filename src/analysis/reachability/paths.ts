@@ -114,9 +114,25 @@ export interface Reachability {
  */
 export type ReachabilityEffect = "lost" | "unknown" | "redundancy-lost" | "moved" | "gained";
 
+/** All values of `LossGrade`, from the most to the least severe. */
+export const LOSS_GRADES = ["closed", "removed", "unknown", "narrowed", "retired"] as const;
+
+/**
+ * The extent of a loss. A path gets the first grade that applies:
+ *
+ * - `retired`: a zone at one end is drained or decommissioned, or the switch, VIP or VM at one end was deleted.
+ * - `removed`: an attachment, a router interface, a router's load balancer or the route that defines a network was removed.
+ * - `closed`: all TCP traffic or all UDP traffic is lost, for the network or for one of its VMs.
+ * - `unknown`: some traffic can no longer be evaluated, or a peer has withdrawn the network.
+ * - `narrowed`: any smaller loss.
+ */
+export type LossGrade = (typeof LOSS_GRADES)[number];
+
 /** A difference between two states. */
 export interface ReachabilityChange extends PathSet {
   readonly effect: ReachabilityEffect;
+  /** Set if the effect is `lost`, or if it is `unknown` and the paths may deliver less than before. */
+  readonly grade?: LossGrade;
   /** null if a network does not exist in that state, or if the networks are in different routing domains. */
   readonly before: PathVerdict | null;
   readonly after: PathVerdict | null;

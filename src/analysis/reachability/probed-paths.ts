@@ -5,7 +5,7 @@ import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { Steps } from "#core/util/steps";
-import { memoizeSteps, runSteps } from "#core/util/steps";
+import { memoizeSteps } from "#core/util/steps";
 import { listNearestTransits, listTransits, preferPrivate } from "#deployment/domains/tenant-transits";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer, listUnavailableDatabases, withMemoizationInSteps } from "#deployment/state/deployment-state";
@@ -18,6 +18,7 @@ import type { EndGroup, PathRouter } from "./end-groups.ts";
 import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
 import type { GatewayMove } from "./gateway-moves.ts";
 import { isBehindGateway } from "./hosts.ts";
+import { findPartialLoss } from "./losses/extent.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isSource } from "./networks.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
@@ -27,7 +28,14 @@ import type { ProbedPair, ProbedPaths, StateResults } from "./pair-results.ts";
 import type { PathNetwork } from "./paths.ts";
 import { compareNetworks } from "./paths.ts";
 import type { ProbeResult } from "./probes.ts";
-import { createFailure, getResultKey, runPathProbe, runProbe } from "./probes.ts";
+import {
+  createFailure,
+  getResultKey,
+  isIntended,
+  recordNamedRules,
+  runPathProbe,
+  runProbe,
+} from "./probes.ts";
 import { StoppedPairs } from "./stopped-pairs.ts";
 import type { Probe, TracedRequest, TrafficClass } from "./traffic-classes.ts";
 import { TrafficClassifier } from "./traffic-classes.ts";
@@ -89,7 +97,7 @@ export function probePairs(
   isSelected: (domains: readonly DomainState[]) => boolean = () => true,
   isLocalPairSelected: PairFilter = () => false,
   move?: GatewayMove,
-): ProbedPair[] {
+): Steps<ProbedPair[]> {
   const states = deployments.map(
     (deployment, i): IndexedState => [i, deployment, i === 1 ? move : undefined],
   );
@@ -99,9 +107,7 @@ export function probePairs(
       if (isSelected(domains)) pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
     return pairs.flat();
   }
-  return runSteps(
-    deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll()),
-  );
+  return deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll());
 }
 
 function* probeDomains(
@@ -179,6 +185,7 @@ export function probePair(
     to,
     paths,
     dependencies: dependencies.flat(),
+    partialLoss: states.some(([i]) => i > 0) ? findPartialLoss(classifier.space, classes) : undefined,
     classes: classes.map(({ result, probes }) => ({ result, probes })),
   };
 }
@@ -198,6 +205,7 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     lookups.push(own);
     const [source, destination] = ends;
     const probed = runPathProbe(deployment, source, destination, probe, own.lookups);
+    if (isChange && earlier?.works) recordNamedRules(own.lookups, probed.causes.filter(isIntended));
     // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
     if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
     const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);

@@ -149,7 +149,7 @@ export function runProbe(
   // The replies to a shared network return only if the request is translated.
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
   if (shared !== null) return { ...createFailure(shared), delivery, isStoppedAtSource };
-  for (const lookup of listFaultyPolicyLookups(causes, lookups)) lookups.push(lookup);
+  recordNamedRules(lookups, causes.filter(isFaultyPolicy));
   recordNamedNetwork(lookups, causes, source, "client");
   recordNamedNetwork(lookups, causes, destination, "server");
   const paths = [...traced.forward.paths, ...traced.return.paths];
@@ -228,19 +228,19 @@ function listBlockingFilters(
 }
 
 /**
- * Returns the lookups that restrict a result to the policies that it reports as faults. Policies with the same effect
- * otherwise share one trace, which would report only the first of them.
+ * Restricts a result to the policies and ACLs that its causes name. Rules with the same effect otherwise share one
+ * trace, which would name only the first of them.
  */
-function listFaultyPolicyLookups(causes: readonly PathCause[], lookups: readonly Lookup[]): Lookup[] {
-  const faulty = causes.flatMap(({ verdict, row }) =>
-    verdict === "broken" && row?.table === "Logical_Router_Policy" ? row.uuid : [],
-  );
-  if (faulty.length === 0) return [];
-  return lookups.flatMap(({ table, ...lookup }) =>
-    table.kind === "rules" && table.rules.some(({ row }) => faulty.includes(row.uuid))
-      ? { ...lookup, table: { ...table, rules: separateRules(table.rules) } }
-      : [],
-  );
+export function recordNamedRules(lookups: Lookup[], causes: readonly PathCause[]): void {
+  const named = causes.flatMap(({ row }) => row?.uuid ?? []);
+  if (named.length === 0) return;
+  for (const { table, ...lookup } of [...lookups])
+    if (table.kind === "rules" && table.rules.some(({ row }) => named.includes(row.uuid)))
+      lookups.push({ ...lookup, table: { ...table, rules: separateRules(table.rules) } });
+}
+
+function isFaultyPolicy({ verdict, row }: PathCause): boolean {
+  return verdict === "broken" && row?.table === "Logical_Router_Policy";
 }
 
 /**
@@ -299,6 +299,11 @@ function selectCauses(
   const mayArrive = requests.some((cause) => cause === null || cause.verdict === "unknown");
   // A reply cannot start in a zone that was not read, which the request's cause already reports.
   return mayArrive ? [...forward, ...back.filter(({ cause }) => cause !== "address-unknown")] : forward;
+}
+
+/** Checks whether any branch of a probe has an unknown result. */
+export function isUnknown({ causes }: ProbeResult): boolean {
+  return causes.some(({ verdict }) => verdict === "unknown");
 }
 
 /** Checks whether the configuration stops the traffic on purpose. */

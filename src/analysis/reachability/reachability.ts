@@ -6,12 +6,15 @@ import { selectDistinct } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
-import type { DeploymentState } from "#deployment/state/deployment-state";
-import { DEPLOYMENT, listPeerZones } from "#deployment/state/deployment-state";
+import { DEPLOYMENT, DeploymentState, isPeer, listPeerZones } from "#deployment/state/deployment-state";
+import { omitIgnoredOptions } from "../explain/index.ts";
 import { restrictBackendLosses } from "./backends.ts";
 import type { DomainState } from "./domains.ts";
 import { findGatewayMove } from "./gateway-moves.ts";
 import { selectChangedLocalPairs } from "./local-pairs.ts";
+import type { ComparedStates } from "./losses/compared-states.ts";
+import { withMemoizationInBoth } from "./losses/compared-states.ts";
+import { LossGrader } from "./losses/grader.ts";
 import type { ProbedPair, ProbedPaths } from "./pair-results.ts";
 import type {
   PathCause,
@@ -26,7 +29,7 @@ import { getCauseKey, PATH_VERDICTS } from "./paths.ts";
 import type { DomainFilter } from "./probed-paths.ts";
 import { getProbedPairs, probePairs } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
-import { getResultKey } from "./probes.ts";
+import { getResultKey, isUnknown } from "./probes.ts";
 import type { RouterPair } from "./router-pairs.ts";
 import { listRoutedPairs } from "./router-pairs.ts";
 
@@ -84,15 +87,49 @@ export function buildReachability(
 
 /**
  * Lists the paths whose traffic differs between two states of a deployment. Both states are evaluated with the same
- * packets, so a loss is found even if it affects only a part of a network, or one protocol.
+ * packets, so a loss is found even if it affects only a part of a network, or one protocol. Each loss has a
+ * `grade`. A zone that is a peer in `after` is compared as a peer.
  *
  * @example
  * const lost = compareReachability(yesterday, today).filter(({ effect }) => effect === "lost");
  */
 export function compareReachability(before: DeploymentState, after: DeploymentState): ReachabilityChange[] {
   requireArguments(arguments, { before: DEPLOYMENT, after: DEPLOYMENT });
-  const pairs = probePairs([before.withOptionalIc(), after.withOptionalIc()]);
-  return pairs.flatMap(({ paths }) => paths.flatMap(comparePaths));
+  return runSteps(compareReachabilityInSteps(before, after));
+}
+
+/** Like `compareReachability`. It yields between the pairs of routers. */
+export function* compareReachabilityInSteps(
+  before: DeploymentState,
+  after: DeploymentState,
+): Steps<ReachabilityChange[]> {
+  const prepare = (state: DeploymentState) => omitIgnoredOptions(state).withOptionalIc();
+  const states = [prepare(omitRowsOfPeers(before, after)), prepare(after)] as const;
+  return listChanges(states, yield* probePairs(states));
+}
+
+/** A zone that is a peer now must be a peer in both states, or else its networks could not be matched. */
+function omitRowsOfPeers(baseline: DeploymentState, { zones }: DeploymentState): DeploymentState {
+  const peers = [...zones.values()].filter(isPeer).map(({ name }) => baseline.getConfigIndex(name));
+  if (peers.every((index) => index === -1)) return baseline;
+  const isKept = (_: unknown, index: number) => !peers.includes(index);
+  const { dumps, rows } = baseline;
+  return new DeploymentState(
+    // The results of the liveness analysis refer to zones by position.
+    { ...dumps, zones: dumps.zones.filter(isKept), liveness: undefined },
+    { ...rows, zones: rows.zones.filter(isKept) },
+  );
+}
+
+function listChanges(states: ComparedStates, pairs: readonly ProbedPair[]): ReachabilityChange[] {
+  const grader = new LossGrader(states);
+  return withMemoizationInBoth(states, () =>
+    pairs.flatMap((pair) =>
+      pair.paths.flatMap((paths) =>
+        comparePaths(paths).flatMap((change) => grader.grade(pair, paths, change)),
+      ),
+    ),
+  );
 }
 
 /** Paths that are broken in a later state, with only the causes that the earlier state does not have. */
@@ -131,16 +168,19 @@ export function predictReachability(
     selected.push(domains);
     return true;
   };
-  const all = probePairs(
-    [before.withOptionalIc(), after.withOptionalIc()],
-    select,
-    selectChangedLocalPairs(before),
-    onlyMovesPorts ? findGatewayMove(before, after) : undefined,
+  const states = [before.withOptionalIc(), after.withOptionalIc()] as const;
+  const all = runSteps(
+    probePairs(
+      states,
+      select,
+      selectChangedLocalPairs(before),
+      onlyMovesPorts ? findGatewayMove(before, after) : undefined,
+    ),
   );
   restrictBackendLosses([before, after], selected.flat());
   for (const [index, state] of [before, after].entries())
     analyses.set(state, buildReachability(state.withOptionalIc(), all, index));
-  return buildPrediction(all);
+  return buildPrediction(states, all);
 }
 
 function isBetweenZones({ from, to }: ProbedPair): boolean {
@@ -148,14 +188,11 @@ function isBetweenZones({ from, to }: ProbedPair): boolean {
 }
 
 /** Compares the results of pairs that were probed in two states. */
-export function buildPrediction(all: readonly ProbedPair[]): PathPrediction {
-  const probed = all
-    .filter(isBetweenZones)
-    .flatMap(({ paths }) => paths)
-    .filter(mayDiffer);
+export function buildPrediction(states: ComparedStates, all: readonly ProbedPair[]): PathPrediction {
+  const pairs = all.filter(isBetweenZones).map((pair) => ({ ...pair, paths: pair.paths.filter(mayDiffer) }));
   return {
-    changes: probed.flatMap(comparePaths),
-    broken: probed.flatMap(findNewlyBrokenPaths),
+    changes: listChanges(states, pairs),
+    broken: pairs.flatMap(({ paths }) => paths.flatMap(findNewlyBrokenPaths)),
     routed: listRoutedPairs(all),
   };
 }
@@ -201,7 +238,7 @@ export function listNewFaults(old: ProbeResult, now: ProbeResult): PathCause[] {
 }
 
 /** The cause of the loss of a path that has disappeared. */
-export const NO_PATH_CAUSE: PathCause = {
+const NO_PATH_CAUSE: PathCause = {
   verdict: "not-connected",
   cause: "no-path",
   zone: null,
@@ -277,11 +314,6 @@ function hasExtraBranch(result: ProbeResult, other: ProbeResult): boolean {
     joinKey(transit, from.zone, from.port, to.zone, to.port);
   const moved = new Set(subtractCrossings(other.crossings, result.crossings).map(getPortsKey));
   return subtractCrossings(result.crossings, other.crossings).some((one) => !moved.has(getPortsKey(one)));
-}
-
-/** Checks whether any branch of a probe has an unknown result. */
-export function isUnknown({ causes }: ProbeResult): boolean {
-  return causes.some(({ verdict }) => verdict === "unknown");
 }
 
 function hasCertainFailure({ causes }: ProbeResult): boolean {

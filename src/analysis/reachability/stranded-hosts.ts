@@ -4,8 +4,8 @@ import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
-import type { Address, Prefix } from "#core/net/prefix";
-import { parseAddress, prefixContains } from "#core/net/prefix";
+import type { Address } from "#core/net/prefix";
+import { parseAddress } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 
 /** Checks whether a switch that is connected to no router has a VM on one of a router port's networks. */
@@ -20,24 +20,8 @@ const listUnroutedAddresses = memoizePerPass((view: ZoneView) =>
     .flatMap(listHostAddresses),
 );
 
-/**
- * Checks whether a VM in a network lacks a gateway, although its switch has a port for a router. A switch without such
- * a port is isolated on purpose, and can belong to another tenant with the same prefix.
- */
-export function hasHostsWithoutGateway(view: ZoneView, network: Prefix): boolean {
-  return listAddressesWithoutGateway(view).some((address) => prefixContains(network, address));
-}
-
-const listAddressesWithoutGateway = memoizePerPass((view: ZoneView) =>
-  [...view.nb.Logical_Switch].flatMap((ls) => {
-    const ports = listSwitchPorts(view, ls);
-    if (!ports.some(({ type }) => type === "router")) return [];
-    const gateways = ports.flatMap((port) => findPeerRouterPort(view, port) ?? []);
-    return listHostAddresses(ports).filter((host) => !gateways.some((port) => isOnPortNetwork(port, host)));
-  }),
-);
-
-function listHostAddresses(ports: readonly LogicalSwitchPort[]): Address[] {
+/** Lists the addresses of the VMs among some ports. */
+export function listHostAddresses(ports: readonly LogicalSwitchPort[]): Address[] {
   return ports
     .filter(({ type }) => type === "")
     .flatMap(listPortAddresses)

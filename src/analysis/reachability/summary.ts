@@ -5,11 +5,22 @@ import { is, requireArguments } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
-import type { PathCause, PathGroup, PathNetwork, PathSet, PathVerdict, Reachability } from "./paths.ts";
+import type {
+  LossGrade,
+  PathCause,
+  PathGroup,
+  PathNetwork,
+  PathSet,
+  PathVerdict,
+  Reachability,
+} from "./paths.ts";
 import { compareNetworks, countPaths, getCauseKey, PATH_VERDICTS } from "./paths.ts";
 
 /** The number of paths that have each verdict. */
 export type PathCounts = Readonly<Record<PathVerdict, number>>;
+
+/** The number of paths that deliver less than before, by grade. */
+export type LossCounts = Readonly<Record<LossGrade, number>>;
 
 /** The paths from the networks of one zone to the networks of another. */
 export interface ZonePairPaths {
@@ -99,6 +110,13 @@ export function countByVerdict(groups: readonly PathGroup[]): PathCounts {
     reachable: 0,
   };
   for (const group of groups) counts[group.verdict] += countPaths(group);
+  return counts;
+}
+
+/** Returns the number of paths that have each grade. */
+export function countByGrade(losses: readonly (PathSet & { readonly grade: LossGrade })[]): LossCounts {
+  const counts = { closed: 0, removed: 0, unknown: 0, narrowed: 0, retired: 0 };
+  for (const loss of losses) counts[loss.grade] += countPaths(loss);
   return counts;
 }
 

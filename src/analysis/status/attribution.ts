@@ -75,12 +75,14 @@ export function attributeProblems(
   });
 }
 
-/** Checks whether a controller, ovn-northd or a gateway is at fault, or a row that belongs to no routing domain. */
+const SHARED_FAULT_KINDS = ["behind", "gateway-not-working", "cut-off"] as const;
+
+/** Checks whether a controller, ovn-northd, a gateway or a whole zone is at fault, or a row that belongs to no routing domain. */
 function isSharedFault(deployment: DeploymentState, problem: DoctorProblem): boolean {
   const { faults = [], causedBy = [], rows } = problem;
   return (
-    [...faults, ...causedBy.slice(0, 1)].some(
-      (id) => isFaultOfKind(id, "behind") || isFaultOfKind(id, "gateway-not-working"),
+    [...faults, ...causedBy.slice(0, 1)].some((id) =>
+      SHARED_FAULT_KINDS.some((kind) => isFaultOfKind(id, kind)),
     ) ||
     rows.some(({ database, table }) => !isDomainTable(database, table)) ||
     !rows.some((row) => listRowDomains(deployment, row).length > 0)

@@ -47,7 +47,7 @@ import {
 } from "../doctor/index.ts";
 import { BASELINE_OPTIONS } from "../doctor/run-checks.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
-import type { PathCounts } from "../reachability/summary.ts";
+import type { LossCounts, PathCounts } from "../reachability/summary.ts";
 import type { AttributedProblem } from "./attribution.ts";
 import { attributeProblems } from "./attribution.ts";
 import type { ZoneMode } from "./stages.ts";
@@ -142,6 +142,8 @@ export interface DeploymentStatus {
   readonly detachedRouters: readonly TenantStatus[];
   /** The number of paths between all zones with each verdict; null if the paths could not be evaluated. */
   readonly paths: PathCounts | null;
+  /** The paths that deliver less than in the baseline. Absent without a baseline; null if no path could be evaluated. */
+  readonly losses?: LossCounts | null;
   /** Absent if there are no assertions. */
   readonly assertions?: AssertionCounts;
   /** The IC databases that could not be read. */
@@ -168,8 +170,9 @@ export function deriveStatus(
     problems,
     skipped,
     paths,
+    losses,
     assertions,
-  }: Pick<DoctorReport, "problems" | "skipped" | "paths" | "assertions">,
+  }: Pick<DoctorReport, "problems" | "skipped" | "paths" | "losses" | "assertions">,
   unscoped = deployment,
 ): DeploymentStatus {
   const { icNb, icSb } = deployment.ic;
@@ -258,6 +261,7 @@ export function deriveStatus(
     transits: tenants.filter(({ kind }) => kind !== "router"),
     detachedRouters: tenants.filter(({ kind, cause }) => kind === "router" && cause === "tenant"),
     paths,
+    ...(losses !== undefined && { losses }),
     ...(assertions && { assertions }),
     unreachable,
   };

@@ -210,6 +210,8 @@ export class RowCollector {
       for (const row of nb.list(table, "_uuid", uuid)) this.#addSwitch(zone, row);
     else if (table === "HA_Chassis_Group")
       for (const row of nb.list(table, "_uuid", uuid)) this.#addNamesakes(row.name);
+    else if (table === "Load_Balancer" || table === "Port_Group")
+      for (const row of nb.list(table, "_uuid", uuid)) this.#selectWithReferences(nb, table, row);
   }
 
   /** Adds the ports, switches and HA chassis groups with a name that a change uses, and the users of such a group. */

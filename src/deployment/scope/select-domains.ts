@@ -1,17 +1,19 @@
 /** Restricts a state to some routing domains. */
 
+import { listLoadBalancers } from "#core/model/index";
 import { MAX_PORTS_OPTION, MAX_ROUTES_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import type { PortGroup } from "#core/schema/nb";
 import { is, requireArguments } from "#core/util/arguments";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
-import { hasTransit } from "../domains/domain-rows.ts";
+import { getDomainRows, hasTransit } from "../domains/domain-rows.ts";
 import type { RoutingDomain, RoutingDomainMember } from "../domains/routing-domains.ts";
 import { findRoutingDomain, listRoutingDomains } from "../domains/routing-domains.ts";
 import { listMemberTenantPorts, uniteTenants } from "../domains/tenant-domains.ts";
 import { expandTransitName, listNamedTransits } from "../names/transit-names.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
-import { DOMAIN_SELECTOR } from "../state/deployment-scope.ts";
+import { DOMAIN_SELECTOR, uniteSelectors } from "../state/deployment-scope.ts";
 import type { DeploymentRows } from "../state/deployment-state.ts";
 import { DEPLOYMENT, DeploymentState, isPeer, listUnavailableDatabases } from "../state/deployment-state.ts";
 import { RowCollector } from "./row-collector.ts";
@@ -117,7 +119,8 @@ export function selectDomainsInBoth(pair: DeploymentPair, selector: DomainSelect
     const { switches, routers } = listMembers([before, now]);
     if (switches.length + routers.length === known) return { before, now };
     known = switches.length + routers.length;
-    members = { switches: [...(selector.switches ?? []), ...switches], routers };
+    const rows = [before, now].flatMap((state) => selectCompared(state).rows ?? []);
+    members = { switches: [...(selector.switches ?? []), ...switches], routers, rows };
   }
 }
 
@@ -179,18 +182,46 @@ export function buildScopedState(
   return new DeploymentState({ ...deployment.dumps, scope }, selected);
 }
 
-/** Returns a selector for the routers and switches of the domains that have a transit switch or transit router. */
+/**
+ * Returns a selector for the routers, switches and load balancers of the domains that have a transit switch or transit
+ * router. In a later state, it distinguishes a row that was only disconnected from one that was deleted.
+ */
 export function selectAttached(deployment: DeploymentState): DomainSelector {
   const domains = listRoutingDomains(deployment).filter(hasTransit);
   const routers = domains.flatMap((domain) => domain.routers);
   const switches = domains.flatMap((domain) => domain.switches);
+  const loadBalancers = getDomainRows(deployment, domains)
+    .listRouters()
+    .flatMap(({ zone, view, router }) =>
+      listLoadBalancers(view, router).map(({ _uuid: uuid }) => ({ zone, uuid })),
+    );
   return {
     routers: routers.flatMap(({ zone, name }) => (name ? `${zone}/${name}` : [])),
     rows: [
       ...routers.map(({ zone, uuid }) => ({ zone, table: "Logical_Router", uuid })),
       ...switches.map(({ zone, uuid }) => ({ zone, table: "Logical_Switch", uuid })),
+      ...loadBalancers.map(({ zone, uuid }) => ({ zone, table: "Load_Balancer", uuid })),
     ],
   };
+}
+
+/** Like `selectAttached`, with the port groups, so that a group that has lost its members does not appear deleted. */
+export function selectCompared(deployment: DeploymentState): DomainSelector {
+  const rows = [...deployment.loadedZones.keys()].flatMap((zone) =>
+    listAttachedPortGroups(deployment, zone).map(({ _uuid: uuid }) => ({ zone, table: "Port_Group", uuid })),
+  );
+  return uniteSelectors(selectAttached(deployment), { rows });
+}
+
+/** Lists the port groups of a zone that have a member on an interconnected network. */
+export function listAttachedPortGroups(deployment: DeploymentState, zone: string): PortGroup[] {
+  const nb = deployment.loadedZones.get(zone)?.view.nb;
+  if (nb === undefined) return [];
+  const switches = listRoutingDomains(deployment)
+    .filter(hasTransit)
+    .flatMap((domain) => domain.switches);
+  const ports = new Set(switches.flatMap(({ uuid }) => nb.Logical_Switch.get(uuid)?.ports ?? []));
+  return [...nb.Port_Group].filter((group) => group.ports.some((port) => ports.has(port)));
 }
 
 /** Returns an error or null for each switch and router of the selector, followed by one for the limits. */

@@ -22,7 +22,7 @@ export interface DomainSelector {
   readonly network?: { readonly address: string; readonly minLength: number } | undefined;
   /** @internal The chassis whose port bindings a reader must replicate. They select no domain. */
   readonly chassis?: readonly string[] | undefined;
-  /** @internal Routers and switches, or rows that they contain. They need not exist. */
+  /** @internal Routers and switches, rows that they contain, load balancers or port groups. They need not exist. */
   readonly rows?:
     | readonly { readonly zone: string; readonly table: string; readonly uuid: string }[]
     | undefined;

@@ -96,7 +96,7 @@ export function expectPredictionOfEveryPair(
   const actual = describePrediction(predictReachability(old, now, undefined, onlyMovesPorts));
   const states = [before, after].map((one) => copyState(one).withOptionalIc());
   const pairs = traceEveryPair(states, selectChangedLocalPairs(before));
-  expect(actual).toEqual(describePrediction(buildPrediction(pairs)));
+  expect(actual).toEqual(describePrediction(buildPrediction([before, after], pairs)));
   expect([old, now].map((one) => describeGroups(analyzeReachability(one).groups))).toEqual(
     states.map((state, i) => describeGroups(buildReachability(state, pairs, i).groups)),
   );

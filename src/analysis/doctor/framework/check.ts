@@ -5,10 +5,10 @@ import type {
   ExcusableProblem,
   SimulatedChange,
 } from "#analysis/fixes/simulated-change";
-import type { BaselineComparison } from "#analysis/reachability/baseline";
 import type { Assertion } from "#core/model/transit/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import type { BaselineComparison } from "../baseline/comparison.ts";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
 
 /**

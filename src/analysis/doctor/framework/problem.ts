@@ -1,5 +1,6 @@
 import type { BrokenPaths, Degradation, Finding, FindingSubject } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
+import type { LossGrade } from "#analysis/reachability/paths";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { createLagId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
@@ -31,6 +32,8 @@ export interface DoctorProblem extends Problem {
   readonly fix: readonly Fix[];
   /** Absent if the problem breaks no path between zones. */
   readonly paths?: BrokenPaths;
+  /** The extent of the loss, if the problem reports paths that worked earlier (IC0655). */
+  readonly grade?: LossGrade;
   /** The faults that the problem reports. Absent if no other analysis refers to them. */
   readonly faults?: readonly FaultId[];
   /** The fault of which the problem is an effect, followed by the faults that would explain that one. */

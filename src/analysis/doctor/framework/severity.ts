@@ -13,6 +13,7 @@ export function assessProblem(
   detection: Detection,
   isOverdue: boolean,
 ): DoctorProblem {
+  if (detection.problem.grade !== undefined) return detection.problem;
   const { degrades: declared = check.degrades, ...problem } = detection.problem;
   // An invalid value is a mistake even if no path needs it, and write commands must refuse it.
   if (detection.isUnconfirmed)

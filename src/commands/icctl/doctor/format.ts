@@ -1,4 +1,5 @@
 import { pathLost } from "#analysis/doctor/checks/routes/path-lost";
+import { portGroupChanged } from "#analysis/doctor/checks/routes/port-group-changed";
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
 import {
   findIdentityCode,
@@ -33,6 +34,7 @@ import { formatNameList } from "#core/util/summarize-names";
 import { nameZone } from "#deployment/state/deployment-state";
 import {
   describeAssertionCounts,
+  describeLossCounts,
   describePathCounts,
   describePeers,
   describeUntested,
@@ -102,7 +104,16 @@ export function formatDiagnosis(
   );
 }
 
-const isAdvice = (problem: DoctorProblem) => getProblemState(problem) === "healthy";
+const isAdvice = (problem: DoctorProblem) =>
+  getProblemState(problem) === "healthy" && !isSinceBaseline(problem);
+const isSinceBaseline = ({ code }: DoctorProblem) => code === pathLost.code || code === portGroupChanged.code;
+
+/** Checks whether traffic may have been lost since the baseline. Retired paths and muted findings do not count. */
+function mayHaveLostTraffic({ problems, losses, checks }: DoctorReport): boolean {
+  if (!losses) return false;
+  const unreported = checks.includes(pathLost.code) ? 0 : losses.closed + losses.removed + losses.narrowed;
+  return losses.unknown + unreported > 0 || problems.some(isSinceBaseline);
+}
 
 function formatWithLayout(
   diagnosis: DoctorReport,
@@ -124,7 +135,7 @@ function formatWithLayout(
     formatCheckSummary(diagnosis, verbose, maxItems, palette),
     wrapLines(shortenLines(mutes.map(formatMute), { verbose, maxItems, noun: "mutes" })),
     [
-      wrapLines(describeEvidence(diagnosis, options)),
+      wrapLines([...describeLossCounts(diagnosis.losses), ...describeEvidence(diagnosis, options)]),
       ...remoteCheck,
       formatNextStep(diagnosis, remoteCheck.length > 0 ? "Then" : "Next", palette),
     ]
@@ -173,7 +184,11 @@ const hasUnreachableDatabase = ({ skipped }: DoctorReport): boolean => skipped.s
 /** @param faults the result of `summarizeFaults` */
 function formatHeadline(diagnosis: DoctorReport, faults: string, palette: TerminalPalette): string {
   const severity = diagnosis.problems[0]?.severity ?? "info";
-  const isHealthy = severity === "info" && faults === "" && !hasUnreachableDatabase(diagnosis);
+  const isHealthy =
+    severity === "info" &&
+    faults === "" &&
+    !hasUnreachableDatabase(diagnosis) &&
+    !mayHaveLostTraffic(diagnosis);
   const style = severity === "error" ? palette.failed : isHealthy ? palette.healthy : palette.warning;
   return style(`${faults === "" ? "" : `${toPrintable(faults)}. `}${countFindings(diagnosis)}.`);
 }
@@ -188,7 +203,10 @@ function countFindings(diagnosis: DoctorReport): string {
     return `Results are incomplete: the checks that ran found ${counts.join(", ") || "no problems"}`;
   if (hasProblems(diagnosis)) return counts.join(", ");
   if (skipped.length > 0) counts.push(`${formatCountedNoun(countChecks(skipped), "check")} skipped`);
-  return `No problems found${counts.length === 0 ? "" : ` (${counts.join(", ")})`}`;
+  const verdict = mayHaveLostTraffic(diagnosis)
+    ? "Traffic may have been lost since the baseline"
+    : "No problems found";
+  return `${verdict}${counts.length === 0 ? "" : ` (${counts.join(", ")})`}`;
 }
 
 const hasProblems = ({ problems }: DoctorReport) => problems.some(({ severity }) => severity !== "info");
@@ -209,7 +227,7 @@ function formatProblems(
     .flatMap((problem) => [
       palette.wrap(shorten(formatProblemText(problem)), 2),
       ...describeOccurrences(problem, maxItems).map((line) => palette.wrap(shorten(line), 2)),
-      ...(problem.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(problem.paths), 2)]),
+      ...(problem.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(problem.paths, problem), 2)]),
       ...(Number.isFinite(maxItems) ? [] : [palette.dim(`identity: ${problem.id}`)]),
       ...[
         ...(problem.contact === undefined ? [] : formatContactLines(problem.contact, palette)),
@@ -237,8 +255,9 @@ function describeOccurrences({ occurrences }: DoctorProblem, maxItems: number): 
   return [`${occurrences.count} findings have this cause (use -v for all), such as:`, ...examples];
 }
 
-function describeBrokenPaths({ count, example }: BrokenPaths): string {
-  return toPrintable(`breaks ${count === 1 ? "the path" : `${count} paths, such as`} ${example}`);
+function describeBrokenPaths({ count, example }: BrokenPaths, { grade }: DoctorProblem): string {
+  const verb = grade === "narrowed" ? "affects" : "breaks";
+  return toPrintable(`${verb} ${count === 1 ? "the path" : `${count} paths, such as`} ${example}`);
 }
 
 /** Returns a problem's text prefixed with the zone name, unless the text already contains that name. */

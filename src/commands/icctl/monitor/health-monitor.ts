@@ -117,8 +117,8 @@ export class HealthMonitor {
   }
 
   #buildReport(deployment: DeploymentState): MonitorReport {
-    const { health, isComplete, evaluations } = this.#incremental;
-    return { deployment, health, isComplete, analyzedAt: this.#analyzedAt, evaluations };
+    const { health, isComplete, evaluations, retiredPaths } = this.#incremental;
+    return { deployment, health, isComplete, analyzedAt: this.#analyzedAt, evaluations, retiredPaths };
   }
 
   /** Avoids evaluating all domains again for each database that arrives. */

@@ -1,4 +1,5 @@
 /** Converts the results of a `HealthMonitor` to Prometheus metrics. */
+
 import { listSummarizedPaths } from "#analysis/doctor/framework/broken-paths";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { listCertificates } from "#analysis/doctor/shared/certificates";
@@ -6,7 +7,8 @@ import { listComponentStates, listDatabaseStates, listZoneStates } from "#analys
 import { listCutOffZones } from "#analysis/monitoring/loss-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { PATH_VERDICTS } from "#analysis/reachability/index";
-import { countAllPaths } from "#analysis/reachability/summary";
+import type { LossGrade } from "#analysis/reachability/paths";
+import { countAllPaths, countByGrade } from "#analysis/reachability/summary";
 import { HEALTH_STATES } from "#analysis/status/status";
 import type { BoundedMetrics } from "#commands/shared/metrics/bounded-metrics";
 import { countByState } from "#commands/shared/metrics/bounded-metrics";
@@ -35,8 +37,14 @@ export const MONITOR_METRICS = {
   ovn_ic_broken_paths:
     "Number of broken and partly-broken paths, by the severity of their cause: error or warning.",
   ovn_ic_transit_broken_paths: "The same number, by transit_switch and severity. Absent while zero.",
+  ovn_ic_lost_paths:
+    "Number of paths that deliver less than they did, by grade: closed, removed, narrowed or unknown. Includes muted and broken paths.",
+  ovn_ic_retired_paths_total:
+    "Number of times that a path has ended together with its zone, switch, VIP or VM.",
   ovn_ic_transit_lost_paths:
-    "Number of paths that have worked, and are now blocked, not connected or gone, by transit_switch. Absent while zero.",
+    "Number of closed paths that are neither muted nor broken, by transit_switch. Absent while zero.",
+  ovn_ic_transit_removed_paths:
+    "Number of removed paths that are not muted, by transit_switch. Absent while zero.",
   ovn_ic_zone_cut_off:
     "1 for each zone (az) that has lost all of its paths, unless an error reports them as broken.",
   ovn_ic_violated_assertions:
@@ -172,13 +180,21 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
         .map(({ transit, broken }) => [{ transit_switch: transit, severity }, broken[severity]] as const),
     ),
   );
-  series.gauge("ovn_ic_transit_lost_paths", ["transit_switch"], () => {
-    const losses = read().health.problems.filter(({ degrades }) => degrades === "paths-lost");
+  const countReportedLosses = (wanted: LossGrade) => {
+    const losses = read().health.problems.filter(({ grade }) => grade === wanted);
     const sets = losses.flatMap(({ paths }) => listSummarizedPaths(paths));
     return [...groupByKeys(new Set(sets), ({ transits }) => transits.slice(0, 1))].map(
       ([transit, own]) => [{ transit_switch: transit }, countAllPaths(own)] as const,
     );
+  };
+  series.gauge("ovn_ic_transit_lost_paths", ["transit_switch"], () => countReportedLosses("closed"));
+  series.gauge("ovn_ic_transit_removed_paths", ["transit_switch"], () => countReportedLosses("removed"));
+  series.gauge("ovn_ic_lost_paths", ["grade"], () => {
+    const { retired: _retired, ...counts } = countByGrade(read().health.lostPaths);
+    const samples = Object.entries(counts).map(([grade, count]) => [{ grade }, count] as const);
+    return ifEvaluated(canCountPaths(read()) ? samples : []);
   });
+  series.counter("ovn_ic_retired_paths_total", [], () => [[{}, read().retiredPaths]]);
   series.gauge("ovn_ic_zone_cut_off", ["az"], () =>
     listCutOffZones(read().health).map((az) => [{ az }, 1] as const),
   );

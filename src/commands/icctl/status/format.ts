@@ -30,6 +30,7 @@ import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
 import {
   describeAssertionCounts,
+  describeLossCounts,
   describePathCounts,
   describePeers,
   describeUntested,
@@ -111,6 +112,7 @@ function formatWithLimit(
     ...(unreachable.length === 0 ? [`${icLabel}: ${icText}.`] : []),
     ...describeIcServers(ic),
     ...(unreachable.length === 0 ? [describePathCounts(paths, selection)] : []),
+    ...describeLossCounts(status.losses),
     ...(atFault === "" ? [] : [`Paths are broken by a problem in ${atFault}; see ${doctor}.`]),
     ...describeAssertionCounts(status.assertions),
     ...(verbose

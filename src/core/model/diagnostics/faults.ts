@@ -73,7 +73,7 @@ export interface Fault {
 }
 
 /** The identity of a fault. Two analyses have found the same fault only if these strings are equal. */
-export type FaultId = `${FaultKind | ReasonCode | "behind" | "overlap"} ${string}`;
+export type FaultId = `${FaultKind | ReasonCode | "behind" | "cut-off" | "overlap"} ${string}`;
 
 /**
  * Builds the identity of a fault.
@@ -94,8 +94,13 @@ export function createLagId(zone: string, component: "controller" | "northd" = "
   return `behind ${zone} ${component}`;
 }
 
+/** Builds the identity of the fault that a zone has lost all of its paths. */
+export function createCutOffId(zone: string): FaultId {
+  return `cut-off ${zone}`;
+}
+
 /** Checks whether an identity is that of a kind of fault. The kind of `createLagId` is `behind`. */
-export function isFaultOfKind(id: FaultId, kind: FaultKind | "behind"): boolean {
+export function isFaultOfKind(id: FaultId, kind: FaultKind | "behind" | "cut-off"): boolean {
   return id.startsWith(`${kind} `);
 }
 

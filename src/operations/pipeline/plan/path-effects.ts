@@ -1,7 +1,7 @@
 /** Summarizes the effect of a change on paths, and on the pairs of routers that reach each other. */
 
 import { summarizeReachabilityChanges } from "#analysis/reachability/index";
-import type { PathSet, ReachabilityEffect } from "#analysis/reachability/paths";
+import type { LossGrade, PathSet, ReachabilityEffect } from "#analysis/reachability/paths";
 import type { PathPrediction } from "#analysis/reachability/reachability";
 import { joinKey } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
@@ -9,6 +9,8 @@ import { compareNatural } from "#core/util/natural-order";
 /** The paths on which a change has the same effect for the same reason. */
 export interface PathImpact {
   readonly effect: ReachabilityEffect;
+  /** See `ReachabilityChange.grade`. */
+  readonly grade?: LossGrade;
   /** The number of paths, the effect and its reason: `2 paths moved from az1/gw1 on ts1 to az1/gw2 on ts1`. */
   readonly text: string;
   readonly sets: readonly PathSet[];
@@ -16,8 +18,9 @@ export interface PathImpact {
 
 /** Groups the paths that a change affects by effect and reason. */
 export function summarizePathEffects({ changes }: PathPrediction): PathImpact[] {
-  return summarizeReachabilityChanges(changes).map(({ effect, text, changes: own }) => ({
+  return summarizeReachabilityChanges(changes).map(({ effect, grade, text, changes: own }) => ({
     effect,
+    ...(grade && { grade }),
     text,
     sets: own.map(({ sources, destinations }) => ({ sources, destinations })),
   }));

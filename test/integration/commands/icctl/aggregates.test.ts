@@ -82,7 +82,7 @@ test("write commands show that an aggregate loses no path, unless it is rejected
 
   await change("az2", "set Logical_Router lr1 options:ic-route-learn-min-plen=24");
   expect(await run(`${attach}=10.1.0.0/16 --yes`)).toMatchObject({
-    stdout: expect.stringContaining(`  az2 loses 4 routes via ts1: ${LISTED}\n  4 paths lost: `),
+    stdout: expect.stringContaining(`  az2 loses 4 routes via ts1: ${LISTED}\n  4 paths lost (closed): `),
     stderr: expect.stringContaining("it rejects the aggregate (prefix-too-short"),
     status: 1,
   });

@@ -61,7 +61,7 @@ test("a new filter is an error in every mode until it is muted", async () => {
   expect.soft((await run("doctor")).stdout).toContain(`${id} is muted for --baseline and the monitor.`);
 });
 
-test("a deleted switch port is one error for both routers, and a detached router is not a loss", async () => {
+test("a deleted switch port is one error for both routers, and the last detached router fails its zone", async () => {
   const { nbctl, settled, compare } = await startDeployment();
   await nbctl("az1", "lsp-del", "ts1-az1");
   await settled();
@@ -73,7 +73,27 @@ test("a deleted switch port is one error for both routers, and a detached router
 
   await nbctl("az1", "lrp-del", "lr1-ts1");
   await settled();
-  expect(await compare("status")).toMatchObject({ status: 0 });
+  expect(await compare("status")).toMatchObject({
+    status: 2,
+    stdout: expect.stringMatching(/^az1 has failed; az2 is affected/),
+  });
+  expect(await compare("status --switch ts1")).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining("2 removed"),
+  });
+});
+
+test("a policy for one port is a note that doctor shows by default, and that both commands count", async () => {
+  const { nbctl, settled, compare } = await startDeployment();
+  await nbctl("az1", "lr-policy-add", "lr1", "9", "tcp.dst == 23", "drop");
+  await settled();
+  const counts = "Paths since the baseline: 0 closed, 0 removed, 0 unknown, 2 narrowed, 0 retired.";
+  const [status, doctor] = [await compare("status"), await compare("doctor")];
+  for (const result of [status, doctor])
+    expect(result).toMatchObject({ status: 0, stdout: expect.stringContaining(counts) });
+  expect(doctor.stdout).toMatch(/^Traffic may have been lost.*tcp.dst == 23 was added/s);
+  expect((await compare("doctor --skip path-lost")).stdout).not.toContain("No problems found");
+  expect(parseJsonOutput((await compare("status --json")).stdout)).toMatchObject({ losses: { narrowed: 2 } });
 });
 
 test("a baseline that is missing, damaged or of another deployment gives exit status 1", async () => {

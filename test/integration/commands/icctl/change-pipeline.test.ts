@@ -39,7 +39,7 @@ test("a plan shows the endpoint, old and new values, totals and impact, and is t
     "Plan: 0 to add, 1 to change, 0 to delete.",
     "Impact:",
     "  az1 loses 1 route via ts1: 10.0.2.0/24",
-    "  2 paths lost: in az1, router lr1 has no route to 10.0.2.2; the route of az2 is rejected: " +
+    "  2 paths lost (closed): in az1, router lr1 has no route to 10.0.2.2; the route of az2 is rejected: " +
       "allow-list (Logical_Router_Port lr1-ts1 options:ic-route-filter-learn=192.168.0.0/16)",
     "    az1/lr1 10.0.1.0/24 to az2/lr1 10.0.2.0/24",
     "    az2/lr1 10.0.2.0/24 to az1/lr1 10.0.1.0/24",

@@ -117,11 +117,11 @@ test("a fault and a filter affect only their own tenant, live and in a snapshot"
     az2: port ts2-az2 on ts2: gw2 -> no gateway
     az1: learned route 10.0.2.1/24 via 169.254.100.2 in lr1 removed
 
-    2 paths lost: in az1, router lr1 has no route to 10.0.2.2; the route of az2 is rejected: deny-list (Logical_Router lr1 options:ic-route-deny-learn=10.0.2.0/24)
+    2 paths lost (closed): in az1, router lr1 has no route to 10.0.2.2; the route of az2 is rejected: deny-list (Logical_Router lr1 options:ic-route-deny-learn=10.0.2.0/24)
       az1/lr1 10.0.1.0/24 to az2/lr1 10.0.2.0/24
       az2/lr1 10.0.2.0/24 to az1/lr1 10.0.1.0/24
       Next: ovn-icctl trace az1/10.0.1.2%lr1 az2/10.0.2.2%lr1
-    2 paths lost: in az2, port lr2-ts2 of router lr2 on ts2: not claimed by any gateway chassis, so other zones cannot reach it
+    2 paths lost (closed): in az2, port lr2-ts2 of router lr2 on ts2: not claimed by any gateway chassis, so other zones cannot reach it
       az1/lr2 10.0.1.0/24 to az2/lr2 10.0.2.0/24
       az2/lr2 10.0.2.0/24 to az1/lr2 10.0.1.0/24
       Next: ovn-icctl trace az1/10.0.1.2%lr2 az2/10.0.2.2%lr2
@@ -135,7 +135,7 @@ test("the plan to decommission a working zone shows all of its paths as lost", a
   const { sandbox } = await startTwoTenants();
   const { status, stdout } = await runOvnIc(sandbox, "az", "decommission", "az2", "--dry-run");
   expect(stdout.match(/^ +\d+ paths? .*/gm)).toEqual([
-    "  4 paths lost: a network or a VM was removed, withdrawn or detached",
+    "  4 paths lost (closed): a network or a VM was removed, withdrawn or detached",
   ]);
   expect(status).toBe(1);
 });

@@ -237,7 +237,7 @@ test("recognizes every route option in the manual page", () => {
 
 test("every check has a case, except those in servers.test.ts and path-lost.test.ts", () => {
   const codes = DOCTOR_CHECKS.map(({ code }) => code).filter(
-    (code) => (!code.startsWith("IC09") || code === "IC0912") && code !== "IC0655",
+    (code) => (!code.startsWith("IC09") || code === "IC0912") && code !== "IC0655" && code !== "IC0659",
   );
   expect([...new Set(CASES.map(({ code }) => code))].sort()).toEqual(codes);
 });

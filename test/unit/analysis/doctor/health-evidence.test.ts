@@ -58,6 +58,10 @@ const unregisterGateway: FixtureMutation = (fixture) =>
     .drop("az2.sb", "Encap", "gw1");
 const learnOnlyIpv4 = setPortOptions({ "ic-route-filter-learn": "10.0.0.0/8" });
 const stopLearning = [setZoneOptions({ "ic-route-learn": undefined }), forgetRoutes];
+const addFilteredNetwork: FixtureMutation = (fixture) =>
+  fixture
+    .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.2.1/24", "10.7.0.1/24"] })
+    .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-filter-adv": "10.0.2.0/24" } });
 const addSnat: FixtureMutation = (fixture) =>
   fixture
     .add("az1.nb", "NAT", {
@@ -86,6 +90,12 @@ test.each<[string, string, string[], FixtureMutation[]]>([
   ],
   ["an attached zone without a gateway", "IC0101", ["error"], [unsetGateway]],
   ["an active gateway that the other zone lacks", "IC0107", ["error"], [unregisterGateway]],
+  [
+    "a zone without routes, and with one blocked path",
+    "IC0656",
+    ["error"],
+    [...stopLearning, addFilteredNetwork],
+  ],
   ["a zone without routes that uses NAT on its transit port", "IC0656", [], [...stopLearning, addSnat]],
   [
     "a drained zone without routes",

@@ -2,9 +2,10 @@
 import { expect, test } from "vitest";
 import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import { compareWithBaseline } from "#analysis/reachability/baseline";
 import { computeStatus } from "#analysis/status/status";
+import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { listLossDisagreements } from "#test/harness/analysis/loss-agreement";
 import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import type { DeploymentFixture } from "./deployment-fixture.ts";
@@ -13,7 +14,8 @@ import { buildTenantFixture, getTenantNames } from "./tenant-fixture.ts";
 const toState = ({ dumps }: DeploymentFixture) => new DeploymentState(dumps);
 
 function findLosses(now: DeploymentFixture, before = createDeploymentWithVms()) {
-  const checks = DOCTOR_CHECKS.filter(({ name }) => name === "path-lost");
+  const checks = DOCTOR_CHECKS.filter(({ name }) => name === "path-lost" || name === "port-group-changed");
+  expect(listLossDisagreements(toState(before), toState(now))).toEqual([]);
   return runChecks(toState(now), checks, { baseline: toState(before) });
 }
 
@@ -36,13 +38,13 @@ test.each([
     "a drop policy",
     dropTraffic(),
     "az1",
-    "2 paths lost since the baseline: Logical_Router_Policy 1 ip4.dst == 10.0.2.0/24 was added",
+    "2 paths lost since the baseline (closed): Logical_Router_Policy 1 ip4.dst == 10.0.2.0/24 was added",
   ],
   [
-    "an ACL for one port",
-    addAcl(createDeploymentWithVms(), "tcp.dst == 22"),
+    "an ACL for all UDP ports",
+    addAcl(createDeploymentWithVms(), "udp"),
     "az2",
-    "1 path lost since the baseline: ACL ",
+    "lost since the baseline (closed): ACL ",
   ],
   ["a deleted switch port", withoutSwitchPort(), "az1", "Logical_Switch_Port ts1-az1 was removed"],
   [
@@ -68,8 +70,10 @@ test("a path that was already blocked in the baseline is not lost", () => {
   expect(findLosses(dropTraffic(), dropTraffic())).toMatchObject(NO_LOSS);
 });
 
-test("a removed network is not a loss", () => {
-  expect(findLosses(createDeploymentWithVms(), withRoutedNetwork())).toMatchObject(NO_LOSS);
+test("the removal of the route that defines a network is a warning", () => {
+  expect(findLosses(createDeploymentWithVms(), withRoutedNetwork()).problems).toMatchObject([
+    { zone: "az2", severity: "warning", grade: "removed", text: expect.stringContaining("172.16.1.0/24") },
+  ]);
 });
 
 const withRoutedNetwork = () => addRoutedNetworks(createDeploymentWithVms(), ["172.16.1.0/24"]);
@@ -114,26 +118,48 @@ test.each([
   ["removed", withoutGateway()],
 ])("a router port that was %s while its VMs remain is a loss", (change, now) => {
   expect(findLosses(now).problems).toMatchObject([
-    { zone: "az2", text: `2 paths lost since the baseline: Logical_Router_Port lr2-ls1 was ${change}` },
+    {
+      zone: "az2",
+      text: `no path of az2 works; 2 paths lost since the baseline (closed): Logical_Router_Port lr2-ls1 was ${change}`,
+    },
   ]);
 });
 
-test("a network that was renumbered with its VMs, or that has lost both ports to its router, is not a loss", () => {
+test("a network that was renumbered with its VMs is retired", () => {
   const renumbered = readdress().set("az2.nb", "Logical_Switch_Port", "vm2", {
     addresses: ["aa:aa:aa:aa:02:10 10.0.77.10"],
   });
-  const isolated = withoutGateway()
-    .drop("az2.nb", "Logical_Switch_Port", "ls2-lr2")
-    .set("az2.nb", "Logical_Switch", "ls2", { ports: ["vm2"] });
-  for (const now of [renumbered, isolated]) expect(findLosses(now)).toMatchObject(NO_LOSS);
+  expect(findLosses(renumbered)).toMatchObject({ ...NO_LOSS, losses: { retired: 2 } });
 });
 
-test("an attachment that has lost both of its ports is not a loss", () => {
+const withoutInterface = () =>
+  withoutGateway()
+    .drop("az2.nb", "Logical_Switch_Port", "ls2-lr2")
+    .set("az2.nb", "Logical_Switch", "ls2", { ports: ["vm2"] });
+
+test("the paths of a deleted router interface are removed, and retired once the VM or the switch is deleted", () => {
+  expect(findLosses(withoutInterface()).problems).toMatchObject([{ id: "IC0655:az2/lr2/lr2-ls1/removed" }]);
+  const withoutVm = () => withoutInterface().drop("az2.nb", "Logical_Switch_Port", "vm2");
+  for (const now of [
+    withoutVm().set("az2.nb", "Logical_Switch", "ls2", { ports: [] }),
+    withoutVm().drop("az2.nb", "Logical_Switch", "ls2"),
+  ])
+    expect(findLosses(now)).toMatchObject({ ...NO_LOSS, losses: { retired: 2 } });
+});
+
+test("a selected switch shows a removed router interface, but not whether the zone is cut off", () => {
+  const pair = { before: toState(createDeploymentWithVms()), now: toState(withoutInterface()) };
+  const { before, now } = selectDomainsInBoth(pair, { switches: ["ts1"] });
+  const { problems } = runChecks(now, DOCTOR_CHECKS, { baseline: before });
+  expect(problems.filter(({ grade }) => grade)).toMatchObject([{ grade: "removed", severity: "warning" }]);
+});
+
+test("the removal of a zone's last attachment is an error", () => {
   const detached = withoutSwitchPort()
     .drop("az1.nb", "Logical_Router_Port", "lr1-ts1")
     .drop("az1.nb", "Gateway_Chassis")
     .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1"] });
-  expect(findLosses(detached)).toMatchObject(NO_LOSS);
+  expect(findLosses(detached).problems).toMatchObject([{ zone: "az1", severity: "error", grade: "removed" }]);
 });
 
 test("a drain is not a loss in either direction", () => {
@@ -163,8 +189,7 @@ test("a path that can no longer be evaluated is unknown", () => {
 test("a path that was blocked for one port and can no longer be evaluated is unknown", () => {
   const blockSsh = () => addAcl(createDeploymentWithVms(), "tcp.dst == 22");
   const now = addPolicy(blockSsh(), { match: "ip4", action: "jump" });
-  const { unknown } = compareWithBaseline(toState(blockSsh()), toState(now));
-  expect(unknown.map(({ sources }) => sources[0]?.zone).sort()).toEqual(["az1", "az2"]);
+  expect(findLosses(now, blockSsh()).losses).toMatchObject({ unknown: 2 });
 });
 
 test("a network that a peer has withdrawn makes the peer unknown", () => {
@@ -178,7 +203,7 @@ test("a warning that explains a loss becomes one error, and its paths count once
   const baseline = toState(createDeploymentWithVms());
   const now = toState(
     addPolicy(createDeploymentWithVms(), {
-      match: "ip4.dst == 10.0.2.128/25",
+      match: "ip4.dst == 10.0.2.0/25",
       action: "reroute",
       nexthops: ["10.0.1.99"],
     }),
@@ -201,4 +226,157 @@ test("a loss fails only its own tenant", () => {
   expect(transits.filter(({ state }) => state !== "healthy")).toMatchObject([
     { name: transit, state: "failed", code: "IC0655" },
   ]);
+});
+
+test("a zone whose tenants have all lost their paths has one error, and the other zone is affected", () => {
+  const fixture = buildTenantFixture(2);
+  for (const { router } of [getTenantNames(1, 1), getTenantNames(2, 1)])
+    fixture
+      .add("az1.nb", "Logical_Router_Policy", { _uuid: router, priority: 1, match: "ip4", action: "drop" })
+      .set("az1.nb", "Logical_Router", router, { policies: [router] });
+  const [now, options] = [toState(fixture), { baseline: toState(buildTenantFixture(2)) }];
+  expect(computeStatus(now, options).zones).toMatchObject([
+    { state: "failed" },
+    { state: "healthy", isAffected: true },
+  ]);
+  expect(
+    diagnoseDeployment(now, options).problems.filter(({ severity }) => severity === "error"),
+  ).toMatchObject([{ zone: "az1", paths: { count: 4 } }]);
+});
+
+type AclRule = readonly [action: string, match: string];
+
+/** Adds ACLs, the first with the highest priority, and returns their labels. */
+function addAclRows(fixture: DeploymentFixture, rules: readonly AclRule[], label = "acl"): string[] {
+  const rows = rules.toReversed().map(([action, match], priority) => ({
+    _uuid: `${label} ${match}`,
+    direction: "to-lport",
+    priority,
+    action,
+    match,
+  }));
+  fixture.add("az2.nb", "ACL", ...rows);
+  return rows.map(({ _uuid }) => _uuid);
+}
+
+function withAcls(rules: readonly AclRule[], label?: string): DeploymentFixture {
+  const fixture = createDeploymentWithVms();
+  return fixture.set("az2.nb", "Logical_Switch", "ls2", { acls: addAclRows(fixture, rules, label) });
+}
+
+test.each([
+  ["tcp.dst == 23", "narrowed"],
+  ["icmp4", "narrowed"],
+  ["ip4.dst == 10.0.2.99", "narrowed"],
+  ["ip4.dst == 10.0.2.10 && tcp.dst == 80", "narrowed"],
+  ["tcp", "closed"],
+  ["ip4.dst == 10.0.2.10 && udp", "closed"],
+  ["ip4.src == 10.0.1.10", "closed"],
+])("a path with a new drop for %s is %s", (match, grade) => {
+  expect(findLosses(withAcls([["drop", match]])).problems).toMatchObject([
+    {
+      grade,
+      severity: grade === "closed" ? "error" : "info",
+      text: expect.stringContaining(`${match} was added`),
+    },
+  ]);
+});
+
+test.each(["tcp.dst == 443", "icmp4"])(
+  "the deletion of the only allow rule, for %s, closes the path and does not blame the recreated drop",
+  (match) => {
+    const before = withAcls([
+      ["allow-related", match],
+      ["drop", "ip4"],
+    ]);
+    const { problems } = findLosses(withAcls([["drop", "ip4"]], "recreated"), before);
+    expect(problems).toMatchObject([
+      { grade: "closed", text: expect.stringContaining(`${match} was removed`) },
+    ]);
+    expect(problems.flatMap(({ rows }) => rows.map(({ table }) => table))).not.toContain("ACL");
+  },
+);
+
+test("an address set that a drop refers to is blamed instead of the unchanged ACL", () => {
+  const withSet = (address: string) =>
+    withAcls([["drop", "ip4.src == $banned"]])
+      .add("az2.sb", "Address_Set", { name: "banned", addresses: [address] })
+      .add("az2.nb", "Address_Set", {
+        name: "banned",
+        addresses: [address],
+      });
+  expect(findLosses(withSet("10.0.1.10"), withSet("192.0.2.1")).problems).toMatchObject([
+    { text: expect.stringContaining("Address_Set banned was changed") },
+  ]);
+});
+
+test("two new drops for different networks of one router each get their own grade and path", () => {
+  const build = () => addRoutedNetworks(createDeploymentWithVms(), ["172.16.1.0/24", "172.16.2.0/24"]);
+  const matches = ["ip4.dst == 172.16.1.0/24", "ip4.dst == 172.16.2.0/24 && tcp.dst == 23"];
+  const now = build()
+    .add(
+      "az1.nb",
+      "Logical_Router_Policy",
+      ...matches.map((match) => ({ _uuid: match, priority: 1, match, action: "drop" })),
+    )
+    .set("az1.nb", "Logical_Router", "lr1", { policies: matches });
+  expect(findLosses(now, build()).problems).toMatchObject(
+    ["closed", "narrowed"].map((grade, i) => ({
+      grade,
+      text: expect.stringContaining(`${matches[i]} was added`),
+      paths: { example: `az1/lr1 10.0.1.0/24 to az2/lr2 172.16.${i + 1}.0/24` },
+    })),
+  );
+});
+
+const withLoadBalancer = (ports: readonly number[], isAttached = true) =>
+  withStaticRoutes({ ip_prefix: "10.0.0.0/16", nexthop: "169.254.100.2" })
+    .add("az2.nb", "Load_Balancer", {
+      name: "web",
+      vips: Object.fromEntries(ports.map((port) => [`10.0.8.1:${port}`, `10.0.2.10:${port}`])),
+    })
+    .set("az2.nb", "Logical_Router", "lr2", { load_balancer: isAttached ? ["web"] : [] });
+
+test.each([
+  ["is removed from its router", withLoadBalancer([80, 443], false), { removed: 1 }],
+  ["loses one VIP", withLoadBalancer([80]), { retired: 1 }],
+  ["loses all VIPs", withLoadBalancer([]), { retired: 1 }],
+])("the path to a load balancer that %s has its own grade", (_, now, counts) => {
+  expect(findLosses(now, withLoadBalancer([80, 443])).losses).toMatchObject({ closed: 0, ...counts });
+});
+
+const DENY: AclRule = ["drop", "outport == @sg && ip"];
+const ALLOW: AclRule = ["allow-related", "outport == @sg && tcp"];
+
+function withGroup(rules: readonly AclRule[], ports = ["vm2"], label?: string): DeploymentFixture {
+  const fixture = createDeploymentWithVms();
+  return fixture.add("az2.nb", "Port_Group", { name: "sg", ports, acls: addAclRows(fixture, rules, label) });
+}
+
+test.each([
+  ["added", createDeploymentWithVms(), withGroup([DENY])],
+  ["changed", withGroup([ALLOW, DENY]), withGroup([DENY])],
+  ["deleted", withGroup([ALLOW]), createDeploymentWithVms()],
+])("a port group with ACLs that was %s is named in a note with a trace to its VM", (change, before, now) => {
+  expect(findLosses(now, before).problems).toMatchObject([
+    {
+      severity: "info",
+      text: expect.stringContaining(`az2/sg (${change})`),
+      fix: [{ argv: ["ovn-icctl", "trace", "az1/10.0.1.2%lr1", "az2/vm2"] }],
+    },
+  ]);
+});
+
+test.each([
+  ["gains its first member", withGroup([DENY], []), withGroup([DENY])],
+  ["loses its last member", withGroup([DENY]), withGroup([DENY], [])],
+  ["has recreated ACLs", withGroup([DENY]), withGroup([DENY], ["vm2"], "recreated")],
+  ["is added without ACLs", createDeploymentWithVms(), withGroup([])],
+])("a port group that %s is not named", (_, earlier, later) => {
+  const { before, now } = selectDomainsInBoth(
+    { before: toState(earlier), now: toState(later) },
+    { switches: ["ts1"] },
+  );
+  const { problems } = runChecks(now, DOCTOR_CHECKS, { baseline: before });
+  expect(problems.map(({ name }) => name)).not.toContain("port-group-changed");
 });

@@ -1,6 +1,5 @@
 // Compares the incremental results with those of `doctor` and `status`, for the failing case of each check.
 
-import type { AnyRow, Change } from "ovsdb-client-ts";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index";
@@ -9,9 +8,9 @@ import { listCutOffZones } from "#analysis/monitoring/loss-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
 import { computeStatus } from "#analysis/status/status";
-import { SCHEMAS } from "#core/model/index";
 import { runSteps } from "#core/util/steps";
-import { DeploymentState, getTable } from "#deployment/state/deployment-state";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { markChangedRows } from "#test/harness/analysis/row-changes";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import { CASES } from "../doctor/cases/all.ts";
 import type { FixtureMutation } from "../doctor/cases/mutations.ts";
@@ -32,18 +31,6 @@ function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
   return new DeploymentState(fixture.dumps);
 }
 
-function listTables({ rows }: DeploymentState) {
-  const databases = [
-    ...(["icNb", "icSb"] as const).map((database) => ({ database, zone: null, source: rows[database] })),
-    ...rows.zones.flatMap((own, zone) =>
-      (["nb", "sb"] as const).map((database) => ({ database, zone, source: own[database] })),
-    ),
-  ];
-  return databases.flatMap(({ source, ...id }) =>
-    Object.keys(SCHEMAS[id.database].tables).map((name) => ({ id, table: getTable(source, name) })),
-  );
-}
-
 /** Follows a series of states, each of which is sharded. */
 class Follower {
   readonly incremental = new IncrementalHealth(TIMEOUT_MS, 1);
@@ -56,17 +43,7 @@ class Follower {
 
   /** Reports the rows that differ from the previous state, as a replica would. */
   change(deployment: DeploymentState): this {
-    const before = listTables(this.#deployment);
-    for (const [i, { id, table }] of listTables(deployment).entries()) {
-      const old = before[i]?.table;
-      const encode = (row: AnyRow | null) =>
-        JSON.stringify(row, (_, value) => (value instanceof Map ? [...value] : value));
-      for (const uuid of new Set([...table, ...(old ?? [])].map(({ _uuid }) => _uuid))) {
-        const rows = { old: old?.get(uuid) ?? null, new: table.get(uuid) ?? null };
-        const change: Change = { table: table.name, uuid, ...rows, changed: new Set(["name"]) };
-        if (encode(rows.old) !== encode(rows.new)) this.incremental.markChanged(id, change);
-      }
-    }
+    markChangedRows(this.incremental, this.#deployment, deployment);
     this.#deployment = deployment;
     return this.advance(0);
   }
@@ -79,9 +56,9 @@ class Follower {
   }
 
   get report(): MonitorReport {
-    const { health, isComplete, evaluations } = this.incremental;
+    const { health, isComplete, evaluations, retiredPaths } = this.incremental;
     const analyzedAt = { monotonic: 1, epoch: 1 };
-    return { deployment: this.#deployment, health, isComplete, evaluations, analyzedAt };
+    return { deployment: this.#deployment, health, isComplete, evaluations, retiredPaths, analyzedAt };
   }
 
   get codes(): string[] {
@@ -231,13 +208,13 @@ function buildTenants(...mutations: FixtureMutation[]): DeploymentState {
 }
 
 const dropTraffic =
-  (tenant: number): FixtureMutation =>
+  (tenant: number, match = "ip4"): FixtureMutation =>
   (fixture) =>
     fixture
       .add("az1.nb", "Logical_Router_Policy", {
         _uuid: `drop${tenant}`,
         priority: 9,
-        match: "ip4",
+        match,
         action: "drop",
       })
       .set("az1.nb", "Logical_Router", getTenantNames(tenant, 1).router, { policies: [`drop${tenant}`] });
@@ -258,7 +235,7 @@ test("a policy that blocks a working path degrades its tenant after the timeout,
   const { verdict, causes, nextSteps } = buildMonitorTopology(follower.report);
   expect(verdict.text).toBe("1 of 2 transit switches is degraded (paths lost): ts2");
   expect(causes).toMatchObject([
-    { text: expect.stringMatching(/^2 paths lost: .*policy/), since: expect.any(String) },
+    { text: expect.stringMatching(/^2 paths lost \(closed\): .*policy/), since: expect.any(String) },
   ]);
   expect(nextSteps[0]?.fix.at(-1)?.argv).toContain("mute");
   expect(listCutOffZones(follower.report.health)).toEqual([]);
@@ -269,16 +246,40 @@ test("a path that was blocked at the start is not lost", () => {
   expect(new Follower().change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual([]);
 });
 
+test("a path that is narrowed is only counted, and is reported when it closes later", () => {
+  const follower = followLoss(dropTraffic(2, "tcp.dst == 23"));
+  expect(follower.losses).toEqual([]);
+  expect(follower.report.health.lostPaths).toMatchObject([{ grade: "narrowed" }, { grade: "narrowed" }]);
+  follower.advance(DAY_MS / 2).change(buildTenants(dropTraffic(2, "tcp || udp")));
+  expect(follower.advance(DAY_MS - 1).losses).toEqual(["IC0655 az1"]);
+});
+
+test("a path that starts to work during another loss, and then closes, is reported too", () => {
+  const follower = new Follower().change(buildTenants(dropTraffic(1)));
+  follower.change(buildTenants(dropTraffic(2))).change(buildTenants(dropTraffic(1), dropTraffic(2)));
+  const { lostPaths } = follower.advance(TIMEOUT_MS).report.health;
+  expect(lostPaths.flatMap(({ transits }) => transits).sort()).toEqual(["ts1", "ts1", "ts2", "ts2"]);
+});
+
+test("a path that closes while its zone cannot be read is reported afterwards", () => {
+  const { dumps } = buildTenantFixture(2);
+  const nb = { database: "nb", remote: "unix:nb.sock", reason: "connection refused" } as const;
+  const zones = dumps.zones.map((zone, i) => (i === 0 ? { ...zone, nb } : zone));
+  const follower = followLoss().change(new DeploymentState({ ...dumps, zones }));
+  expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);
+  expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
+});
+
 test("a lost path is forgotten after 24 hours", () => {
   const follower = followLoss(dropTraffic(2));
   expect(follower.advance(DAY_MS - 2 * TIMEOUT_MS - 1).losses).toEqual(["IC0655 az1"]);
   expect(follower.advance(1).losses).toEqual([]);
 });
 
-test("the loss of all paths cuts off both zones, and a mute accepts it", () => {
+test("the loss of all paths cuts off the zone that has changed, and a mute accepts it", () => {
   const follower = followLoss(dropTraffic(1), dropTraffic(2));
   const { health } = follower.report;
-  expect(listCutOffZones(health)).toEqual(["az1", "az2"]);
+  expect(listCutOffZones(health)).toEqual(["az1"]);
   follower.mutes = [{ code: "IC0655", row: null, until: null, ids: health.problems.map(({ id }) => id) }];
   expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);
   expect(listCutOffZones(follower.report.health)).toEqual([]);
@@ -289,7 +290,7 @@ test("a zone that stops learning routes is cut off, although an error reports it
   const fixture = forgetRoutes(setZoneOptions({ "ic-route-learn": undefined })(buildTenantFixture(1)));
   follower.advance(TIMEOUT_MS).change(new DeploymentState(fixture.dumps));
   expect(follower.advance(TIMEOUT_MS).advance(TIMEOUT_MS).codes).toContain("IC0656 az1");
-  expect(listCutOffZones(follower.report.health)).toEqual(["az1", "az2"]);
+  expect(listCutOffZones(follower.report.health)).toEqual(["az1"]);
   const restarted = new Follower().change(new DeploymentState(fixture.dumps));
   expect(listCutOffZones(restarted.advance(TIMEOUT_MS).advance(TIMEOUT_MS).report.health)).toEqual(["az1"]);
 });
@@ -301,9 +302,9 @@ test("a path that breaks keeps its own finding, with the time of the loss", () =
 });
 
 test.each([
-  { removed: "the switch port", hasRouterPort: true, isLost: true },
-  { removed: "the switch port and the router port", hasRouterPort: false, isLost: false },
-])("the removal of $removed is a loss: $isLost", ({ hasRouterPort, isLost }) => {
+  { removed: "the switch port", hasRouterPort: true, grade: "closed" },
+  { removed: "the switch port and the router port", hasRouterPort: false, grade: "removed" },
+])("the removal of $removed has the grade $grade", ({ hasRouterPort, grade }) => {
   const { transit, router, port, switchPort } = getTenantNames(2, 1);
   const follower = followLoss((fixture) => {
     fixture
@@ -315,7 +316,7 @@ test.each([
       .drop("az1.nb", "Gateway_Chassis", port)
       .set("az1.nb", "Logical_Router", router, { ports: [`${router}-ls1`] });
   });
-  expect(follower.report.health.lostPaths.length > 0).toBe(isLost);
+  expect(follower.report.health.lostPaths).toMatchObject([{ grade }, { grade }]);
 });
 
 test("a deleted transit switch is one loss that names the switch", () => {
@@ -331,7 +332,7 @@ test("a deleted transit switch is one loss that names the switch", () => {
     return fixture.drop("ic.nb", "Transit_Switch", "ts2");
   });
   expect(follower.report.health.problems.filter(({ code }) => code === "IC0655")).toMatchObject([
-    { id: "IC0655:ts2", text: "2 paths lost: Transit_Switch ts2 was removed" },
+    { id: "IC0655:ts2", text: "2 paths lost (closed): Transit_Switch ts2 was removed" },
   ]);
 });
 

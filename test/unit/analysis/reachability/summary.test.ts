@@ -45,7 +45,7 @@ const describeChanges = (changes: readonly ReachabilityChange[]) =>
 test("the paths that one row stops are described as one loss", () => {
   const [working, disabled] = [new DeploymentState(createFixture().dumps), createDisabledDeployment()];
   expect(describeChanges(compareReachability(working, disabled))).toEqual([
-    "6 paths lost: in az2, router lr2 is disabled",
+    "6 paths lost (closed): in az2, router lr2 is disabled",
   ]);
   expect(describeChanges(compareReachability(disabled, working))).toEqual(["6 paths gained"]);
 });

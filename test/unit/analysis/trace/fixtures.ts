@@ -9,11 +9,18 @@ import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 /** Creates `vm1` (10.0.1.10) on `ls1` behind `lr1` in az1, and likewise `vm2` in az2. */
 export function createDeploymentWithVms(fixture = new DeploymentFixture()): DeploymentFixture {
+  for (const n of [1, 2] as const)
+    fixture
+      .add(`az${n}.nb`, "Gateway_Chassis", { name: `lr${n}-gw`, chassis_name: `gw${n}` })
+      .set(`az${n}.nb`, "Logical_Router_Port", `lr${n}-ts1`, { gateway_chassis: [`lr${n}-gw`] });
+  return addVms(fixture);
+}
+
+/** Adds only the switches and their VMs. `tunnelKey` is that of the switches. */
+export function addVms(fixture: DeploymentFixture, tunnelKey = 9): DeploymentFixture {
   for (const n of [1, 2] as const) {
     const [nb, sb, ls, lr] = [`az${n}.nb`, `az${n}.sb`, `ls${n}`, `lr${n}`] as const;
     fixture
-      .add(nb, "Gateway_Chassis", { name: `${lr}-gw`, chassis_name: `gw${n}` })
-      .set(nb, "Logical_Router_Port", `${lr}-ts1`, { gateway_chassis: [`${lr}-gw`] })
       .add(nb, "Logical_Switch", { name: ls, ports: [`${ls}-${lr}`, `vm${n}`] })
       .add(
         nb,
@@ -28,7 +35,7 @@ export function createDeploymentWithVms(fixture = new DeploymentFixture()): Depl
       )
       .add(sb, "Datapath_Binding", {
         _uuid: ls,
-        tunnel_key: 9,
+        tunnel_key: tunnelKey,
         nb_uuid: labelToUuid("nb", "Logical_Switch", ls),
       })
       .add(sb, "Port_Binding", { logical_port: `vm${n}`, datapath: ls, tunnel_key: 1, chassis: `gw${n}` });

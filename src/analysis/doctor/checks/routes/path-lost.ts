@@ -1,23 +1,22 @@
+import type { LossCause, PathLoss, ReportedGrade } from "#analysis/doctor/baseline/comparison";
+import { isReportedGrade } from "#analysis/doctor/baseline/comparison";
+import { listAttachmentPorts, listPathRouters } from "#analysis/doctor/baseline/path-rows";
 import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
-import type { ChangedRow } from "#analysis/doctor/framework/changed-rows";
-import {
-  findRemovedRow,
-  listAttachmentPorts,
-  listChangedRows,
-} from "#analysis/doctor/framework/changed-rows";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getRowKey } from "#analysis/doctor/framework/row-keys";
 import type { Finding } from "#analysis/fixes/finding";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
-import type { StoppedPaths } from "#analysis/reachability/baseline";
-import { describeCause } from "#analysis/reachability/descriptions";
-import { listPathRouters } from "#analysis/reachability/lost-paths";
-import type { PathCause } from "#analysis/reachability/paths";
-import { isFaultCause, listEndZones, splitByRouter } from "#analysis/reachability/paths";
-import { getFaultId } from "#core/model/diagnostics/faults";
+import { describeCause, describeLoss } from "#analysis/reachability/descriptions";
+import type { PathGroup } from "#analysis/reachability/paths";
+import { isFaultCause, listEndZones } from "#analysis/reachability/paths";
+import { analyzeReachability } from "#analysis/reachability/reachability";
+import { mayWork } from "#analysis/reachability/total-loss";
+import { createCutOffId, getFaultId } from "#core/model/diagnostics/faults";
 import type { DecidingRow } from "#core/model/index";
-import { groupByKeys, routerRef, toRowRef } from "#core/model/index";
+import { groupByKeys, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { selectDistinct } from "#core/util/group-by";
+import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const pathLost = defineCheck({
@@ -26,82 +25,138 @@ export const pathLost = defineCheck({
   // The baseline shows the intent, so a loss is an error even if a tenant's rule causes it.
   subject: "interconnection",
   severity: "error",
-  title: "a path that worked in the baseline no longer delivers traffic",
+  title: "a path delivers less traffic than in the baseline",
   needsPaths: true,
   requires: ["icNb", "icSb"],
-  find: (deployment, _raw, comparison) =>
-    comparison ? findLosses(deployment, comparison.lost, comparison.baseline) : [],
+  find(deployment, _raw, comparison) {
+    if (comparison === undefined) return [];
+    const { losses } = comparison;
+    return reportLosses(deployment, losses, {
+      cutOffZones: findCutOffZones(deployment, losses, analyzeReachability(deployment).groups),
+      severities: { closed: "error", removed: "warning", narrowed: "info" },
+      since: " since the baseline",
+    });
+  },
 });
 
-/** One cause of the loss of some paths. */
-interface Loss {
-  readonly paths: StoppedPaths;
-  readonly cause: PathCause;
-  readonly changed: ChangedRow | undefined;
-  /** The natural key of the changed row, or else of the obstacle. */
+/**
+ * Finds the zones that have a removed or closed path, and no path that works or may work. Some routing domains alone do
+ * not show that, and the paths of a peer to other peers are not known.
+ */
+export function findCutOffZones(
+  { scope, loadedZones }: DeploymentState,
+  losses: readonly PathLoss[],
+  groups: readonly PathGroup[],
+): string[] {
+  const stopped = new Set(losses.filter(isStopped).flatMap(listEndZones));
+  if (scope !== null || stopped.size === 0) return [];
+  const open = [
+    ...groups.filter((group) => group.verdict === "unknown" || mayWork(group)),
+    ...losses.filter(({ grade }) => grade === "unknown"),
+  ];
+  for (const zone of open.flatMap(listEndZones)) stopped.delete(zone);
+  return [...stopped].filter((zone) => loadedZones.has(zone)).sort();
+}
+
+/** Checks whether a loss has one of the grades that call for action. */
+export function isStopped({ grade }: Pick<PathLoss, "grade">): boolean {
+  return grade === "closed" || grade === "removed";
+}
+
+interface ReportOptions {
+  /** The result of `findCutOffZones`. A loss in one of these zones is an error. */
+  readonly cutOffZones: readonly string[];
+  readonly severities: Readonly<Record<ReportedGrade, Severity>>;
+  /** See `describeLoss`. */
+  readonly since: string;
+}
+
+/** One cause of a loss. */
+interface LossReason {
+  readonly loss: PathLoss;
+  readonly grade: ReportedGrade;
+  readonly cause: LossCause;
   readonly key: readonly string[];
 }
 
-/** Returns one finding for each cause. Without `baseline`, the only change that a finding names is a removal. */
-export function findLosses(
+/** Returns one finding for each changed row and grade. */
+export function reportLosses(
   deployment: DeploymentState,
-  lost: readonly StoppedPaths[],
-  baseline?: DeploymentState,
+  losses: readonly PathLoss[],
+  options: ReportOptions,
 ): Finding[] {
-  const losses = lost.flatMap(splitByRouter).flatMap((paths) =>
-    paths.causes
+  const reasons = losses.flatMap((loss): LossReason[] => {
+    const { grade } = loss;
+    if (!isReportedGrade(grade)) return [];
+    return loss.causes
       .filter(({ verdict }) => verdict !== "unknown")
-      .map((cause): Loss => {
-        const changed =
-          findRemovedRow(deployment, paths) ??
-          (baseline && listChangedRows([baseline, deployment], paths, cause)[0]);
-        const { zone, row }: { zone: string | null; row?: DecidingRow } = changed ?? cause;
-        const ends = listEndZones(paths).sort();
-        const subject =
-          changed?.key ??
-          (row ? getRowKey(deployment, zone, row) : [...ends, ...paths.transits, cause.cause]);
-        // A mute of one filter value must not accept the paths that another value stops.
-        const option = row?.value ? [`${row.option}=${row.value}`] : [];
-        return { paths, cause, changed, key: [...subject, ...option] };
-      }),
-  );
-  return [...groupByKeys(losses, ({ key }) => [JSON.stringify(key)]).values()].flatMap(
-    ([first, ...others]) =>
-      first ? toFinding(deployment, first, others, baseline ? "lost since the baseline" : "lost") : [],
+      .map((cause) => ({ loss, grade, cause, key: getFindingKey(deployment, loss, cause) }));
+  });
+  return [...groupByKeys(reasons, ({ key }) => [JSON.stringify(key)]).values()].flatMap((own) =>
+    own[0] ? toFinding(deployment, own[0], [...new Set(own.map(({ loss }) => loss))], options) : [],
   );
 }
 
-function toFinding(deployment: DeploymentState, first: Loss, others: readonly Loss[], verb: string): Finding {
-  const { cause, changed, key } = first;
-  const sets = [...new Set([first, ...others].map((loss) => loss.paths))];
+/** Returns the natural key of the changed row, or else of the obstacle. */
+function getFindingKey(deployment: DeploymentState, loss: PathLoss, cause: LossCause): string[] {
+  const row: DecidingRow | undefined = cause.row;
+  const subject =
+    cause.changed?.key ??
+    (row
+      ? getRowKey(deployment, cause.zone, row)
+      : [...listEndZones(loss).sort(), ...loss.transits, cause.cause]);
+  // A mute must accept neither the paths that another filter value stops, nor a greater loss.
+  const isSubject = cause.changed === undefined || cause.changed.row?.uuid === row?.uuid;
+  const option = isSubject && row?.value ? [`${row.option}=${row.value}`] : [];
+  return [...subject, ...option, ...(loss.grade === "closed" ? [] : [loss.grade])];
+}
+
+function toFinding(
+  deployment: DeploymentState,
+  { loss, grade, cause, key }: LossReason,
+  sets: readonly PathLoss[],
+  { cutOffZones, severities, since }: ReportOptions,
+): Finding {
+  const { changed } = cause;
   const paths = summarizeBrokenPaths(sets, { isTotalLoss: false, trace: cause.trace ?? [] });
   const zone = changed
     ? changed.zone
-    : (cause.zone ?? paths.zones.find((one) => deployment.loadedZones.has(one)) ?? null);
-  const subject = changed?.row ? changed : cause;
+    : (cause.zone ?? paths.zones.find((name) => deployment.loadedZones.has(name)) ?? null);
+  const isolated = cutOffZones.filter((name) => paths.zones.includes(name));
+  // With two zones, both lose all paths. Only the zone with the changed row is named.
+  const cutOff = zone !== null && isolated.includes(zone) ? [zone] : isolated;
   const reasons = [
     ...(changed ? [changed.text] : []),
     ...(changed && cause.cause === "no-path" ? [] : [describeCause(cause)]),
   ];
   // A path that has disappeared has no obstacle. Its remaining ports link it to the findings of other checks.
-  const ports = cause.cause === "no-path" ? listAttachmentPorts(deployment, first.paths) : [];
+  const ports = cause.cause === "no-path" ? listAttachmentPorts(deployment, loss) : [];
   const rows = [
-    ...(subject.row ? [toRowRef(subject.row)] : []),
+    ...(changed?.row ? [changed.row] : []),
     ...ports.map(({ row }) => row),
     // The routers attribute the loss to their tenants, even if the changed row no longer exists.
     ...sets.flatMap((set) => listPathRouters(deployment, set)).map(({ router }) => routerRef(router)),
   ];
+  const causedBy = [
+    ...cutOff.map(createCutOffId),
+    ...(isFaultCause(cause) ? [getFaultId(cause), ...(cause.causedBy ?? [])] : []),
+  ];
+  const severity = cutOff.length > 0 ? "error" : severities[grade];
+  const outage = cutOff.length > 0 ? `no path of ${cutOff.join(", ")} works; ` : "";
   return {
     zone,
-    text: `${formatCountedNoun(paths.count, "path")} ${verb}: ${reasons.join("; ")}`,
-    rows: [...new Map(rows.map((one) => [one.uuid, one])).values()],
+    severity,
+    grade,
+    ...(severity === "warning" && { degrades: "paths-lost" }),
+    text: `${outage}${formatCountedNoun(paths.count, "path")} ${describeLoss(grade, since)}: ${reasons.join("; ")}`,
+    rows: selectDistinct(rows, ({ uuid }) => uuid),
     key,
     isShared: true,
     paths,
-    ...(isFaultCause(cause) && { causedBy: [getFaultId(cause), ...(cause.causedBy ?? [])] }),
+    ...(causedBy.length > 0 && { causedBy }),
     fix: [
       ...(cause.trace ? [traceFix(cause.trace)] : []),
-      ...(subject.row ? [showRowFix(subject.zone, subject.row)] : []),
+      ...(changed?.row ? [showRowFix(changed.zone, changed.row)] : []),
     ],
   };
 }

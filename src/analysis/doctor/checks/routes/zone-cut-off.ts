@@ -6,7 +6,7 @@ import type { PathGroup } from "#analysis/reachability/paths";
 import { listEndZones } from "#analysis/reachability/paths";
 import { sortPathSets } from "#analysis/reachability/summary";
 import { lacksRoute, mayWork } from "#analysis/reachability/total-loss";
-import { createFaultId, isFaultOfKind } from "#core/model/diagnostics/faults";
+import { createCutOffId, createFaultId, isFaultOfKind } from "#core/model/diagnostics/faults";
 import { listNatPorts } from "#core/model/gateways/gateway-ports";
 import type { ZoneView } from "#core/model/index";
 import {
@@ -57,7 +57,9 @@ export const zoneCutOff = defineCheck({
       listEndZones(group).includes(name),
     );
     // A broken path has a finding of its own.
-    const unrouted = sortPathSets(paths.filter((group) => lacksRoute(group, "not-connected")));
+    const unrouted = sortPathSets(
+      paths.filter((group) => group.verdict !== "blocked" && lacksRoute(group, "not-connected")),
+    );
     if (unrouted.length === 0 || !paths.every(isLost)) return;
     const global = nbGlobalRef(view);
     const enable = [ADVERTISE_OPTION, LEARN_OPTION]
@@ -70,6 +72,7 @@ export const zoneCutOff = defineCheck({
       rows: [global],
       key: [],
       faults: [
+        createCutOffId(name),
         createFaultId("advertising-off", name, `${global.uuid} ${ADVERTISE_OPTION.name}`),
         createFaultId("learning-off", name, `${global.uuid} ${LEARN_OPTION.name}`),
       ],
@@ -82,10 +85,10 @@ export const zoneCutOff = defineCheck({
   },
 });
 
-/** A path that waits for a controller or for ovn-northd is not lost. */
+/** A blocked path is no evidence that the zone works. A path that waits for a controller or for ovn-northd is not lost. */
 function isLost(group: PathGroup): boolean {
   const isWaiting = group.causes.some(({ causedBy }) => causedBy?.some((id) => isFaultOfKind(id, "behind")));
-  return (group.verdict === "broken" || group.verdict === "not-connected") && !mayWork(group) && !isWaiting;
+  return !mayWork(group) && !isWaiting;
 }
 
 /** Checks whether a transit port translates addresses, so that zones can use it without any exchanged route. */

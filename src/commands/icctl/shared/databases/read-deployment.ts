@@ -8,7 +8,7 @@ import { showProgress } from "#commands/shared/progress";
 import { parseSeconds } from "#commands/shared/seconds";
 import type { DeploymentSource, LivenessMode, Need } from "#deployment/reader/index";
 import { needInterconnection, readDeployment } from "#deployment/reader/index";
-import { selectAttached } from "#deployment/scope/select-domains";
+import { selectCompared } from "#deployment/scope/select-domains";
 import { uniteSelectors } from "#deployment/state/deployment-scope";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { IncrementalLoader } from "#deployment/state/incremental-loader";
@@ -91,5 +91,5 @@ export function getSelectedNeed(options: ScopeOptions): Need | null {
 
 /** Returns the need for a comparison: the interconnection, the selected domains, and those that were attached earlier. */
 export function needComparison(options: ScopeOptions, earlier: DeploymentState): Need {
-  return needInterconnection(uniteSelectors(toDomainSelector(options) ?? {}, selectAttached(earlier)));
+  return needInterconnection(uniteSelectors(toDomainSelector(options) ?? {}, selectCompared(earlier)));
 }

@@ -5,6 +5,8 @@ import type { AssertionCounts } from "#analysis/assertions/assertions";
 import type { PathCounts } from "#analysis/reachability/index";
 import { PATH_VERDICTS } from "#analysis/reachability/index";
 import type { PathVerdict } from "#analysis/reachability/paths";
+import { LOSS_GRADES } from "#analysis/reachability/paths";
+import type { LossCounts } from "#analysis/reachability/summary";
 import type { ZoneStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -32,6 +34,17 @@ export function describePathCounts(counts: PathCounts | null, selection: Selecti
   if (parts.length === 0) return `Paths between zones: none. ${NO_PATHS_REASON}`;
   const needsAttention = counts.broken + counts["partly-broken"] + counts.unknown > 0;
   return `Paths between zones: ${parts.join(", ")}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;
+}
+
+/**
+ * Returns a sentence with the number of paths that have each grade, or no sentence without a baseline.
+ *
+ * @example describeLossCounts(counts); // ["Paths since the baseline: 2 closed, 0 removed, 0 unknown, 1 narrowed, 0 retired."]
+ */
+export function describeLossCounts(counts: LossCounts | null | undefined): string[] {
+  if (counts === undefined) return [];
+  const parts = counts === null ? ["unknown"] : LOSS_GRADES.map((grade) => `${counts[grade]} ${grade}`);
+  return [`Paths since the baseline: ${parts.join(", ")}.`];
 }
 
 /**

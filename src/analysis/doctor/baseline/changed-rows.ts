@@ -1,0 +1,142 @@
+/** Finds the row whose change explains a lost path. */
+
+import { isDeepStrictEqual } from "node:util";
+import type { AnyRow } from "ovsdb-client-ts";
+import { listMissingPorts } from "#analysis/reachability/losses/attachments";
+import type { ComparedStates } from "#analysis/reachability/losses/compared-states";
+import type { PathCause } from "#analysis/reachability/paths";
+import type { DecidingRow, RowRef } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
+import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { getTable } from "#deployment/state/deployment-state";
+import { getRowKey } from "../framework/row-keys.ts";
+import type { AttachedPaths } from "./path-rows.ts";
+import {
+  createRef,
+  listAclRows,
+  listAttachmentPorts,
+  listPathRouters,
+  listPolicyRows,
+  listRoutingRows,
+} from "./path-rows.ts";
+
+/** A row that has changed since some paths worked. */
+export interface ChangedRow {
+  /** null for a row of IC-NB. */
+  readonly zone: string | null;
+  /** Absent if the row was removed. */
+  readonly row?: RowRef;
+  readonly key: readonly string[];
+  /** @example "Transit_Switch ts1 was removed" */
+  readonly text: string;
+}
+
+/** The obstacles that name the place where a packet ends, although the change is often in another row. */
+const ROUTING_CAUSES: ReadonlySet<PathCause["cause"]> = new Set([
+  "no-path",
+  "no-route",
+  "no-service",
+  "not-advertised",
+  "discard-route",
+  "shared-network",
+]);
+
+/** The columns that do not affect forwarding, and those of a router or switch whose rows are compared separately. */
+const IGNORED_COLUMNS = new Set([
+  ...["_uuid", "name", "external_ids", "status", "up"],
+  ...["ports", "static_routes", "policies", "nat", "acls", "load_balancer"],
+]);
+
+/** Returns undefined if no row that can explain the cause has changed. */
+export function findChangedRow(
+  states: ComparedStates,
+  paths: AttachedPaths,
+  cause: PathCause,
+): ChangedRow | undefined {
+  const [before, after] = states;
+  const { zone, row, text } = cause;
+  // The grade `removed` already names its row.
+  if (cause.cause === "no-path" && row) return { zone, key: getRowKey(before, zone, row), text };
+  // The row of a filter can be in another zone than the router that lacks the route.
+  const [own] =
+    row?.database === "nb"
+      ? [...after.loadedZones.keys()].flatMap((name) => compareRow(states, name, row))
+      : [];
+  // A router that lacks a route is the obstacle, even if one of its other rows is the reason.
+  if (own !== undefined && (row?.table !== "Logical_Router" || "option" in row)) return own;
+  const findAmongCandidates = () =>
+    states
+      .flatMap((state) => listCandidates(state, paths, cause))
+      .flatMap((candidate) => compareRow(states, candidate.zone, candidate.row))[0];
+  return findRemovedPort(after, paths) ?? findAmongCandidates() ?? own;
+}
+
+/** Lists the rows that can lead a packet to an unchanged obstacle, the most likely first. */
+function listCandidates(deployment: DeploymentState, paths: AttachedPaths, { cause, zone, row }: PathCause) {
+  const routers = listPathRouters(deployment, paths);
+  const local = routers.filter((router) => router.zone === zone);
+  const collect = (selected: readonly ZoneRouter[], list: typeof listAclRows) =>
+    selected.flatMap((router) => list(router, paths).map((found) => ({ zone: router.zone, row: found })));
+  if (row?.table === "ACL") return collect(local, listAclRows);
+  if (row?.table === "Logical_Router_Policy") return collect(local, listPolicyRows);
+  if (!ROUTING_CAUSES.has(cause)) return [];
+  return [
+    ...listAttachmentPorts(deployment, paths),
+    ...collect(routers, listRoutingRows),
+    ...collect(local, listPolicyRows),
+  ];
+}
+
+/** Finds a transit switch or a port that the paths used, and that no longer exists. */
+function findRemovedPort(after: DeploymentState, { attachments }: AttachedPaths): ChangedRow | undefined {
+  for (const { transit, ports } of attachments)
+    if (ports[0]?.table === "Logical_Switch_Port" && !after.ic.icNbIndexes.transitSwitchByName.has(transit))
+      return { zone: null, key: [transit], text: `Transit_Switch ${transit} was removed` };
+  for (const attachment of attachments) {
+    const [{ zone }, [port]] = [attachment, listMissingPorts(after, attachment)];
+    if (port)
+      return { zone, key: [zone, `port=${port.name}`], text: `${port.table} ${port.name} was removed` };
+  }
+  return undefined;
+}
+
+/**
+ * Returns an empty list if the row has the same effect in both states, even if it was recreated, or if the zone was read
+ * in only one of them.
+ */
+function compareRow(states: ComparedStates, zone: string, ref: DecidingRow): ChangedRow[] {
+  const sides = states.flatMap((state) => {
+    const loaded = state.loadedZones.get(zone);
+    return loaded ? { state, loaded, row: getTable(loaded.rows.nb, ref.table).get(ref.uuid) } : [];
+  });
+  const holder = sides.findLast(({ row }) => row !== undefined);
+  if (sides.length < states.length || holder === undefined) return [];
+  const key = getRowKey(holder.state, zone, ref);
+  const [old, now] = sides.map(
+    ({ state, loaded, row }) => row ?? indexByNaturalKey(state, loaded, ref.table).get(JSON.stringify(key)),
+  );
+  if (isDeepStrictEqual(old && listSettings(old, ref), now && listSettings(now, ref))) return [];
+  const change = old === undefined ? "added" : now === undefined ? "removed" : "changed";
+  const text = `${ref.table} ${ref.name} was ${change}`;
+  return [{ zone, key, text, ...(now && { row: createRef(ref.table, now._uuid, ref.name) }) }];
+}
+
+/** Returns the option that decides about the traffic, or else all columns that can. */
+function listSettings(row: AnyRow, { option }: DecidingRow): unknown[] {
+  if (option !== undefined && row.options instanceof Map) return [row.options.get(option)];
+  return Object.entries(row).filter(([column]) => !IGNORED_COLUMNS.has(column));
+}
+
+const getNaturalKeyIndexes = memoizeByIdentity((_: LoadedZone) => new Map<string, Map<string, AnyRow>>());
+
+function indexByNaturalKey(deployment: DeploymentState, zone: LoadedZone, table: string) {
+  const getKey = ({ _uuid, name }: AnyRow) =>
+    JSON.stringify(getRowKey(deployment, zone.name, createRef(table, _uuid, String(name))));
+  return getOrCreate(
+    getNaturalKeyIndexes(zone),
+    table,
+    () => new Map(Array.from(getTable(zone.rows.nb, table), (row) => [getKey(row), row])),
+  );
+}

@@ -1,0 +1,55 @@
+/** Finds the paths that deliver less than in an earlier state, and the changes that explain it. */
+
+import type { UsedAttachment } from "#analysis/reachability/losses/attachments";
+import { listUsedAttachments } from "#analysis/reachability/losses/attachments";
+import type { ComparedStates } from "#analysis/reachability/losses/compared-states";
+import { withMemoizationInBoth } from "#analysis/reachability/losses/compared-states";
+import type { LossGrade, PathCause, PathSet } from "#analysis/reachability/paths";
+import { compareReachabilityInSteps } from "#analysis/reachability/reachability";
+import { sortPathSets } from "#analysis/reachability/summary";
+import type { Steps } from "#core/util/steps";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { ChangedRow } from "./changed-rows.ts";
+import { findChangedRow } from "./changed-rows.ts";
+
+/** The grades that have a finding. The others are only counted. */
+export type ReportedGrade = Exclude<LossGrade, "retired" | "unknown">;
+
+export function isReportedGrade(grade: LossGrade): grade is ReportedGrade {
+  return grade !== "retired" && grade !== "unknown";
+}
+
+/** An obstacle of a lost path, and the change that explains it, if one was found. */
+export interface LossCause extends PathCause {
+  readonly changed?: ChangedRow | undefined;
+}
+
+/** Paths between two routers that have one grade. A loss refers to no state, so the monitor can keep it. */
+export interface PathLoss extends PathSet {
+  readonly grade: LossGrade;
+  /** The transit switches and routers that the traffic used. */
+  readonly transits: readonly string[];
+  readonly attachments: readonly UsedAttachment[];
+  readonly causes: readonly LossCause[];
+}
+
+/** An earlier state, and the losses since then. */
+export interface BaselineComparison {
+  readonly baseline: DeploymentState;
+  readonly losses: readonly PathLoss[];
+}
+
+export function* compareWithBaseline(...states: ComparedStates): Steps<BaselineComparison> {
+  const [baseline] = states;
+  const graded = (yield* compareReachabilityInSteps(...states)).filter(({ grade }) => grade !== undefined);
+  const losses = withMemoizationInBoth(states, () =>
+    sortPathSets(graded).map(({ sources, destinations, grade = "unknown", causes, removedCrossings }) => {
+      const attachments = listUsedAttachments(baseline, removedCrossings);
+      const transits = [...new Set(removedCrossings.map(({ transit }) => transit))];
+      const paths = { sources, destinations, grade, transits, attachments };
+      const explain = (cause: PathCause) => ({ ...cause, changed: findChangedRow(states, paths, cause) });
+      return { ...paths, causes: isReportedGrade(grade) ? causes.map(explain) : causes };
+    }),
+  );
+  return { baseline, losses };
+}

@@ -1,0 +1,112 @@
+/** Lists the rows on which some paths depend. */
+
+import type { UsedAttachment } from "#analysis/reachability/losses/attachments";
+import { findPort } from "#analysis/reachability/losses/attachments";
+import type { PathSet } from "#analysis/reachability/paths";
+import { listEnds } from "#analysis/reachability/paths";
+import { listSwitchAcls, toAclRule } from "#analysis/trace/acls";
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  listLoadBalancers,
+  listOwnStaticRoutes,
+  listRouterPorts,
+  loadBalancerRef,
+  routerPortRef,
+  routerRef,
+  staticRouteRef,
+} from "#core/model/index";
+import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import { parsePrefix, parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";
+import { listVipPrefixes } from "#core/net/vips";
+import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/** Paths, and the attachments that they used while they worked. */
+export interface AttachedPaths extends PathSet {
+  readonly attachments: readonly UsedAttachment[];
+}
+
+/** Lists the known routers at both ends of a set of paths. */
+export function listPathRouters({ loadedZones }: DeploymentState, paths: PathSet): ZoneRouter[] {
+  return listEnds(paths).flatMap(({ zone, router: name }) => {
+    const view = loadedZones.get(zone)?.view;
+    if (view === undefined || name === null) return [];
+    return view.nb.Logical_Router.index("name")
+      .find(name)
+      .map((router) => ({ zone, view, router }));
+  });
+}
+
+/** Lists the ports that the paths used, and that exist in a state. */
+export function listAttachmentPorts({ loadedZones }: DeploymentState, { attachments }: AttachedPaths) {
+  return attachments.flatMap(({ zone, ports }) => {
+    const view = loadedZones.get(zone)?.view;
+    return ports.flatMap(({ name }) => (view && findPort(view, name)) ?? []).map((row) => ({ zone, row }));
+  });
+}
+
+/** Lists the routes, ports, NAT rules and load balancers of a router that concern the paths, and the router itself. */
+export function listRoutingRows({ view, router }: ZoneRouter, paths: PathSet): RowRef[] {
+  const isRelevant = createOverlapTest(paths);
+  return [
+    ...listOwnStaticRoutes(view, router)
+      .filter(({ ip_prefix }) => isRelevant(ip_prefix))
+      .map(staticRouteRef),
+    ...listRouterPorts(view, router)
+      .filter(({ networks }) => networks.some(isRelevant))
+      .map(routerPortRef),
+    ...view.nb.NAT.follow(router.nat)
+      .filter(({ external_ip, logical_ip }) => [external_ip, logical_ip].some(isRelevant))
+      .map(({ _uuid, external_ip }) => createRef("NAT", _uuid, external_ip)),
+    ...listLoadBalancers(view, router)
+      .filter((row) => listVipPrefixes(row).some(isRelevant))
+      .map(loadBalancerRef),
+    routerRef(router),
+  ];
+}
+
+/** Lists the policies of a router that let packets pass, and the address sets of all of its policies. */
+export function listPolicyRows({ view, router }: ZoneRouter): RowRef[] {
+  return view.nb.Logical_Router_Policy.follow(router.policies).flatMap(
+    ({ _uuid, priority, match, action }) => [
+      ...(action === "drop" ? [] : [createRef("Logical_Router_Policy", _uuid, `${priority} ${match}`)]),
+      ...listAddressSetRefs(view, match),
+    ],
+  );
+}
+
+/** Like `listPolicyRows`, for the ACLs on the switches of the paths. An ACL for a port group affects no path. */
+export function listAclRows({ view, router }: ZoneRouter, paths: AttachedPaths): RowRef[] {
+  const isRelevant = createOverlapTest(paths);
+  const attached = paths.attachments.flatMap(({ ports }) => ports.map(({ name }) => name));
+  return listRouterPorts(view, router)
+    .filter(({ name, networks }) => attached.includes(name) || networks.some(isRelevant))
+    .flatMap((port) => findAttachedSwitch(view, port) ?? [])
+    .flatMap((ls) => listSwitchAcls(view, ls))
+    .filter(({ match }) => !match.includes("@"))
+    .flatMap((acl) => [
+      ...(acl.action === "drop" || acl.action === "reject" ? [] : [toAclRule(acl).row]),
+      ...listAddressSetRefs(view, acl.match),
+    ]);
+}
+
+/** Lists the rows of NB that a match refers to as `$NAME`. */
+export function listNamedAddressSets({ nb }: ZoneView, match: string) {
+  return (match.match(/(?<=\$)[\w.]+/g) ?? []).flatMap((name) => nb.Address_Set.index("name").find(name));
+}
+
+function listAddressSetRefs(view: ZoneView, match: string): RowRef[] {
+  return listNamedAddressSets(view, match).map(({ _uuid, name }) => createRef("Address_Set", _uuid, name));
+}
+
+function createOverlapTest({ sources, destinations }: PathSet): (text: string) => boolean {
+  const networks = [...sources, ...destinations].flatMap(({ prefix }) => parsePrefix(prefix) ?? []);
+  return (text) => {
+    const prefix = parseRoutePrefix(text);
+    return prefix !== null && networks.some((network) => prefixesOverlap(prefix, network));
+  };
+}
+
+export function createRef(table: string, uuid: string, name: string): RowRef {
+  return { database: "nb", table, uuid, name };
+}

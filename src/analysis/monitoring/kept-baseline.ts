@@ -1,0 +1,34 @@
+/** An earlier state of a shard, which the monitor compares with the current rows as `doctor --baseline` does. */
+
+import type { Steps } from "#core/util/steps";
+import { selectAttached } from "#deployment/scope/select-domains";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
+import type { BaselineComparison } from "../doctor/baseline/comparison.ts";
+import { compareWithBaseline } from "../doctor/baseline/comparison.ts";
+import { omitInconsistentZones } from "../doctor/inconsistent-zones.ts";
+import type { EvaluationInput } from "./evaluation-unit.ts";
+import { EvaluationUnit } from "./evaluation-unit.ts";
+import type { SavedState } from "./saved-state.ts";
+import { listSeeds } from "./shard.ts";
+
+type Losses = Pick<BaselineComparison, "losses">;
+
+/** It selects its own rows, because a router or switch that is disconnected leaves its shard. */
+export class KeptBaseline extends EvaluationUnit<Losses> {
+  override seeds: DomainSelector | null;
+  readonly #saved: SavedState;
+
+  /** @param duration an estimate for the first comparison */
+  constructor(saved: SavedState, duration: number) {
+    super();
+    const state = saved.restore();
+    this.seeds = state.scope && { ...selectAttached(state), switches: listSeeds(state).switches.toSorted() };
+    this.#saved = saved;
+    this.duration = duration;
+  }
+
+  protected override *analyze({ deployment }: EvaluationInput): Steps<Losses> {
+    const { losses } = yield* compareWithBaseline(this.#saved.restore(), omitInconsistentZones(deployment));
+    return { losses };
+  }
+}

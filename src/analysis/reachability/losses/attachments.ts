@@ -1,0 +1,59 @@
+/** Finds the ports through which a path crossed between zones, and checks whether they still exist. */
+
+import type { RowRef, ZoneView } from "#core/model/index";
+import { joinKey, routerPortRef, switchPortRef } from "#core/model/index";
+import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findView } from "#deployment/state/deployment-state";
+import type { PathCrossing } from "../paths.ts";
+
+/** The ports that connect a zone to a transit switch or transit router. */
+export interface UsedAttachment {
+  readonly zone: string;
+  readonly transit: string;
+  /** The port on the transit switch or transit router, followed by the port that it is connected to. */
+  readonly ports: readonly RowRef[];
+}
+
+/** Lists the attachments that some crossings use. `deployment` is the state in which the paths work. */
+export function listUsedAttachments(
+  deployment: DeploymentState,
+  crossings: readonly PathCrossing[],
+): UsedAttachment[] {
+  // Both ends of a transit router's crossing name the port of the receiving zone.
+  const ends = crossings.flatMap(({ from, to, transit }) =>
+    (from.port === to.port ? [to] : [from, to]).map((end) => ({ ...end, transit })),
+  );
+  const distinct = new Map(ends.map((end) => [joinKey(end.zone, end.port), end]));
+  return [...distinct.values()].flatMap(({ zone, port, transit }) => {
+    const view = findView(deployment.zones.get(zone));
+    if (view === undefined) return [];
+    const ports = [port, ...listConnectedPorts(view, port)].flatMap((name) => findPort(view, name) ?? []);
+    return ports.length === 0 ? [] : { zone, transit, ports };
+  });
+}
+
+function listConnectedPorts(view: ZoneView, name: string): string[] {
+  const { switchPortByName, routerPortByName, switchPortByRouterPort } = view.nbIndexes;
+  const switchPort = switchPortByName.get(name);
+  const ports = switchPort
+    ? [findPeerRouterPort(view, switchPort)]
+    : [routerPortByName.get(routerPortByName.get(name)?.peer), ...switchPortByRouterPort.find(name)];
+  return ports.flatMap((port) => port?.name ?? []);
+}
+
+/** Finds the switch port or the router port with a name. */
+export function findPort({ nbIndexes }: ZoneView, name: string): RowRef | undefined {
+  const switchPort = nbIndexes.switchPortByName.get(name);
+  const routerPort = nbIndexes.routerPortByName.get(name);
+  return switchPort ? switchPortRef(switchPort) : routerPort && routerPortRef(routerPort);
+}
+
+/** Lists the ports of an attachment that a state lacks. The list is empty if their zone was not read. */
+export function listMissingPorts(
+  { loadedZones }: DeploymentState,
+  { zone, ports }: UsedAttachment,
+): RowRef[] {
+  const view = loadedZones.get(zone)?.view;
+  return view === undefined ? [] : ports.filter(({ name }) => findPort(view, name) === undefined);
+}

@@ -1,0 +1,203 @@
+/** Decides what has become of the network, VIP or VM at one end of a path. */
+
+import { getEdgeNetworks } from "#analysis/trace/network-endpoints";
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  isDrained,
+  isLearnedRoute,
+  joinKey,
+  listLoadBalancers,
+  listRouterPorts,
+  loadBalancerRef,
+  memoizeByIdentity,
+  memoizePerPass,
+  routerPortRef,
+  STATIC_ROUTES_BY_NETWORK,
+  staticRouteRef,
+} from "#core/model/index";
+import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
+import type { Address } from "#core/net/prefix";
+import { prefixContains } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
+import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import { listPeerNetworks } from "#deployment/domains/peer-networks";
+import { listRoutingDomains } from "#deployment/domains/routing-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
+import { listVmAddresses } from "../hosts.ts";
+import type { NetworkState } from "../networks.ts";
+import { groupServiceAddresses } from "../networks.ts";
+import { listHostAddresses } from "../stranded-hosts.ts";
+
+/** A row whose removal has disconnected an end that still exists. */
+export interface Removal {
+  readonly zone: string;
+  readonly row: RowRef;
+}
+
+/** `present` includes an end that is damaged, such as a switch that has lost only one port of its router interface. */
+export type EndState = "present" | "retired" | "unknown" | Removal;
+
+/** The router of an end in the later state. `router` is undefined if it was deleted. */
+interface LaterOwner {
+  readonly view: ZoneView;
+  readonly router: LogicalRouter | undefined;
+}
+
+/**
+ * @param end the end in the earlier state
+ * @param hasLostOnlyVips whether all lost requests are for ports that the address no longer accepts
+ */
+export function assessEnd(after: DeploymentState, end: NetworkState, hasLostOnlyVips: boolean): EndState {
+  const zone = after.zones.get(end.zone);
+  if (zone === undefined) return after.isAvailable("icSb") ? "retired" : "unknown";
+  if (zone.kind === "ignored" && zone.reason === "decommissioned") return "retired";
+  // IC-SB does not show why a peer has withdrawn a route.
+  if (zone.kind === "peer")
+    return getPeerNetworks(after).has(joinKey(zone.name, end.key)) ? "present" : "unknown";
+  if (!isLoaded(zone)) return "unknown";
+  const [{ view }, { host, owner }] = [zone, end];
+  if (isDrained(view)) return "retired";
+  if (host !== undefined) {
+    const ls = findCounterpart(view.nb.Logical_Switch, host.ls);
+    // A VM that was shut down is not an end of paths either.
+    return ls && getRunningVms(view, ls).has(joinKey(host.port.name, end.key)) ? "present" : "retired";
+  }
+  if (owner === null) return "unknown";
+  const later = { view, router: findCounterpart(view.nb.Logical_Router, owner.router) };
+  return end.kind === "service"
+    ? assessService(end, owner, later, hasLostOnlyVips)
+    : assessNetwork(after, end, owner, later);
+}
+
+function assessNetwork(
+  after: DeploymentState,
+  end: NetworkState,
+  owner: ZoneRouter,
+  later: LaterOwner,
+): EndState {
+  const [{ zone, key, kind, prefix }, { view, router }] = [end, later];
+  const { port, ls: earlierSwitch } = findInterface(end);
+  const ls = earlierSwitch && findCounterpart(view.nb.Logical_Switch, earlierSwitch);
+  if (earlierSwitch !== undefined && ls === undefined) return "retired";
+  if (router !== undefined && getEdgeNetworks(view, router).has(key)) return "present";
+  // A network that was renumbered together with its VMs has no VM left either.
+  const hasVm = ls && listSwitchHosts(view, ls).some((vm) => kind === "routed" || prefixContains(prefix, vm));
+  if (port !== undefined && isInterfaceRemoved(owner.view, port, later))
+    return hasVm ? { zone, row: routerPortRef(port) } : "retired";
+  if (kind !== "routed") return hasVm ? "present" : "retired";
+  const [route] = listDefiningRoutes(owner, key);
+  if (route === undefined) return "present";
+  if (listDefiningRoutes(later, key).length === 0) return { zone, row: staticRouteRef(route) };
+  return hasMoved(after, end) ? "retired" : "present";
+}
+
+/** Checks whether another router of the domain, or a peer, has taken over a routed network. */
+function hasMoved(after: DeploymentState, { domain, key }: NetworkState): boolean {
+  const isNewInPeer = (zone: string) =>
+    getPeerNetworks(after).has(joinKey(zone, key)) &&
+    !getPeerNetworks(domain.deployment).has(joinKey(zone, key));
+  const isNewOnRouter = (other: ZoneRouter) => {
+    const view = after.loadedZones.get(other.zone)?.view;
+    const router = view && findCounterpart(view.nb.Logical_Router, other.router);
+    return (
+      router && getEdgeNetworks(view, router).has(key) && !getEdgeNetworks(other.view, other.router).has(key)
+    );
+  };
+  return domain.domain.unreadZones.some(isNewInPeer) || domain.routers.some(isNewOnRouter);
+}
+
+/** Checks whether the router has lost a port, and no switch port still waits for it. */
+function isInterfaceRemoved(
+  before: ZoneView,
+  port: LogicalRouterPort,
+  { view, router }: LaterOwner,
+): boolean {
+  if (router && listRouterPorts(view, router).some(({ name }) => name === port.name)) return false;
+  return before.nbIndexes.switchPortByRouterPort
+    .find(port.name)
+    .flatMap(({ name }) => view.nbIndexes.switchPortByName.get(name) ?? [])
+    .every((link) => findPeerRouterPort(view, link) !== undefined);
+}
+
+function listDefiningRoutes({ view, router }: LaterOwner, key: string) {
+  const routes = router ? STATIC_ROUTES_BY_NETWORK.find(view, router, key) : [];
+  return routes.filter((route) => !isLearnedRoute(route));
+}
+
+function assessService(
+  { zone, key }: NetworkState,
+  owner: ZoneRouter,
+  { view, router }: LaterOwner,
+  hasLostOnlyVips: boolean,
+): EndState {
+  // An SNAT rule has no protocol, because it only translates replies to its address.
+  const remaining =
+    (router &&
+      getServices(view, router)
+        .get(key)
+        ?.filter(({ protocol }) => protocol)) ??
+    [];
+  const missing = (getServices(owner.view, owner.router).get(key) ?? []).filter(
+    ({ text, protocol }) =>
+      protocol && !remaining.some((vip) => vip.text === text && vip.protocol === protocol),
+  );
+  if (missing.length === 0 || (remaining.length > 0 && !hasLostOnlyVips)) return "present";
+  const detached = listDetachedLoadBalancers(owner, { view, router }).find(({ vips }) =>
+    missing.some(({ text }) => vips.has(text)),
+  );
+  return detached ? { zone, row: loadBalancerRef(detached) } : "retired";
+}
+
+/** Lists the load balancers that still exist, but that the router no longer has. */
+function listDetachedLoadBalancers(owner: ZoneRouter, { view, router }: LaterOwner) {
+  const attached = new Set(router ? listLoadBalancers(view, router) : []);
+  return listLoadBalancers(owner.view, owner.router)
+    .flatMap(({ _uuid }) => view.nb.Load_Balancer.get(_uuid) ?? [])
+    .filter((loadBalancer) => !attached.has(loadBalancer));
+}
+
+/** Finds the router port and the switch of a network. A VIP and the network of a peer have neither. */
+export function findInterface({ owner, key }: NetworkState) {
+  if (owner === null) return {};
+  const port = getEdgeNetworks(owner.view, owner.router).get(key)?.port;
+  return { port, ls: port && findAttachedSwitch(owner.view, port) };
+}
+
+/** Lists the addresses of the VMs on the switch of a network. */
+export function listNetworkHosts(network: NetworkState): readonly Address[] {
+  const [{ owner, prefix }, { ls }] = [network, findInterface(network)];
+  return owner && ls ? listSwitchHosts(owner.view, ls).filter((vm) => prefixContains(prefix, vm)) : [];
+}
+
+/** Finds a switch or router in another state, even if it was renamed or recreated. */
+export function findCounterpart<R extends LogicalSwitch | LogicalRouter>(
+  table: { get(uuid: string): R | undefined; index(column: "name"): { find(name: string): readonly R[] } },
+  { _uuid, name }: R,
+): R | undefined {
+  const namesakes = name === "" ? [] : table.index("name").find(name);
+  return table.get(_uuid) ?? (namesakes.length === 1 ? namesakes[0] : undefined);
+}
+
+const listSwitchHosts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  listHostAddresses(listSwitchPorts(view, ls)),
+);
+
+const getRunningVms = memoizePerPass(
+  (view: ZoneView, ls: LogicalSwitch) =>
+    new Set(listVmAddresses({ zone: "", view, ls }).map(({ port, key }) => joinKey(port.name, key))),
+);
+
+const getServices = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  groupServiceAddresses({ view, router }),
+);
+
+const getPeerNetworks = memoizeByIdentity(
+  (deployment: DeploymentState) =>
+    new Set(
+      listRoutingDomains(deployment)
+        .flatMap((domain) => listPeerNetworks(deployment, domain))
+        .map(({ zone, key }) => joinKey(zone, key)),
+    ),
+);

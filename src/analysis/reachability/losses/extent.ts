@@ -1,0 +1,106 @@
+/** Decides whether a path that still delivers some traffic is closed or only narrowed. */
+
+import { memoizeByIdentity } from "#core/model/index";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
+import type { PathEnd } from "../networks.ts";
+import { divideServices, encodeAddress } from "../packets/encoding.ts";
+import type { Interval, PacketField, PacketSet, PacketSpace } from "../packets/packet-space.ts";
+import { NO_PACKETS } from "../packets/packet-space.ts";
+import type { StateResults } from "../pair-results.ts";
+import { isUnknown } from "../probes.ts";
+import type { TrafficClass } from "../traffic-classes.ts";
+import { listNetworkHosts } from "./ends.ts";
+
+/** The requests between two groups of ends that have lost a part of their traffic. */
+export interface PartialLoss {
+  readonly space: PacketSpace;
+  /** The requests that worked in the earlier state. */
+  readonly arrived: PacketSet;
+  /** The part of `arrived` that still works, or may still work. */
+  readonly remaining: PacketSet;
+}
+
+/** Checks whether a request worked in the first state, and works or may work in the second. */
+export function mayRemain([before, after]: StateResults): boolean {
+  return before?.works === true && after != null && (after.works || isUnknown(after));
+}
+
+/** Returns undefined if the pair has lost none of its traffic, or all of it. */
+export function findPartialLoss(
+  space: PacketSpace,
+  classes: readonly TrafficClass<StateResults>[],
+): PartialLoss | undefined {
+  const arrived = classes.filter(({ result: [before] }) => before?.works);
+  const remaining = arrived.filter(({ result }) => mayRemain(result));
+  if (remaining.length === 0 || remaining.length === arrived.length) return undefined;
+  const unite = (selected: typeof classes) =>
+    selected.reduce((sum, { packets }) => space.unite(sum, packets), NO_PACKETS);
+  return { space, arrived: unite(arrived), remaining: unite(remaining) };
+}
+
+/** Divides the paths between some ends into those that are closed and those that are not. */
+export function divideByExtent(
+  loss: PartialLoss,
+  allSources: readonly PathEnd[],
+  allDestinations: readonly PathEnd[],
+) {
+  const protocols = divideServices().map((services) => loss.space.fromIntervals("service", [services]));
+  const listSourceLosses = memoizeByIdentity((source: PathEnd) => restrictToEnd(loss, "client", source));
+  const isPathClosed = (source: PathEnd, destination: PathEnd) => {
+    const [fromNetwork = loss, ...fromVms] = listSourceLosses(source);
+    return [
+      ...restrictToEnd(fromNetwork, "server", destination),
+      ...fromVms.map((fromVm) => restrict(fromVm, "server", destination.addresses)),
+    ].some((part) => closesProtocol(part, protocols));
+  };
+  // Sources with the same loss share their results, so that the cost does not follow the number of paths.
+  const alike = groupByKeys(allSources, (source) => [listSourceLosses(source).map(getLossKey).join()]);
+  return [...alike.values()].flatMap((sources) =>
+    Array.from(
+      groupByKeys(allDestinations, (to) => sources.slice(0, 1).map((from) => isPathClosed(from, to))),
+      ([isClosed, destinations]) => ({ sources, destinations, isClosed }),
+    ),
+  );
+}
+
+/** Returns the loss of a network as a whole, followed by the losses of its VMs that differ from it. */
+function restrictToEnd(loss: PartialLoss, field: PacketField, end: PathEnd): PartialLoss[] {
+  const parts = [end.addresses, ...listVmIntervals(end).map((vm) => [vm])];
+  return selectDistinct(
+    parts.map((addresses) => restrict(loss, field, addresses)),
+    getLossKey,
+  );
+}
+
+const listVmIntervals = memoizeByIdentity(({ states: [, after], addresses }: PathEnd): Interval[] =>
+  (after ? listNetworkHosts(after) : [])
+    .map(encodeAddress)
+    .filter((address) => addresses.some(({ first, last }) => first <= address && address <= last))
+    .map((address) => ({ first: address, last: address })),
+);
+
+function restrict(
+  { space, arrived, remaining }: PartialLoss,
+  field: PacketField,
+  addresses: readonly Interval[],
+): PartialLoss {
+  return {
+    space,
+    arrived: space.project(arrived, field, addresses),
+    remaining: space.project(remaining, field, addresses),
+  };
+}
+
+function getLossKey({ arrived, remaining }: PartialLoss): string {
+  return `${arrived.id} ${remaining.id}`;
+}
+
+/** Checks whether all TCP or all UDP requests are lost. ICMP counts only if nothing else arrived. */
+function closesProtocol(
+  { space, arrived, remaining }: PartialLoss,
+  [_icmp, ...transports]: readonly PacketSet[],
+): boolean {
+  if (remaining === NO_PACKETS) return arrived !== NO_PACKETS;
+  const includes = (set: PacketSet, protocol: PacketSet) => space.intersect(set, protocol) !== NO_PACKETS;
+  return transports.some((protocol) => includes(arrived, protocol) && !includes(remaining, protocol));
+}

@@ -1,0 +1,113 @@
+/** Grades the paths that deliver less than before. Every comparison of two states uses these rules. */
+
+import { memoizeByIdentity } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
+import type { EndGroup } from "../end-groups.ts";
+import type { PathEnd } from "../networks.ts";
+import type { ProbedPair, ProbedPaths } from "../pair-results.ts";
+import type { LossGrade, PathCause, PathNetwork, PathVerdict, ReachabilityChange } from "../paths.ts";
+import { listEndZones } from "../paths.ts";
+import { isUnknown } from "../probes.ts";
+import type { UsedAttachment } from "./attachments.ts";
+import { listMissingPorts, listUsedAttachments } from "./attachments.ts";
+import type { ComparedStates } from "./compared-states.ts";
+import type { EndState, Removal } from "./ends.ts";
+import { assessEnd } from "./ends.ts";
+import { divideByExtent, mayRemain } from "./extent.ts";
+
+/** Grades the changes of one comparison, and assesses each end only once. */
+export class LossGrader {
+  readonly #states: ComparedStates;
+  readonly #endStates = new Map<PathEnd, EndState>();
+
+  constructor(states: ComparedStates) {
+    this.#states = states;
+  }
+
+  /** Divides a change into parts with one grade each. A change that loses no traffic is returned as it is. */
+  grade(pair: ProbedPair, paths: ProbedPaths, change: ReachabilityChange): ReachabilityChange[] {
+    if (!mayDeliverLess(change)) return [change];
+    const [before, after] = paths.results;
+    const remaining = after?.filter((now, i) => mayRemain([before?.[i] ?? null, now])) ?? [];
+    const isTotal = remaining.length === 0;
+    const { removal, isDamaged } = this.#assessAttachments(change, isTotal);
+    const gradeEnds = (sources: PathEnd[], destinations: PathEnd[], states: readonly EndState[]) => {
+      const whole = restrictChange(change, sources, destinations);
+      const withGrade = (grade: LossGrade, part = whole): ReachabilityChange => ({ ...part, grade });
+      if (states.includes("retired")) return [withGrade("retired")];
+      const removed = removal ?? states.find((state) => typeof state === "object");
+      if (removed) return [withGrade("removed", { ...whole, causes: [describeRemoval(removed)] })];
+      // A damaged attachment stops the traffic whatever has happened in a peer.
+      if (change.effect === "unknown" || (states.includes("unknown") && !isDamaged))
+        return [withGrade("unknown")];
+      if (isTotal) return [withGrade("closed")];
+      const smaller = remaining.some(isUnknown) ? "unknown" : "narrowed";
+      if (pair.partialLoss === undefined) return [withGrade(smaller)];
+      return divideByExtent(pair.partialLoss, sources, destinations).map((part) =>
+        withGrade(
+          part.isClosed ? "closed" : smaller,
+          restrictChange(change, part.sources, part.destinations),
+        ),
+      );
+    };
+    const hasLostOnlyVips = change.causes.every(({ cause }) => cause === "no-service");
+    const byDestination = this.#groupByState(pair.to, change.destinations, hasLostOnlyVips);
+    return this.#groupByState(pair.from, change.sources, false).flatMap(([from, sources]) =>
+      byDestination.flatMap(([to, destinations]) => gradeEnds(sources, destinations, [from, to])),
+    );
+  }
+
+  #groupByState(group: EndGroup, networks: readonly PathNetwork[], hasLostOnlyVips: boolean) {
+    const assess = ({ states: [earlier] }: PathEnd): EndState =>
+      earlier ? assessEnd(this.#states[1], earlier, hasLostOnlyVips) : "unknown";
+    const getState = (end: PathEnd) =>
+      hasLostOnlyVips ? assess(end) : getOrCreate(this.#endStates, end, () => assess(end));
+    const ends = networks.flatMap((network) => indexEnds(group).get(network) ?? []);
+    return [...groupByKeys(ends, (end) => [getState(end)])];
+  }
+
+  /** Finds an attachment that the traffic needed and that has lost all of its ports, or at least one. */
+  #assessAttachments(change: ReachabilityChange, isTotal: boolean) {
+    const [before, after] = this.#states;
+    const used = isTotal ? listUsedAttachments(before, change.removedCrossings) : [];
+    // The attachments of a zone at one end back each other up. A zone in between needs all of its own.
+    const alternatives = groupByKeys<UsedAttachment, string | UsedAttachment>(used, (attachment) => [
+      listEndZones(change).includes(attachment.zone) ? attachment.zone : attachment,
+    ]);
+    const findLost = (isLost: (attachment: UsedAttachment) => boolean) =>
+      [...alternatives.values()].find((attachments) => attachments.every(isLost))?.[0];
+    const countMissing = (attachment: UsedAttachment) => listMissingPorts(after, attachment).length;
+    const removed = findLost((attachment) => countMissing(attachment) === attachment.ports.length);
+    const row = removed?.ports.at(-1);
+    return {
+      removal: removed && row && { zone: removed.zone, row },
+      isDamaged: findLost((attachment) => countMissing(attachment) > 0) !== undefined,
+    };
+  }
+}
+
+const indexEnds = memoizeByIdentity(({ ends }: EndGroup) => new Map(ends.map((end) => [end.network, end])));
+
+function restrictChange(
+  change: ReachabilityChange,
+  sources: readonly PathEnd[],
+  destinations: readonly PathEnd[],
+): ReachabilityChange {
+  const getNetwork = ({ network }: PathEnd) => network;
+  return { ...change, sources: sources.map(getNetwork), destinations: destinations.map(getNetwork) };
+}
+
+function describeRemoval({ zone, row }: Removal): PathCause {
+  const text = `${row.table} ${row.name} was removed${row.table === "Load_Balancer" ? " from its router" : ""}`;
+  return { verdict: "not-connected", cause: "no-path", zone, row, text, trace: null };
+}
+
+/** A path that is unknown in both states has not changed, and one that is known to work now is not lost. */
+function mayDeliverLess({ effect, before, after, removedCrossings }: ReachabilityChange): boolean {
+  if (effect !== "unknown") return effect === "lost";
+  const works = (verdict: PathVerdict | null) => verdict === "reachable" || verdict === "peer";
+  // A blocked path can also have had working traffic, which then had crossings.
+  const wasUsed = works(before) || before === "partly-broken" || removedCrossings.length > 0;
+  return before !== after && !works(after) && (wasUsed || before === "unknown");
+}
