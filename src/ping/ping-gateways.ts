@@ -114,7 +114,7 @@ async function selectTargets(
   }
   if (targets === null)
     throw new ProblemError(
-      `nothing to test: no transit switch port is active on ${gateway.name}, and transit routers are not tested`,
+      `nothing to test: no router port on a transit switch is active on ${gateway.name}, and other transit ports are not tested`,
       {
         code: "failed-precondition",
         hints: [`run this command on an active gateway; see \`${suggestCommand("gateway", "list")}\``],

@@ -26,6 +26,7 @@ export { transitKeysExhausted } from "./checks/keys/transit-keys-exhausted.ts";
 export { transitKeysLow } from "./checks/keys/transit-keys-low.ts";
 export { tunnelKeyMismatch } from "./checks/keys/tunnel-key-mismatch.ts";
 export { vxlanKeyTooLarge } from "./checks/keys/vxlan-key-too-large.ts";
+export { declaredRouterPort } from "./checks/ports/declared-router-port.ts";
 export { duplicatePortName } from "./checks/ports/duplicate-port-name.ts";
 export { duplicateRouterPort } from "./checks/ports/duplicate-router-port.ts";
 export { duplicateTransitAddress } from "./checks/ports/duplicate-transit-address.ts";

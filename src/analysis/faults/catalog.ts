@@ -22,6 +22,7 @@ import {
   showRowFix,
   syncOnceFix,
 } from "../fixes/fixes.ts";
+import { declareChassisFix } from "../fixes/gateway-fixes.ts";
 import { nbCommand } from "../fixes/nb-writes.ts";
 import {
   assignGatewayFixes,
@@ -199,8 +200,9 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     verdict: "broken",
     subject: "interconnection",
     code: "IC0416",
-    text: "IC-SB or the sending zone has an outdated gateway for a port.",
-    fix: syncZoneFixes,
+    text: "IC-NB, IC-SB or the sending zone has an outdated gateway for a port.",
+    fix: (zone, row) =>
+      row.database === "icNb" ? [declareChassisFix(row.table, row.name)] : syncZoneFixes(zone),
   },
   "mac-mismatch": {
     verdict: "broken",

@@ -9,7 +9,7 @@ import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { LoadedZone } from "#deployment/state/deployment-state";
-import { addCondition, nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
+import { addCondition, icNbctlFix, nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
 import type { NbWrite } from "./nb-writes.ts";
 import { changeElement, formatNbctlArgv, listNbWrites, nbCommand, setColumn, setKey } from "./nb-writes.ts";
 
@@ -160,4 +160,9 @@ export function mergeIfIncomplete(fixes: Fix[]): Fix[] {
 export function requestChassisFix(zone: string, port: string): Fix {
   const write = setKey("Logical_Switch_Port", port, "options", REQUESTED_CHASSIS_OPTION.name, "CHASSIS");
   return nbctlFix(zone, [write], { placeholders: ["CHASSIS"] });
+}
+
+/** Suggests another gateway for a port that a table of IC-NB declares. The operator must choose it. */
+export function declareChassisFix(table: string, port: string): Fix {
+  return { ...icNbctlFix("set", table, port, "chassis=CHASSIS"), placeholders: ["CHASSIS"] };
 }

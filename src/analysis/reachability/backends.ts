@@ -3,8 +3,9 @@
  * show this loss, because the client and the VIP can be in one zone.
  */
 
+import type { Fault } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
-import { listLoadBalancers, memoizeByIdentity } from "#core/model/index";
+import { listLoadBalancers, loadBalancerRef, memoizeByIdentity } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatAddress, formatSupernet } from "#core/net/prefix";
@@ -20,6 +21,7 @@ import { omitIgnoredOptions } from "../explain/index.ts";
 import { FAULT_CATALOG } from "../faults/catalog.ts";
 import type { PacketPath, TraceObstacle, TraceService } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
+import { listUnprobedBackends } from "../trace/load-balancers.ts";
 import { createNetworkEndpoint, getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
 import { groupDomains } from "./domains.ts";
@@ -27,7 +29,7 @@ import type { LocatedNetwork } from "./networks.ts";
 import { isConnected, listNetworkEnds } from "./networks.ts";
 import { decodeAddress } from "./packets/encoding.ts";
 
-/** The loss of the packets between the clients on one network and one backend. */
+/** The loss of the packets between one backend and the clients on one network, or its health check. */
 export interface BackendLoss {
   /** The zone of the load balancer. */
   readonly zone: string;
@@ -38,10 +40,10 @@ export interface BackendLoss {
   readonly backend: string;
   /** null if no known network has the backend, as after a peer has withdrawn its routes. */
   readonly backendZone: string | null;
-  readonly direction: "requests" | "replies";
-  readonly obstacle: TraceObstacle;
-  /** The arguments of the `ovn-icctl trace` command that reproduces the loss. */
-  readonly trace: readonly string[];
+  readonly direction: "requests" | "replies" | "probes";
+  readonly obstacle: Fault;
+  /** The arguments of the `ovn-icctl trace` command that reproduces the loss. Probes cannot be traced. */
+  readonly trace?: readonly string[];
 }
 
 /** A host that stands for all hosts on its network. */
@@ -105,7 +107,7 @@ function findDomainLosses(domain: DomainState): BackendLoss[] {
     const findOwn = createNetworkLookup(own);
     const all = new Set([...ofRouters, ...own.flatMap(({ loadBalancers }) => loadBalancers)]);
     const outcomesByKind = new Map<string, Map<Client, string>>();
-    return [...all].flatMap((loadBalancer) =>
+    const traced = [...all].flatMap((loadBalancer) =>
       selectVips(domain, loadBalancer, (backend) => findOwn(backend).length === 0).flatMap((vip) => {
         const isOnRouter = ofRouters.has(loadBalancer);
         const clients = selectClients(domain, zone, vip).filter(
@@ -121,7 +123,27 @@ function findDomainLosses(domain: DomainState): BackendLoss[] {
         return traceClients(clients, outcomes, (client) => traceVip(client, zone, loadBalancer, vip));
       }),
     );
+    return [
+      ...traced,
+      ...[...all].flatMap((loadBalancer) => [...findProbeLosses(domain, zone, loadBalancer)]),
+    ];
   });
+}
+
+/** Finds the backends in other zones that have no service monitor. OVN never selects them, so no trace leads there. */
+function* findProbeLosses(domain: DomainState, zone: string, row: LoadBalancer): Iterable<BackendLoss> {
+  const view = domain.deployment.loadedZones.get(zone)?.view;
+  if (view === undefined) return;
+  for (const vip of row.vips.keys())
+    for (const address of listUnprobedBackends(view, row, vip).flatMap((text) => parseVip(text) ?? [])) {
+      const networks = getDomainHosts(domain).findNetworks(address);
+      const backendZone = networks[0]?.zone;
+      if (backendZone === undefined || networks.some((network) => network.zone === zone)) continue;
+      const [loadBalancer, backend] = [loadBalancerRef(row), formatAddress(address)];
+      const text = `it has no service monitor and gets no traffic; ip_port_mappings must map it to PORT:SOURCE_IP:${backendZone}`;
+      const obstacle: Fault = { cause: "no-backend", zone, text };
+      yield { zone, loadBalancer, vip, backend, backendZone, direction: "probes", obstacle };
+    }
 }
 
 /**

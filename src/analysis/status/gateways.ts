@@ -46,6 +46,7 @@ import {
   listPeerZones,
   withMemoizationInSteps,
 } from "#deployment/state/deployment-state";
+import { listPortPins } from "../fixes/port-pins.ts";
 import type { FailoverLoss, PortFailover } from "../reachability/index.ts";
 import { describeCause, findFailoverLosses } from "../reachability/index.ts";
 
@@ -164,7 +165,10 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
   // Several switch ports can be connected to one router port, which is listed once.
   const listed = new Map<string, AssessedPort>();
   for (const port of listZoneTransitPorts(deployment, zone))
-    for (const row of [describeRouterPort(zone, port), describeRegisteredPort(deployment, zone, port)]) {
+    for (const row of [
+      describeRouterPort(deployment, zone, port),
+      describeRegisteredPort(deployment, zone, port),
+    ]) {
       if (row === null || listed.has(row.name)) continue;
       reportProgress();
       const own = { ...row, ...judgeActiveGateway(zone, row) };
@@ -264,7 +268,7 @@ function listZoneGateways(
   const view = findView(state);
   const { ic } = deployment;
   const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid);
-  const drained = view === undefined ? [] : listGatewayDrains(deployment, view);
+  const drained = isLoaded(state) ? listGatewayDrains(deployment, state) : [];
   const names = new Set([
     ...[...registered, ...drained, ...(view === undefined ? [] : listGatewayChassis(view))].map(
       ({ name }) => name,
@@ -293,35 +297,42 @@ function listZoneGateways(
 
 /** Describes the router port behind a transit port. Returns null if there is none, or if it needs no gateway. */
 function describeRouterPort(
+  deployment: DeploymentState,
   state: ZoneState,
-  { kind, transit, switchPort, routerPort }: ResolvedTransitPort,
+  port: ResolvedTransitPort,
 ): ListedTransitPort | null {
+  const { kind, transit, switchPort, routerPort } = port;
   if (!isLoaded(state) || routerPort === undefined) return null;
   const { name: zone, view } = state;
   const gateways = resolvePortGateways(view, routerPort);
   // The peer of a transit router port does not need a gateway of its own.
   if (kind === "Transit_Router_Port" && gateways.pinnedTo === null && !hasGatewayChassis(routerPort))
     return null;
-  const outage = describeOutage({ name: zone, view }, routerPort, switchPort, gateways.active);
+  const outage = describeOutage(deployment, state, routerPort, switchPort, gateways.active);
+  const [pin] = listPortPins(deployment, port);
+  const failover: PortVerdict = pin
+    ? { state: "no-failover", text: pin.text }
+    : judgeFailover(state, gateways);
   return {
     zone,
     name: routerPort.name,
     transit,
     active: gateways.active,
     standby: listOtherGateways(omitBypassed(gateways)).map(({ chassis }) => chassis),
-    ...(outage === null ? judgeFailover(state, gateways) : { state: "down", text: outage }),
+    ...(outage === null ? failover : { state: "down", text: outage }),
   };
 }
 
 /** Returns why other zones cannot reach a router port through its gateway, or null if they can. */
 function describeOutage(
+  deployment: DeploymentState,
   zone: FaultZone,
   port: LogicalRouterPort,
   switchPort: LogicalSwitchPort | undefined,
   active: string | null,
 ): string | null {
   const isOnSwitch = port.peer === null && switchPort !== undefined;
-  const [fault] = isOnSwitch ? listPortFaults(zone, switchPort) : listDisabledFaults(zone, port);
+  const [fault] = isOnSwitch ? listPortFaults(deployment, zone, switchPort) : listDisabledFaults(zone, port);
   if (fault !== undefined) return fault.reason;
   if (active === null) return "not claimed by any gateway chassis";
   const problem = describeUnusableGateway(zone.view, active);
@@ -330,8 +341,6 @@ function describeOutage(
 }
 
 function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
-  if (gateways.pinnedTo !== null)
-    return { state: "no-failover", text: "the router is pinned with options:chassis" };
   const { standby, obstacle } = predictFailover(omitBypassed(gateways));
   if (obstacle !== undefined)
     return { state: "no-failover", text: `${obstacle.chassis} ${obstacle.problem ?? "is drained"}` };
@@ -356,7 +365,7 @@ function describeRegisteredPort(
   state: ZoneState,
   port: ResolvedTransitPort,
 ): ListedTransitPort | null {
-  const { name, kind, transit, binding, published: active } = port;
+  const { name, kind, transit, binding, active } = port;
   const isOnSwitch = kind !== "Transit_Router_Port";
   if (binding === undefined) return null;
   // The port is also listed if the zone has registered a name that its NB has as a remote port.
@@ -364,7 +373,9 @@ function describeRegisteredPort(
   if (isLoaded(state) && isOnSwitch && (type === undefined || type === "router")) return null;
   const standby = !isLoaded(state) && isOnSwitch ? null : [];
   const [fault] =
-    isLoaded(state) && port.switchPort?.type === "switch" ? listPortFaults(state, port.switchPort) : [];
+    isLoaded(state) && port.switchPort?.type === "switch"
+      ? listPortFaults(deployment, state, port.switchPort)
+      : [];
   const verdict: PortVerdict =
     fault === undefined
       ? judgeBinding(deployment, state, binding, active)

@@ -334,7 +334,7 @@ function deriveZoneStatus(
       step.state === normal || step.code !== undefined ? [] : [step],
     ),
   ]) ?? { state: normal, text: modeText ?? summary.map(({ text }) => text).join(", ") };
-  const drainedGateways = isLoaded(zone) ? listGatewayDrains(deployment, zone.view) : null;
+  const drainedGateways = isLoaded(zone) ? listGatewayDrains(deployment, zone) : null;
   const { activeController, controller, cronJob, northd, gateways } = zone.liveness;
   const liveness = { activeController, controller, ...(cronJob && { cronJob }), northd, gateways };
   return {

@@ -245,9 +245,20 @@ function hasHealthCheck(
  * empty (ovn-northd(8)). A backend without a valid entry in `ip_port_mappings` has no monitor, and is not used
  * (observed in 23.03.1 and 26.03.1).
  */
-function isBackendOnline({ sb }: ZoneView, loadBalancer: LoadBalancer, backend: string): boolean {
+function isBackendOnline(view: ZoneView, loadBalancer: LoadBalancer, backend: string): boolean {
+  return listMonitors(view, loadBalancer, backend).some(({ status }) => (status ?? "online") === "online");
+}
+
+/** Lists the backends that the health check of a VIP cannot probe, because they have no service monitor. */
+export function listUnprobedBackends(view: ZoneView, loadBalancer: LoadBalancer, vip: string): string[] {
+  if (!hasHealthCheck(view, loadBalancer, vip)) return [];
+  const backends = splitBackends(loadBalancer.vips.get(vip) ?? "");
+  return backends.filter((backend) => listMonitors(view, loadBalancer, backend).length === 0);
+}
+
+function listMonitors({ sb }: ZoneView, loadBalancer: LoadBalancer, backend: string) {
   const address = parseVip(backend);
-  if (address === null) return false;
+  if (address === null) return [];
   const ip = formatAddress(address);
   const [logicalPort = ""] = getPortMappings(loadBalancer).get(ip)?.[0]?.[1].split(":") ?? [];
   return sb.Service_Monitor.indexBy(
@@ -255,10 +266,7 @@ function isBackendOnline({ sb }: ZoneView, loadBalancer: LoadBalancer, backend: 
     (monitor) => `${monitor.logical_port} ${toIpKey(monitor.ip)} ${monitor.port}`,
   )
     .find(`${logicalPort} ${ip} ${parseVipPort(backend) ?? 0}`)
-    .some(
-      ({ protocol, status }) =>
-        (protocol ?? "tcp") === (loadBalancer.protocol ?? "tcp") && (status ?? "online") === "online",
-    );
+    .filter(({ protocol }) => (protocol ?? "tcp") === (loadBalancer.protocol ?? "tcp"));
 }
 
 const getPortMappings = memoizeByIdentity(({ ip_port_mappings }: LoadBalancer) =>

@@ -231,7 +231,7 @@ function receive(
   });
   recordLookup(arrived, { kind: "crossing", port: `${step.from} ${name}`, chassis });
   recordChassisSettings(arrived, "peer");
-  const fault = listPortFaults(zone, port).at(-1) ?? listUnpublishedChanges(zone, name)[0];
+  const fault = listPortFaults(deployment, zone, port).at(-1) ?? listUnpublishedChanges(zone, name)[0];
   const checked = fault === undefined ? checkTunnelKeys(arrived, null, name) : addFaults(arrived, fault);
   const remote = view.nbIndexes.switchPortByName.get(step.from);
   const entered = enterZone(checked, step.from, remote && getPortMac(view, remote), getPortMac(view, port));

@@ -112,7 +112,10 @@ export function crossTransitSwitch(
     );
   const outdated = listOutdatedCopies(trace.zone, owner, name);
   const findOutdated = (kind: FaultKind) => outdated.find(({ cause }) => cause === kind) ?? null;
-  const own = gateway === undefined || sent.obstacles !== ready.obstacles ? listPortFaults(owner, there) : [];
+  const own =
+    gateway === undefined || sent.obstacles !== ready.obstacles
+      ? listPortFaults(deployment, owner, there)
+      : [];
   const misdirected =
     findOutdated("gateway-mismatch") ?? own.find(({ cause }) => cause === "gateway-not-interconn") ?? null;
   // A missing tunnel to an outdated or unusable gateway is not a fault of its own.

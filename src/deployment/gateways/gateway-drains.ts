@@ -3,8 +3,8 @@
 import { rankDrainedGateway, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { listDrainedGateways } from "#core/model/index";
-import { isUnusedTransitSwitch, listInterconnectionPorts } from "../ports/resolved-ports.ts";
-import type { DeploymentState } from "../state/deployment-state.ts";
+import { isUnusedTransitSwitch, listActivePorts, listInterconnectionPorts } from "../ports/resolved-ports.ts";
+import type { DeploymentState, LoadedZone } from "../state/deployment-state.ts";
 
 /**
  * - `drained`: the gateway is not active for any transit port.
@@ -19,12 +19,13 @@ export type GatewayDrainState = "drained" | "reverted" | "still-active" | "still
 export interface DrainedGateway {
   readonly name: string;
   readonly state: GatewayDrainState;
-  /** The router ports on which the drain is not in effect. The list is empty if all ports have moved. */
+  /** The ports on which the drain is not in effect. The list is empty if all ports have moved. */
   readonly ports: readonly string[];
 }
 
 /** Lists a zone's drained gateways by name, including gateways that are stopped and missing from SB. */
-export function listGatewayDrains(deployment: DeploymentState, view: ZoneView): DrainedGateway[] {
+export function listGatewayDrains(deployment: DeploymentState, zone: LoadedZone): DrainedGateway[] {
+  const { view } = zone;
   const names = listDrainedGateways(view.options);
   if (names.length === 0) return [];
   const ports = [...view.nb.Logical_Router]
@@ -35,13 +36,13 @@ export function listGatewayDrains(deployment: DeploymentState, view: ZoneView): 
     const preferred = ports.filter(
       ({ port, gateways }) => port.peer === null && rankDrainedGateway(gateways, name) === "first",
     );
-    const active = ports.filter(({ gateways }) => gateways.active === name);
+    const active = listActivePorts(deployment, zone, name);
     const movedState = findGatewayUse(deployment, view, name) === undefined ? "drained" : "still-used";
     const state = preferred.length > 0 ? "reverted" : active.length > 0 ? "still-active" : movedState;
     return {
       name,
       state,
-      ports: (state === "reverted" ? preferred : active).map(({ port }) => port.name).sort(),
+      ports: state === "reverted" ? preferred.map(({ port }) => port.name).sort() : active,
     };
   });
 }

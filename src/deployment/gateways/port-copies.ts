@@ -37,6 +37,14 @@ export function listUnpublishedChanges(owner: FaultZone, name: string): PortFaul
   const binding = view.icSbIndexes.portByName.get(name);
   const published = binding !== undefined && view.isOwnRow(binding) ? readIcLocation(view, name) : null;
   if (published === null) return [createMissingCopyFault(owner, name, "not registered in IC-SB")];
+  const declared = view.icNbIndexes.transitSwitchPortByName.get(name);
+  // The controller publishes the declared chassis, even after the router port has moved.
+  if (declared?.chassis === published.gateway && declared.chassis !== actual.gateway) {
+    const row: RowRef = { database: "icNb", table: "Transit_Switch_Port", uuid: declared._uuid, name };
+    const reason = `its Transit_Switch_Port in IC-NB has chassis ${declared.chassis}`;
+    const text = `port ${name} is on gateway ${actual.gateway}, but ${reason}`;
+    return [{ cause: "gateway-mismatch", zone: owner.name, row, reason, text }];
+  }
   const faults = compareLocations(owner, name, actual, published, "IC-SB");
   return view.icSbIndexes.gatewayByZone.has(view.zone)
     ? faults
@@ -195,7 +203,7 @@ export function findTunnelKeyFault(sender: FaultZone, owner: FaultZone | null, n
 
 /** Lists the faults that would explain why a zone's copy of a transit switch has no port with an address. */
 export function listMissingPortCauses(
-  { loadedZones }: DeploymentState,
+  deployment: DeploymentState,
   sender: FaultZone,
   ls: LogicalSwitch,
   address: Address,
@@ -206,14 +214,14 @@ export function listMissingPortCauses(
   const routes = sender.view.icSb.Route.index("nexthop")
     .find(key)
     .filter((route) => route.transit_switch === transit);
-  const ofOwners = [...loadedZones.values()].flatMap(({ name, view, row }) => {
+  const ofOwners = [...deployment.loadedZones.values()].flatMap(({ name, view, row }) => {
     const ports = view.nbIndexes.routerPortByAddress
       .find(key)
       .flatMap((port) => view.nbIndexes.switchPortByRouterPort.find(port.name))
       .filter((port) => findTransitSwitchOfPort(view, port) === transit);
     if (ports.length === 0 && !routes.some((route) => route.availability_zone === row?._uuid)) return [];
     return [
-      ...ports.flatMap((port) => listPortFaults({ name, view }, port).map(getFaultId)),
+      ...ports.flatMap((port) => listPortFaults(deployment, { name, view }, port).map(getFaultId)),
       createLagId(name),
     ];
   });

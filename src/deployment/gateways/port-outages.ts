@@ -76,8 +76,8 @@ function findResponsibleGateway(zone: LoadedZone, port: LogicalRouterPort): Faul
 
 /** Returns the fault that IC-SB shows for a port of a zone that was not read. */
 export function findUnreadPortFault(zone: ZoneState, port: ResolvedTransitPort): PortFault | null {
-  const { name, kind, transit, binding } = port;
-  if (kind !== "router" || binding?.gateway !== "") return null;
+  const { name, kind, transit, binding, published } = port;
+  if (kind !== "router" || binding === undefined || published !== null) return null;
   const reason = "not bound to a gateway";
   const text = `port ${name} on ${transit} is ${reason}`;
   return { cause: "port-not-bound", zone: zone.name, row: icPortRef(binding), reason, text };
@@ -115,11 +115,15 @@ export function findPortOutages(
 
 type OutageEntry = readonly [FaultId, PortOutage];
 
-function findFirstFault(zone: ZoneState, port: ResolvedTransitPort): PortFault | null {
+function findFirstFault(
+  deployment: DeploymentState,
+  zone: ZoneState,
+  port: ResolvedTransitPort,
+): PortFault | null {
   if (!isLoaded(zone)) return findUnreadPortFault(zone, port);
   const { kind, switchPort } = port;
   if (switchPort === undefined || (kind !== "router" && kind !== "switch")) return null;
-  return listPortFaults(zone, switchPort)[0] ?? null;
+  return listPortFaults(deployment, zone, switchPort)[0] ?? null;
 }
 
 /** Finds out whether all ports of a zone are down, and most for one reason. A few may have been down before. */
@@ -127,10 +131,14 @@ function findZoneOutage(deployment: DeploymentState, zone: ZoneState): OutageEnt
   const { name, row } = zone;
   // The monitor calls this after every change, and one working port saves the resolution of all others.
   const registered = deployment.ic.icSbIndexes.portByZone.find(row?._uuid);
-  if (registered.some((one) => findFirstFault(zone, resolveRegisteredPort(deployment, one)) === null))
+  if (
+    registered.some(
+      (binding) => findFirstFault(deployment, zone, resolveRegisteredPort(deployment, binding)) === null,
+    )
+  )
     return [];
   const ports = listZoneTransitPorts(deployment, zone);
-  const faults = ports.flatMap((port) => findFirstFault(zone, port) ?? []);
+  const faults = ports.flatMap((port) => findFirstFault(deployment, zone, port) ?? []);
   const byKind = groupByKeys(faults, ({ cause }) => [cause]);
   const common = [...byKind.values()].find(({ length }) => length > ports.length / 2) ?? [];
   const [first] = common;

@@ -1,6 +1,6 @@
 /** Detects the faults of a port in its own zone. `trace`, `doctor`, `gateway list` and the drains all use them. */
 
-import { describeUnusableChassis, findBoundChassis } from "#core/model/gateways/chassis";
+import { describeUnusableChassis, findRequestedChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findTransitSwitchOfPort, routerPortRef, routerRef, switchPortRef } from "#core/model/index";
 import type { FaultZone, PortFault } from "#core/model/routing/router-link-faults";
@@ -10,12 +10,17 @@ import {
   findRouterLinkFault,
 } from "#core/model/routing/router-link-faults";
 import { findPeerRouterPort, findPeerSwitchPort, findPortSwitch } from "#core/model/workloads/switch-ports";
-import { REQUESTED_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { DeploymentState } from "../state/deployment-state.ts";
 import { describeMissingDatapath, findDatapathLocality } from "./local-datapaths.ts";
+import { resolveRegisteredPort } from "./resolved-ports.ts";
 
 /** Lists the faults of a zone's own port on a transit switch, including those of the router behind it. */
-export function listPortFaults(zone: FaultZone, port: LogicalSwitchPort): PortFault[] {
+export function listPortFaults(
+  deployment: DeploymentState,
+  zone: FaultZone,
+  port: LogicalSwitchPort,
+): PortFault[] {
   const { view } = zone;
   const routerPort = findPeerRouterPort(view, port);
   return [
@@ -24,7 +29,18 @@ export function listPortFaults(zone: FaultZone, port: LogicalSwitchPort): PortFa
     routerPort === undefined
       ? (findRouterLinkFault(zone, port) ?? findSwitchLinkFault(zone, port))
       : findGatewayFault(zone, routerPort, view.sbIndexes.portByName.has(port.name)),
-  ].filter((fault) => fault !== null);
+  ]
+    .filter((fault) => fault !== null)
+    .filter(({ cause }) => cause !== "gateway-router" || !isReachedOnActiveGateway(deployment, port));
+}
+
+/** Checks whether the other zones send the traffic of a gateway router's port to the chassis that has claimed it. */
+function isReachedOnActiveGateway(deployment: DeploymentState, { name }: LogicalSwitchPort): boolean {
+  const binding = deployment.ic.icSbIndexes.portByName.get(name);
+  if (binding === undefined) return false;
+  const { active, published, declaration } = resolveRegisteredPort(deployment, binding);
+  // The controller is about to clear a gateway in IC-SB, unless IC-NB declares it.
+  return active !== null && active === published && binding.gateway === (declaration?.chassis ?? "");
 }
 
 /** Lists the faults of a router port that is disabled, or whose router is. */
@@ -89,12 +105,9 @@ function createSwitchLinkFault(
 function describeUnusableLink(view: ZoneView, port: LogicalSwitchPort): string | null {
   if (findPeerSwitchPort(view, port) === undefined)
     return "the port has no peer of type switch that names it as its own peer";
-  const pinnedTo =
-    view.icNbIndexes.transitSwitchPortByName.get(port.name)?.chassis || REQUESTED_CHASSIS_OPTION.get(port);
-  if (!pinnedTo) return "options:requested-chassis is not set";
-  // The option can also name a chassis by its hostname, and list further chassis for a migration.
-  const [main = ""] = pinnedTo.split(",");
-  const chassis = findBoundChassis(view, port.name)?.name ?? main;
+  const chassis =
+    findRequestedChassis(view, port.name) ?? view.icNbIndexes.transitSwitchPortByName.get(port.name)?.chassis;
+  if (!chassis) return "options:requested-chassis is not set";
   const problem = describeUnusableChassis(view, chassis);
   if (problem !== null) return `${chassis} ${problem}`;
   const ls = findPortSwitch(view, port);

@@ -5,7 +5,7 @@
  * the cost of resolving a port does not depend on the size of the deployment.
  */
 import type { Uuid } from "ovsdb-client-ts";
-import { getPinnedChassis } from "#core/model/gateways/chassis";
+import { findBoundChassis, findRequestedChassis, getPinnedChassis } from "#core/model/gateways/chassis";
 import { findActiveGateway } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
@@ -19,7 +19,7 @@ import {
   TRANSIT_ROUTER_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
-import type { DeploymentState, ZoneState } from "../state/deployment-state.ts";
+import type { DeploymentState, LoadedZone, ZoneState } from "../state/deployment-state.ts";
 import { findView, isLoaded } from "../state/deployment-state.ts";
 
 /**
@@ -164,6 +164,19 @@ export function listZoneTransitPorts(deployment: DeploymentState, zone: ZoneStat
   return ports.sort((a, b) => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1));
 }
 
+/**
+ * Lists the transit ports of all kinds that are active on a gateway, sorted. Like `gateway list`, it names a router's
+ * port on a transit switch after the router port, and includes the peer of a transit router port.
+ */
+export function listActivePorts(deployment: DeploymentState, zone: LoadedZone, gateway: string): string[] {
+  const names = new Set<string>();
+  for (const { name, kind, routerPort, active } of listZoneTransitPorts(deployment, zone)) {
+    if (routerPort && findActiveGateway(zone.view, routerPort)?.name === gateway) names.add(routerPort.name);
+    if (active === gateway && (routerPort === undefined || kind === "Transit_Router_Port")) names.add(name);
+  }
+  return [...names].sort();
+}
+
 /** Lists the ports that IC-NB declares: first the transit router ports, then the transit switch ports. */
 export function listDeclaredPorts(deployment: DeploymentState): ResolvedTransitPort[] {
   const { icNb, icSbIndexes } = deployment.ic;
@@ -217,11 +230,12 @@ function listLocalPortNames(view: ZoneView): string[] {
 }
 
 function resolvePort(
-  { ic }: DeploymentState,
+  deployment: DeploymentState,
   zone: ZoneState | undefined,
   name: string,
   binding: PortBinding | undefined,
 ): ResolvedTransitPort {
+  const { ic } = deployment;
   const view = findView(zone);
   const found = view && findLocalEnd(view, name);
   const isOnTransitRouter =
@@ -247,7 +261,7 @@ function resolvePort(
     isEnabled:
       view === undefined ? null : [switchPort, routerPort, router].every((row) => row?.enabled !== false),
   };
-  return isOnTransitRouter ? resolveTransitRouterPort(ic, rows) : resolveTransitSwitchPort(ic, rows);
+  return isOnTransitRouter ? resolveTransitRouterPort(ic, rows) : resolveTransitSwitchPort(deployment, rows);
 }
 
 /** IC-SB has neither the chassis nor the networks of a transit router port, so they are read from IC-NB. */
@@ -270,7 +284,8 @@ function resolveTransitRouterPort({ icNbIndexes }: ZoneView, rows: PortRows): Re
   };
 }
 
-function resolveTransitSwitchPort({ icNb, icNbIndexes }: ZoneView, rows: PortRows): ResolvedTransitPort {
+function resolveTransitSwitchPort(deployment: DeploymentState, rows: PortRows): ResolvedTransitPort {
+  const { icNb, icNbIndexes } = deployment.ic;
   const { name, zone, binding, switchPort, routerPort, router } = rows;
   const declaration = icNbIndexes.transitSwitchPortByName.get(name);
   const parent =
@@ -281,7 +296,8 @@ function resolveTransitSwitchPort({ icNb, icNbIndexes }: ZoneView, rows: PortRow
   const configured = routerPort
     ? [routerPort.mac, ...routerPort.networks].join(" ")
     : declaration?.addresses[0];
-  const published = binding?.gateway || null;
+  const published =
+    binding?.gateway || (binding && !declaration ? findRequestedGateway(deployment, rows) : null);
   return {
     ...rows,
     kind: declaration !== undefined ? "Transit_Switch_Port" : isRouter ? "router" : "switch",
@@ -293,6 +309,19 @@ function resolveTransitSwitchPort({ icNb, icNbIndexes }: ZoneView, rows: PortRow
     active:
       isLoaded(zone) && routerPort ? (findActiveGateway(zone.view, routerPort)?.name ?? null) : published,
   };
+}
+
+/**
+ * Returns the gateway of a port's zone to which all other loaded zones on the transit switch pin their remote port, or
+ * null. They can reach a gateway router only in this way, because IC-SB has no gateway for its port.
+ */
+function findRequestedGateway(deployment: DeploymentState, { name, zone, transit, binding }: PortRows) {
+  const [first, ...others] = [...deployment.loadedZones.values()]
+    .filter((other) => other !== zone && !isUnusedTransitSwitch(deployment, other.name, transit))
+    .map(({ view }) => findRequestedChassis(view, name) && findBoundChassis(view, name)?.name);
+  const owner = deployment.ic.icSbIndexes.gatewayByName.get(first)?.availability_zone;
+  const isUsable = owner === binding?.availability_zone && others.every((chassis) => chassis === first);
+  return first && isUsable ? first : null;
 }
 
 /** Splits a text in the format "MAC IP...". Invalid IP addresses are kept, so that they can be shown. */

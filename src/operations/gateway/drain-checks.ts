@@ -1,8 +1,7 @@
 // The checks that `gateway drain` and `gateway undrain` run before and after their transaction.
 
-import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
-import { addGatewayFix, requestChassisFix, translatesAddresses } from "#analysis/fixes/gateway-fixes";
-import { getPinnedChassis } from "#core/model/gateways/chassis";
+import { addGatewayFix, translatesAddresses } from "#analysis/fixes/gateway-fixes";
+import { listPortPins } from "#analysis/fixes/port-pins";
 import type { GatewayCandidate, PortGateways } from "#core/model/gateways/gateways";
 import {
   compareGateways,
@@ -16,16 +15,20 @@ import type { GatewayPriority, ZoneView } from "#core/model/index";
 import { hasGatewayDrainRecord, listRouterPorts, parseRedirectPortName } from "#core/model/index";
 import { findGatewayFault } from "#core/model/routing/router-link-faults";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
-import { ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { findGatewayUse } from "#deployment/gateways/gateway-drains";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
-import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/ports/resolved-ports";
+import {
+  listActivePorts,
+  listAttachedZones,
+  listDeclaredPorts,
+  listZoneTransitPorts,
+} from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
-import { findView, isLoaded, isPeer } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { ChangeSession } from "../pipeline/index.ts";
 import { getConfiguredPriority, isPriorityOverwritten } from "./gateway-drain.ts";
 
@@ -67,47 +70,15 @@ export function listGatewayTransits(view: ZoneView, chassis: string): string[] {
 
 /** Describes the transit ports that are bound to a gateway by a setting other than priorities. */
 function findPinnedPorts(deployment: DeploymentState, zone: ZoneState, chassis: string): Problem[] {
-  const ports = listZoneTransitPorts(deployment, zone);
-  const switchPorts = ports.filter(
-    ({ kind, pinnedTo, active }) =>
-      kind === "switch" && pinnedTo !== null && [pinnedTo, active].includes(chassis),
-  );
-  const routers = ports.flatMap(({ kind, router }) =>
-    kind !== "Transit_Router_Port" && router !== undefined && getPinnedChassis(router) === chassis
-      ? router
-      : [],
-  );
-  const declared = listDeclaredPorts(deployment).filter(
-    ({ declaration }) => declaration?.chassis === chassis,
-  );
-  return [
-    ...[...new Set(routers)].map((router) => ({
-      zone: zone.name,
-      text: `router ${router.name} is pinned to ${chassis} by options:chassis and cannot fail over`,
-      hints: [
-        {
-          argv: [
-            "ovn-nbctl",
-            "set",
-            "Logical_Router",
-            uniqueNameOrUuid(router, findView(zone)?.nb.Logical_Router ?? []),
-            `options:${ROUTER_CHASSIS_OPTION.name}=CHASSIS`,
-          ],
-          placeholders: ["CHASSIS"],
-        },
-      ],
-    })),
-    ...switchPorts.map(({ name }) => ({
-      zone: zone.name,
-      text: `port ${name} is pinned to ${chassis} by options:requested-chassis and cannot fail over`,
-      hints: [{ argv: requestChassisFix(zone.name, name).argv, placeholders: ["CHASSIS"] }],
-    })),
-    ...declared.map(({ kind: table, name }) => ({
-      zone: zone.name,
-      text: `${table} ${name} is bound to ${chassis} in IC-NB and cannot fail over`,
-      hints: [{ argv: ["ovn-ic-nbctl", "set", table, name, "chassis=CHASSIS"], placeholders: ["CHASSIS"] }],
-    })),
-  ];
+  const pins = [...listZoneTransitPorts(deployment, zone), ...listDeclaredPorts(deployment)]
+    .flatMap((port) => [...listPortPins(deployment, port)])
+    .filter((pin) => pin.chassis === chassis);
+  // A router can have several ports, and a declared port can be in both lists.
+  return [...new Map(pins.map(({ text, fix }) => [text, fix]))].map(([text, fix]) => ({
+    zone: fix.zone ?? zone.name,
+    text: `${text} and cannot fail over`,
+    hints: [{ argv: fix.argv, placeholders: ["CHASSIS"] }],
+  }));
 }
 
 /** Reports the transit ports that no other gateway can take over. */
@@ -286,6 +257,8 @@ export function describePendingDrain(
   const pending = describePendingMove(deployment, name, chassis, waivedZones);
   if (pending !== null) return pending;
   // A port can still be bound to the gateway after the gateway was removed from the port's list.
+  const [remaining] = listActivePorts(deployment, zone, chassis);
+  if (remaining !== undefined) return `port ${remaining} is still active on ${chassis}`;
   const use = findGatewayUse(deployment, view, chassis);
   return use === undefined ? null : `${use.zone ?? "IC-SB"} still binds port ${use.port} to ${chassis}`;
 }

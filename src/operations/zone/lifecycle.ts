@@ -185,6 +185,20 @@ function buildReservationMove(zone: string, next: string | null): DatabaseEdit<"
   return { database: "icNb", zone: null, fill: (txn) => moveZoneReservations(txn, zone, next) };
 }
 
+/** @internal Builds the change that `az decommission` applies, and that `az safe-to-remove` simulates. */
+export function buildZoneRemoval(zone: string): ChangeRequest {
+  return {
+    edits: [
+      { database: "icSb", zone: null, fill: (txn) => deleteZoneRows(txn, zone) },
+      buildReservationMove(zone, null),
+    ],
+    retiredZones: [zone],
+    requiresPeers: true,
+    // A zone that keeps its copies of the rows loses nothing, and must not keep them in the others.
+    isOptional: () => true,
+  };
+}
+
 /**
  * Deletes a zone's rows from IC-SB and releases the zone's addresses, like `ovn-icctl az decommission`.
  * Then waits until the zone's routes have been removed from all other zones. The plan has errors if the
@@ -200,11 +214,6 @@ export async function decommissionZone(
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
   requireArguments(arguments, { session: SESSION, zone: is.name, options: CHANGE_OPTIONS });
-  const edit: DatabaseEdit<"icSb"> = {
-    database: "icSb",
-    zone: null,
-    fill: (txn) => deleteZoneRows(txn, zone),
-  };
   const checkController = createControllerCheck(session, zone, options);
   const buildRequest = async (): Promise<ChangeRequest> => {
     const { errors, warnings } = await checkController();
@@ -243,17 +252,13 @@ export async function decommissionZone(
     };
     const reminders = session.getZoneEndpoints(zone)?.name === zone ? [reminder] : [];
     return {
-      edits: [edit, buildReservationMove(zone, null)],
+      ...buildZoneRemoval(zone),
       errors: reasons.length === 0 ? errors : [...errors, inUse],
       warnings: deployment.zones.has(zone)
         ? [...warnings, ...undrained, ...reminders]
         : [{ zone: null, text: `unknown zone "${zone}"`, hints: [hint] }],
-      retiredZones: [zone],
-      requiresPeers: true,
       // After the removal, IC-SB no longer shows which zones shared a transit switch with this one.
       scopes: listZoneScopes(deployment).flatMap((other) => listTransitScopes(deployment, other.zone)),
-      // A zone that keeps its copies of the rows loses nothing, and must not keep them in the others.
-      isOptional: () => true,
       findPendingReason: (live) =>
         live.ic.icSbIndexes.zoneByName.has(zone)
           ? `${zone} has registered again: its controller is still running`

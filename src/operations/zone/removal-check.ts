@@ -1,12 +1,14 @@
 import { describeZoneComponent, listFailedComponents } from "#deployment/liveness/zone-components";
 import { listConnectedZones } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { planChange } from "../pipeline/index.ts";
 import {
   describeDependents,
   describeLayer2Dependents,
   describeNexthopDependents,
   findZoneDependents,
 } from "./dependents.ts";
+import { buildZoneRemoval } from "./lifecycle.ts";
 import { findZonePaths } from "./zone-paths.ts";
 
 /** Whether other zones depend on a zone. */
@@ -29,10 +31,11 @@ export interface ZoneRemovalCheck {
 
 /**
  * Checks whether paths, routes, policies, load balancers or layer 2 networks in other zones depend on a zone.
+ * The zone is safe to remove only if the plan of `decommissionZone` has no errors either, apart from a running controller.
  *
- * @example const { safe, reasons } = checkZoneRemoval(deployment, "az2");
+ * @example const { safe, reasons } = await checkZoneRemoval(deployment, "az2");
  */
-export function checkZoneRemoval(deployment: DeploymentState, name: string): ZoneRemovalCheck {
+export async function checkZoneRemoval(deployment: DeploymentState, name: string): Promise<ZoneRemovalCheck> {
   const dependents = findZoneDependents(deployment, name);
   const paths = findZonePaths(deployment, name);
   const reasons = [
@@ -52,6 +55,10 @@ export function checkZoneRemoval(deployment: DeploymentState, name: string): Zon
   const unchecked = new Set([...dependents.unknown, ...failed.map(({ zone }) => zone)]);
   const doubtful = [...paths.unknown].filter(([zone]) => !unchecked.has(zone));
   const unknown = [...unchecked, ...doubtful.map(([zone]) => zone)].sort();
+  // Otherwise the errors of the plan would repeat the reasons.
+  if (reasons.length === 0 && unknown.length === 0)
+    for (const { zone, text } of (await planChange(deployment, buildZoneRemoval(name))).errors)
+      reasons.push(`decommission would be refused: ${zone === null ? "" : `${zone}: `}${text}`);
   return {
     safe: reasons.length === 0 && unknown.length === 0,
     reasons,

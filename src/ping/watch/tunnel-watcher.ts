@@ -90,7 +90,11 @@ export class TunnelWatcher {
     await this.#recordMisses(view, this.#prober);
     this.status =
       view.targets === null
-        ? { state: "standby", reason: "no transit switch port is active on this gateway", hints: [] }
+        ? {
+            state: "standby",
+            reason: "no router port on a transit switch is active on this gateway",
+            hints: [],
+          }
         : { state: "probing", reason: null, hints: [] };
     return this.#prober;
   }

@@ -548,7 +548,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
     const program = installProgram("ovn-icctl", directory);
     expect(await runProgram([...asNobody, ...program, "gateway", "ping"], env)).toEqual(failure("as root"));
     await changeNb("az1", ["lrp-del-gateway-chassis lr1-ts1 gw1"], ["lrp-set-gateway-chassis lr1-ts1 gw1"]);
-    expect(await runPing()).toEqual(failure("no transit switch port is active on gw1"));
+    expect(await runPing()).toEqual(failure("no router port on a transit switch is active on gw1"));
     await gw1.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-is-interconn=false");
     onTestFinished(
       async () => void (await gw1.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-is-interconn=true")),

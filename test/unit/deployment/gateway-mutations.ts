@@ -1,5 +1,6 @@
 /** Changes to the gateways of az1's transit port in a `DeploymentFixture`. */
 import { formatGatewayDrainOption } from "#core/model/index";
+import { TRANSIT_SWITCH_PORT_OPTION } from "#core/schema/keys/index";
 import type { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
 
 export type Mutation = (fixture: DeploymentFixture) => unknown;
@@ -65,3 +66,33 @@ export const unbindInAz2: Mutation = (fixture) =>
 
 export const pinRouter: Mutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } });
+
+/** Declares az1's transit port in IC-NB, like `tsp-add`. */
+export const declarePort =
+  (chassis: string): Mutation =>
+  (fixture) => {
+    const options = { [TRANSIT_SWITCH_PORT_OPTION.name]: "ts1-az1", "requested-chassis": chassis };
+    fixture
+      .set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options })
+      .set("az2.nb", "Logical_Switch_Port", "ts1-az1", { options })
+      .add("ic.nb", "Transit_Switch_Port", {
+        name: "ts1-az1",
+        type: "router",
+        peer: "lr1-ts1",
+        chassis,
+        addresses: ["aa:aa:aa:aa:aa:01 169.254.100.1/24"],
+      })
+      .set("ic.nb", "Transit_Switch", "ts1", { ports: ["ts1-az1"] });
+  };
+
+/** Adds the transit router port tr1-a on gw1. */
+export const addTransitRouterPort: Mutation = (fixture) =>
+  fixture
+    .add("ic.nb", "Transit_Router_Port", { name: "tr1-a", chassis: "gw1" })
+    .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["tr1-a"] })
+    .add("ic.sb", "Port_Binding", {
+      logical_port: "tr1-a",
+      type: "transit-router-port",
+      availability_zone: "az1",
+      tunnel_key: 7,
+    });

@@ -120,8 +120,9 @@ test.each<[string, string, Mutation[]]>([
   ["only a member that no longer exists ranks higher", "reverted", [assignMembers("gw9", "gw1", "gw3")]],
   ["the router is pinned", "still-active", [assign("gw1", "gw3"), pinRouter, claimPinnedPort]],
 ])("if %s, the drain state is %s", (_, state, mutations) => {
-  const { deployment, view } = resolve([drain("gw1"), ...mutations]);
-  expect(listGatewayDrains(deployment, view)).toMatchObject([{ name: "gw1", state }]);
+  const { deployment } = resolve([drain("gw1"), ...mutations]);
+  const zone = deployment.loadedZones.get("az1");
+  expect(zone && listGatewayDrains(deployment, zone)).toMatchObject([{ name: "gw1", state }]);
 });
 
 test.each<[string, Mutation[], string[]]>([

@@ -46,7 +46,7 @@ test("a drain of the port's gateway is refused", () => {
   const zone = deployment.zones.get("az1");
   if (!isLoaded(zone)) throw new Error("the fixture lacks zone az1");
   expect(findDrainErrors(deployment, zone, "gw1").map(({ text }) => text)).toEqual([
-    "port down1 is pinned to gw1 by options:requested-chassis and cannot fail over",
+    "port down1 is pinned to gw1 by options:requested-chassis in az1 and cannot fail over",
   ]);
 });
 
@@ -54,8 +54,8 @@ test.each<[string, FixtureMutation, boolean]>([
   ["is in use", () => {}, true],
   ["is disabled", setPort("down1", { enabled: false }), false],
   ["has no other zone to reach", (fixture) => fixture.drop("ic.sb", "Port_Binding", "ts1-az2"), false],
-])("a port that %s decides whether its zone is a dependency", (_title, mutate, isDependency) => {
-  const { reasons } = checkZoneRemoval(load(mutate), "az1");
+])("a port that %s decides whether its zone is a dependency", async (_title, mutate, isDependency) => {
+  const { reasons } = await checkZoneRemoval(load(mutate), "az1");
   expect(reasons.includes("port down1 on ts1 connects az1 to zone az2 at layer 2")).toBe(isDependency);
 });
 

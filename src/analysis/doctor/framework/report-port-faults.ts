@@ -48,7 +48,7 @@ const listZoneFaults = memoizePerPass((view: ZoneView, zone: LoadedZone, deploym
   const { portByZone, portBySwitch } = view.icSbIndexes;
   const local = [...switchPortByType.find("router"), ...switchPortByType.find("switch")]
     .filter((port) => findTransitSwitchOfPort(view, port) !== undefined)
-    .flatMap((port) => listPortFaults(zone, port));
+    .flatMap((port) => listPortFaults(deployment, zone, port));
   const outdated = [...new Set(portByZone.find(view.zone).map((port) => port.transit_switch))]
     .map((transit) => portBySwitch.find(transit))
     .flatMap((ports) => (ports.every((port) => port.availability_zone === view.zone) ? [] : ports))

@@ -21,7 +21,7 @@ export async function checkSafeToRemove(
   if (!deployment.isAvailable("icSb"))
     throw new CommandError("cannot read OVN_IC_Southbound", { hints: [{ argv: suggestArgv("status") }] });
   requireKnownNames("zone", [name], deployment.zones.keys());
-  const { safe, reasons, unknown, faults, isRegistered, advertisesRoutes } = checkZoneRemoval(
+  const { safe, reasons, unknown, faults, isRegistered, advertisesRoutes } = await checkZoneRemoval(
     deployment,
     name,
   );

@@ -1,6 +1,11 @@
 /** The chassis in a zone's SB, and the ports that they have claimed. */
 
-import { IS_INTERCONN_KEY, IS_REMOTE_KEY, ROUTER_CHASSIS_OPTION } from "../../schema/keys/index.ts";
+import {
+  IS_INTERCONN_KEY,
+  IS_REMOTE_KEY,
+  REQUESTED_CHASSIS_OPTION,
+  ROUTER_CHASSIS_OPTION,
+} from "../../schema/keys/index.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
 import type { Chassis, PortBinding } from "../../schema/sb.ts";
 import { isLocalChassis } from "../transit/transit-ports.ts";
@@ -50,6 +55,14 @@ export function describeUnusableGateway(view: ZoneView, name: string): string | 
 /** Returns the chassis to which a zone's SB binds the named logical port, or undefined if there is none. */
 export function findBoundChassis(view: ZoneView, port: string): Chassis | undefined {
   return getBindingChassis(view, view.sbIndexes.portByName.get(port));
+}
+
+/** Returns the chassis to which `options:requested-chassis` pins the named switch port, or null. */
+export function findRequestedChassis(view: ZoneView, name: string): string | null {
+  const port = view.nbIndexes.switchPortByName.get(name);
+  // The option can also name a chassis by its hostname, and list further chassis for a migration.
+  const [main] = REQUESTED_CHASSIS_OPTION.get(port)?.split(",") ?? [];
+  return main && port?.type !== "router" ? (findBoundChassis(view, name)?.name ?? main) : null;
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   findBoundChassis,
   findRedirectChassis,
   getPinnedChassis,
+  isGatewayRouter,
   listGatewayChassis,
 } from "./chassis.ts";
 import { hasGatewayDrainRecord } from "./gateway-drain.ts";
@@ -90,10 +91,15 @@ export function listAssignedGateways(view: ZoneView, port: LogicalRouterPort): G
 
 /**
  * Returns the chassis that has claimed a router port in SB, or undefined if no chassis has. The chassis of a
- * gateway router claims the port itself instead of a chassisredirect port.
+ * gateway router claims the port itself instead of a chassisredirect port. The port can keep that chassis after
+ * `options:chassis` is removed.
  */
-export function findActiveGateway(view: ZoneView, { name }: LogicalRouterPort): Chassis | undefined {
-  return findRedirectChassis(view, name) ?? findBoundChassis(view, name);
+export function findActiveGateway(view: ZoneView, { _uuid, name }: LogicalRouterPort): Chassis | undefined {
+  const router = view.nbIndexes.routerByPort.get(_uuid);
+  return (
+    findRedirectChassis(view, name) ??
+    (router && isGatewayRouter(router) ? findBoundChassis(view, name) : undefined)
+  );
 }
 
 /**

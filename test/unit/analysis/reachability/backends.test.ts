@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { findBackendLosses } from "#analysis/reachability/backends";
 import { predictReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { addShop, drainFixtureZone } from "../doctor/cases/load-balancers.ts";
+import { addShop, addShopHealthCheck, drainFixtureZone } from "../doctor/cases/load-balancers.ts";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { addAcl } from "./fixtures.ts";
@@ -87,7 +87,7 @@ test.each([
 
   const losses = findBackendLosses(new DeploymentState(fixture.dumps))
     .filter(({ loadBalancer }) => loadBalancer.name !== "first")
-    .map(({ loadBalancer, direction, trace }) => `${loadBalancer.name} ${direction} ${trace[0]}`);
+    .map(({ loadBalancer, direction, trace }) => `${loadBalancer.name} ${direction} ${trace?.[0]}`);
 
   expect(losses.sort()).toEqual(["second replies az1/10.0.3.2%lr1", "third replies az1/10.0.3.2%lr1"]);
 });
@@ -106,3 +106,17 @@ test.each([
     ).toEqual([count, count]);
   },
 );
+
+test.each([
+  ["10.0.2.10:80", ["probes 10.0.2.10 az2"]],
+  ["10.0.1.10:80", []],
+  ["", []],
+])('a health check without service monitors for the backends "%s" loses %j', (backends, expected) => {
+  expect(listLosses(addShopHealthCheck(addShop(createDeploymentWithVms(), backends)))).toEqual(expected);
+});
+
+test("a remote backend that is probed and offline is not a loss", () => {
+  const monitor = { logical_port: "vm2", ip: "10.0.2.10", port: 80, status: "offline" };
+  const fixture = addShopHealthCheck(addShop(createDeploymentWithVms()));
+  expect(listLosses(fixture.add("az1.sb", "Service_Monitor", monitor))).toEqual([]);
+});

@@ -8,10 +8,12 @@ import {
 import { checkZoneRemoval } from "#operations/zone/removal-check";
 import { toDeploymentState } from "#test/harness/deployment/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
+import { drainFixtureZone } from "#test/unit/analysis/doctor/cases/load-balancers";
 import { addOtherTenantPort } from "#test/unit/analysis/doctor/cases/mutations";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { addPolicy } from "#test/unit/analysis/reachability/fixtures";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
+import { addTransitRouterPort } from "#test/unit/deployment/gateway-mutations";
 
 test("lists load balancers that reference a renamed zone, each with a command to update it", () => {
   const monitor = { ip: "10.0.2.5", port: 80, logical_port: "vm2", src_ip: "10.0.2.9", remote: true };
@@ -93,7 +95,20 @@ test.each<[string, (fixture: DeploymentFixture) => DeploymentFixture, string[], 
     ["az1 has learned 1 route from az2"],
     ["az1"],
   ],
-])("checks the removal of a zone with %s", (_, mutate, reasons, unknown) => {
+])("checks the removal of a zone with %s", async (_, mutate, reasons, unknown) => {
   const deployment = new DeploymentState(mutate(createDeploymentWithVms()).dumps);
-  expect(checkZoneRemoval(deployment, "az2")).toMatchObject({ reasons, unknown });
+  expect(await checkZoneRemoval(deployment, "az2")).toMatchObject({ reasons, unknown });
+});
+
+test("a drained zone is not safe to remove while IC-NB declares a port on its gateway", async () => {
+  const fixture = drainFixtureZone(createDeploymentWithVms(), 1);
+  const check = () => checkZoneRemoval(new DeploymentState(fixture.dumps), "az1");
+  expect(await check()).toMatchObject({ safe: true });
+  addTransitRouterPort(fixture);
+  expect(await check()).toMatchObject({
+    safe: false,
+    reasons: [
+      "decommission would be refused: port tr1-a on tr1 has no gateway: no zone has a gateway named gw1",
+    ],
+  });
 });

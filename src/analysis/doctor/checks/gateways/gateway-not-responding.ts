@@ -1,8 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { ovnCtlFix } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/diagnostics/faults";
-import { findActiveGateway } from "#core/model/gateways/gateways";
-import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
+import { listActivePorts } from "#deployment/ports/resolved-ports";
 
 export const gatewayNotResponding = defineCheck({
   code: "IC0108",
@@ -12,18 +11,15 @@ export const gatewayNotResponding = defineCheck({
   degrades: "redundancy-lost",
   title: "ovn-controller on a gateway is not responding",
   validation: "skip",
-  *findIn({ name: zone, view, liveness: { gateways } }) {
-    for (const { name, liveness } of gateways) {
+  *findIn(state, _planned, deployment) {
+    const { name: zone, view } = state;
+    for (const { name, liveness } of state.liveness.gateways) {
       const chassis = view.sbIndexes.chassisByName.get(name);
       if (liveness.state !== "not-working" || chassis === undefined) continue;
-      const [port, ...others] = [...view.nb.Logical_Router]
-        .flatMap((router) => listInterconnectionPorts(view, router))
-        .filter((one) => findActiveGateway(view, one)?.name === name);
+      const [port, ...others] = listActivePorts(deployment, state, name);
       const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
       const role =
-        port === undefined
-          ? "it cannot take over a port"
-          : `it is the active gateway of port ${port.name}${more}`;
+        port === undefined ? "it cannot take over a port" : `it is the active gateway of port ${port}${more}`;
       yield {
         zone,
         severity: port === undefined ? "warning" : "error",

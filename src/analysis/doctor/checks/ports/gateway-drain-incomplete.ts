@@ -13,8 +13,8 @@ export const gatewayDrainIncomplete = defineCheck({
   title: "a drained gateway is still active, or has the highest priority again",
   stage: "gateways",
   findInChange: findDrainedGatewayUses,
-  *findIn({ name: zone, view }, _planned, deployment) {
-    for (const { name, state, ports } of listGatewayDrains(deployment, view)) {
+  *findIn(zone, _planned, deployment) {
+    for (const { name, state, ports } of listGatewayDrains(deployment, zone)) {
       // Check IC0416 reports an outdated binding in IC-SB or in another zone.
       if (state !== "reverted" && state !== "still-active") continue;
       const fix = (verb: string, condition: string) => ({
@@ -28,9 +28,9 @@ export const gatewayDrainIncomplete = defineCheck({
           ? `drain reverted: gateway ${name} has the highest priority again`
           : `drain incomplete: gateway ${name} is still active`;
       yield {
-        zone,
+        zone: zone.name,
         text: `${problem} on port ${ports[0]}${more}; do not shut down ${name}`,
-        rows: [nbGlobalRef(view)],
+        rows: [nbGlobalRef(zone.view)],
         key: [name],
         fix: [fix("drain", `${name} should stay drained`), fix("undrain", `${name} is back in service`)],
       };

@@ -7,7 +7,8 @@ export const portBindingOutdated = defineCheck({
   subject: "interconnection",
   severity: "error",
   awaits: "controller",
-  title: "a controller has not propagated the new gateway or address of a transit port",
+  title: "the new gateway or address of a transit port has not reached other zones",
   validation: "skip",
-  findIn: reportPortFaults(),
+  // No controller updates a declaration, so waiting does not help.
+  findIn: reportPortFaults(({ row }) => (row.database === "icNb" ? { pending: [] } : {})),
 });

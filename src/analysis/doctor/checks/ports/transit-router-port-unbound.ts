@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { icNbctlFix } from "#analysis/fixes/fixes";
+import { declareChassisFix } from "#analysis/fixes/gateway-fixes";
 import { findDeclaredChassisFault } from "#analysis/reachability/lost-attachments";
 import { createMissingGatewayId, getFaultId } from "#core/model/diagnostics/faults";
 import { listDeclaredPorts } from "#deployment/ports/resolved-ports";
@@ -23,7 +23,7 @@ export const transitRouterPortUnbound = defineCheck({
         text: fault?.text ?? `port ${name} of transit router ${router} is not bound in any zone`,
         rows: [{ database: "icNb", table: kind, uuid: declaration._uuid, name }],
         faults: fault === null ? [] : [getFaultId(fault), createMissingGatewayId(declaration.chassis)],
-        fix: [{ ...icNbctlFix("set", kind, name, "chassis=CHASSIS"), placeholders: ["CHASSIS"] }],
+        fix: [declareChassisFix(kind, name)],
       };
     }
   },

@@ -1,8 +1,14 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { traceFix } from "#analysis/fixes/fixes";
+import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import { findBackendLosses } from "#analysis/reachability/backends";
 import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys } from "#core/util/group-by";
+
+const LOSS_TEXTS = {
+  requests: "loses the requests to",
+  replies: "loses the replies from",
+  probes: "cannot probe",
+};
 
 /** Reports one finding for each load balancer, zone of its backends, and direction. */
 export const backendUnreachable = defineCheck({
@@ -11,7 +17,7 @@ export const backendUnreachable = defineCheck({
   subject: "tenant",
   severity: "warning",
   degrades: "backends-unreachable",
-  title: "a load balancer uses a backend in a zone that is drained or unreachable",
+  title: "a load balancer cannot reach or probe a backend in another zone",
   // A change that only reveals the loss, such as a zone's first attach, must remain possible.
   validation: "lost-paths",
   needsPaths: true,
@@ -23,15 +29,14 @@ export const backendUnreachable = defineCheck({
     for (const [first] of losses.values()) {
       if (first === undefined) continue;
       const { loadBalancer, vip, backend, backendZone, direction, obstacle, trace } = first;
-      const packets = direction === "requests" ? "requests to" : "replies from";
       const location = backendZone === null ? "" : ` in zone ${backendZone}`;
       yield {
         zone,
-        text: `VIP ${vip} of load balancer ${loadBalancer.name} loses the ${packets} backend ${backend}${location}: ${obstacle.text}`,
+        text: `VIP ${vip} of load balancer ${loadBalancer.name} ${LOSS_TEXTS[direction]} backend ${backend}${location}: ${obstacle.text}`,
         rows: [loadBalancer],
         key: [loadBalancer, direction, backendZone ?? "unknown"],
         causedBy: [getFaultId(obstacle), ...(obstacle.causedBy ?? [])],
-        fix: [traceFix(trace)],
+        fix: [trace === undefined ? showRowFix(zone, loadBalancer) : traceFix(trace)],
       };
     }
   },

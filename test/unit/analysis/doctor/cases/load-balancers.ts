@@ -26,3 +26,13 @@ export function drainFixtureZone(fixture: DeploymentFixture, n: 1 | 2): Deployme
     .drop(`az${other}.nb`, "Logical_Router_Static_Route")
     .set(`az${other}.nb`, "Logical_Router", `lr${other}`, { static_routes: [] });
 }
+
+/** Adds a health check to `shop`. Its mapping of the backend in az2 lacks the zone. */
+export function addShopHealthCheck(fixture: DeploymentFixture): DeploymentFixture {
+  return fixture
+    .add("az1.nb", "Load_Balancer_Health_Check", { _uuid: "check", vip: "10.9.9.9:80" })
+    .set("az1.nb", "Load_Balancer", "shop", {
+      health_check: ["check"],
+      ip_port_mappings: { "10.0.2.10": "vm2:10.0.2.9" },
+    });
+}

@@ -1,6 +1,7 @@
 /** Cases for the transit switch and port checks. */
 
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
+import { declarePort } from "#test/unit/deployment/gateway-mutations";
 import type { DeploymentFixture } from "../deployment-fixture.ts";
 import { addLeafSwitch } from "../leaf-switch.ts";
 import { PlatformFixture } from "../platform-fixtures.ts";
@@ -403,6 +404,13 @@ export const PORT_CASES: readonly CheckCase[] = [
     fix: ["az1: ovn-nbctl set Logical_Switch_Port down1 options:requested-chassis=CHASSIS ?"],
     nearMiss: (fixture) => addLeafSwitch(fixture, 1),
     nearMissFindings: ["IC0206 warning", "IC0209 error"],
+  },
+  {
+    code: "IC0425",
+    mutate: declarePort("gw1"),
+    findings: ["IC0206 warning", "IC0425 info"],
+    fix: [],
+    nearMiss: noChange,
   },
   {
     code: "IC0421",

@@ -2,7 +2,7 @@
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { DeploymentFixture } from "../deployment-fixture.ts";
-import { addShop, drainFixtureZone } from "./load-balancers.ts";
+import { addShop, addShopHealthCheck, drainFixtureZone } from "./load-balancers.ts";
 import type { CheckCase, FixtureMutation } from "./mutations.ts";
 import { addOtherTenantPort, nbUuid, setZoneOptions } from "./mutations.ts";
 
@@ -477,5 +477,12 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     fix: ["ic: ovn-icctl trace az1/10.0.1.2%lr1 10.9.9.9 --tcp=80"],
     nearMiss: (fixture) => drainFixtureZone(addShop(fixture, "10.0.1.10:80"), 2),
     nearMissFindings: ["IC0601 info"],
+  },
+  {
+    code: "IC0642",
+    mutate: (fixture) => addShopHealthCheck(addShop(fixture)),
+    findings: ["IC0642 warning"],
+    fix: [`az1: ovn-nbctl list Load_Balancer ${nbUuid("Load_Balancer", "shop")}`],
+    nearMiss: (fixture) => addShopHealthCheck(addShop(fixture, "")),
   },
 ];
