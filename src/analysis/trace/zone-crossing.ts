@@ -7,6 +7,7 @@ import type { RowRef } from "#core/model/index";
 import {
   findRunningGracePeriod,
   icPortRef,
+  isLocalChassis,
   routerPortRef,
   routerRef,
   switchPortRef,
@@ -168,6 +169,15 @@ export function crossTransitRouter(
   const owner = TRANSIT_ROUTER_OPTION.has(own) ? findPortOwner(deployment, name) : undefined;
   if (owner === undefined && TRANSIT_ROUTER_OPTION.has(own) && !deployment.isAvailable("icSb"))
     return { trace: reportUnavailableOwner(trace, routerPortRef(own)) };
+  const gateway = findBoundChassis(view, name);
+  const isRemote = gateway !== undefined && !isLocalChassis(view, gateway.name);
+  // A CMS such as ovn-kubernetes binds router ports to remote chassis itself, so no database links the two ends.
+  if (owner === undefined && isRemote && !view.icNbIndexes.transitRouterPortByName.has(name)) {
+    const text = `port ${name} of router ${router.name} leads to remote chassis ${gateway.name}, and IC-NB does not declare the port`;
+    return {
+      trace: addObstacle(trace, { cause: "unsupported", text, row: routerPortRef(own), certain: false }),
+    };
+  }
   if (owner === undefined || owner.name === zone) return null;
   const port = findView(owner)?.nbIndexes.routerPortByName.get(name);
   if (port === undefined && isLoaded(owner)) return null;
@@ -175,7 +185,6 @@ export function crossTransitRouter(
   const row = routerRef(router);
   const entered = addSteps(trace, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
   const binding = view.sbIndexes.portByName.get(name);
-  const gateway = findBoundChassis(view, name);
   const text = `zone ${zone} has no chassis for port ${name} of zone ${owner.name}`;
   const sent =
     gateway === undefined

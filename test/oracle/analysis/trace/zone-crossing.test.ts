@@ -139,6 +139,24 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
   await expectLostPath("10.2.1.22", "broken", "tr1-az2");
 });
 
+it("is unknown at an undeclared router port only if a remote chassis has the port", async () => {
+  await oracle.deploy(
+    twoZoneDeployment([
+      "az1 lrp-add lr1 to-node 02:00:00:09:01:01 10.9.1.1/24",
+      "az1 set Logical_Router_Port to-node options:requested-chassis=retired",
+    ]),
+  );
+  await expectFlow("vm1-1", "10.9.1.5", ["request", "no-switch-port"]);
+  await oracle.change(["az1 set Logical_Router_Port to-node options:requested-chassis=az2-gw1"]);
+  const [comparison] = await compareDeployedFlows(oracle, [
+    { from: "vm1-1", to: "10.9.1.5", protocol: "udp", port: 80 },
+  ]);
+  expect(comparison?.trace.forward).toMatchObject({
+    verdict: "unknown",
+    paths: [{ obstacles: [{ text: expect.stringContaining("remote chassis az2-gw1") }] }],
+  });
+});
+
 it("loses the path to a VM that a more specific network of the sender's zone hides", async () => {
   await oracle.deploy(
     twoZoneDeployment([
