@@ -29,8 +29,8 @@ import {
   claimPortFixes,
   enableRowFixes,
   removeForcedSnatFixes,
+  repairRouterLinkFixes,
   repairSwitchLinkFixes,
-  setRouterPortFixes,
   unpinRouterFixes,
   useIcGatewayFixes,
   withdrawUplinkFixes,
@@ -87,7 +87,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     subject: "by-row",
     code: "IC0401",
     text: "A switch port is not connected to a router.",
-    fix: setRouterPortFixes,
+    fix: repairRouterLinkFixes,
   },
   "no-switch-port": {
     verdict: "broken",

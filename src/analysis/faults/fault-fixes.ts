@@ -17,8 +17,10 @@ import type { LoadedZone } from "#deployment/state/deployment-state";
 import { assignFirstGatewayFix } from "../fixes/automatic-fixes.ts";
 import {
   addCondition,
+  attachFix,
   chassisSettingFix,
   denyRouteFixes,
+  icNbctlFix,
   nbctlFix,
   removeOptionFix,
   startChassisFix,
@@ -121,11 +123,13 @@ export function unpinRouterFixes(zone: LoadedZone, port: LogicalRouterPort): Fix
 }
 
 /**
- * Suggests a command that connects the switch port to a router port. The command names a port only if it is the
- * only unconnected one that was attached to this transit switch. Any other port may belong to another tenant.
+ * Connects a switch port to the only unconnected router port that was attached to its transit switch. Any other port
+ * may belong to another tenant. Without such a port, the alternatives are to attach again and to delete the switch port.
  */
-export function setRouterPortFixes({ name, view }: LoadedZone, subject: RowRef): Fix[] {
-  if (view.nb.Logical_Switch_Port.get(subject.uuid)?.type !== "router") return [];
+export function repairRouterLinkFixes(zone: LoadedZone, subject: RowRef): Fix[] {
+  const { name, view } = zone;
+  const switchPort = view.nb.Logical_Switch_Port.get(subject.uuid);
+  if (switchPort?.type !== "router") return [];
   const transitSwitch = TRANSIT_SWITCH_KEY.get(view.nbIndexes.switchByPort.get(subject.uuid));
   const isFree = (port: string) => !view.nbIndexes.switchPortByRouterPort.has(port);
   const [free, ...others] = [...view.nb.Logical_Router_Port].filter(
@@ -135,15 +139,25 @@ export function setRouterPortFixes({ name, view }: LoadedZone, subject: RowRef):
       transitSwitch !== undefined &&
       findFormerSwitch(view, port) === transitSwitch,
   );
-  const sure = free !== undefined && others.length === 0 ? free.name : undefined;
-  const write = setKey(
-    "Logical_Switch_Port",
-    subject.name,
-    "options",
-    ROUTER_PORT_OPTION.name,
-    sure ?? "ROUTER_PORT",
-  );
-  return [nbctlFix(name, [write], sure === undefined ? { placeholders: ["ROUTER_PORT"] } : {})];
+  const connect = (routerPort: string) =>
+    nbctlFix(name, [
+      setKey("Logical_Switch_Port", subject.name, "options", ROUTER_PORT_OPTION.name, routerPort),
+    ]);
+  if (free !== undefined && others.length === 0) return [connect(free.name)];
+  const missing = ROUTER_PORT_OPTION.get(switchPort);
+  const isDeclared = view.icNbIndexes.transitSwitchPortByName.has(subject.name);
+  const attach =
+    transitSwitch === undefined || !missing || isDeclared
+      ? { ...connect("ROUTER_PORT"), placeholders: ["ROUTER_PORT"] }
+      : addCondition(
+          attachFix(zone, null, { name: missing }, transitSwitch, subject.name),
+          "the router port was deleted by mistake",
+        );
+  // The controller would recreate a declared port.
+  const remove = isDeclared
+    ? icNbctlFix("tsp-del", subject.name)
+    : nbctlFix(name, [nbCommand("lsp-del", [subject.name])]);
+  return [attach, { ...remove, condition: "the router should stay detached instead" }];
 }
 
 /** Connects a port of type `switch` to a peer, or else pins it to a gateway. */

@@ -221,16 +221,26 @@ export function isSyncOnceFix({ argv }: Fix): boolean {
 /**
  * Attaches a router to a transit switch, without starting the exchange of routes in the zone.
  *
- * @param port the existing router port to reuse, if any
+ * @param router null for a placeholder
+ * @param port the router port to reuse or to create, if any
+ * @param switchPort the existing switch port to reuse, if any
  */
 export function attachFix(
   { name: zone, view }: FaultZone,
-  router: LogicalRouter,
-  port: LogicalRouterPort | undefined,
+  router: LogicalRouter | null,
+  port: Pick<LogicalRouterPort, "name"> | undefined,
   transitSwitch: string,
+  switchPort?: string,
 ): Fix {
   const options = port === undefined ? [] : ["--router-port", port.name];
+  if (switchPort !== undefined) options.push("--switch-port", switchPort);
   if (!ADVERTISE_OPTION.get(view) || !LEARN_OPTION.get(view)) options.push("--no-routes");
+  if (router === null)
+    return {
+      zone,
+      argv: suggestArgv("attach", ...options, "ROUTER", transitSwitch),
+      placeholders: ["ROUTER"],
+    };
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   return { zone, argv: suggestArgv("attach", "--yes", ...options, record, transitSwitch) };
 }

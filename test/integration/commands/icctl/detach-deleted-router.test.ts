@@ -175,3 +175,18 @@ test("fails if a zone that may have the router cannot be read, even with --force
     stderr: expect.stringContaining("az3"),
   });
 });
+
+test("each of doctor's two fixes for a deleted router port clears the finding", async () => {
+  const { run, succeed, edit } = await startZones();
+  await succeed("attach az2/vpc ts1 --router-port=uplink --switch-port=link --yes");
+  await edit("lrp-del uplink");
+  const { stdout } = await run("doctor --check=IC0401");
+  const attach = /ovn-icctl (attach .* ts1)/.exec(stdout)?.[1] ?? stdout;
+  const remove = /ovn-nbctl .*(lsp-del \S+)/.exec(stdout)?.[1] ?? stdout;
+
+  await succeed(`${attach.replace("<ROUTER>", "vpc")} --yes`);
+  await succeed("doctor --check=IC0401");
+  await edit("lrp-del uplink");
+  await edit(remove);
+  await succeed("doctor --check=IC0401");
+});

@@ -196,7 +196,8 @@ test("does not connect a switch port to the only free router port, which belongs
     .drop("az1.nb", "Logical_Router_Port", "lr1-ts1")
     .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1"] });
   expect(listManualCommands(fixture, "IC0401")).toEqual([
-    "set Logical_Switch_Port ts1-az1 options:router-port=ROUTER_PORT",
+    "attach --router-port lr1-ts1 --switch-port ts1-az1 ROUTER ts1",
+    "lsp-del ts1-az1",
   ]);
 });
 
