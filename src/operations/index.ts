@@ -36,6 +36,7 @@ export type { RouteFix } from "#analysis/explain/route-fixes";
 export type { RouteOverride } from "#analysis/explain/route-overrides";
 export type { RuleResult } from "#analysis/explain/rule-results";
 export type { StaticPath } from "#analysis/explain/static-paths";
+export type { UnattachedLearner } from "#analysis/explain/unattached-learner";
 export type { BrokenPaths, Degradation, FindingSubject } from "#analysis/fixes/finding";
 export type { ReachabilityChangeSummary } from "#analysis/reachability/descriptions";
 export { summarizeReachabilityChanges } from "#analysis/reachability/descriptions";

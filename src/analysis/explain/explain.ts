@@ -24,7 +24,6 @@ import {
   getAllDomainRows,
   getDomainRows,
   getSwitchDomainRows,
-  hasTransit,
   listRouterDomains,
 } from "#deployment/domains/domain-rows";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
@@ -65,6 +64,8 @@ import type { RouteOverride } from "./route-overrides.ts";
 import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
 import type { StaticPath } from "./static-paths.ts";
 import { listStaticPaths } from "./static-paths.ts";
+import type { UnattachedLearner } from "./unattached-learner.ts";
+import { findUnattachedLearner } from "./unattached-learner.ts";
 
 /**
  * The overall result of explaining a route.
@@ -134,8 +135,8 @@ export interface RouteExplanation {
    * itself.
    */
   readonly nearby: readonly NearbyPrefix[];
-  /** The router of `to`, if no path was found because its routing domain has no transit switch or transit router. */
-  readonly unattached: RouterSelector | null;
+  /** The zone or router of `to`, if it shares no transit switch with a router that has the route. */
+  readonly unattached: UnattachedLearner | null;
   /** The controllers and ovn-northd that are not working, in the zones that advertise or could learn the route. */
   readonly failedComponents: readonly ZoneComponent[];
   /** The databases that are unavailable. If there are any, the explanation may be incomplete. */
@@ -261,7 +262,8 @@ function explainInDomains(
       ? null
       : findRelatedAggregate(deployment, domain, text, ownPaths, hasSubnets);
     const isDiscarded = aggregate?.relation === "unused" && verdict !== "unknown";
-    const unattached = verdict === "not-found" && isUnattached(deployment, query.to) ? query.to : null;
+    const isMissing = verdict !== "learned" && verdict !== "unknown" && !isStatic && !isDiscarded;
+    const unattached = isMissing && query.to ? findUnattachedLearner(deployment, query.to, paths) : null;
     const involved = new Set([...paths, ...routers, ...staticPaths].map(({ zone }) => zone));
     return {
       query: text,
@@ -308,11 +310,6 @@ function listQueryDomains(
 
 function listSelectorDomains(deployment: DeploymentState, selector: RouterSelector | null): RoutingDomain[] {
   return selector?.router == null ? [] : listRouterDomains(deployment, selector.zone, selector.router);
-}
-
-function isUnattached(deployment: DeploymentState, selector: RouterSelector | null): boolean {
-  const domains = listSelectorDomains(deployment, selector);
-  return domains.length > 0 && !domains.some(hasTransit);
 }
 
 /** Lists the selected routes that wait for a replacement. OVN's controller never waits. */

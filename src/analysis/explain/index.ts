@@ -26,3 +26,4 @@ export {
   PREFIX_TABLES,
   selectRelatedPrefixes,
 } from "./tables.ts";
+export type { UnattachedLearner } from "./unattached-learner.ts";

@@ -18,8 +18,7 @@ import { ROUTE_ROUTER_KEY, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
-import { getSwitchDomainRows, hasTransit } from "#deployment/domains/domain-rows";
-import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { getSwitchDomainRows } from "#deployment/domains/domain-rows";
 import { findTagTenants, isForeignRoute, listAllowedTags } from "#deployment/domains/tag-tenants";
 import { hasControllerBehavior, lacksRouterId } from "#deployment/state/controller-release";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
@@ -115,7 +114,7 @@ export function evaluateLearning(
 
 /**
  * Lists the routers that may be meant to learn a route, although none of them is on its transit switch. Without a
- * name, these are the routers in the route's domain, or else the routers that are in no other tenant's domain.
+ * name, these are the routers in the route's domain.
  */
 function listUnattachedCandidates(
   deployment: DeploymentState,
@@ -124,12 +123,9 @@ function listUnattachedCandidates(
   name: string | null,
 ): readonly LogicalRouter[] {
   if (name !== null) return view.nb.Logical_Router.index("name").find(name);
-  const own = getSwitchDomainRows(deployment, route.transit_switch).listRouters(zone);
-  if (own.length > 0) return own.map(({ router }) => router);
-  return [...view.nb.Logical_Router].filter(({ _uuid: uuid }) => {
-    const domain = findRoutingDomain(deployment, { kind: "router", zone, uuid });
-    return domain === null || !hasTransit(domain);
-  });
+  return getSwitchDomainRows(deployment, route.transit_switch)
+    .listRouters(zone)
+    .map(({ router }) => router);
 }
 
 /** Checks whether tags separate a router from a route's advertiser, which must have an `allow:` rule if it was read. */

@@ -2,7 +2,7 @@ const ROUTE_REASONS = {
   // The link between a router and a transit switch
   "zone-not-registered": "The zone's controller has not registered the zone in IC-SB.",
   "transit-switch-missing": "The transit switch does not exist in IC-NB.",
-  "no-transit-port": "The router has no port on a transit switch.",
+  "no-transit-port": "The router has no port on the route's transit switch.",
   "port-without-router": "The transit switch port is not connected to a router.",
   "port-not-in-southbound": "ovn-northd has not created the port's SB Port_Binding yet.",
   "port-not-registered": "The zone's controller has not registered the port in IC-SB yet.",

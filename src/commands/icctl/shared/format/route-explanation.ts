@@ -8,6 +8,7 @@ import type {
   RouterOutcome,
   RouterSelector,
   RuleResult,
+  UnattachedLearner,
 } from "#analysis/explain/index";
 import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#analysis/explain/index";
 import { describeRouteTag, networkKey } from "#core/model/index";
@@ -34,7 +35,7 @@ function describeHeldRoutes({ held }: RouteExplanation): string {
 function describeVerdict(found: RouteExplanation): string {
   const { query, prefix, verdict, aggregate, paths, unattached } = found;
   if (unattached !== null)
-    return `${toPrintable(`${formatRouterName(unattached)} cannot learn ${query}`)}: the router is not connected to a transit switch.${describeLeftoverRoutes(found.routers)}`;
+    return `${toPrintable(`${formatRouterName(unattached)} cannot learn ${query}: ${describeUnattached(unattached, paths)}`)}.${describeLeftoverRoutes(found.routers)}`;
   if (prefix === null && verdict !== "unknown") return `No known prefix covers ${toPrintable(query)}.`;
   const what = toPrintable(prefix === null || query === prefix ? query : `${query} (${prefix})`);
   if (aggregate === null || verdict === "unknown") return describeOutcome(what, found);
@@ -60,6 +61,20 @@ function describeVerdict(found: RouteExplanation): string {
       return `${what} is ${state} ${name}. ${describeOutcome("The aggregate", { ...found, paths: aggregatePaths })}`;
     }
   }
+}
+
+/** Names the transit switches of a learner and of the route's first advertiser. */
+function describeUnattached({ router, transits }: UnattachedLearner, paths: readonly RoutePath[]): string {
+  const attached = paths.filter(({ transitSwitch }) => transitSwitch !== null);
+  const [advertiser] = attached.map(formatRouterName);
+  const own = formatNameList(transits);
+  if (advertiser === undefined)
+    return `the router is ${transits.length === 0 ? "not connected to a transit switch" : `alone on ${own}`}`;
+  const switches = attached.flatMap(
+    (path) => (formatRouterName(path) === advertiser && path.transitSwitch) || [],
+  );
+  const subject = router === null ? "the zone" : `the router${transits.length === 0 ? "" : ` (on ${own})`}`;
+  return `${subject} shares no transit switch with ${advertiser} (on ${formatNameList([...new Set(switches)])})`;
 }
 
 /** Describes where a route is advertised and learned. `what` is the subject of the sentence. */
@@ -236,15 +251,18 @@ function formatRouteFix(zone: string, { command, admits }: NonNullable<RuleResul
   return `Next, in ${toPrintable(zone)}: ${shellQuote(command)}${effect}`;
 }
 
+function suggestAttach({ zone, router }: RouterSelector): string[] {
+  const argv = suggestArgv("attach", `${zone}/${router ?? "ROUTER"}`, "SWITCH");
+  return [`Next: ${formatCommandLine({ argv, placeholders: ["ROUTER", "SWITCH"] })}`];
+}
+
 /** Returns the "Next:" lines for a route explanation. */
 export function suggestRouteCommands(found: RouteExplanation, selection: SelectionOptions = {}): string[] {
   const suggest = (...words: string[]) => [`Next: ${formatFollowUp(words, selection)}`];
-  const { paths, routers, staticPaths, verdict, prefix, aggregate } = found;
+  const { paths, routers, staticPaths, verdict, prefix, aggregate, unattached } = found;
   if (aggregate?.relation === "unused") return suggest("route", "explain", aggregate.prefix);
-  if (found.unattached !== null) {
-    const argv = suggestArgv("attach", formatRouterName(found.unattached), "SWITCH");
-    return [`Next: ${formatCommandLine({ argv, placeholders: ["SWITCH"] })}`];
-  }
+  // Routers on separate switches may be separate tenants, which a further attachment would join.
+  if (unattached !== null) return unattached.transits.length === 0 ? suggestAttach(unattached) : [];
   const [held] = found.held;
   if (held !== undefined) return suggest("route", "explain", held.replacement);
   if (verdict === "not-found" && routers.length > 0) return suggest("doctor");
@@ -258,6 +276,9 @@ export function suggestRouteCommands(found: RouteExplanation, selection: Selecti
       const stop = checks.find(({ state }) => state === "rejected");
       if (stop?.fix !== undefined) return [formatRouteFix(zone, stop.fix)];
       if (stop === undefined) return [];
+      // `status` does not report a router that is merely not attached.
+      if (stop.reason === "no-transit-port")
+        return paths.every(({ transitSwitch }) => transitSwitch === null) ? suggestAttach(path) : [];
       const isUpToZone = PARTICIPATION_RULES.includes(stop.rule) && stop.rule !== "controller";
       if (isUpToZone) return suggest("status", "--zone", zone);
       return stop.rule === "controller" || DOCTOR_REASONS.has(stop.reason ?? "") ? suggest("doctor") : [];

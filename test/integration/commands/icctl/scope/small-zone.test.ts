@@ -41,11 +41,11 @@ describe.sequential("an unattached router in az1", () => {
     expect((await run(line)).output).toContain(text);
   });
 
-  test("route explain names the unattached routers of a zone that has no attached one", async () => {
+  test("route explain names the missing switch of a zone that has no attached router", async () => {
     expect(await run("detach az2/vpc-t1 ts-t1 --yes")).toMatchObject({ status: 0 });
     expect(await run("route explain 10.1.0.0/24 --to=az2")).toEqual({
       status: 2,
-      output: expect.stringContaining("no-transit-port"),
+      output: expect.stringContaining("the zone shares no transit switch with az1/vpc-t1 (on ts-t1)"),
     });
   });
 

@@ -1,0 +1,45 @@
+/** Detects that a zone or router cannot learn a route, because it is on none of the route's transit switches. */
+
+import { listNearestTransits } from "#deployment/domains/tenant-transits";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { AdvertiseResult } from "./advertise-results.ts";
+import type { RouterSelector } from "./learn-results.ts";
+
+/** A zone or router that shares no transit switch with the advertisers of a route. */
+export interface UnattachedLearner extends RouterSelector {
+  /** The transit switches and transit routers of the router. Empty if `router` is null. */
+  readonly transits: readonly string[];
+}
+
+/**
+ * Returns null if a selected router is on the transit switch of a path, or if the zone was not read.
+ *
+ * @param paths empty if the route was not found. A router then counts only if it cannot learn any route.
+ */
+export function findUnattachedLearner(
+  deployment: DeploymentState,
+  { zone, router }: RouterSelector,
+  paths: readonly AdvertiseResult[],
+): UnattachedLearner | null {
+  const table = deployment.loadedZones.get(zone)?.view.nb.Logical_Router;
+  if (table === undefined) return null;
+  const rows = router === null ? [...table] : table.index("name").find(router);
+  const learners = rows.map(({ name, _uuid: uuid }) => ({
+    zone,
+    router: name,
+    transits: listNearestTransits(deployment, { kind: "router", zone, uuid }),
+  }));
+  const { icNbIndexes, icSbIndexes } = deployment.ic;
+  const isAlone = ({ transits }: UnattachedLearner) =>
+    transits.every(
+      (name) => icNbIndexes.transitSwitchByName.has(name) && icSbIndexes.portBySwitch.count(name) === 1,
+    );
+  if (paths.length === 0) return router !== null && learners.every(isAlone) ? (learners[0] ?? null) : null;
+  const offered = new Set(paths.flatMap(({ transitSwitch }) => transitSwitch ?? []));
+  if (offered.size === 0 || learners.some(({ transits }) => transits.some((name) => offered.has(name))))
+    return null;
+  if (router !== null) return learners[0] ?? null;
+  // A router that is alone on its switch is probably on the wrong one. The remaining routers are other tenants.
+  const [only, ...others] = learners.filter((learner) => learner.transits.length > 0 && isAlone(learner));
+  return only !== undefined && others.length === 0 ? only : { zone, router, transits: [] };
+}
