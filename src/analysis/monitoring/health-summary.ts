@@ -16,7 +16,14 @@ import { countAllPaths, countByVerdict } from "../reachability/summary.ts";
 import type { ListedTransitPort } from "../status/gateways.ts";
 import { listGatewaysInSteps } from "../status/gateways.ts";
 import type { TenantStatus, ZoneStatus } from "../status/status.ts";
-import { deriveStatus, HEALTH_STATES, isDoubtful, listTagZones, listUsedZones } from "../status/status.ts";
+import {
+  deriveStatus,
+  getShownState,
+  isDoubtful,
+  listTagZones,
+  listUsedZones,
+  SHOWN_STATES,
+} from "../status/status.ts";
 
 interface TenantSummary extends TenantStatus {
   /** The zones on which the state depends. */
@@ -31,7 +38,7 @@ export interface LostPaths extends PathLoss {
 
 /** The health of some or all routing domains. It does not refer to the rows from which it was computed. */
 export interface HealthSummary {
-  readonly zones: readonly Pick<ZoneStatus, "zone" | "state" | "code">[];
+  readonly zones: readonly Pick<ZoneStatus, "zone" | "state" | "code" | "isAffected">[];
   /** Whether the IC databases have an error or were not read. */
   readonly isIcDoubtful: boolean;
   /** All transit datapaths and tenants by tag, and the detached routers that have a fault. */
@@ -88,14 +95,20 @@ export function* summarizeHealth(
     const error = countAllPaths(broken.filter(hasError));
     return { counts: countByVerdict(shown), broken: { error, warning: countAllPaths(broken) - error } };
   };
-  const isKnown = ({ code }: Pick<ZoneStatus, "code">) => reportsPaths || code !== undefined;
+  const isKnown = ({ code, isAffected }: Pick<ZoneStatus, "code" | "isAffected">) =>
+    reportsPaths || code !== undefined || isAffected;
   const listZones = ({ kind, name, transit = name, tag = null }: TenantStatus) => {
     if (kind === "route-tag") return listTagZones(deployment, { transit, tag });
     const domain = kind === "router" ? null : findRoutingDomain(deployment, { kind, name });
     return domain === null ? [] : listUsedZones(domain);
   };
   return {
-    zones: zones.filter(isKnown).map(({ zone, state, code }) => ({ zone, state, ...(code && { code }) })),
+    zones: zones.filter(isKnown).map(({ zone, state, code, isAffected }) => ({
+      zone,
+      state,
+      ...(code && { code }),
+      ...(isAffected && { isAffected }),
+    })),
     isIcDoubtful: isDoubtful(ic),
     tenants: [...transits, ...detachedRouters]
       .filter(isKnown)
@@ -149,7 +162,8 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
     getKey: (item: T) => string,
     getRank?: (item: T) => number,
   ): T[] => selectDistinct(parts.flatMap(select), getKey, getRank);
-  const byState = ({ state }: Pick<ZoneStatus, "state">) => HEALTH_STATES.indexOf(state);
+  const byState = (health: Pick<ZoneStatus, "state" | "isAffected">) =>
+    SHOWN_STATES.indexOf(getShownState(health));
   const bySeverity = ({ severity }: DoctorProblem) => -SEVERITIES.indexOf(severity);
   const getId = ({ id }: DoctorProblem) => id;
   const zones = merge(

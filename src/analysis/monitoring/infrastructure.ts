@@ -10,7 +10,7 @@ import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { assessServers, listDatabases } from "../doctor/shared/databases.ts";
-import type { HealthState } from "../status/status.ts";
+import type { ZoneStatus } from "../status/status.ts";
 import type { MonitorReport } from "./monitor-report.ts";
 
 type LivenessState = ComponentLiveness["state"];
@@ -24,10 +24,14 @@ export function listZoneStates({
   deployment,
   health,
   isComplete,
-}: MonitorReport): { zone: string; state: HealthState }[] {
+}: MonitorReport): Pick<ZoneStatus, "zone" | "state" | "isAffected">[] {
   return listMonitoredZones(deployment).map(({ name: zone }) => {
-    const state = health.zones.find((one) => one.zone === zone)?.state ?? "unknown";
-    return { zone, state: isComplete || state === "failed" ? state : "unknown" };
+    const { state = "unknown", isAffected } = health.zones.find((status) => status.zone === zone) ?? {};
+    return {
+      zone,
+      state: isComplete || state === "failed" ? state : "unknown",
+      ...(isAffected && { isAffected }),
+    };
   });
 }
 

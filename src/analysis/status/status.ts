@@ -451,6 +451,17 @@ function findWorst(results: readonly Health[]): Health | undefined {
   return { ...worst, text: `${worst.text} (and ${formatCountedNoun(others, "more problem")})` };
 }
 
+/** `HEALTH_STATES` with `affected`, worst first. */
+export const SHOWN_STATES = ["failed", "unknown", "degraded", "affected", "healthy", "peer"] as const;
+
+/** Returns the state that the web UI and the metrics show for a zone, as in the table of `status`. */
+export function getShownState({
+  state,
+  isAffected,
+}: Pick<ZoneStatus, "state" | "isAffected">): HealthState | "affected" {
+  return state === "healthy" && isAffected ? "affected" : state;
+}
+
 function markIfAffected(status: ZoneStatus, faults: readonly AttributedProblem[]): ZoneStatus {
   if (status.state !== "healthy" || faults.length === 0) return status;
   const owners = new Set(faults.map(({ zone }) => zone ?? "the IC databases"));

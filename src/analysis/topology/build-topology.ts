@@ -17,7 +17,7 @@ import type { PathGroup } from "../reachability/index.ts";
 import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
 import { listNextSteps } from "../status/next-steps.ts";
 import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
-import { deriveStatus, HEALTH_STATES } from "../status/status.ts";
+import { deriveStatus, getShownState, HEALTH_STATES } from "../status/status.ts";
 import { listTenantFaults, summarizeStatus } from "../status/verdict.ts";
 import { listCauses, listViolatedAssertions } from "./causes.ts";
 import { buildDestinations } from "./destinations.ts";
@@ -109,7 +109,7 @@ function summarizeZone(
 
 function buildZone(
   deployment: DeploymentState,
-  { zone: name, state, steps }: ZoneStatus,
+  { zone: name, steps, ...health }: ZoneStatus,
   problemIndex: ProblemIndex,
 ): Omit<TopologyZone, "verdict" | "nextSteps"> {
   const { icSb, icSbIndexes } = deployment.ic;
@@ -131,7 +131,7 @@ function buildZone(
     name,
     loaded: isLoaded(zone),
     ...(isPeer(zone) && { peer: true }),
-    state,
+    state: getShownState(health),
     steps,
     components: zone === undefined ? [] : listZoneComponents(zone),
     gateways: gateways.sort((a, b) => byName(a, b)),

@@ -45,7 +45,8 @@ export interface TopologyZone extends TopologyElement {
   readonly loaded: boolean;
   /** Set if the zone is not configured, so that only its rows in IC-SB are known. */
   readonly peer?: true;
-  readonly state: HealthState;
+  /** `affected`: the zone is healthy, but a fault elsewhere breaks its paths. */
+  readonly state: HealthState | "affected";
   /** The health of the zone and of the transit datapaths on which it has ports. */
   readonly verdict: DeploymentVerdict;
   /** The next steps for that verdict, and for the faults of other zones that break the zone's paths. */

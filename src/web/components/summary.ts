@@ -65,9 +65,12 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
     since && h("time", { datetime: since }, `since ${formatUtcDate(since)}`),
     problem && renderLink({ view: "findings", code: problem.code }, problem.code),
   ];
+  // An unreadable database leaves the state unknown, but pages like a failure.
+  const isUnreadable =
+    state === "unknown" && topology.unavailable.some(({ reason }) => text.includes(reason));
   return h(
     "li",
-    { class: `cause ${state}` },
+    { class: `cause ${isUnreadable ? "unreadable" : state}` },
     icon(HEALTH_ICONS[state], state),
     h("p", {}, text),
     h("small", {}, ...details.flatMap((detail) => (detail ? h("span", {}, detail) : []))),

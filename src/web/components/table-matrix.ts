@@ -65,6 +65,8 @@ function renderZoneHeader(index: TopologyIndex, zone: TopologyZone): HTMLElement
     {},
     renderLink({ view: "zone", zone: name }, name),
     isStateImplied ? null : icon(HEALTH_ICONS[state], state),
+    // Such a zone has no finding that would explain its icon.
+    state === "affected" ? h("small", { "aria-hidden": "true" }, state) : null,
     found,
     renderChangeBadge(change),
   );

@@ -6,6 +6,7 @@ import { h, icon } from "../util/dom.ts";
 export const HEALTH_ICONS = {
   healthy: "ok",
   peer: "unknown",
+  affected: "affected",
   degraded: "warning",
   failed: "failed",
   unknown: "unknown",

@@ -1,6 +1,6 @@
 /** The content of one view. */
 
-import type { HealthState } from "#analysis/topology/model";
+import type { TopologyZone } from "#analysis/topology/model";
 import type { Diagram } from "../draw/diagram.ts";
 import { h } from "../util/dom.ts";
 
@@ -9,7 +9,7 @@ export interface WebView {
   readonly kind: string;
   readonly title: string;
   /** The health state that the title reports, if the title is a verdict. */
-  readonly state?: HealthState;
+  readonly state?: TopologyZone["state"];
   /** Summary items under the title. */
   readonly facts: readonly (Node | string)[];
   /** The causes and next steps, which precede the diagram. */

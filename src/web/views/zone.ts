@@ -29,8 +29,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
   const { gateways, change, verdict } = zone;
   const ports = index.getPorts(name);
   const summary = renderZoneSummary(index, zone);
-  // A zone whose paths are broken by another zone is healthy, but its title must not look as if nothing is wrong.
-  const state = verdict.state === "healthy" && summary !== null ? "degraded" : verdict.state;
+  const state = verdict.state === "healthy" && zone.state === "affected" ? zone.state : verdict.state;
   // A verdict about the faults of tenants omits the zone.
   const title = verdict.text.includes(name) ? verdict.text : `${verdict.text} (zone ${name})`;
   return {

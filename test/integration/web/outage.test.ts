@@ -91,6 +91,8 @@ test("a zone without an active gateway shows the verdict, one cause, the next st
     for (const command of commands) expect(status).toContain(command);
     expect((await listOnScreen(page.locator(".matrix tbody th"))).length).toBeGreaterThanOrEqual(20);
   }
+  const icons = page.locator(".matrix thead").getByRole("img", { name: "affected" });
+  expect(await icons.count()).toBe(1);
 
   const step = await page.locator(".next-step").textContent();
   for (const [zone, state] of [
@@ -157,4 +159,18 @@ test("a matrix that is too large for a table shows 20 switches next to the summa
   }
   cells.delete("");
   expect(cells.size).toBeGreaterThanOrEqual(20);
+});
+
+test("an unreadable database pages, so its cause is red", async () => {
+  const sandbox = await getTenants();
+  const server = sandbox.processes.get("az2/nb");
+  await server?.stop();
+  onTestFinished(async () => void (await server?.start()));
+  const file = join(createTempDirectory(), "unreadable.html");
+  writeFileSync(file, (await runOvnIc(sandbox, "topology", "--format=html")).stdout);
+  const browser = await startBrowser();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage({ viewport: LAPTOP });
+  await openTopology(page, file);
+  expect(await listOnScreen(page.locator(".cause.unreadable"))).toEqual([expect.stringContaining("az2")]);
 });

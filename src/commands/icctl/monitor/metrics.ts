@@ -9,7 +9,7 @@ import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { PATH_VERDICTS } from "#analysis/reachability/index";
 import type { LossGrade } from "#analysis/reachability/paths";
 import { countAllPaths, countByGrade } from "#analysis/reachability/summary";
-import { HEALTH_STATES } from "#analysis/status/status";
+import { getShownState, HEALTH_STATES, SHOWN_STATES } from "#analysis/status/status";
 import type { BoundedMetrics } from "#commands/shared/metrics/bounded-metrics";
 import { countByState } from "#commands/shared/metrics/bounded-metrics";
 import type { Exporter } from "#commands/shared/metrics/exporter";
@@ -18,7 +18,8 @@ import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deplo
 
 /** The name and help text of each metric. The manual page is also generated from these entries. */
 export const MONITOR_METRICS = {
-  ovn_ic_zone_state: "1 for the current state of each zone (az): healthy, degraded, failed, unknown or peer.",
+  ovn_ic_zone_state:
+    "1 for the current state of each zone (az): healthy, affected, degraded, failed, unknown or peer.",
   ovn_ic_peer: "1 for each zone (az) that is not configured, even while IC-SB shows that it has failed.",
   ovn_ic_component_state:
     "1 for the current state of each controller, northd and gateway (az, component, chassis): working, not-working or unknown.",
@@ -96,7 +97,9 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
 
 function registerInfrastructureMetrics(series: MonitorSeries, read: () => MonitorReport): void {
   series.gauge("ovn_ic_zone_state", ["az", "state"], () =>
-    listZoneStates(read()).flatMap((one) => countByState({ az: one.zone }, HEALTH_STATES, [one])),
+    listZoneStates(read()).flatMap((status) =>
+      countByState({ az: status.zone }, SHOWN_STATES, [{ state: getShownState(status) }]),
+    ),
   );
   series.gauge("ovn_ic_peer", ["az"], () =>
     listPeerZones(read().deployment).map((az) => [{ az }, 1] as const),

@@ -24,7 +24,7 @@ function toAlertRow({ name, component, inject }: ComponentFault): ComponentRow {
   }
   const panels = {
     Components: expect.objectContaining({ [`${zone} ${kind}`]: 2 }),
-    Zones: expect.objectContaining({ [`${zone}`]: 3 }),
+    Zones: expect.objectContaining({ [`${zone}`]: 4 }),
   };
   return { name, alert: `OvnIcChangesNotPropagating az=${zone} component=${kind}`, panels, inject };
 }
@@ -45,7 +45,7 @@ const LOST_MEMBER: ComponentRow = {
 const LOST_SERVER: ComponentRow = {
   name: "the only IC-SB server killed",
   alert: "OvnIcDatabaseUnreadable",
-  panels: { "Broken paths": { broken: 0, unknown: 4 }, Zones: { az1: 2, az2: 2 } },
+  panels: { "Broken paths": { broken: 0, unknown: 4 }, Zones: { az1: 3, az2: 3 } },
   inject: killIcSbServer,
 };
 

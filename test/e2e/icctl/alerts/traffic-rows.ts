@@ -67,7 +67,7 @@ export const SAMPLE_ROWS: readonly TrafficRow[] = [
     alert: "OvnIcPathsBroken transit_switch=ts-t1",
     panels: {
       "Broken paths": { broken: 2, unknown: 0 },
-      "Affected tenants": { "ts-t1: port-without-gateway": 1 },
+      "Tenants with a fault": { "ts-t1: port-without-gateway": 1 },
       Errors: { "IC0403 port-without-gateway": 1 },
       "Ports without failover": { az1: 0, az2: 1 },
     },

@@ -4,10 +4,11 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
+import { listZoneStates } from "#analysis/monitoring/infrastructure";
 import { listCutOffZones } from "#analysis/monitoring/loss-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
-import { computeStatus } from "#analysis/status/status";
+import { computeStatus, getShownState } from "#analysis/status/status";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { markChangedRows } from "#test/harness/analysis/row-changes";
@@ -118,6 +119,14 @@ test("the topology shows a pending change only when it is overdue", () => {
   expect([pending.verdict.state, listCodes(pending.problems)]).toEqual(["healthy", []]);
   const overdue = buildMonitorTopology(follower.advance(TIMEOUT_MS).report);
   expect([overdue.verdict.state, listCodes(overdue.problems)]).toEqual(["failed", ["IC0209 az1"]]);
+});
+
+test("a fault of az2 makes az1 affected in the metrics and the topology", () => {
+  const fixture = buildTenantFixture(1);
+  disablePort(fixture);
+  const { report } = new Follower().change(new DeploymentState(fixture.dumps)).advance(TIMEOUT_MS);
+  expect(listZoneStates(report).map(getShownState)).toEqual(["affected", "failed"]);
+  expect(buildMonitorTopology(report).zones.map(({ state }) => state)).toEqual(["affected", "failed"]);
 });
 
 test("the topology of an incomplete analysis shows no zone or stage as healthy", () => {
