@@ -287,6 +287,19 @@ tests:
               summary: "probes from g2 to g1 get no reply"
               description: "g1 to g2 in az2, g2 to g1 in az1"
               runbook_url: docs/runbook.md#ovnictunneldown
+  - name: tunnels that drop large packets raise one warning for their gateway
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_tunnel_drops_large_packets{gateway="g1", remote_gateway="g2"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_drops_large_packets{gateway="g1", remote_gateway="g3"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_drops_large_packets{gateway="g2", remote_gateway="g3"}', values: "0x60" }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertname="OvnIcTunnelDropsLargePackets", gateway="g1", severity="warning"}', value: 1 }
   - name: a failed controller raises one alert
     interval: 10s
     input_series:

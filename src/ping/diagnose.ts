@@ -25,7 +25,7 @@ export interface PingDiagnosis {
 
 /** The facts about this gateway that help to explain a measurement. */
 export interface PingContext {
-  readonly gateway: Pick<LocalGateway, "name" | "hasFlowBasedTunnels">;
+  readonly gateway: Pick<LocalGateway, "name" | "hasFlowBasedTunnels" | "tunnels">;
   /** The IP addresses of this host, in canonical form. */
   readonly hostAddresses: readonly string[];
   /** The state on this host of the tunnels that got no reply. */
@@ -192,8 +192,8 @@ function listEncapIps({ localIp }: TunnelPort): string[] {
 }
 
 function diagnoseMtu(
-  { target }: PingMeasurement,
-  { path, answered, gateway }: MtuMeasurement,
+  { target, gatewayMtu: gateway = null }: PingMeasurement,
+  { path, answered }: MtuMeasurement,
   tunnel: TunnelPort,
   { measurements }: PingContext,
 ): PingDiagnosis {

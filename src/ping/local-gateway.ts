@@ -30,6 +30,7 @@ const VSWITCH_SCHEMA = {
         name: STRING,
         type: STRING,
         options: STRING_MAP,
+        bfd_status: STRING_MAP,
         ofport: { type: { key: "integer", min: 0, max: 1 } },
         error: { type: { key: "string", min: 0, max: 1 } },
       },
@@ -55,6 +56,9 @@ const REMOTE_IP_OPTION = interfaceOptions.string("remote_ip");
 /** The interface options that enable IPsec. The value of `psk` is a secret. */
 const IPSEC_OPTIONS = ["remote_name", "remote_cert", "psk"].map((name) => interfaceOptions.string(name));
 
+/** The state of an interface's BFD session. It is absent unless BFD is enabled. */
+const BFD_STATE_KEY = defineColumn<VswitchRow<"Interface">, "bfd_status">("bfd_status").string("state");
+
 /** Returns the key in `Bridge.external_ids` in which ovn-controller records the conntrack zone of a port. */
 function formatConntrackZoneKey(port: string): string {
   return `ct-zone-${port}`;
@@ -77,6 +81,8 @@ export interface TunnelPort {
   /** The OpenFlow port number, or null if ovs-vswitchd has not created the interface. */
   readonly ofport: number | null;
   readonly error: string | null;
+  /** Whether the port has a BFD session that is not up. */
+  readonly isBfdDown: boolean;
 }
 
 /** The interconnection gateway on which this process runs. */
@@ -201,6 +207,7 @@ function toTunnelPort(row: VswitchRow<"Interface">, chassisId: string, encapIp: 
     ipsec: IPSEC_OPTIONS.some((key) => key.has(row)),
     ofport: Number(ofport) > 0 ? Number(ofport) : null,
     error: error ?? null,
+    isBfdDown: (BFD_STATE_KEY.get(row) ?? "up") !== "up",
   };
 }
 

@@ -5,7 +5,7 @@ import type { EchoResponseKind } from "#core/net/echo-request";
 import { encodeEchoRequest } from "#core/net/echo-request";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
 import type { EchoExchange } from "./path-mtu.ts";
-import { measureAnsweredSizes, measurePathMtus } from "./path-mtu.ts";
+import { getFullSize, measureAnsweredSizes, measurePathMtus } from "./path-mtu.ts";
 import type { EchoPath } from "./pipeline.ts";
 import { traceGatewayMtu, traceRequest, traceResponse } from "./pipeline.ts";
 import type { Prober } from "./prober.ts";
@@ -29,7 +29,9 @@ export interface PingMeasurement {
   readonly received: number | null;
   /** True if `ofproto/trace` shows that this gateway drops the replies after they have left the tunnel. */
   readonly dropsReplies?: boolean;
-  /** Present if the MTU was tested. */
+  /** `options:gateway_mtu` of the local port; null if it is not set. Present if every request got a reply. */
+  readonly gatewayMtu?: number | null | undefined;
+  /** Present if the MTU was measured. */
   readonly mtu?: MtuMeasurement;
 }
 
@@ -39,8 +41,6 @@ export interface MtuMeasurement {
   readonly path: number | null;
   /** The largest packet that gets a reply or an ICMP error; null if the test was inconclusive. */
   readonly answered: number | null;
-  /** `options:gateway_mtu` of the local port; null if it is not set. */
-  readonly gateway: number | null;
 }
 
 /** The tunnel to a target's gateway, and the path of the requests. The path is null if no request may be sent. */
@@ -94,7 +94,10 @@ export async function pingTargets(
     const sizes = new Array<number>(REQUESTS_PER_TARGET).fill(ECHO_REQUEST_BYTES);
     const exchange = await prepareExchange(prober, paths, "reply", signal);
     const replies = await exchange(new Map(paths.map((path) => [path, sizes])));
-    const mtuPaths = testsMtu ? paths.filter((path) => replies.get(path) === sizes.length) : [];
+    const working = paths.filter((path) => replies.get(path) === sizes.length);
+    const gatewayMtus = new Map<EchoPath, number | null>();
+    for (const path of working) gatewayMtus.set(path, await traceGatewayMtu(prober.connection, path));
+    const mtuPaths = testsMtu ? working : await findFullSizeLosses(gatewayMtus, exchange);
     const mtus = await measurePathMtus(mtuPaths, exchange);
     const answered =
       mtus.size === 0
@@ -107,7 +110,6 @@ export async function pingTargets(
         path: mtus.get(path) ?? null,
         // An ICMP error that this gateway drops never reaches the sender.
         answered: ((await accepts("too-big")) ? answered : mtus).get(path) ?? null,
-        gateway: await traceGatewayMtu(prober.connection, path),
       };
       measurements.set(target, {
         target,
@@ -115,11 +117,26 @@ export async function pingTargets(
         sent: sizes.length,
         received: replies.get(path) ?? null,
         dropsReplies: !(await accepts("reply")),
+        gatewayMtu: gatewayMtus.get(path),
         ...(mtu && { mtu }),
       });
     }
   }
   return [...measurements.values()];
+}
+
+/**
+ * Sends one request of the size of `gateway_mtu` on each path that has the option, and returns the paths without a
+ * reply. Only a measurement distinguishes a small MTU from random loss and from working path MTU discovery.
+ */
+async function findFullSizeLosses(
+  gatewayMtus: ReadonlyMap<EchoPath, number | null>,
+  exchange: EchoExchange,
+): Promise<EchoPath[]> {
+  const sizes = new Map<EchoPath, number[]>();
+  for (const [path, mtu] of gatewayMtus) if (mtu !== null) sizes.set(path, [getFullSize(mtu)]);
+  const replies = await exchange(sizes);
+  return [...sizes.keys()].filter((path) => replies.get(path) !== 1);
 }
 
 /** Prepares the paths for a measurement, and returns an exchange that counts one kind of response. */

@@ -16,6 +16,11 @@ export const MAX_TESTED_MTU = 9216;
 const SIZES_PER_EXCHANGE = 20;
 const CONFIRMATION_REQUESTS = 3;
 
+/** Returns the size of the request that tests a value of `gateway_mtu`. */
+export function getFullSize(gatewayMtu: number): number {
+  return Math.min(Math.max(gatewayMtu, ECHO_REQUEST_BYTES), MAX_TESTED_MTU);
+}
+
 /**
  * Finds the largest IP packet that gets a reply on each path. Each path must already be known to carry echo
  * requests of ordinary size. A path is omitted from the result if its replies were inconsistent, for example

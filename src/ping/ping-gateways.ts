@@ -37,7 +37,7 @@ export interface GatewayPingOptions {
   readonly timeout: number;
   /** The remote zones to test. Default: all. */
   readonly zones?: readonly string[] | undefined;
-  /** Also measures the MTU of each path. Default: false. */
+  /** Measures the MTU of each path. Default: only if a packet of the size of `gateway_mtu` gets no reply. */
   readonly testsMtu?: boolean | undefined;
   /** Overrides the TLS settings in the Open vSwitch database for the connection to the zone's SB. */
   readonly sbTls?: TlsOptions | undefined;

@@ -29,12 +29,14 @@ export interface PingReport {
   readonly verdict: PingDiagnosis["verdict"];
   readonly paths: readonly PingResult[];
   readonly untestedZones: PingContext["untestedZones"];
+  /** The other ends of this gateway's BFD sessions that are not up. They do not affect the verdict. */
+  readonly downBfdSessions: readonly Pick<TunnelPort, "chassis" | "remoteIp">[];
 }
 
 /** Diagnoses all measurements. */
 export function buildPingReport(context: PingContext): PingReport {
   const paths = context.measurements.map((measurement): PingResult => {
-    const { target, tunnel, sent, received, mtu } = measurement;
+    const { target, tunnel, sent, received, mtu, gatewayMtu } = measurement;
     const host = tunnel !== null && received === 0 && context.hostStates.get(tunnel);
     return {
       zone: target.zone,
@@ -53,7 +55,8 @@ export function buildPingReport(context: PingContext): PingReport {
       ...(host && { host }),
       sent,
       received,
-      ...(mtu && { pathMtu: mtu.path, answeredSize: mtu.answered, gatewayMtu: mtu.gateway }),
+      ...(mtu && { pathMtu: mtu.path, answeredSize: mtu.answered }),
+      ...(gatewayMtu !== undefined && { gatewayMtu }),
       ...diagnosePing(measurement, context),
     };
   });
@@ -63,5 +66,8 @@ export function buildPingReport(context: PingContext): PingReport {
     verdict: verdict ?? "unknown",
     paths,
     untestedZones: context.untestedZones,
+    downBfdSessions: context.gateway.tunnels
+      .filter(({ isBfdDown }) => isBfdDown)
+      .map(({ chassis, remoteIp }) => ({ chassis, remoteIp })),
   };
 }

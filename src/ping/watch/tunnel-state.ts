@@ -25,6 +25,13 @@ export interface WatchStatus<State> {
   readonly hints: readonly Hint[];
 }
 
+/** The responses to a small and a large request. The small one distinguishes a size limit from a filter. */
+interface SizeTest {
+  readonly target: PingTarget;
+  hasSmallReply?: boolean;
+  hasLargeResponse?: boolean;
+}
+
 /** The state of the tunnel to one remote gateway. */
 export class WatchedTunnel {
   readonly remoteGateway: string;
@@ -42,6 +49,10 @@ export class WatchedTunnel {
   #misses = 0;
   /** The number of consecutive misses that are evidence of a broken tunnel. */
   #failures = 0;
+  #sizeTest: SizeTest | null = null;
+  #sizeTestIndex = -1;
+  /** The number of consecutive size tests in which only the small request got a response. */
+  #sizeMisses = 0;
 
   constructor(remoteGateway: string) {
     this.remoteGateway = remoteGateway;
@@ -60,6 +71,11 @@ export class WatchedTunnel {
   /** Whether the next failed attempt changes the state to down. */
   get isOneFailureFromDown(): boolean {
     return this.status.state !== "down" && this.#failures + 1 >= this.#missLimit;
+  }
+
+  /** Whether the tunnel is known to carry small packets, but not those of the size of `gateway_mtu`. */
+  get dropsLargePackets(): boolean {
+    return this.status.state === "up" && this.#sizeMisses >= MAX_MISSES;
   }
 
   get #missLimit(): number {
@@ -115,6 +131,19 @@ export class WatchedTunnel {
     // Keep the first reason for a state, because the reason can differ for each alternate target.
     if (this.#misses >= limit && (next !== state || this.status.reason === null))
       this.status = { state: next, reason, hints };
+  }
+
+  /**
+   * Evaluates the previous size test and returns the next one. The targets take turns, because each port has its own
+   * `gateway_mtu`, but a target that has failed is tested again.
+   */
+  startSizeTest(): SizeTest | null {
+    const isMiss = this.#sizeTest?.hasSmallReply && !this.#sizeTest.hasLargeResponse;
+    this.#sizeMisses = isMiss ? this.#sizeMisses + 1 : 0;
+    if (!isMiss) this.#sizeTestIndex = (this.#sizeTestIndex + 1) % this.#targets.length;
+    const target = this.#targets[this.#sizeTestIndex];
+    this.#sizeTest = target === undefined ? null : { target };
+    return this.#sizeTest;
   }
 
   /** Discards the state, because this gateway cannot probe. */

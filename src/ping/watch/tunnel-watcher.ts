@@ -18,6 +18,7 @@ import { ECHO_REQUEST_BYTES, Prober } from "../prober.ts";
 import type { PingTarget } from "../targets.ts";
 import type { GatewayReplicaOptions, GatewayView } from "./gateway-replicas.ts";
 import { GatewayReplicas } from "./gateway-replicas.ts";
+import { sendSizeTest } from "./size-test.ts";
 import type { WatchStatus } from "./tunnel-state.ts";
 import { WatchedTunnel } from "./tunnel-state.ts";
 
@@ -26,6 +27,8 @@ export const WATCHER_STATES = ["probing", "standby", "unknown"] as const;
 
 /** Every second round sends the regular probes, and every round sends retries. */
 const ROUND_INTERVAL_MS = 500;
+/** Each tunnel has a size test every five seconds. The tests are spread over the rounds, because they need traces. */
+const ROUNDS_PER_SIZE_TEST = 10;
 /** The time that a slow round still leaves for the replies. */
 const MIN_REPLY_WAIT_MS = 250;
 /** Limits how long a frozen ovs-vswitchd can keep an outdated state in the metrics. */
@@ -67,6 +70,9 @@ export class TunnelWatcher {
           const prober = await this.#update(replicas);
           onUpdate();
           await this.#sendProbes(prober, round % 2 === 0);
+          for (const [i, tunnel] of [...this.tunnels.values()].entries())
+            if ((round + i) % ROUNDS_PER_SIZE_TEST === 0 && tunnel.isReplying)
+              await sendSizeTest(this.gateway, prober, tunnel);
         } catch (error) {
           if (!(error instanceof ProblemError)) throw error;
           this.status = { state: "unknown", reason: error.message, hints: error.hints };

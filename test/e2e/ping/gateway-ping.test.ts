@@ -149,6 +149,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
       "az2   gw2      192.168.100.2  lr1-ts1  169.254.100.2  5     5         healthy",
       "az2   gw2      192.168.100.2  lr1-ts1  fd00:100::2    5     5         healthy",
       "",
+      "Not tested: large packets from ports without gateway_mtu. Use --mtu.",
       "Not tested: routes, policies, NAT and transit routers. Run `ovn-icctl doctor`.",
       "",
     ]);
@@ -273,20 +274,76 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
     expect(await runPingJson()).toMatchObject({ status: 2, verdict: "degraded" });
   });
 
-  scenario("suggests gateway_mtu 1342 for an underlay MTU of 1400", null, async () => {
-    await underlay.ip("link set gw2 mtu 1400");
-    onTestFinished(() => underlay.ip("link set gw2 mtu 1500"));
+  scenario(
+    "suggests gateway_mtu 1342 for an underlay MTU of 1400, which --watch also detects",
+    "sid",
+    async () => {
+      await changeNb(
+        "az1",
+        ["set Logical_Router_Port lr1-ts1 options:gateway_mtu=1442"],
+        ["remove Logical_Router_Port lr1-ts1 options gateway_mtu"],
+      );
+      expect(await runPing()).toMatchObject({ status: 0, stdout: expect.not.stringMatching(/mtu/i) });
+      await underlay.ip("link set gw2 mtu 1400");
+      onTestFinished(() => underlay.ip("link set gw2 mtu 1500"));
+      const watcher = await startWatcher();
+      const degraded = { verdict: "degraded", received: 5, pathMtu: 1342, gatewayMtu: 1442 };
+      const report = await runPingJson();
+      expect(report).toMatchObject({ status: 2, paths: [degraded, degraded] });
+      expect(report.paths[0]?.hints[0]).toContain(
+        "ovn-nbctl set Logical_Router_Port lr1-ts1 options:gateway_mtu=1342",
+      );
+      await watcher.waitForLog("is degraded: packets of the size of gateway_mtu");
+      expect(await watcher.scrape()).toMatch(/drops_large_packets\{.*\} 1/);
+      await underlay.ip("link set gw2 mtu 1500");
+      await watcher.waitForLog(/is degraded.*is up/s);
+    },
+  );
+
+  scenario("accepts a smaller remote gateway_mtu only while its ICMP errors arrive", null, async () => {
+    for (const [n, mtu] of [
+      [1, 1442],
+      [2, 1300],
+    ])
+      await changeNb(
+        `az${n}`,
+        [`set Logical_Router_Port lr${n}-ts1 options:gateway_mtu=${mtu}`],
+        [`remove Logical_Router_Port lr${n}-ts1 options gateway_mtu`],
+      );
+    const watcher = await startWatcher();
+    expect(await runPingJson()).toMatchObject({ status: 0, paths: [{ pathMtu: 1300 }, { pathMtu: 1300 }] });
+    expect(watcher.log).not.toContain("is degraded");
     await changeNb(
       "az1",
-      ["set Logical_Router_Port lr1-ts1 options:gateway_mtu=1442"],
-      ["remove Logical_Router_Port lr1-ts1 options gateway_mtu"],
+      ["acl-add ts1 to-lport 100 'icmp4.type == 3 || icmp6.type == 2' drop"],
+      ["acl-del ts1"],
     );
-    const degraded = { verdict: "degraded", received: 5, pathMtu: 1342, gatewayMtu: 1442 };
-    const report = await runPingJson("--mtu");
-    expect(report).toMatchObject({ status: 2, paths: [degraded, degraded] });
-    expect(report.paths[0]?.hints[0]).toContain(
-      "ovn-nbctl set Logical_Router_Port lr1-ts1 options:gateway_mtu=1342",
+    await watcher.waitForLog("is degraded");
+  });
+
+  scenario("lists the BFD session to a standby that is powered off, and exits 0", "23.03.1", async () => {
+    await sandbox.run("ovn-sbctl", ["chassis-add", "gw9", "geneve", "192.168.100.9"], "az1");
+    onTestFinished(async () => void (await sandbox.run("ovn-sbctl", ["chassis-del", "gw9"], "az1")));
+    await changeNb(
+      "az1",
+      [
+        "lr-add lr9",
+        "lrp-add lr9 lrp9 aa:aa:aa:aa:09:01 10.0.9.1/24",
+        "ls-add ls9",
+        "lsp-add ls9 lsp9",
+        "set Logical_Switch_Port lsp9 type=router options:router-port=lrp9",
+        "lrp-set-gateway-chassis lrp9 gw1 2",
+        "lrp-set-gateway-chassis lrp9 gw9 1",
+      ],
+      ["lr-del lr9", "ls-del ls9"],
     );
+    await waitUntil(
+      async () => (await gw1.vsctl("find", "Interface", "bfd_status:state=down")) !== "",
+      "BFD has started",
+    );
+    const { stdout, status } = await runPing();
+    expect(stdout).toContain("BFD sessions that are down: gw9 (192.168.100.9).");
+    expect(status).toBe(0);
   });
 
   scenario("measures 1442 bytes on an underlay MTU of 1500", null, async () => {

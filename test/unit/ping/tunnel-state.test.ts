@@ -84,3 +84,30 @@ describe("WatchedTunnel", () => {
     expect(new Set(states.slice(10))).toEqual(new Set(["down"]));
   });
 });
+
+describe("the size test", () => {
+  it.each([
+    ["drops large packets", { hasSmallReply: true }, "011111", true],
+    ["drops all ICMP", {}, "012012", false],
+    ["responds to both sizes", { hasSmallReply: true, hasLargeResponse: true }, "012012", false],
+  ])("if tenant 1 %s (%j), tests the tenants %s and reports a loss: %s", (_, responses, order, isLost) => {
+    const tunnel = createWorkingTunnel(createTargets(3));
+    const tested = Array.from(order, () => {
+      const test = tunnel.startSizeTest();
+      if (test?.target.local.transitSwitch === "1") Object.assign(test, responses);
+      return test?.target.local.transitSwitch;
+    });
+    expect([tested.join(""), tunnel.dropsLargePackets]).toEqual([order, isLost]);
+  });
+
+  it("reports a loss after three misses, and not once the tunnel is down", () => {
+    const tunnel = createWorkingTunnel(createTargets(1));
+    const reports = Array.from({ length: 4 }, () => {
+      Object.assign(tunnel.startSizeTest() ?? {}, { hasSmallReply: true });
+      return tunnel.dropsLargePackets;
+    });
+    expect(reports).toEqual([false, false, false, true]);
+    attempt(tunnel, 3, () => "failed");
+    expect(tunnel.dropsLargePackets).toBe(false);
+  });
+});

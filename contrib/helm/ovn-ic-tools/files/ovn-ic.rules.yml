@@ -304,6 +304,16 @@ groups:
           summary: "the monitor on {{ $labels.instance }} is down, is overloaded or cannot read a database"
           runbook_url: docs/runbook.md#ovnicmonitorimpaired
 
+      - alert: OvnIcTunnelDropsLargePackets
+        expr: count by (gateway) (ovn_ic_tunnel_drops_large_packets == 1)
+        for: 1m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "packets of the size of gateway_mtu are lost on {{ $value }} of the tunnels from {{ $labels.gateway }}"
+          runbook_url: docs/runbook.md#ovnictunneldropslargepackets
+
       - alert: OvnIcTunnelsNotProbed
         expr: >-
           group by (instance) (

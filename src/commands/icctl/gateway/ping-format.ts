@@ -43,20 +43,24 @@ export function formatPingReport(report: PingReport, palette: TerminalPalette): 
     const lines = [`${localPort} to ${remotePort}: ${reason}`, ...formatHintLines(hints, "  ")];
     return `${lines.map((line) => toPrintable(line)).join("\n")}\n`;
   });
+  const sessions = report.downBfdSessions.map(({ chassis, remoteIp }) => `${chassis} (${remoteIp})`).sort();
   return [
     `${formatSummary(report)}\n`,
     formatTextTable(head, rows, palette),
     ...new Set(problems),
+    ...(sessions.length === 0 ? [] : [`BFD sessions that are down: ${toPrintable(sessions.join(", "))}.\n`]),
     formatScope(report),
   ].join("\n");
 }
 
-function formatScope({ gateway, untestedZones }: PingReport): string {
+function formatScope({ gateway, paths, untestedZones }: PingReport): string {
   const zones = (untestedZones ?? []).map((zone) =>
     toPrintable(`Not tested: zone ${zone} shares no transit switch with the active ports of ${gateway}.`),
   );
+  const lacksMtu = paths.some(({ gatewayMtu, pathMtu }) => gatewayMtu === null && pathMtu === undefined);
   return [
     ...zones,
+    ...(lacksMtu ? ["Not tested: large packets from ports without gateway_mtu. Use --mtu."] : []),
     `Not tested: routes, policies, NAT and transit routers. Run \`${suggestCommand("doctor")}\`.\n`,
   ].join("\n");
 }

@@ -10,6 +10,8 @@ export const PING_METRICS = {
   ovn_ic_tunnel_probes_sent_total: "Number of echo requests sent to a remote gateway, including retries.",
   ovn_ic_tunnel_probes_received_total: "Number of echo replies received from a remote gateway.",
   ovn_ic_tunnel_state: "1 for the state of the tunnel to an active remote gateway: up, down or unknown.",
+  ovn_ic_tunnel_drops_large_packets:
+    "1 if a tunnel is up, but is known to drop packets of the size of gateway_mtu.",
   ovn_ic_gateway_ping_state:
     "1 for the state of this gateway: probing, standby, or unknown if it cannot probe.",
 } as const;
@@ -39,6 +41,9 @@ export function createPingExporter(watcher: TunnelWatcher): Exporter<keyof typeo
         sample(({ status }) => status.state).flatMap(([labels, current]) =>
           countByState(labels, TUNNEL_STATES, [{ state: current }]),
         ),
+      );
+      series.gauge("ovn_ic_tunnel_drops_large_packets", TUNNEL_LABELS, () =>
+        sample(({ dropsLargePackets }) => Number(dropsLargePackets)),
       );
       series.gauge("ovn_ic_gateway_ping_state", ["gateway", "state"], () =>
         countByState({ gateway: watcher.gateway.name }, WATCHER_STATES, [watcher.status]),

@@ -20,6 +20,12 @@ const WATCHER_SUMMARIES = {
   unknown: "cannot probe",
 };
 
+const LARGE_PACKET_LOSS = {
+  state: "degraded",
+  reason: "packets of the size of gateway_mtu get no response",
+  hints: ["run `ovn-icctl gateway ping` on this gateway to measure the MTU"],
+};
+
 /** Runs `gateway ping --watch` until a signal arrives, and returns the exit status. */
 export async function runPingWatch(options: DeploymentOptions & MetricsOptions): Promise<number> {
   const { metricsListen, metricsHost, maxMessageSize } = options;
@@ -68,10 +74,11 @@ function createTransitionLogger(watcher: TunnelWatcher): () => void {
       tunnelStates.delete(tunnel);
     }
     for (const tunnel of tunnels.values()) {
-      const { state, reason } = tunnel.status;
+      const status = tunnel.dropsLargePackets ? LARGE_PACKET_LOSS : tunnel.status;
+      const { state, reason } = status;
       const hasResult = state !== "unknown" || reason !== null;
       if (hasResult && tunnelStates.get(tunnel) !== state)
-        log(`${describeTunnel(tunnel)} is ${state}`, tunnel.status);
+        log(`${describeTunnel(tunnel)} is ${state}`, status);
       tunnelStates.set(tunnel, hasResult ? state : "pending");
     }
   };

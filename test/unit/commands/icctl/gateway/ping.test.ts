@@ -38,6 +38,7 @@ const TUNNEL: TunnelPort = {
   udpPort: 6081,
   ofport: 1,
   error: null,
+  isBfdDown: false,
 };
 const TARGET: PingTarget = {
   local: LOCAL,
@@ -50,7 +51,7 @@ const TARGET: PingTarget = {
 
 function buildReport(...changes: (Partial<PingMeasurement> & { host?: TunnelHostState })[]) {
   return buildPingReport({
-    gateway: { name: "gw1", hasFlowBasedTunnels: false },
+    gateway: { name: "gw1", hasFlowBasedTunnels: false, tunnels: [] },
     untestedZones: ["az3"],
     hostAddresses: ["192.0.2.1"],
     hostStates: new Map(changes.flatMap(({ tunnel, host }) => (host ? [[tunnel ?? TUNNEL, host]] : []))),
@@ -149,49 +150,49 @@ describe("buildPingReport", () => {
     ],
     [
       "an inconclusive MTU",
-      { mtu: { path: null, answered: null, gateway: 1442 } },
+      { mtu: { path: null, answered: null }, gatewayMtu: 1442 },
       "unknown",
       "cannot measure",
     ],
     [
       "a small MTU without gateway_mtu",
-      { mtu: { path: 1441, answered: 1441, gateway: null } },
+      { mtu: { path: 1441, answered: 1441 }, gatewayMtu: null },
       "degraded",
       "gateway_mtu=1441",
     ],
     [
       "the usual MTU without gateway_mtu",
-      { mtu: { path: 1442, answered: 1442, gateway: null } },
+      { mtu: { path: 1442, answered: 1442 }, gatewayMtu: null },
       "healthy",
       "gateway_mtu=1442",
     ],
     [
       "a small MTU with ICMP errors up to the usual MTU",
-      { mtu: { path: 1300, answered: 1442, gateway: null } },
+      { mtu: { path: 1300, answered: 1442 }, gatewayMtu: null },
       "healthy",
       "path MTU discovery finds 1300 bytes",
     ],
     [
       "ICMP errors that stop below the usual MTU",
-      { mtu: { path: 1300, answered: 1342, gateway: null } },
+      { mtu: { path: 1300, answered: 1342 }, gatewayMtu: null },
       "degraded",
       "packets larger than 1342 bytes are dropped",
     ],
     [
       "a small MTU with inconsistent ICMP errors",
-      { mtu: { path: 1300, answered: null, gateway: null } },
+      { mtu: { path: 1300, answered: null }, gatewayMtu: null },
       "unknown",
       "cannot measure",
     ],
     [
       "an MTU equal to gateway_mtu",
-      { mtu: { path: 1342, answered: 1342, gateway: 1342 } },
+      { mtu: { path: 1342, answered: 1342 }, gatewayMtu: 1342 },
       "healthy",
       "1342",
     ],
     [
       "the usual MTU of an IPsec tunnel",
-      { tunnel: { ...TUNNEL, ipsec: true }, mtu: { path: 1408, answered: 1408, gateway: null } },
+      { tunnel: { ...TUNNEL, ipsec: true }, mtu: { path: 1408, answered: 1408 }, gatewayMtu: null },
       "healthy",
       "192.0.2.2  configured",
     ],
@@ -228,8 +229,8 @@ describe("buildPingReport", () => {
 
   it("suggests the smallest MTU of all paths from a port", () => {
     const { paths } = buildReport(
-      { mtu: { path: 1400, answered: 1400, gateway: 1442 } },
-      { mtu: { path: 1300, answered: 1300, gateway: 1442 } },
+      { mtu: { path: 1400, answered: 1400 }, gatewayMtu: 1442 },
+      { mtu: { path: 1300, answered: 1300 }, gatewayMtu: 1442 },
     );
     for (const { hints } of paths) expect(hints[0]).toContain("gateway_mtu=1300");
   });
