@@ -17,6 +17,7 @@ export { gatewayMissing } from "./checks/gateways/gateway-missing.ts";
 export { gatewayNotRegistered } from "./checks/gateways/gateway-not-registered.ts";
 export { gatewayNotResponding } from "./checks/gateways/gateway-not-responding.ts";
 export { gatewayWithoutTunnel } from "./checks/gateways/gateway-without-tunnel.ts";
+export { hypervisorNotResponding } from "./checks/gateways/hypervisor-not-responding.ts";
 export { ipsecMismatch } from "./checks/gateways/ipsec-mismatch.ts";
 export { datapathKeysExhausted } from "./checks/keys/datapath-keys-exhausted.ts";
 export { datapathKeysLimited } from "./checks/keys/datapath-keys-limited.ts";

@@ -1,5 +1,6 @@
 /** The inputs of the analyses other than rows. All routing domains depend on them. */
 
+import { listLateHypervisors } from "#deployment/domains/late-hypervisors";
 import { findPortOutages } from "#deployment/gateways/port-outages";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
@@ -45,6 +46,7 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
     // The port of one routing domain can decide whether the faults of all others count against the zone.
     [...new Set(Array.from(findPortOutages(deployment, zone).values(), ({ id }) => id))].sort(),
     listZoneComponents(zone).map(({ chassis, liveness }) => [chassis, { ...liveness, text: "", hint: "" }]),
+    listLateHypervisors(deployment, zone).map(({ name }) => name),
   ]);
   const certificates = listCertificates(deployment).map(({ certificate: { from, until }, observedAt }) => [
     from !== undefined && Date.parse(from) > observedAt,

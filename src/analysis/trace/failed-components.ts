@@ -1,6 +1,7 @@
 /** Applies the liveness analysis to the paths of a trace. */
 
 import { memoizeByIdentity } from "#core/model/index";
+import { LATE_HYPERVISOR, listLateHypervisors } from "#deployment/domains/late-hypervisors";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { describeZoneComponent, listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -8,7 +9,7 @@ import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { TraceState } from "./trace-state.ts";
 
 /**
- * Lists the failed controllers and ovn-northd of the zones on a path, and the failed gateways that it crosses.
+ * Lists the failed controllers and ovn-northd of the zones on a path, and the failed chassis that it uses.
  *
  * @param ends the zones of the endpoints, which count even if the packet is dropped before its first step there
  */
@@ -28,14 +29,21 @@ export function listFailedComponentsOnPath(
   );
 }
 
-const getFailedComponents = memoizeByIdentity(({ zones }: DeploymentState) =>
-  [...zones.values()].flatMap(listFailedComponents),
+const getFailedComponents = memoizeByIdentity((deployment: DeploymentState) =>
+  [...deployment.zones.values()].flatMap((zone): ZoneComponent[] => [
+    ...listFailedComponents(zone),
+    ...listLateHypervisors(deployment, zone).map(
+      ({ name }) =>
+        ({ zone: zone.name, kind: "hypervisor", chassis: name, liveness: LATE_HYPERVISOR }) as const,
+    ),
+  ]),
 );
 
 /**
  * Returns an obstacle for each failed ovn-northd and gateway on a path. None is certain, because the flows that
  * were installed before the failure may still forward the packet. A failed controller is not an obstacle: the
- * trace reads the rows that the controller has left.
+ * trace reads the rows that the controller has left. Nor is a hypervisor, because one host must not decide the
+ * verdict of a whole network.
  */
 export function listComponentObstacles(
   deployment: DeploymentState,
@@ -44,7 +52,7 @@ export function listComponentObstacles(
   return listFailedComponentsOnPath(deployment, steps).flatMap((component): TraceObstacle[] => {
     const { kind, zone } = component;
     const after = findDependentStep(steps, component);
-    if (kind === "controller" || after < 0) return [];
+    if (kind === "controller" || kind === "hypervisor" || after < 0) return [];
     return [
       { cause: `${kind}-not-working`, certain: false, zone, after, text: describeZoneComponent(component) },
     ];
@@ -64,7 +72,7 @@ export function findOutdatedFlows(
   return { cause: "northd-not-working", certain: false, zone: zone.name, after: steps.length, text };
 }
 
-/** Returns the index of the first step in a component's zone, or on its chassis if it is a gateway; -1 if none. */
+/** Returns the index of the first step in a component's zone, or on its chassis if it has one; -1 if none. */
 function findDependentStep(steps: readonly TraceStep[], { zone, chassis }: ZoneComponent): number {
   return steps.findIndex((step) => {
     if (chassis === null) return step.zone === zone;

@@ -12,7 +12,14 @@ const NB_PROBE_SCHEMA = {
   version: SCHEMAS.nb.version,
   tables: {
     NB_Global: {
-      columns: { name: STRING, nb_cfg: INTEGER, sb_cfg: INTEGER, options: MAP, external_ids: MAP },
+      columns: {
+        name: STRING,
+        nb_cfg: INTEGER,
+        sb_cfg: INTEGER,
+        sb_cfg_timestamp: INTEGER,
+        options: MAP,
+        external_ids: MAP,
+      },
     },
   },
 } as const satisfies OvsSchema;

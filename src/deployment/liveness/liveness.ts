@@ -22,6 +22,11 @@ export interface ZoneLiveness {
   readonly northd: ComponentLiveness;
   /** The `ovn-controller` of each interconnection gateway in the zone's SB, sorted by chassis name. */
   readonly gateways: readonly { readonly name: string; readonly liveness: ComponentLiveness }[];
+  /**
+   * The sorted names of the other chassis that are known not to have acknowledged `nb_cfg` in time. Absent if none
+   * was found.
+   */
+  readonly lateChassis?: readonly string[];
 }
 
 /** The liveness of a deployment at one time. It consists of JSON values only. */

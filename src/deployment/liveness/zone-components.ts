@@ -6,8 +6,9 @@ import type { ZoneLiveness } from "./liveness.ts";
 /** A process of a zone, and its state. */
 export interface ZoneComponent {
   readonly zone: string;
-  readonly kind: "controller" | "northd" | "gateway";
-  /** The name of a gateway's chassis; null for the other kinds. */
+  /** Only a trace lists a `hypervisor`. */
+  readonly kind: "controller" | "northd" | "gateway" | "hypervisor";
+  /** The chassis name of a gateway or hypervisor; null for the other kinds. */
   readonly chassis: string | null;
   readonly liveness: ComponentLiveness;
 }
@@ -38,6 +39,7 @@ export function describeZoneComponent({ zone, kind, chassis, liveness }: ZoneCom
     controller: "the controller",
     northd: "ovn-northd",
     gateway: `ovn-controller on gateway ${chassis}`,
+    hypervisor: `ovn-controller on hypervisor ${chassis}`,
   };
   return `${subjects[kind]} of zone ${zone} ${liveness.text}`;
 }

@@ -1,4 +1,4 @@
-/** Probes the processes that turn a zone's NB into flows: ovn-northd, and ovn-controller on each gateway. */
+/** Probes the processes that turn a zone's NB into flows: ovn-northd, and ovn-controller on each chassis. */
 
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
@@ -32,15 +32,16 @@ interface DataPlaneOptions extends PoolLimits {
   readonly zone: string | null;
   /** The names of the gateways to probe. Default: all. */
   readonly gateways?: readonly string[] | undefined;
+  readonly awaitsHypervisors?: boolean | undefined;
 }
 
-/** Probes ovn-northd and the gateways of a zone. */
+/** Probes ovn-northd and the chassis of a zone. */
 export async function probeDataPlane(
   nb: LeaderClient<"nb">,
   sb: LeaderClient<"sb">,
   increment: boolean,
   options: DataPlaneOptions,
-): Promise<Pick<ZoneLiveness, "northd" | "gateways">> {
+): Promise<Pick<ZoneLiveness, "northd" | "gateways" | "lateChassis">> {
   const earlier =
     increment && options.gateways?.length !== 0
       ? await readFromLeader(options, () => sb.run((client) => client.select("Chassis_Private", sb.limits)))
@@ -61,13 +62,15 @@ export async function probeDataPlane(
   // A new sequence number reaches the gateways only through ovn-northd. This includes an earlier number that
   // ovn-northd acknowledges during the probe, so the gateways are always probed afterwards.
   const isForwarded = (await northd).state === "working" && increment;
-  const gateways = earlier instanceof LeaderError ? [] : await probeGateways(sb, isForwarded, options);
+  const [gateways, lateChassis] =
+    earlier instanceof LeaderError ? [[], []] : await probeChassis(nb, sb, isForwarded, options);
   return {
     northd: await northd,
     gateways: gateways.map(({ name, liveness }) => ({
       name,
       liveness: increment && !isForwarded && liveness.state === "working" ? BEHIND_NORTHD : liveness,
     })),
+    ...(lateChassis.length > 0 && { lateChassis }),
   };
 }
 
@@ -84,16 +87,17 @@ const UNREGISTERED: ComponentLiveness = {
   isUntestable: true,
 };
 
-async function probeGateways(
+async function probeChassis(
+  nb: LeaderClient<"nb">,
   sb: LeaderClient<"sb">,
   isNew: boolean,
   options: DataPlaneOptions,
-): Promise<ZoneLiveness["gateways"]> {
+): Promise<[gateways: ZoneLiveness["gateways"], lateChassis: string[]]> {
   const { limits } = sb;
   const rows = await readFromLeader(options, () =>
     sb.run((client) => Promise.all([client.select("SB_Global", limits), client.select("Chassis", limits)])),
   );
-  if (rows instanceof LeaderError) return [];
+  if (rows instanceof LeaderError) return [[], []];
   const [[global], chassis] = rows;
   const request = { value: Number(global?.nb_cfg ?? 0), isNew };
   const names = chassis
@@ -110,5 +114,38 @@ async function probeGateways(
     });
     return { name, liveness };
   });
-  return Promise.all(probes);
+  const others = chassis.filter((row) => !IS_INTERCONN_KEY.get(row) && !IS_REMOTE_KEY.get(row));
+  const waits = isNew && options.awaitsHypervisors === true;
+  const late = findLateChassis(nb, sb, new Set(others.map(({ name }) => name)), { ...options, waits });
+  return Promise.all([Promise.all(probes), late]);
+}
+
+/**
+ * Returns the chassis among `names` that have had the timeout to acknowledge the last number that ovn-northd has
+ * passed on. Unless `waits` is set, a more recent number is no evidence. Only the rows that are behind are read.
+ */
+async function findLateChassis(
+  nb: LeaderClient<"nb">,
+  sb: LeaderClient<"sb">,
+  names: ReadonlySet<string>,
+  { waits, ...options }: DataPlaneOptions & { readonly waits: boolean },
+): Promise<string[]> {
+  if (names.size === 0) return [];
+  const globals = await readFromLeader(options, () =>
+    nb.run((client) => client.select("NB_Global", nb.limits)),
+  );
+  const [global] = globals instanceof LeaderError ? [] : globals;
+  if (global === undefined) return [];
+  // The timestamp is from the clock of ovn-northd.
+  if (!waits && Date.now() - Number(global.sb_cfg_timestamp) < options.timeout) return [];
+  const where = [["nb_cfg", "<", global.sb_cfg]] as const;
+  const request = { value: Number(global.sb_cfg), isNew: waits };
+  let late: { name: string; nb_cfg: number | bigint }[] = [];
+  const { state } = await settle(`hypervisors ${options.zone}`, [sb], options, async () => {
+    const rows = await sb.run((client) => client.select("Chassis_Private", { where, ...sb.limits }));
+    late = rows.filter(({ name }) => names.has(name));
+    const { liveness } = observeAcknowledgement("nb_cfg", late[0]?.nb_cfg ?? request.value, request);
+    return { liveness, isPending: waits && late.length > 0 };
+  });
+  return state === "not-working" ? late.map(({ name }) => name).sort() : [];
 }

@@ -40,6 +40,8 @@ export interface LivenessOptions extends ConnectionLimits, ControllerDemands {
   readonly controllers?: readonly string[] | undefined;
   /** The names of the gateways to probe; the others are omitted. Default: all. */
   readonly gateways?: readonly string[] | undefined;
+  /** Whether `increment` also waits for the chassis that are not gateways. Default: false. */
+  readonly awaitsHypervisors?: boolean | undefined;
   /** Ends the probe early. The remaining components are then `unknown`. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -54,6 +56,7 @@ const LIVENESS_OPTIONS = is.object<LivenessOptions>({
   gateways: is.strings,
   signal: is.signal,
   awaitsBacklog: is.boolean,
+  awaitsHypervisors: is.boolean,
   awaitedGateways: is.strings,
   allowsCronPeers: is.boolean,
 });
@@ -95,7 +98,7 @@ async function probeDeployment(
   options: LivenessOptions,
   pool: ConnectionPool,
 ): Promise<DeploymentLiveness> {
-  const { increment = false, zones: selected, controllers, gateways, signal } = options;
+  const { increment = false, zones: selected, controllers, gateways, awaitsHypervisors, signal } = options;
   const limits = { timeout: getResponseTimeout(options.timeout), signal, pool };
   const isSelected = (name: string | null) => selected === undefined || selected.some((one) => one === name);
   const openIc = <D extends IcDatabaseName>(database: D) => {
@@ -145,7 +148,7 @@ async function probeDeployment(
             },
             limits,
           ),
-      probeDataPlane(nb, sb, increment, { ...limits, zone, gateways }),
+      probeDataPlane(nb, sb, increment, { ...limits, zone, gateways, awaitsHypervisors }),
     ]);
     return [{ zone, configIndex, ...controller, ...dataPlane }];
   };

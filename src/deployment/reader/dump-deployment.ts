@@ -57,6 +57,7 @@ export async function readWithLiveness<R>(
           pool,
           timeout,
           increment: mode === "increment",
+          awaitsHypervisors: true,
           signal: pool.closedSignal,
         });
   // The dumps must not contain sequence numbers whose acknowledgements are still on their way.

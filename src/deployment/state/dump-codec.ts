@@ -144,8 +144,6 @@ export function decodeLiveness(json: JsonValue | undefined): DeploymentLiveness 
 }
 
 function decodeDatabaseLiveness(json: JsonValue | undefined): DatabaseLiveness {
-  const getStrings = (of: JsonValue | undefined, name: string) =>
-    getArray(of, name).filter((one) => typeof one === "string");
   const hasQuorum = getJsonMember(json, "hasQuorum");
   return {
     liveness: decodeComponentLiveness(getJsonMember(json, "liveness")),
@@ -168,6 +166,7 @@ function decodeDatabaseLiveness(json: JsonValue | undefined): DatabaseLiveness {
 function decodeZoneLiveness(json: JsonValue): ZoneLiveness {
   const activeController = getChoice(json, "activeController", ["ovn-ic-tools", "ovn", "cron"]);
   const cronJob = getJsonMember(json, "cronJob");
+  const lateChassis = getStrings(json, "lateChassis");
   return {
     zone: getString(json, "zone"),
     configIndex: getNumber(json, "configIndex"),
@@ -179,6 +178,7 @@ function decodeZoneLiveness(json: JsonValue): ZoneLiveness {
       name: getString(gateway, "name") ?? "",
       liveness: decodeComponentLiveness(getJsonMember(gateway, "liveness")),
     })),
+    ...(lateChassis.length > 0 && { lateChassis }),
   };
 }
 
@@ -202,6 +202,10 @@ function decodeComponentLiveness(json: JsonValue | undefined): ComponentLiveness
   const unknown = { state: "unknown", text, hint: getString(json, "hint") ?? "save a new snapshot" } as const;
   if (cause === "unresponsive") return { ...unknown, cause };
   return getJsonMember(json, "isUntestable") === true ? { ...unknown, isUntestable: true } : unknown;
+}
+
+function getStrings(json: JsonValue | undefined, name: string): string[] {
+  return getArray(json, name).filter((value) => typeof value === "string");
 }
 
 function getChoice<const T extends string>(

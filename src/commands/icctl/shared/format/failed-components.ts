@@ -1,6 +1,7 @@
 import type { TerminalPalette } from "#commands/shared/colors";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
+import { describeLateHypervisors } from "#deployment/domains/late-hypervisors";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { describeZoneComponent } from "#deployment/liveness/zone-components";
 
@@ -9,11 +10,18 @@ const CONSEQUENCES: Readonly<Record<ZoneComponent["kind"], string>> = {
   controller: "The zone does not advertise, learn or withdraw routes, or follow a failover.",
   northd: "The zone's logical flows may differ from its NB.",
   gateway: "The gateway may not forward packets.",
+  hypervisor: "The flows there may be out of date.",
 };
 
-/** Formats one warning line for each failed component. The lines follow the verdict that they qualify. */
+/** Formats the warnings that follow a verdict: one line for all hypervisors, and one for each other component. */
 export function formatFailedComponents(failed: readonly ZoneComponent[], palette: TerminalPalette): string {
-  const lines = failed.map((one) => `Warning: ${describeZoneComponent(one)}. ${CONSEQUENCES[one.kind]}`);
+  const lines = failed
+    .filter(({ kind }) => kind !== "hypervisor")
+    .map((component) => `Warning: ${describeZoneComponent(component)}. ${CONSEQUENCES[component.kind]}`);
+  const hosts = failed.flatMap(({ kind, zone, chassis }) =>
+    kind === "hypervisor" ? `${zone}/${chassis}` : [],
+  );
+  if (hosts.length > 0) lines.push(`Warning: ${describeLateHypervisors(hosts)}. ${CONSEQUENCES.hypervisor}`);
   return lines.map((line) => `${palette.wrap(palette.warning(toPrintable(line)))}\n`).join("");
 }
 

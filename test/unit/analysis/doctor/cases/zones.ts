@@ -55,6 +55,26 @@ const addUnregisteredChassis = (global: string) => (fixture: DeploymentFixture) 
       external_ids: { "interconn-sb": labelToUuid("icSb", "IC_SB_Global", global) },
     });
 
+/** Adds a hypervisor that is behind, and a VM of lr1 that runs on `chassis`. */
+const addLateHypervisor = (chassis: string) => (fixture: DeploymentFixture) =>
+  fixture
+    .add("az1.sb", "Encap", { _uuid: "hv1", type: "geneve", ip: "10.255.0.9", chassis_name: "hv1" })
+    .add("az1.sb", "Chassis", { name: "hv1", encaps: ["hv1"] })
+    .add(
+      "az1.nb",
+      "Logical_Switch_Port",
+      { name: "ls1-lr1", type: "router", addresses: ["router"], options: { "router-port": "lr1-ls1" } },
+      { name: "vm1", addresses: ["aa:aa:aa:aa:01:10 10.0.1.10"] },
+    )
+    .add("az1.nb", "Logical_Switch", { name: "ls1", ports: ["ls1-lr1", "vm1"] })
+    .add("az1.sb", "Datapath_Binding", {
+      _uuid: "ls1",
+      tunnel_key: 2,
+      nb_uuid: nbUuid("Logical_Switch", "ls1"),
+    })
+    .add("az1.sb", "Port_Binding", { logical_port: "vm1", datapath: "ls1", tunnel_key: 1, chassis })
+    .setLiveness("az1", { lateChassis: ["hv1"] });
+
 function setTunnelAddress(fixture: DeploymentFixture, gateway: string, ip: string): DeploymentFixture {
   for (const database of ["ic.sb", "az1.sb", "az2.sb"] as const)
     fixture.set(database, "Encap", gateway, { ip });
@@ -179,6 +199,13 @@ export const ZONE_CASES: readonly CheckCase[] = [
     findings: ["IC0108 error"],
     fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_controller ?"],
     nearMiss: (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: WORKING }] }),
+  },
+  {
+    code: "IC0110",
+    mutate: addLateHypervisor("hv1"),
+    findings: ["IC0110 warning"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_controller ?"],
+    nearMiss: addLateHypervisor("gw1"),
   },
   {
     code: "IC0201",

@@ -1,0 +1,26 @@
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { ovnCtlFix } from "#analysis/fixes/fixes";
+import { describeLateHypervisors, listLateHypervisors } from "#deployment/domains/late-hypervisors";
+
+export const hypervisorNotResponding = defineCheck({
+  code: "IC0110",
+  name: "hypervisor-not-responding",
+  subject: "interconnection",
+  severity: "warning",
+  degrades: "failure-foreseeable",
+  title: "ovn-controller on a hypervisor is not responding",
+  validation: "skip",
+  *findIn(zone, _planned, deployment) {
+    const late = listLateHypervisors(deployment, zone);
+    const [first] = late;
+    if (first === undefined) return;
+    yield {
+      zone: zone.name,
+      text: `${describeLateHypervisors(late.map(({ name }) => name))}; VMs there may not reach other zones`,
+      rows: late.map(({ _uuid: uuid, name }) => ({ database: "sb", table: "Chassis", uuid, name })),
+      // The monitor evaluates routing domains separately, and their findings must merge.
+      key: [],
+      fix: [ovnCtlFix(zone.name, first.hostname || first.name, ["restart_controller"])],
+    };
+  },
+});

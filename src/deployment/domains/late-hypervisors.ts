@@ -1,0 +1,31 @@
+/** Selects the hypervisors whose outdated flows can affect the paths between zones. */
+import type { Chassis, PortBinding } from "#core/schema/sb";
+import { summarizeNames } from "#core/util/summarize-names";
+import type { DeploymentState, ZoneState } from "../state/deployment-state.ts";
+import { isLoaded } from "../state/deployment-state.ts";
+import { hasTransit } from "./domain-rows.ts";
+import { listRowDomains } from "./row-domains.ts";
+
+/** The state of ovn-controller on a late hypervisor. */
+export const LATE_HYPERVISOR = {
+  state: "not-working",
+  cause: "unresponsive",
+  text: "has not acknowledged nb_cfg",
+} as const;
+
+/** Lists the chassis of a zone that have not acknowledged `nb_cfg` in time, and host a VM of an interconnected domain. */
+export function listLateHypervisors(deployment: DeploymentState, zone: ZoneState): Chassis[] {
+  if (!isLoaded(zone)) return [];
+  const { view, liveness } = zone;
+  const isPathEnd = ({ type, _uuid: uuid, logical_port: name }: PortBinding) =>
+    type === "" &&
+    listRowDomains(deployment, { database: "sb", table: "Port_Binding", uuid, name }).some(hasTransit);
+  return (liveness.lateChassis ?? [])
+    .flatMap((name) => view.sbIndexes.chassisByName.get(name) ?? [])
+    .filter(({ _uuid }) => view.sbIndexes.portByChassis.find(_uuid).some(isPathEnd));
+}
+
+/** Returns one clause for all late hypervisors. */
+export function describeLateHypervisors(names: readonly string[]): string {
+  return `ovn-controller on ${summarizeNames("hypervisor", names).join()} ${LATE_HYPERVISOR.text}`;
+}
