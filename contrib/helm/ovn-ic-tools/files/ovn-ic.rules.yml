@@ -63,7 +63,7 @@ groups:
           summary: "{{ with $labels.name }}a transit port of {{ . }} is{{ else }}{{ $value }} transit {{ if eq $value 1.0 }}port is{{ else }}ports are{{ end }}{{ end }} disconnected"
           runbook_url: docs/runbook.md#ovnictenantdisconnected
 
-      # With two zones, both lose all paths, so all zones share one alert. A deleted port pages as OvnIcTenantDisconnected.
+      # One change can cut off several zones, so all zones share one alert. A deleted port pages as OvnIcTenantDisconnected.
       - alert: OvnIcZoneCutOff
         expr: >-
           count(group by (az) (ovn_ic_zone_cut_off))
@@ -208,6 +208,17 @@ groups:
         annotations:
           summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones stopped working{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
           runbook_url: docs/runbook.md#ovnicpathslost
+
+      # A removal is usually intended, so all tenants share one alert.
+      - alert: OvnIcPathsRemoved
+        expr: sum(max by (transit_switch) (ovn_ic_transit_removed_paths))
+        for: 30s
+        keep_firing_for: 1m
+        labels:
+          severity: info
+        annotations:
+          summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones {{ if eq $value 1.0 }}was{{ else }}were{{ end }} removed"
+          runbook_url: docs/runbook.md#ovnicpathsremoved
 
       - alert: OvnIcDatabaseMemberLost
         expr: >-
