@@ -22,13 +22,16 @@ import { listImpliedSwitchNames } from "#deployment/names/port-naming";
  * Returns the gateway ports that are connected to neither a switch nor a peer. Deleting a transit switch or its
  * switch port leaves such a port behind, and so does changing the switch port's type.
  */
-export function listDisconnectedGatewayPorts({ nb, nbIndexes }: ZoneView): LogicalRouterPort[] {
+export function listDisconnectedGatewayPorts(view: ZoneView): LogicalRouterPort[] {
+  return [...view.nb.Logical_Router_Port].filter((port) => isDisconnectedGatewayPort(view, port));
+}
+
+export function isDisconnectedGatewayPort({ nbIndexes }: ZoneView, port: LogicalRouterPort): boolean {
+  if (!hasGatewayChassis(port) || port.peer !== null) return false;
   // The controller makes a port remote if its declared chassis is not local. Other checks report that.
-  const isConnected = ({ name }: LogicalRouterPort) =>
-    nbIndexes.switchPortByRouterPort.find(name).some(({ type }) => type === "router" || type === "remote");
-  return [...nb.Logical_Router_Port].filter(
-    (port) => hasGatewayChassis(port) && port.peer === null && !isConnected(port),
-  );
+  return !nbIndexes.switchPortByRouterPort
+    .find(port.name)
+    .some(({ type }) => type === "router" || type === "remote");
 }
 
 /**

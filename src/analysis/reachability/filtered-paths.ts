@@ -87,7 +87,7 @@ export function isRouteToNetwork(
 }
 
 /** Checks whether a branch passes a router of the network, or may arrive without one. */
-function mayReachNetwork(path: PacketPath, target: LocatedNetwork): boolean {
+export function mayReachNetwork(path: PacketPath, target: LocatedNetwork): boolean {
   const { verdict, steps, obstacles } = path;
   if (obstacles.some(({ cause }) => cause === "unsupported")) return true;
   if (target.owner === null) return mayReachUnreadZone(path, target);

@@ -1,7 +1,7 @@
 /** Selects the pairs within one zone whose requests a change can deliver. A hub has too many pairs to trace them all. */
 
 import { listRouterPorts, listStaticRoutes, memoizeByIdentity } from "#core/model/index";
-import { findOutputPort, isExternalPort } from "#core/model/routing/next-hops";
+import { findOutputPort, hasReroutePolicy, isExternalPort } from "#core/model/routing/next-hops";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouterStaticRoute } from "#core/schema/nb";
@@ -72,7 +72,7 @@ function compareRouter({ loadedZones }: DeploymentState, now: ZoneRouter) {
 
 /** Returns a function that selects the groups for which a router may be the next hop of another. */
 function createReceiverTest(routers: readonly ZoneRouter[]): (one: ZoneRouter) => (to: EndGroup) => boolean {
-  if (routers.some(hasReroutePolicy)) return () => () => true;
+  if (routers.some(({ view, router }) => hasReroutePolicy(view, router))) return () => () => true;
   const routes = routers.flatMap(({ view, router }) => listStaticRoutes(view, router));
   const byNexthop = groupByKeys(routes, ({ nexthop }) => hostKeys([nexthop]));
   return ({ view, router }) =>
@@ -81,14 +81,9 @@ function createReceiverTest(routers: readonly ZoneRouter[]): (one: ZoneRouter) =
     );
 }
 
-function hasReroutePolicy({ view, router }: ZoneRouter): boolean {
-  return view.nb.Logical_Router_Policy.follow(router.policies).some(({ action }) => action === "reroute");
-}
-
 /** Returns a function that checks whether a router may send requests for a group to another router. */
-const getForwardingTest = memoizeByIdentity((source: ZoneRouter) => {
-  if (hasReroutePolicy(source)) return () => true;
-  const { view, router } = source;
+const getForwardingTest = memoizeByIdentity(({ view, router }: ZoneRouter) => {
+  if (hasReroutePolicy(view, router)) return () => true;
   return createOverlapTest(
     listStaticRoutes(view, router).filter((route) => {
       const port = findOutputPort(view, router, route);

@@ -141,7 +141,9 @@ function addLength([prefix, description]: DescribedRule): DescribedRule {
 }
 
 /** A route that is missing because of a filter has another verdict than a route that is missing by mistake. */
-const getAdvertisementClasses = memoizeByIdentity(({ deployment, domain, routers }: DomainState) => {
+const getAdvertisementClasses = memoizeByIdentity((state: DomainState) => {
+  const { deployment, domain } = state;
+  const routers = [...state.routers, ...state.lostAttachments];
   const owners = new Set(
     routers.flatMap(({ view, router }) => [view, router, ...listRouterPorts(view, router)]),
   );

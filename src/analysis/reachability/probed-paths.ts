@@ -147,6 +147,8 @@ export function listPathTransits(from: EndGroup, to: EndGroup): readonly string[
   const listOwn = ({ router, states }: EndGroup) => {
     const ofHost = TRANSIT_SWITCH_KEY.get(states[state.index]?.host?.ls);
     if (ofHost !== undefined) return [ofHost];
+    const lost = state.lostAttachments.find((attachment) => attachment === states[state.index]?.owner);
+    if (lost !== undefined) return [lost.transit];
     return router === null ? all : getNearestTransits(state.deployment)(router);
   };
   const [near, far] = [listOwn(from), listOwn(to)];

@@ -6,16 +6,21 @@ import { formatAddress } from "#core/net/prefix";
 import { reportProgress } from "#core/util/progress";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { MatchRule } from "../routing/match-rules.ts";
+import type { TracePacket } from "../routing/packet.ts";
+import { reversePacket } from "../routing/packet.ts";
 import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import { createNetworkEndpoint, getEdgeNetworks } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
+import type { TraceResult } from "../trace/trace.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
+import { mayRouteTo } from "./configured-routes.ts";
 import { listCrossings } from "./crossings.ts";
 import type { Delivery } from "./deliveries.ts";
 import { DELIVERIES, findDelivery } from "./deliveries.ts";
-import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
+import type { DomainState } from "./domains.ts";
+import { findBlockingFilter, isDestinationTranslation, mayReachNetwork } from "./filtered-paths.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isConnected } from "./networks.ts";
 import { decodeAddress, encodeAddress } from "./packets/encoding.ts";
@@ -79,6 +84,39 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
 }
 
 /**
+ * Returns a cause if a request or its reply would have no route to its network even if every fault were repaired. The
+ * obstacles of such a probe belong to other paths, such as those of a tenant with an equal prefix.
+ */
+function findSeparation(
+  source: LocatedNetwork,
+  destination: LocatedNetwork,
+  probe: Probe,
+  lookups: Lookup[],
+  traced?: TraceResult,
+): PathCause | null {
+  const zone = source.domain.deployment.loadedZones.get(source.zone);
+  const check = (from: LocatedNetwork, to: LocatedNetwork, packet: TracePacket): PathCause | null => {
+    if (zone === undefined || from.owner === null || to.owner === null) return null;
+    const direction = packet.isReply ? traced?.return : traced?.forward;
+    if (direction?.paths.some((path) => mayReachNetwork(path, to))) return null;
+    lookups.push({ zone, packet, table: { kind: "advertisements" } });
+    if (mayRouteTo(from, to, packet.destination)) return null;
+    const row = routerRef(from.owner.router);
+    const text = `router ${row.name} is not configured to route to ${to.key} of ${to.zone}/${to.owner.record}`;
+    return { verdict: "not-connected", cause: "no-route", zone: from.zone, row, text, trace: null };
+  };
+  const request = { ...probe, isReply: false };
+  const forward = check(source, destination, request);
+  // A reply to an SNAT address does not need a route to the client's network.
+  if (forward !== null || destination.kind === "service" || hasNatRules(source.domain)) return forward;
+  return check(destination, source, reversePacket(request));
+}
+
+function hasNatRules({ routers, lostAttachments }: DomainState): boolean {
+  return [...routers, ...lostAttachments].some(({ router }) => router.nat.length > 0);
+}
+
+/**
  * Returns a further cause that stops a branch. It is set for the traffic of an assertion, which must also pass the ACLs
  * of each host.
  */
@@ -98,8 +136,9 @@ export function runProbe(
   if (skipped !== null) return { ...createFailure(skipped), isStoppedAtSource: true };
   const faults = [source, destination].flatMap(({ fault }) => fault ?? []);
   if (faults.length > 0) {
-    const shared = findSharedNetwork(destination, source);
-    if (shared !== null) return createFailure(shared);
+    const separation =
+      findSharedNetwork(destination, source) ?? findSeparation(source, destination, probe, lookups);
+    if (separation !== null) return createFailure(separation);
     return createFailure(...faults.map((fault): PathCause => ({ ...fault, verdict: "broken", trace: null })));
   }
   const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
@@ -149,6 +188,10 @@ export function runProbe(
   // The replies to a shared network return only if the request is translated.
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
   if (shared !== null) return { ...createFailure(shared), delivery, isStoppedAtSource };
+  const separation =
+    works || causes.every(isIntended) ? null : findSeparation(source, destination, probe, lookups, traced);
+  // A request that arrives is a leak even if its reply has no route.
+  if (separation !== null) return { ...createFailure(separation), delivery };
   recordNamedRules(lookups, causes.filter(isFaultyPolicy));
   recordNamedNetwork(lookups, causes, source, "client");
   recordNamedNetwork(lookups, causes, destination, "server");

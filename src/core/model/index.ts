@@ -57,7 +57,7 @@ export {
   getRequestedGraceSeconds,
 } from "./recovery/ic-sb-grace-period.ts";
 export { hasDynamicRouting, isDynamicIcRoute } from "./routing/dynamic-routing.ts";
-export type { Aggregate } from "./routing/route-aggregates.ts";
+export type { Aggregate, RouterAndPort } from "./routing/route-aggregates.ts";
 export {
   findCoveringAggregate,
   getPortAggregates,

@@ -27,12 +27,20 @@ const getLocalParts = memoizeByIdentity((deployment: DeploymentState) =>
   divideRoutingDomains(deployment, () => true),
 );
 
+/** Returns the part of a domain that is linked to a member within its zone; null for a transit switch or router. */
+export function findLocalPart(
+  deployment: DeploymentState,
+  member: RoutingDomainMember,
+): RoutingDomain | null {
+  return getLocalParts(deployment)(member);
+}
+
 /**
  * Lists the transit switches and routers that a router is attached to, directly or through other routers of its zone.
  * A zone's copy of a transit router has all those of its domain.
  */
 export function listNearestTransits(deployment: DeploymentState, router: RoutingDomainMember): string[] {
-  return listTransits(getLocalParts(deployment)(router) ?? findRoutingDomain(deployment, router));
+  return listTransits(findLocalPart(deployment, router) ?? findRoutingDomain(deployment, router));
 }
 
 /** Lists a router and the routers that it is linked to within its zone. */
@@ -40,7 +48,7 @@ export function listLinkedRouters(
   deployment: DeploymentState,
   member: RouterMember,
 ): RoutingDomain["routers"] {
-  return getLocalParts(deployment)(member)?.routers ?? [];
+  return findLocalPart(deployment, member)?.routers ?? [];
 }
 
 /** Lists the router itself if it has a transit port, or else the routers of its zone through which it is attached. */

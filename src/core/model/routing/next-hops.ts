@@ -89,6 +89,11 @@ export function listPolicyNexthops({ nexthop, nexthops }: LogicalRouterPolicy): 
   return nexthops.length > 0 || nexthop === null ? nexthops : [nexthop];
 }
 
+/** Checks whether a policy can override a router's routes. */
+export function hasReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
+  return view.nb.Logical_Router_Policy.follow(router.policies).some(({ action }) => action === "reroute");
+}
+
 /** Lists a policy's next hops as those of routes. ovn-northd ignores an ECMP policy that has an `output_port`. */
 export function listPolicyHops({ nb }: ZoneView, policy: LogicalRouterPolicy): NexthopColumns[] {
   const port = nb.Logical_Router_Port.follow(policy.output_port)?.name ?? null;

@@ -69,7 +69,8 @@ export interface PortAggregates {
   readonly invalid: readonly (InvalidAggregate & { readonly decidedBy: DecidingRow })[];
 }
 
-type RouterAndPort = Pick<TransitPort, "router" | "routerPort">;
+/** The rows that have the route options of a transit port. */
+export type RouterAndPort = Pick<TransitPort, "router" | "routerPort">;
 
 const NO_AGGREGATES: PortAggregates = { aggregates: [], invalid: [] };
 

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { startMonitor } from "#test/harness/icctl/monitor";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
@@ -138,4 +139,32 @@ test("the plan to decommission a working zone shows all of its paths as lost", a
     "  4 paths lost (closed): a network or a VM was removed, withdrawn or detached",
   ]);
   expect(status).toBe(1);
+});
+
+test("tenants with equal private prefixes can attach to a hub, and a deleted port fails only its own switch", async () => {
+  const { sandbox, nbctl, sbctl, settled } = await startTwoTenants();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "hub"]);
+  await settled();
+  for (const n of [1, 2]) {
+    const flags = [`--address=169.254.200.${n}/24`, "--learn=10.9.0.0/24", "--allow=join-domains", "--yes"];
+    // Only one of the equal networks can be advertised on the hub.
+    if (n === 2) flags.push("--advertise=100.64.0.0/24");
+    const { stdout, stderr } = await expireWaits(/^verification: .*not claimed/, () =>
+      runOvnIc(sandbox, "attach", `az1/lr${n}`, "hub", ...flags),
+    );
+    expect(stdout + stderr).toContain("Applied");
+    await nbctl("az1", "--wait=sb", "sync");
+    await sbctl("az1", "lsp-bind", `cr-lrp-lr${n}-hub`, "gw1");
+  }
+  await settled();
+  expect(await runOvnIc(sandbox, "reachability")).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/^No broken paths: 4 reachable, 2 blocked, 2 not connected\./),
+  });
+
+  await nbctl("az2", "--wait=sb", "lsp-del", "ts2-az2");
+  await settled();
+  const { stdout } = await runOvnIc(sandbox, "status");
+  expect(stdout).toContain("Paths between zones: 2 broken,");
+  expect(stdout.match(/^(?:hub|ts\d)(?= +FAILED)/gm)).toEqual(["ts2"]);
 });

@@ -61,6 +61,7 @@ interface AggregateState extends Aggregate {
 
 /** The input of the advertising rules. */
 export interface AdvertiseContext extends PrefixRuleContext {
+  readonly port: TransitPort;
   readonly candidate: RouteCandidate;
   /** The prefix as text. */
   readonly text: string;

@@ -63,7 +63,7 @@ interface ParsedOffer extends RouteOffer {
   readonly nexthop: Address;
 }
 
-type FilterRule = RejectionRule<PrefixRuleContext & { readonly prefix: Prefix }>;
+type FilterRule = RejectionRule<PrefixRuleContext & Pick<ParsedOffer, "port" | "prefix">>;
 
 const PREFIX_GUARDS: readonly FilterRule[] = [
   {

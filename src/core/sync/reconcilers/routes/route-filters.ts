@@ -1,5 +1,5 @@
 /** Prefix rules that apply to both advertising and learning. */
-import type { PrefixFilter, RouteReason, TransitPort, ZoneView } from "#core/model/index";
+import type { PrefixFilter, RouteReason, RouterAndPort, ZoneView } from "#core/model/index";
 import {
   createPrefixFilter,
   getZoneFilter,
@@ -45,7 +45,7 @@ const FILTER_OPTIONS = {
 export interface PrefixRuleContext {
   readonly view: ZoneView;
   readonly plan: WarningSink;
-  readonly port: TransitPort;
+  readonly port: RouterAndPort;
   /** The parsed prefix, or null if the prefix is invalid. A separate rule reports invalid prefixes. */
   readonly prefix: Prefix | null;
 }
@@ -132,7 +132,7 @@ interface PortFilters {
 }
 
 const getPortFilters = memoizePerPass(
-  (view: ZoneView, port: TransitPort, direction: RouteDirection): PortFilters => {
+  (view: ZoneView, port: RouterAndPort, direction: RouteDirection): PortFilters => {
     const own = (key: RouterOption): PrefixFilter[] => [
       createPrefixFilter(view, routerPortRef(port.routerPort), key.name, key.getText(port.routerPort)),
       createPrefixFilter(view, routerRef(port.router), key.name, key.getText(port.router)),
