@@ -72,7 +72,8 @@ export function listGatewayTransits(view: ZoneView, chassis: string): string[] {
 function findPinnedPorts(deployment: DeploymentState, zone: ZoneState, chassis: string): Problem[] {
   const pins = [...listZoneTransitPorts(deployment, zone), ...listDeclaredPorts(deployment)]
     .flatMap((port) => [...listPortPins(deployment, port)])
-    .filter((pin) => pin.chassis === chassis);
+    // The simulation finds the paths that a pin in another zone breaks, and the operator can waive that error.
+    .filter((pin) => pin.chassis === chassis && (pin.fix.zone ?? zone.name) === zone.name);
   // A router can have several ports, and a declared port can be in both lists.
   return [...new Map(pins.map(({ text, fix }) => [text, fix]))].map(([text, fix]) => ({
     zone: fix.zone ?? zone.name,
@@ -137,11 +138,13 @@ export async function listUnattachedPorts(
   await session.live.include({ chassis: [chassis] });
   const uuid = view.sbIndexes.chassisByName.get(chassis)?._uuid ?? "";
   const bindings = session.openZone("sb", name).table("Port_Binding").index(["chassis"]).find(uuid);
+  // ovn-northd can also create such a binding for the switch port of a gateway port (observed in 26.03).
+  const { routerPortByName, switchPortByName } = view.nbIndexes;
   return bindings
     .flatMap(
       ({ type, logical_port }) => (type === "chassisredirect" && parseRedirectPortName(logical_port)) || [],
     )
-    .filter((port) => !view.nbIndexes.routerPortByName.has(port))
+    .filter((port) => !routerPortByName.has(port) && !switchPortByName.has(port))
     .sort();
 }
 

@@ -51,12 +51,19 @@ const GATEWAY_ROUTER = [pinRouter, claimRouterPort];
 
 test.each<[string, Mutation[]]>([
   ["Transit_Switch_Port ts1-az1 is bound to gw1 in IC-NB", [declarePort("gw1")]],
-  ["port ts1-az1 is pinned to gw1 by options:requested-chassis in az2", [requestInAz2("gw1")]],
   ["router lr1 is pinned to gw1 by options:chassis", [...GATEWAY_ROUTER, requestInAz2("gw1")]],
 ])("if %s, the port has no failover and a drain is refused", (text, mutations) => {
   const { deployment, zone } = load(...mutations);
   expect(listGateways(deployment).ports[0]).toMatchObject({ state: "no-failover", text });
   expect(findDrainErrors(deployment, zone, "gw1")[0]?.text).toBe(`${text} and cannot fail over`);
+});
+
+test("a port that another zone pins has no failover, and its move causes an error that can be waived", () => {
+  const { deployment, zone } = load(requestInAz2("gw1"));
+  const text = "port ts1-az1 is pinned to gw1 by options:requested-chassis in az2";
+  expect(listGateways(deployment).ports[0]).toMatchObject({ state: "no-failover", text });
+  expect(findDrainErrors(deployment, zone, "gw1")).toEqual([]);
+  expect(listErrors(load(bind("gw3"), publish, requestInAz2("gw1")).deployment)).toContain("IC0416");
 });
 
 test("after the failover of a declared port, doctor blames the declaration, and a drain can move the port back", () => {
