@@ -5,7 +5,6 @@
  * baseline is kept for as long as it shows a loss that no older baseline shows.
  */
 
-import { isHostPrefix, parsePrefix } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import type { PathLoss } from "../doctor/baseline/comparison.ts";
@@ -15,6 +14,7 @@ import { countPaths, LOSS_GRADES } from "../reachability/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
 import { KeptBaseline } from "./kept-baseline.ts";
 import { PathDivider } from "./path-divider.ts";
+import { mayHaveLostTraffic } from "./possible-losses.ts";
 import type { Shard, ShardResult } from "./shard.ts";
 
 /** After this time, a loss counts as accepted. */
@@ -40,7 +40,7 @@ export class PathMemory {
   baselines: readonly KeptBaseline[] = [];
   /** The confirmed losses, except for retired paths. */
   lost: readonly LostPaths[] = [];
-  /** How often a path was retired. Such a path keeps no baseline, because VMs and VIPs are deleted all the time. */
+  /** How often a path was retired. A deleted end keeps no baseline, because VMs and VIPs are deleted all the time. */
   retiredCount = 0;
   /** When `update` has another result although no row changes. */
   dueAt = Number.POSITIVE_INFINITY;
@@ -63,7 +63,8 @@ export class PathMemory {
       yield* this.#mergeLosses(now);
     const isOpen = ({ grade, startedAt }: TrackedLoss) =>
       grade !== "retired" && now < startedAt + RETENTION_MS;
-    const kept = this.#selectBaselines(this.#tracked.filter(isOpen));
+    // The paths of a drained zone must return when it is undrained.
+    const kept = this.#selectBaselines(this.#tracked.filter((loss) => isOpen(loss) || loss.hasDrainedEnd));
     this.baselines = this.baselines.filter((baseline) => baseline.result === null || kept.has(baseline));
     this.#tracked = this.#tracked.filter(({ baseline }) => kept.has(baseline));
     const open = this.#tracked.filter(isOpen);
@@ -82,12 +83,11 @@ export class PathMemory {
     const earlier = this.#results;
     this.#results = new Map(shards.flatMap(({ result, duration }) => (result ? [[result, duration]] : [])));
     const added = [...this.#results.keys()].filter((result) => !earlier.has(result));
-    const working = new PathDivider(added.flatMap(({ health }) => listGroups(health)).filter(deliversAll));
+    const current = added.flatMap(({ health }) => listGroups(health));
     for (const [result, duration] of earlier) {
       if (this.#results.has(result) || result.saved === null) continue;
       yield;
-      const used = listGroups(result.health).filter(deliversAny);
-      if (used.some((group) => mayEndAtVip(group) || working.subtract(group).length > 0))
+      if (mayHaveLostTraffic(listGroups(result.health), current))
         this.baselines = [...this.baselines, new KeptBaseline(result.saved, duration)];
     }
   }
@@ -131,20 +131,4 @@ function continuesLoss(earlier: TrackedLoss, { grade }: PathLoss): boolean {
 
 function listGroups({ paths }: HealthSummary): PathGroup[] {
   return paths.flatMap(({ groups }) => groups);
-}
-
-function deliversAll({ verdict }: PathGroup): boolean {
-  return verdict === "reachable" || verdict === "peer";
-}
-
-/** A VIP stays reachable if it loses some of its ports, so its verdict proves nothing. */
-function mayEndAtVip({ destinations }: PathGroup): boolean {
-  return destinations.some(({ router, prefix: text }) => {
-    const prefix = router === null ? null : parsePrefix(text);
-    return prefix !== null && isHostPrefix(prefix);
-  });
-}
-
-function deliversAny(group: PathGroup): boolean {
-  return deliversAll(group) || group.verdict === "partly-broken" || group.crossings.length > 0;
 }

@@ -56,7 +56,7 @@ import type { Interval } from "./packets/packet-space.ts";
 import type { PathNetwork } from "./paths.ts";
 import { describePort } from "./port-traits.ts";
 import type { ShadowedHost } from "./shadowed-hosts.ts";
-import { listShadowedHosts } from "./shadowed-hosts.ts";
+import { listDivertedHosts, listShadowedHosts } from "./shadowed-hosts.ts";
 
 /** A network in one state of the deployment. */
 export interface NetworkState {
@@ -146,7 +146,11 @@ function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): P
       space.setRole(key, "network");
     }
   }
-  const hosts = domains.flatMap((domain) => listShadowedHosts(domain, space));
+  const earlier = domains.find(({ index }) => index === 0)?.deployment;
+  const hosts = domains.flatMap((domain) => [
+    ...listShadowedHosts(domain, space),
+    ...(earlier && domain.index > 0 ? listDivertedHosts(domain, earlier) : []),
+  ]);
   space.reassign(hosts);
   const shadowed = groupByKeys(hosts, ({ network }) => [network]);
   return [...networks.values()].flatMap((states) => {

@@ -26,6 +26,8 @@ export interface ProbedPair {
   readonly dependencies: readonly ChassisDependency[];
   /** Set if the pair was evaluated before and after a change, and has lost only a part of its traffic. */
   readonly partialLoss?: PartialLoss | undefined;
+  /** See `findNarrowResults`. Set if the pair has several classes, and was evaluated before and after a change. */
+  readonly narrowResults?: ReadonlySet<ProbeResult>;
 }
 
 /** The result of a request in each state; null if the state lacks its path. */

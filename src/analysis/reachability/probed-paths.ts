@@ -18,7 +18,7 @@ import type { EndGroup, PathRouter } from "./end-groups.ts";
 import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
 import type { GatewayMove } from "./gateway-moves.ts";
 import { isBehindGateway } from "./hosts.ts";
-import { findPartialLoss } from "./losses/extent.ts";
+import { findNarrowResults, findPartialLoss } from "./losses/extent.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isSource } from "./networks.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
@@ -187,7 +187,11 @@ export function probePair(
     to,
     paths,
     dependencies: dependencies.flat(),
-    partialLoss: states.some(([i]) => i > 0) ? findPartialLoss(classifier.space, classes) : undefined,
+    ...(classes.length > 1 &&
+      states.some(([i]) => i > 0) && {
+        partialLoss: findPartialLoss(classifier.space, classes),
+        narrowResults: findNarrowResults(classifier.space, classes),
+      }),
     classes: classes.map(({ result, probes }) => ({ result, probes })),
   };
 }

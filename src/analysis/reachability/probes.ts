@@ -28,7 +28,7 @@ import type { PathCause, PathCrossing } from "./paths.ts";
 import { getCauseKey } from "./paths.ts";
 import { isRowOfPort } from "./port-traits.ts";
 import type { ShadowedHost } from "./shadowed-hosts.ts";
-import { explainShadowedHost } from "./shadowed-hosts.ts";
+import { explainShadowedHost, findDiversion } from "./shadowed-hosts.ts";
 import type { Probe } from "./traffic-classes.ts";
 
 /** The result of one request and its replies. */
@@ -148,7 +148,8 @@ export function runProbe(
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
     const filters = listBlockingFilters(path, destination, lookups, "request");
     const stray = checkEnd?.(path, "request");
-    const found = findCauses([...filters, ...assessed, ...(stray ? [stray] : [])], getArguments);
+    const diverted = findDiversion(path, listHostsAt(probe.to, probe.destination));
+    const found = findCauses([...diverted, ...filters, ...assessed, ...(stray ? [stray] : [])], getArguments);
     // A request that no rule translates continues to the service's network, where no host has the address.
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
     return isClosed ? [describeClosedPort(destination, probe)] : found;
@@ -178,6 +179,7 @@ export function runProbe(
   const repliesToClient = traced.return.destination === traced.forward.source;
   const replies = traced.return.paths
     .map((path) => [
+      ...findDiversion(path, listHostsAt(probe.from, probe.source)),
       ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply") : []),
       ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),
       ...[checkEnd?.(path, "reply") ?? []].flat(),

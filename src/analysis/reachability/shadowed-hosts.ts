@@ -1,11 +1,20 @@
 /** Finds the VMs whose addresses are within a more specific network that lacks them. */
 
-import { groupByKeys, listRouterPorts, networkKey } from "#core/model/index";
+import {
+  groupByKeys,
+  isLearnedRoute,
+  listRouterPorts,
+  networkKey,
+  STATIC_ROUTES_BY_NETWORK,
+  staticRouteRef,
+} from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, formatSupernet, parseAddress, parseNetwork, prefixContains } from "#core/net/prefix";
 import { resolveNeighbor } from "#deployment/ports/neighbors";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { PacketPath } from "../trace/index.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { AddressSpace } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
@@ -21,6 +30,8 @@ export interface ShadowedHost {
   readonly shadow: string;
   /** The UUIDs of the switches that have the more specific network. */
   readonly switches: readonly string[];
+  /** Set if the more specific network is the destination of a new route. */
+  readonly diversion?: Pick<PathCause, "zone" | "row">;
   /** Describes the VM, such as `port vm2 in zone az2`. */
   readonly label: string;
 }
@@ -51,6 +62,52 @@ export function listShadowedHosts(
     });
 }
 
+/**
+ * Lists the VMs within the routes that a router has gained since an earlier state. In one state alone, such a route
+ * defines a network of its own.
+ */
+export function listDivertedHosts({ index, routers }: DomainState, earlier: DeploymentState): ShadowedHost[] {
+  const added = routers.flatMap((owner) => listNewRoutes(owner, earlier));
+  if (added.length === 0) return [];
+  const networks = routers.flatMap(({ view, router }) => [...getEdgeNetworks(view, router).keys()]);
+  const nesting = findNestingPrefixes(networks);
+  return routers
+    .flatMap((router) => listRouterVms(router, nesting))
+    .flatMap((vm) => {
+      const route = added.find(
+        ({ prefix, port }) =>
+          port !== vm.port && prefix.length > vm.prefixLength && prefixContains(prefix, vm.address),
+      );
+      return route ? { ...vm, index, shadow: route.key, switches: [], diversion: route.diversion } : [];
+    });
+}
+
+function listNewRoutes({ zone, view, router }: DomainRouter, earlier: DeploymentState) {
+  const before = earlier.loadedZones.get(zone)?.view;
+  const old = before?.nb.Logical_Router.get(router._uuid);
+  if (before === undefined || old === undefined) return [];
+  return [...getEdgeNetworks(view, router)]
+    .filter(([key, { kind }]) => kind === "routed" && !getEdgeNetworks(before, old).has(key))
+    .flatMap(([key, network]) =>
+      STATIC_ROUTES_BY_NETWORK.find(view, router, key)
+        .filter((route) => !isLearnedRoute(route))
+        .map((route) => ({ ...network, key, diversion: { zone, row: staticRouteRef(route) } })),
+    );
+}
+
+/** Returns a cause if a packet for a VM follows a new route, and is not delivered to the VM's network. */
+export function findDiversion(
+  { steps }: PacketPath,
+  hosts: readonly ShadowedHost[],
+): Omit<PathCause, "trace">[] {
+  const last = steps.findLast((step) => step.kind === "router");
+  return hosts.flatMap(({ diversion, shadow, address, label }) => {
+    if (diversion === undefined || last?.route?.row?.uuid !== diversion.row?.uuid) return [];
+    const text = `the more specific route ${shadow} takes the traffic for ${formatAddress(address)} of ${label}`;
+    return { ...diversion, verdict: "not-connected", cause: "no-route", text };
+  });
+}
+
 /** Finds the prefixes that contain another one. Only the VMs of these networks need to be listed. */
 function findNestingPrefixes(keys: readonly string[]): Set<string> {
   const prefixes = keys.flatMap((key) => parseNetwork(key) ?? []);
@@ -71,7 +128,13 @@ function listRouterVms({ zone, view, router }: DomainRouter, networks: ReadonlyS
       listPortAddresses(vm)
         .flatMap((text) => parseAddress(text) ?? [])
         .filter((address) => prefixContains(prefix, address))
-        .map((address) => ({ address, network, label: `port ${vm.name} in zone ${zone}` })),
+        .map((address) => ({
+          address,
+          network,
+          port,
+          prefixLength: prefix.length,
+          label: `port ${vm.name} in zone ${zone}`,
+        })),
     );
   });
 }

@@ -60,11 +60,10 @@ export interface Probe extends Pick<TracePacket, "source" | "destination" | "ser
 /** The addresses that stand for a default route. They are reserved for tests (RFC 2544, RFC 3849). */
 const TEST_ADDRESSES = { 4: 0xc6120002n, 6: (0x20010db8ffffn << 80n) + 2n } as const;
 /** Port 9 (discard) stands for all ports that no rule names. */
-const PREFERRED_SERVICES = [
-  null,
-  { protocol: "tcp", port: 9 } as const,
-  { protocol: "udp", port: 9 } as const,
-].map(encodeService);
+export const UNNAMED_SERVICES = (["tcp", "udp"] as const).map((protocol) =>
+  encodeService({ protocol, port: 9 }),
+);
+const PREFERRED_SERVICES = [encodeService(null), ...UNNAMED_SERVICES];
 const ALL_SERVICES = divideServices();
 
 /** Classifies the traffic of one address family, and caches the sets that the pairs of groups share. */

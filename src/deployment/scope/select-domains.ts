@@ -2,7 +2,7 @@
 
 import { listLoadBalancers } from "#core/model/index";
 import { MAX_PORTS_OPTION, MAX_ROUTES_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import type { PortGroup } from "#core/schema/nb";
+import type { LogicalSwitch, PortGroup } from "#core/schema/nb";
 import { is, requireArguments } from "#core/util/arguments";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
@@ -213,15 +213,19 @@ export function selectCompared(deployment: DeploymentState): DomainSelector {
   return uniteSelectors(selectAttached(deployment), { rows });
 }
 
-/** Lists the port groups of a zone that have a member on an interconnected network. */
-export function listAttachedPortGroups(deployment: DeploymentState, zone: string): PortGroup[] {
-  const nb = deployment.loadedZones.get(zone)?.view.nb;
-  if (nb === undefined) return [];
-  const switches = listRoutingDomains(deployment)
+/** Lists the switches of a zone whose domain has a transit switch or transit router. */
+export function listAttachedSwitches(deployment: DeploymentState, zone: string): LogicalSwitch[] {
+  const table = deployment.loadedZones.get(zone)?.view.nb.Logical_Switch;
+  return listRoutingDomains(deployment)
     .filter(hasTransit)
-    .flatMap((domain) => domain.switches);
-  const ports = new Set(switches.flatMap(({ uuid }) => nb.Logical_Switch.get(uuid)?.ports ?? []));
-  return [...nb.Port_Group].filter((group) => group.ports.some((port) => ports.has(port)));
+    .flatMap(({ switches }) => switches.flatMap(({ uuid }) => table?.get(uuid) ?? []));
+}
+
+/** Lists the port groups that have a member on such a switch. */
+export function listAttachedPortGroups(deployment: DeploymentState, zone: string): PortGroup[] {
+  const members = new Set(listAttachedSwitches(deployment, zone).flatMap(({ ports }) => ports));
+  const groups = deployment.loadedZones.get(zone)?.view.nb.Port_Group ?? [];
+  return [...groups].filter(({ ports }) => ports.some((port) => members.has(port)));
 }
 
 /** Returns an error or null for each switch and router of the selector, followed by one for the limits. */

@@ -17,9 +17,9 @@ import {
   createRef,
   listAclRows,
   listAttachmentPorts,
-  listPathRouters,
   listPolicyRows,
   listRoutingRows,
+  listUsedRouters,
 } from "./path-rows.ts";
 
 /** A row that has changed since some paths worked. */
@@ -62,20 +62,27 @@ export function findChangedRow(
   // The row of a filter can be in another zone than the router that lacks the route.
   const [own] =
     row?.database === "nb"
-      ? [...after.loadedZones.keys()].flatMap((name) => compareRow(states, name, row))
+      ? [...new Set([zone ?? "", ...after.loadedZones.keys()])].flatMap((name) =>
+          compareRow(states, name, row),
+        )
       : [];
   // A router that lacks a route is the obstacle, even if one of its other rows is the reason.
   if (own !== undefined && (row?.table !== "Logical_Router" || "option" in row)) return own;
-  const findAmongCandidates = () =>
-    states
-      .flatMap((state) => listCandidates(state, paths, cause))
-      .flatMap((candidate) => compareRow(states, candidate.zone, candidate.row))[0];
-  return findRemovedPort(after, paths) ?? findAmongCandidates() ?? own;
+  const removed = findRemovedPort(after, paths);
+  if (removed !== undefined) return removed;
+  // A path disappears with the port or the VIP at its end more often than with a route.
+  const isUnlikely = ({ table }: RowRef) =>
+    cause.cause === "no-path" && table === "Logical_Router_Static_Route";
+  const [changed] = states
+    .flatMap((state) => listCandidates(state, paths, cause))
+    .sort((a, b) => Number(isUnlikely(a.row)) - Number(isUnlikely(b.row)))
+    .flatMap((candidate) => compareRow(states, candidate.zone, candidate.row));
+  return changed ?? own;
 }
 
 /** Lists the rows that can lead a packet to an unchanged obstacle, the most likely first. */
 function listCandidates(deployment: DeploymentState, paths: AttachedPaths, { cause, zone, row }: PathCause) {
-  const routers = listPathRouters(deployment, paths);
+  const routers = listUsedRouters(deployment, paths);
   const local = routers.filter((router) => router.zone === zone);
   const collect = (selected: readonly ZoneRouter[], list: typeof listAclRows) =>
     selected.flatMap((router) => list(router, paths).map((found) => ({ zone: router.zone, row: found })));

@@ -5,8 +5,10 @@ import { listUsedAttachments } from "#analysis/reachability/losses/attachments";
 import type { ComparedStates } from "#analysis/reachability/losses/compared-states";
 import { withMemoizationInBoth } from "#analysis/reachability/losses/compared-states";
 import type { LossGrade, PathCause, PathSet } from "#analysis/reachability/paths";
+import { listEndZones } from "#analysis/reachability/paths";
 import { compareReachabilityInSteps } from "#analysis/reachability/reachability";
 import { sortPathSets } from "#analysis/reachability/summary";
+import { isDrained } from "#core/model/index";
 import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangedRow } from "./changed-rows.ts";
@@ -27,6 +29,7 @@ export interface LossCause extends PathCause {
 /** Paths between two routers that have one grade. A loss refers to no state, so the monitor can keep it. */
 export interface PathLoss extends PathSet {
   readonly grade: LossGrade;
+  readonly hasDrainedEnd: boolean;
   /** The transit switches and routers that the traffic used. */
   readonly transits: readonly string[];
   readonly attachments: readonly UsedAttachment[];
@@ -40,7 +43,8 @@ export interface BaselineComparison {
 }
 
 export function* compareWithBaseline(...states: ComparedStates): Steps<BaselineComparison> {
-  const [baseline] = states;
+  const [baseline, { loadedZones }] = states;
+  const drained = [...loadedZones.values()].filter(({ view }) => isDrained(view)).map(({ name }) => name);
   const graded = (yield* compareReachabilityInSteps(...states)).filter(({ grade }) => grade !== undefined);
   const losses = withMemoizationInBoth(states, () =>
     sortPathSets(graded).map(({ sources, destinations, grade = "unknown", causes, removedCrossings }) => {
@@ -48,7 +52,8 @@ export function* compareWithBaseline(...states: ComparedStates): Steps<BaselineC
       const transits = [...new Set(removedCrossings.map(({ transit }) => transit))];
       const paths = { sources, destinations, grade, transits, attachments };
       const explain = (cause: PathCause) => ({ ...cause, changed: findChangedRow(states, paths, cause) });
-      return { ...paths, causes: isReportedGrade(grade) ? causes.map(explain) : causes };
+      const hasDrainedEnd = listEndZones(paths).some((zone) => drained.includes(zone));
+      return { ...paths, hasDrainedEnd, causes: isReportedGrade(grade) ? causes.map(explain) : causes };
     }),
   );
   return { baseline, losses };

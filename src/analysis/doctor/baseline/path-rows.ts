@@ -14,10 +14,13 @@ import {
   routerPortRef,
   routerRef,
   staticRouteRef,
+  zoneOptionRef,
 } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import { parsePrefix, parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";
+import { ADVERTISE_OPTION } from "#core/schema/keys/index";
+import { selectDistinct } from "#core/util/group-by";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
@@ -45,7 +48,17 @@ export function listAttachmentPorts({ loadedZones }: DeploymentState, { attachme
   });
 }
 
-/** Lists the routes, ports, NAT rules and load balancers of a router that concern the paths, and the router itself. */
+/** Lists the routers at the ends of the paths, and those that have their attachments. */
+export function listUsedRouters(deployment: DeploymentState, paths: AttachedPaths): ZoneRouter[] {
+  const attached = listAttachmentPorts(deployment, paths).flatMap(({ zone, row }) => {
+    const view = deployment.loadedZones.get(zone)?.view;
+    const router = view?.nbIndexes.routerByPort.get(row.uuid);
+    return view && router ? { zone, view, router } : [];
+  });
+  return selectDistinct([...listPathRouters(deployment, paths), ...attached], ({ router }) => router._uuid);
+}
+
+/** Lists the routes, ports, NAT rules and load balancers of a router that concern the paths, and its options. */
 export function listRoutingRows({ view, router }: ZoneRouter, paths: PathSet): RowRef[] {
   const isRelevant = createOverlapTest(paths);
   return [
@@ -62,6 +75,7 @@ export function listRoutingRows({ view, router }: ZoneRouter, paths: PathSet): R
       .filter((row) => listVipPrefixes(row).some(isRelevant))
       .map(loadBalancerRef),
     routerRef(router),
+    zoneOptionRef(view, ADVERTISE_OPTION),
   ];
 }
 

@@ -15,16 +15,17 @@ import {
   STATIC_ROUTES_BY_NETWORK,
   staticRouteRef,
 } from "#core/model/index";
-import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import { findAttachedSwitch, isOnRouterLink } from "#core/model/routing/next-hops";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { prefixContains } from "#core/net/prefix";
-import type { LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import { listPeerNetworks } from "#deployment/domains/peer-networks";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
-import type { DeploymentState } from "#deployment/state/deployment-state";
-import { isLoaded } from "#deployment/state/deployment-state";
+import { listLinkedRouters, listNearestTransits } from "#deployment/domains/tenant-transits";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { findView, isLoaded } from "#deployment/state/deployment-state";
 import { listVmAddresses } from "../hosts.ts";
 import type { NetworkState } from "../networks.ts";
 import { groupServiceAddresses } from "../networks.ts";
@@ -51,7 +52,7 @@ interface LaterOwner {
  */
 export function assessEnd(after: DeploymentState, end: NetworkState, hasLostOnlyVips: boolean): EndState {
   const zone = after.zones.get(end.zone);
-  if (zone === undefined) return after.isAvailable("icSb") ? "retired" : "unknown";
+  if (zone === undefined) return after.isAvailable("icSb") && !isRenamed(after, end) ? "retired" : "unknown";
   if (zone.kind === "ignored" && zone.reason === "decommissioned") return "retired";
   // IC-SB does not show why a peer has withdrawn a route.
   if (zone.kind === "peer")
@@ -66,9 +67,45 @@ export function assessEnd(after: DeploymentState, end: NetworkState, hasLostOnly
   }
   if (owner === null) return "unknown";
   const later = { view, router: findCounterpart(view.nb.Logical_Router, owner.router) };
-  return end.kind === "service"
-    ? assessService(end, owner, later, hasLostOnlyVips)
-    : assessNetwork(after, end, owner, later);
+  const state =
+    end.kind === "service"
+      ? assessService(end, owner, later, hasLostOnlyVips)
+      : assessNetwork(after, end, owner, later);
+  return state === "present" ? (findRemovedLink(after, end, owner, view) ?? state) : state;
+}
+
+/** Paths are matched by the names of their zones, so those of a renamed zone cannot be compared. */
+function isRenamed({ zones }: DeploymentState, { domain, zone }: NetworkState): boolean {
+  const listUuids = (state: ZoneState | undefined) =>
+    [state?.row, findView(state)?.nb.NB_Global.first()].flatMap((row) => row?._uuid ?? []);
+  const known = domain.deployment.zones;
+  const uuids = listUuids(known.get(zone));
+  return [...zones.values()].some(
+    (other) => !known.has(other.name) && listUuids(other).some((uuid) => uuids.includes(uuid)),
+  );
+}
+
+/** Finds the removed interface through which a router reached the attached router of its zone. */
+function findRemovedLink(
+  after: DeploymentState,
+  end: NetworkState,
+  owner: ZoneRouter,
+  view: ZoneView,
+): Removal | undefined {
+  const { zone } = owner;
+  const member = { kind: "router", zone, uuid: owner.router._uuid } as const;
+  if (listNearestTransits(after, member).length > 0) return undefined;
+  for (const { uuid } of listLinkedRouters(end.domain.deployment, member)) {
+    const later = { view, router: view.nb.Logical_Router.get(uuid) };
+    const ports = owner.view.nb.Logical_Router_Port.follow(
+      owner.view.nb.Logical_Router.get(uuid)?.ports ?? [],
+    );
+    const link = ports.find(
+      (port) => isOnRouterLink(owner.view, port) && isInterfaceRemoved(owner.view, port, later),
+    );
+    if (link !== undefined) return { zone, row: routerPortRef(link) };
+  }
+  return undefined;
 }
 
 function assessNetwork(
@@ -77,13 +114,12 @@ function assessNetwork(
   owner: ZoneRouter,
   later: LaterOwner,
 ): EndState {
-  const [{ zone, key, kind, prefix }, { view, router }] = [end, later];
+  const [{ zone, key, kind }, { view, router }] = [end, later];
   const { port, ls: earlierSwitch } = findInterface(end);
   const ls = earlierSwitch && findCounterpart(view.nb.Logical_Switch, earlierSwitch);
   if (earlierSwitch !== undefined && ls === undefined) return "retired";
   if (router !== undefined && getEdgeNetworks(view, router).has(key)) return "present";
-  // A network that was renumbered together with its VMs has no VM left either.
-  const hasVm = ls && listSwitchHosts(view, ls).some((vm) => kind === "routed" || prefixContains(prefix, vm));
+  const hasVm = ls && listSwitchPorts(view, ls).some((vm) => isVmOfNetwork(vm, end));
   if (port !== undefined && isInterfaceRemoved(owner.view, port, later))
     return hasVm ? { zone, row: routerPortRef(port) } : "retired";
   if (kind !== "routed") return hasVm ? "present" : "retired";
@@ -106,6 +142,17 @@ function hasMoved(after: DeploymentState, { domain, key }: NetworkState): boolea
     );
   };
   return domain.domain.unreadZones.some(isNewInPeer) || domain.routers.some(isNewOnRouter);
+}
+
+/** A VM that was renumbered has left the network. One without an address in NB may use an external DHCP server. */
+function isVmOfNetwork(port: LogicalSwitchPort, { kind, prefix }: NetworkState): boolean {
+  if (port.type !== "") return false;
+  const addresses = listHostAddresses([port]);
+  return (
+    kind === "routed" ||
+    addresses.length === 0 ||
+    addresses.some((address) => prefixContains(prefix, address))
+  );
 }
 
 /** Checks whether the router has lost a port, and no switch port still waits for it. */
@@ -172,7 +219,7 @@ export function listNetworkHosts(network: NetworkState): readonly Address[] {
 }
 
 /** Finds a switch or router in another state, even if it was renamed or recreated. */
-export function findCounterpart<R extends LogicalSwitch | LogicalRouter>(
+function findCounterpart<R extends LogicalSwitch | LogicalRouter>(
   table: { get(uuid: string): R | undefined; index(column: "name"): { find(name: string): readonly R[] } },
   { _uuid, name }: R,
 ): R | undefined {

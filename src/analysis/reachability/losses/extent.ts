@@ -7,8 +7,10 @@ import { divideServices, encodeAddress } from "../packets/encoding.ts";
 import type { Interval, PacketField, PacketSet, PacketSpace } from "../packets/packet-space.ts";
 import { NO_PACKETS } from "../packets/packet-space.ts";
 import type { StateResults } from "../pair-results.ts";
+import type { ProbeResult } from "../probes.ts";
 import { isUnknown } from "../probes.ts";
 import type { TrafficClass } from "../traffic-classes.ts";
+import { UNNAMED_SERVICES } from "../traffic-classes.ts";
 import { listNetworkHosts } from "./ends.ts";
 
 /** The requests between two groups of ends that have lost a part of their traffic. */
@@ -36,6 +38,19 @@ export function findPartialLoss(
   const unite = (selected: typeof classes) =>
     selected.reduce((sum, { packets }) => space.unite(sum, packets), NO_PACKETS);
   return { space, arrived: unite(arrived), remaining: unite(remaining) };
+}
+
+/** Returns the results of the classes that consist of single ports or of ICMP, as a rule against Telnet creates. */
+export function findNarrowResults(
+  space: PacketSpace,
+  classes: readonly TrafficClass<StateResults>[],
+): Set<ProbeResult> {
+  const others = space.fromIntervals(
+    "service",
+    UNNAMED_SERVICES.map((value) => ({ first: value, last: value })),
+  );
+  const narrow = classes.filter(({ packets }) => space.intersect(packets, others) === NO_PACKETS);
+  return new Set(narrow.flatMap(({ result: [, after] }) => after ?? []));
 }
 
 /** Divides the paths between some ends into those that are closed and those that are not. */

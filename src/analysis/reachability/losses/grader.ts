@@ -7,7 +7,7 @@ import type { EndGroup } from "../end-groups.ts";
 import type { PathEnd } from "../networks.ts";
 import type { ProbedPair, ProbedPaths } from "../pair-results.ts";
 import type { LossGrade, PathCause, PathNetwork, PathVerdict, ReachabilityChange } from "../paths.ts";
-import { listEndZones } from "../paths.ts";
+import { getCauseKey, listEndZones } from "../paths.ts";
 import { isUnknown } from "../probes.ts";
 import type { UsedAttachment } from "./attachments.ts";
 import { listMissingPorts, listUsedAttachments } from "./attachments.ts";
@@ -34,7 +34,11 @@ export class LossGrader {
     const { removal, isDamaged } = this.#assessAttachments(change, isTotal);
     const gradeEnds = (sources: PathEnd[], destinations: PathEnd[], states: readonly EndState[]) => {
       const whole = restrictChange(change, sources, destinations);
-      const withGrade = (grade: LossGrade, part = whole): ReachabilityChange => ({ ...part, grade });
+      const withGrade = (grade: LossGrade, part = whole): ReachabilityChange => ({
+        ...part,
+        grade,
+        ...(grade === "closed" && { causes: selectClosingCauses(pair, paths, change) }),
+      });
       if (states.includes("retired")) return [withGrade("retired")];
       const removed = removal ?? states.find((state) => typeof state === "object");
       if (removed) return [withGrade("removed", { ...whole, causes: [describeRemoval(removed)] })];
@@ -88,6 +92,20 @@ export class LossGrader {
 }
 
 const indexEnds = memoizeByIdentity(({ ends }: EndGroup) => new Map(ends.map((end) => [end.network, end])));
+
+/** A rule for a single port is not blamed for a closed path if a broader rule stops traffic too. */
+function selectClosingCauses(
+  { narrowResults }: ProbedPair,
+  { results: [before, after] }: ProbedPaths,
+  { causes }: ReachabilityChange,
+): readonly PathCause[] {
+  const broad = (after ?? []).filter((now, i) => before?.[i]?.works && !narrowResults?.has(now));
+  const keys = new Set(broad.flatMap((result) => result.causes).map(getCauseKey));
+  const isBroad = (cause: PathCause) => keys.has(getCauseKey(cause));
+  return causes.some(isBroad)
+    ? causes.filter((cause) => cause.verdict !== "blocked" || isBroad(cause))
+    : causes;
+}
 
 function restrictChange(
   change: ReachabilityChange,

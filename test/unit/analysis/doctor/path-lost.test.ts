@@ -346,7 +346,7 @@ test.each([
 });
 
 const DENY: AclRule = ["drop", "outport == @sg && ip"];
-const ALLOW: AclRule = ["allow-related", "outport == @sg && tcp"];
+const ALLOW: AclRule = ["allow-related", "outport == @sg && tcp.dst == 443"];
 
 function withGroup(rules: readonly AclRule[], ports = ["vm2"], label?: string): DeploymentFixture {
   const fixture = createDeploymentWithVms();
@@ -362,7 +362,17 @@ test.each([
     {
       severity: "info",
       text: expect.stringContaining(`az2/sg (${change})`),
-      fix: [{ argv: ["ovn-icctl", "trace", "az1/10.0.1.2%lr1", "az2/vm2"] }],
+      fix: [
+        {
+          argv: [
+            "ovn-icctl",
+            "trace",
+            "az1/10.0.1.2%lr1",
+            "az2/vm2",
+            ...(change === "added" ? [] : ["--tcp=443"]),
+          ],
+        },
+      ],
     },
   ]);
 });
@@ -379,4 +389,114 @@ test.each([
   );
   const { problems } = runChecks(now, DOCTOR_CHECKS, { baseline: before });
   expect(problems.map(({ name }) => name)).not.toContain("port-group-changed");
+});
+
+test("a new switch ACL for one VM port is named in the note", () => {
+  expect(findLosses(withAcls([["drop", 'outport == "vm2" && ip']])).problems).toMatchObject([
+    { severity: "info", text: expect.stringContaining("switch az2/ls2 (changed)") },
+  ]);
+});
+
+test.each([
+  ["10.0.1.0/24", 1],
+  ["10.0.2.10", 0],
+])("the removal of %s from an address set of a port group gives %i notes", (address, count) => {
+  const build = (...addresses: string[]) =>
+    withGroup([["allow", "outport == @sg && ip4.src == $clients"]])
+      .add("az2.nb", "Address_Set", { name: "clients", addresses })
+      .add("az2.sb", "Address_Set", { name: "clients", addresses });
+  expect(findLosses(build(), build(address)).problems).toHaveLength(count);
+});
+
+test("a drop for Telnet is not blamed for a path that another new drop closes", () => {
+  expect(
+    findLosses(
+      withAcls([
+        ["drop", "tcp.dst == 23"],
+        ["drop", "udp"],
+      ]),
+    ).problems,
+  ).toMatchObject([{ grade: "closed", text: expect.stringContaining("ACL udp was added") }]);
+});
+
+test.each([
+  [
+    "10.0.1.0/25",
+    [{ zone: "az2", grade: "closed", text: expect.stringMatching(/10.0.1.0\/25.* was added/) }],
+  ],
+  ["10.0.1.128/25", []],
+])(
+  "a new route for %s closes the paths only if it takes the address of another zone's VM",
+  (prefix, problems) => {
+    expect(findLosses(addRoutedNetworks(createDeploymentWithVms(), [prefix])).problems).toMatchObject(
+      problems,
+    );
+  },
+);
+
+test("the paths of a renamed zone are unknown, and not retired", () => {
+  const { dumps } = createDeploymentWithVms();
+  const now = new DeploymentState(JSON.parse(JSON.stringify(dumps).replaceAll('"az2"', '"az9"')));
+  expect(computeStatus(now, { baseline: new DeploymentState(dumps) }).losses).toMatchObject({
+    unknown: 2,
+    retired: 0,
+  });
+});
+
+test("a VM without an IP address in NB keeps its network from being retired", () => {
+  const now = withoutInterface().set("az2.nb", "Logical_Switch_Port", "vm2", {
+    addresses: ["aa:aa:aa:aa:02:10"],
+  });
+  expect(findLosses(now).losses).toMatchObject({ removed: 2 });
+});
+
+test("a default route that was deleted in another zone is not blamed for a changed router port", () => {
+  const before = setRoutes(createDeploymentWithVms(), "keep", {
+    ip_prefix: "0.0.0.0/0",
+    nexthop: "10.0.1.10",
+  });
+  expect(findLosses(readdress(), before).problems).toMatchObject([{ zone: "az2" }]);
+});
+
+/** Moves the network of az2 to a second router behind lr2. */
+function withInnerRouter({ hasLink = true, hasRoute = true } = {}): DeploymentFixture {
+  const fixture = createDeploymentWithVms();
+  const link = (name: string, peer: string, n: number) => ({
+    name,
+    peer,
+    mac: `aa:aa:aa:aa:09:0${n}`,
+    networks: [`100.64.0.${n}/30`],
+  });
+  if (hasLink) fixture.add("az2.nb", "Logical_Router_Port", link("down", "up", 1), link("up", "down", 2));
+  if (hasRoute)
+    fixture.add("az2.nb", "Logical_Router_Static_Route", {
+      _uuid: "in",
+      ip_prefix: "10.0.2.0/24",
+      nexthop: "100.64.0.2",
+    });
+  else setRoutes(fixture, "drop").drop("ic.sb", "Route", "az2");
+  return fixture
+    .add("az2.nb", "Logical_Router_Static_Route", {
+      _uuid: "out",
+      ip_prefix: "0.0.0.0/0",
+      nexthop: "100.64.0.1",
+    })
+    .add("az2.nb", "Logical_Router", {
+      name: "inner",
+      ports: ["lr2-ls1", ...(hasLink ? ["up"] : [])],
+      static_routes: ["out"],
+    })
+    .set("az2.nb", "Logical_Router", "lr2", {
+      ports: ["lr2-ts1", ...(hasLink ? ["down"] : [])],
+      static_routes: ["10.0.1.1/24", ...(hasRoute ? ["in"] : [])],
+    });
+}
+
+test.each([
+  [{ hasLink: false }, "removed"],
+  [{ hasRoute: false }, "closed"],
+])("with two routers in series, %j is blamed on their zone as %s", (change, grade) => {
+  expect(findLosses(withInnerRouter(change), withInnerRouter()).problems).toMatchObject([
+    { zone: "az2", grade },
+  ]);
 });

@@ -279,6 +279,12 @@ test("a path that closes while its zone cannot be read is reported afterwards", 
   expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
 });
 
+test("a path that closes while its zone is drained is reported after the undrain", () => {
+  const follower = followLoss(setZoneOptions({ "ovn-ic-drained": "true" }), dropTraffic(2));
+  expect(follower.advance(2 * DAY_MS).losses).toEqual([]);
+  expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
+});
+
 test("a lost path is forgotten after 24 hours", () => {
   const follower = followLoss(dropTraffic(2));
   expect(follower.advance(DAY_MS - 2 * TIMEOUT_MS - 1).losses).toEqual(["IC0655 az1"]);

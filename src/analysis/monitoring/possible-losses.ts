@@ -1,0 +1,41 @@
+/** Saves the comparison of two states if their verdicts alone show that no traffic was lost. */
+
+import { isHostPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
+import type { PathGroup } from "../reachability/paths.ts";
+import { PathDivider } from "./path-divider.ts";
+
+/** Returns false if each path that delivered any traffic now delivers all of it. */
+export function mayHaveLostTraffic(before: readonly PathGroup[], after: readonly PathGroup[]): boolean {
+  const working = new PathDivider(after.filter(deliversAll));
+  const mayBeLost = (group: PathGroup) => mayEndAtVip(group) || working.subtract(group).length > 0;
+  return before.filter(deliversAny).some(mayBeLost) || hasNewSubnet(before, after);
+}
+
+/** A network stays reachable if a more specific one takes the addresses of its VMs. */
+function hasNewSubnet(before: readonly PathGroup[], after: readonly PathGroup[]): boolean {
+  const collect = (groups: readonly PathGroup[], end: "sources" | "destinations") =>
+    new Set([...new Set(groups.map((group) => group[end]))].flat().map(({ prefix }) => prefix));
+  const known = collect(before, "destinations");
+  const networks = [...collect(before, "sources")].flatMap((text) => parsePrefix(text) ?? []);
+  return [...collect(after, "destinations")]
+    .flatMap((text) => (known.has(text) ? [] : (parsePrefix(text) ?? [])))
+    .some((added) =>
+      networks.some((network) => network.length < added.length && prefixContains(network, added)),
+    );
+}
+
+function deliversAll({ verdict }: PathGroup): boolean {
+  return verdict === "reachable" || verdict === "peer";
+}
+
+/** A VIP stays reachable if it loses some of its ports, so its verdict proves nothing. */
+function mayEndAtVip({ destinations }: PathGroup): boolean {
+  return destinations.some(({ router, prefix: text }) => {
+    const prefix = router === null ? null : parsePrefix(text);
+    return prefix !== null && isHostPrefix(prefix);
+  });
+}
+
+function deliversAny(group: PathGroup): boolean {
+  return deliversAll(group) || group.verdict === "partly-broken" || group.crossings.length > 0;
+}
