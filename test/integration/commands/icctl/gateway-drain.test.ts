@@ -1,4 +1,5 @@
 // `gateway drain` and `gateway undrain` on real servers. Zone az1 has the gateways gw1, gwb and gwc.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
@@ -10,6 +11,7 @@ import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { runOrThrow } from "#test/harness/programs/process";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
@@ -601,4 +603,18 @@ test("a transit router port prevents a drain of its gateway, and cannot be added
     stderr: expect.stringContaining("would become active on drained gateway gw1"),
     status: 1,
   });
+});
+
+test("a drain does not warn about the chassisredirect binding of a transit switch port", async () => {
+  const { sandbox, nbctl, sbctl, settled } = await startTwoZones({}, { ovnRoot: ensureOvnRoot("sid") });
+  await sbctl(
+    "az1",
+    ...joinCtlCommands("chassis-add gwb geneve 10.255.1.1", "set Chassis gwb other_config:is-interconn=true"),
+  );
+  await nbctl("az1", "--wait=sb", ...joinCtlCommands(...assignGateways({ gw1: 2, gwb: 1 })));
+  await sbctl("az1", ...joinCtlCommands("lsp-bind cr-lr1-ts1 gw1", "lsp-bind cr-ts1-az1 gw1"));
+  await settled();
+  const { status, stdout, stderr } = await runOvnIc(sandbox, "gateway", "drain", "gw1", "--dry-run");
+  expect(status).toBe(2);
+  expect(stdout + stderr).not.toContain("will stay active");
 });
