@@ -125,8 +125,9 @@ function toFinding(
   const isolated = cutOffZones.filter((name) => paths.zones.includes(name));
   // With two zones, both lose all paths. Only the zone with the changed row is named.
   const cutOff = zone !== null && isolated.includes(zone) ? [zone] : isolated;
+  const location = zone === null || zone === (cause.zone ?? zone) ? "" : ` in ${zone}`;
   const reasons = [
-    ...(changed ? [changed.text] : []),
+    ...(changed ? [changed.text + location] : []),
     ...(changed && cause.cause === "no-path" ? [] : [describeCause(cause)]),
   ];
   // A path that has disappeared has no obstacle. Its remaining ports link it to the findings of other checks.
