@@ -11,7 +11,7 @@ import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
-import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import { runOrThrow } from "#test/harness/programs/process";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
