@@ -141,7 +141,7 @@ export const INCIDENTS: readonly Mutation[] = [
     summary: "each gateway replaces the other one",
     commands: renameGateways(zone, (chassis) => `az${zone.n}-gw${chassis.endsWith("1") ? 2 : 1}`),
   })),
-  defineIncident("ipv4-only-zone", "deliberate", ({ nb, list }) => {
+  defineIncident("ipv4-only-zone", "deliberate", ({ n, nb, list }, { rows }) => {
     // The controller restores the ports of a transit router, and withdraws the learned routes.
     const ports = list("Logical_Router_Port").filter((row) => !row.get("name").endsWith("-7"));
     const routes = list("Logical_Router_Static_Route")
@@ -152,9 +152,13 @@ export const INCIDENTS: readonly Mutation[] = [
         .filter((uuid) => router.list("static_routes").includes(uuid))
         .map((uuid) => `${nb} remove Logical_Router ${router.uuid} static_routes ${uuid}`),
     );
+    // A BGP session ends with its address. The testbed has no routing daemon that would withdraw these routes.
+    const withdrawals = rows
+      .filter((row) => row.table === "Learned_Route" && row.n === n && !isIpv4(row.get("ip_prefix")))
+      .map((row) => `${row.database} --if-exists destroy ${row.table} ${row.uuid}`);
     return {
       summary: "the routers lose their IPv6 addresses and routes",
-      commands: [...removeIpv6Networks(ports), ...removals],
+      commands: [...removeIpv6Networks(ports), ...removals, ...withdrawals],
     };
   }),
   defineIncident("ipv4-only-transit-ports", "deliberate", ({ list }) => ({
