@@ -6,7 +6,7 @@ import { DEFECTS, loadJudges } from "./defects.ts";
 import { listMisses } from "./judge-mutation.ts";
 import { MutationTestbed } from "./mutation-testbed.ts";
 import type { MutationRecording } from "./record-mutation.ts";
-import { recordCases, selectSample } from "./run-mutations.ts";
+import { recordCases, selectMutations, selectSample } from "./run-mutations.ts";
 import { evaluateRun } from "./summary.ts";
 
 /** The seeds share one small deployment. */
@@ -14,6 +14,8 @@ const CASES = [
   { seed: 10_041, candidates: selectSample("nb.Logical_Router.policies") },
   { seed: 10_042, candidates: selectSample("nb.Logical_Router_Port.enabled") },
   { seed: 10_043, candidates: selectSample("nb.Logical_Switch_Port.options:nat-addresses") },
+  // The second mutation changes the port of a next hop. It is deliberate, but it does not write a filter.
+  { seed: 10_044, candidates: selectMutations("nb.Logical_Switch_Port.port_security").slice(1, 2) },
 ];
 
 const recordings: MutationRecording[] = [];

@@ -19,7 +19,17 @@ export interface Defect {
 
 const ROOT = join(import.meta.dirname, "../../../..");
 
+/** Leaves the findings and the exit status intact, so only a judge of the states can catch it. */
+export const NO_ZONE_FAILS: Defect = {
+  title: "a status in which no zone ever fails",
+  file: "src/analysis/status/status.ts",
+  original: "    zone: zone.name,\n    ...health,",
+  replacement: 'zone: zone.name, ...health, ...(health.state === "failed" && { state: "degraded" }),',
+  caughtBy: "error-not-failed",
+};
+
 export const DEFECTS: readonly Defect[] = [
+  NO_ZONE_FAILS,
   {
     title: "a false all-clear for lost replies",
     file: "src/analysis/reachability/probes.ts",
@@ -58,10 +68,24 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     title: "a baseline that shows no loss",
-    file: "src/analysis/reachability/baseline.ts",
-    original: 'return effect === "lost";',
-    replacement: "return false;",
+    file: "src/analysis/doctor/baseline/comparison.ts",
+    original: "return { baseline, losses };",
+    replacement: "return { baseline, losses: [] };",
     caughtBy: "loss-accepted",
+  },
+  {
+    title: "a closed path that is graded as narrowed",
+    file: "src/analysis/reachability/losses/grader.ts",
+    original: 'withGrade("closed")',
+    replacement: 'withGrade("narrowed")',
+    caughtBy: "underrated",
+  },
+  {
+    title: "a fault that is called blocked",
+    file: "src/analysis/reachability/causes.ts",
+    original: "const verdict = getVerdict(found);",
+    replacement: 'const verdict = getVerdict(found).replace("broken", "blocked");',
+    caughtBy: "outage-healthy",
   },
   {
     title: "a healthy state despite errors",

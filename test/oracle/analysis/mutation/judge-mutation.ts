@@ -12,8 +12,8 @@ import {
   listNewlyBrokenPaths,
 } from "./judge.ts";
 import { judgeAssertions } from "./judge-assertions.ts";
-import type { StatusJudgement } from "./judge-status.ts";
-import { judgeStatus, STATUS_MISSES } from "./judge-status.ts";
+import type { StatusJudgement, StatusStates } from "./judge-status.ts";
+import { computeStates, judgeStatus, STATUS_MISSES } from "./judge-status.ts";
 import { judgeZoneViews } from "./judge-zone-views.ts";
 import type { LimitName } from "./limits.ts";
 import type { WorkingFlow } from "./mutation-testbed.ts";
@@ -39,6 +39,9 @@ export interface Judgement {
   readonly outcome: Outcome;
   /** The evidence for the outcome. */
   readonly detail: string;
+  /** Whether any packet is lost, even if an excuse applies. */
+  readonly isOutage: boolean;
+  readonly states: StatusStates;
   readonly lostFlows: number;
   readonly viewPaths: number;
   readonly assertions: number;
@@ -67,6 +70,8 @@ export function judgeMutation(recording: MutationRecording): Judgement {
   return {
     detail: "",
     ...paths,
+    isOutage: failed.length > 0 || recording.lost.length > 0,
+    states: computeStates(recording),
     lostFlows: paths.outcome === "unknowable" || paths.outcome === "unlisted-nexthop" ? 0 : lost.length,
     viewPaths: views.count,
     assertions: assertions.count,

@@ -1,7 +1,6 @@
 /** Compares the state and the exit status of `status` with the packets, with and without a baseline. */
 import type { DoctorProblem } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, getProblemState, groupByCause } from "#analysis/doctor/index";
-import type { BaselineOptions } from "#analysis/doctor/run-checks";
 import { inspectDeployment } from "#analysis/doctor/run-checks";
 import type { PathSet } from "#analysis/reachability/paths";
 import type { HealthState } from "#analysis/status/status";
@@ -17,49 +16,47 @@ import {
   formatPath,
   hasAffectedPath,
   isBlocked,
+  listGrades,
   listPathEnds,
 } from "./judge.ts";
+import { getRequiredGrade, isUnderrated } from "./judge-grades.ts";
 import type { LimitName } from "./limits.ts";
 import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 import type { MutationRecording } from "./record-mutation.ts";
 import { hasIdleVip, hasRedirectedEnd, hasRemovedEnd, hasUndeclaredEnd } from "./removed-networks.ts";
 
 export const STATUS_MISSES = {
-  "loss-accepted": "a path is lost, but the status with a baseline is healthy or has no error",
+  "loss-accepted": "a path is lost, but the status with a baseline reports less than its grade requires",
+  underrated: "the rows and the packets require a more severe grade",
   "outage-healthy": "a path is lost, but the status without a baseline is healthy",
+  "error-not-failed": "a path is lost and the status has an error, but nothing has failed",
   "false-fault": "no path is lost, but the state is lowered without a listed defect",
 } as const;
 
-/**
- * The effects of a mutation on the packets.
- * - `outage`: a flow is lost between networks that still exist.
- * - `no outage`: no flow is lost.
- * - `removal`: each lost flow ends in a drained zone, or in a network that no longer exists.
- */
-export const EFFECTS = ["outage", "no outage", "removal"] as const;
+type RunName = "withBaseline" | "withoutBaseline";
 
-/** The result of one run of `status`. */
-export interface StatusRun {
-  readonly state: HealthState;
-  readonly exitStatus: number;
-}
+/** The overall state in each run of `status`. */
+export type StatusStates = Readonly<Record<RunName, HealthState>>;
 
 export interface StatusJudgement {
-  readonly effect: (typeof EFFECTS)[number];
-  readonly withBaseline: StatusRun;
-  readonly withoutBaseline: StatusRun;
   readonly misses: readonly { readonly name: keyof typeof STATUS_MISSES; readonly detail: string }[];
   /** The lists of `accepted-states.ts` that the judge has used. */
   readonly accepted: readonly LimitName[];
 }
 
-interface DiagnosedRun extends StatusRun {
+/** The result of one run of `status`. */
+interface StatusRun {
+  readonly state: HealthState;
+  readonly exitStatus: number;
+  /** Whether the counts of a baseline include a path. */
+  readonly countsLoss: boolean;
+  /** Whether a finding of any severity reports a loss since the baseline. */
+  readonly listsLoss: boolean;
   /** The causes that lower the state. */
   readonly faults: readonly DoctorProblem[];
 }
 
-type Runs = Readonly<Record<"withBaseline" | "withoutBaseline", DiagnosedRun>>;
-type RuleResult = Pick<StatusJudgement, "misses" | "accepted">;
+type Runs = Readonly<Record<RunName, StatusRun>>;
 
 const VALID_SETTINGS = new Set(Object.values(VALID_CONFIGURATIONS).flat());
 const LISTED_CHECKS = new Set(Object.values(DEFECTS_WITHOUT_LOSS).flat());
@@ -74,55 +71,120 @@ export function judgeStatus(
   breaksUnusedPaths: boolean,
 ): StatusJudgement {
   const { before, after } = recording;
-  const runs = {
-    withBaseline: runStatus(recording, lost, { baseline: before }),
-    withoutBaseline: runStatus(recording, lost, {}),
-  };
-  const [withBaseline, withoutBaseline] = [omitFaults(runs.withBaseline), omitFaults(runs.withoutBaseline)];
-  const states = { withBaseline, withoutBaseline };
-  if (lost.length === 0) return { effect: "no outage", ...states, ...judgeNoOutage(runs, breaksUnusedPaths) };
+  const runs = runBoth(recording, lost);
+  if (lost.length === 0) return judgeNoOutage(runs, breaksUnusedPaths);
   const outage = lost.filter((flow) => !hasRemovedEnd(before, after, flow));
-  if (outage.length === 0) return { effect: "removal", ...states, ...judgeRemoval(runs) };
-  return { effect: "outage", ...states, ...judgeOutage(runs, recording, outage) };
+  const { misses, accepted } =
+    outage.length === 0
+      ? judgeRemoval(runs, recording, lost)
+      : judgeOutage(runs.withoutBaseline, recording, outage);
+  const contradictions = Object.values(runs)
+    .filter(({ state, exitStatus }) => exitStatus === EXIT_STATUS.findings && state !== "failed")
+    .flatMap((run) => reportFlows("error-not-failed", run, recording, lost));
+  return {
+    misses: [...judgeBaseline(runs.withBaseline, recording, lost), ...misses, ...contradictions],
+    accepted,
+  };
 }
 
-function judgeOutage(
-  { withBaseline, withoutBaseline }: Runs,
+/** Returns the states that a mutation causes. */
+export function computeStates(recording: MutationRecording): StatusStates {
+  const { withBaseline, withoutBaseline } = runBoth(recording, recording.lost);
+  return { withBaseline: withBaseline.state, withoutBaseline: withoutBaseline.state };
+}
+
+const inspectMutation = memoizeByIdentity(({ before, after }: MutationRecording) => ({
+  withBaseline: inspectDeployment(after, DOCTOR_CHECKS, { baseline: before }),
+  withoutBaseline: inspectDeployment(after, DOCTOR_CHECKS, {}),
+}));
+
+function runBoth(recording: MutationRecording, lost: readonly WorkingFlow[]): Runs {
+  return {
+    withBaseline: runStatus(recording, lost, "withBaseline"),
+    withoutBaseline: runStatus(recording, lost, "withoutBaseline"),
+  };
+}
+
+/** Requires the run with a baseline to report each lost flow according to its grade. */
+function judgeBaseline(
+  run: StatusRun,
   recording: MutationRecording,
   lost: readonly WorkingFlow[],
-): RuleResult {
-  const { before, after } = recording;
-  const describe = (run: StatusRun, flows: readonly WorkingFlow[]) =>
-    [
-      formatRun(run),
-      ...flows.slice(0, 1).map((one) => `${JSON.stringify(one.flow)} is ${describeVerdicts(after, one)}`),
-    ].join("; ");
-  const misses: StatusJudgement["misses"][number][] = [];
-  // A path that cannot be evaluated must only lower the state.
-  const { unknown } = findUnnamedFlows(before, after, lost);
-  const isCertain = unknown.length < lost.length;
-  if (withBaseline.state === "healthy" || (isCertain && withBaseline.exitStatus !== EXIT_STATUS.findings))
-    misses.push({ name: "loss-accepted", detail: describe(withBaseline, lost) });
+): StatusJudgement["misses"] {
+  const { unknown } = findUnnamedFlows(recording.before, recording.after, lost);
+  const isLowered = run.state !== "healthy";
+  const isReported = {
+    retired: run.countsLoss,
+    narrowed: run.listsLoss,
+    removed: run.listsLoss && isLowered,
+    closed: run.listsLoss && run.exitStatus === EXIT_STATUS.findings,
+  };
+  const accepted = lost.filter((flow) => {
+    const grade = getRequiredGrade(recording, flow);
+    // A path that cannot be evaluated must only lower the state.
+    return !(unknown.includes(flow) && grade !== "retired" ? isLowered : isReported[grade]);
+  });
+  const underrated = lost.filter((flow) => !unknown.includes(flow) && isUnderrated(recording, flow));
+  return [
+    ...reportFlows("loss-accepted", run, recording, accepted),
+    ...reportFlows("underrated", run, recording, underrated),
+  ];
+}
+
+/** Requires the run without a baseline to report the flows that are lost between networks that still exist. */
+function judgeOutage(
+  run: StatusRun,
+  recording: MutationRecording,
+  lost: readonly WorkingFlow[],
+): StatusJudgement {
+  const { before, after, filtered } = recording;
   // The databases do not show the fault of an unknown path. The limit `unknown-flows` counts these flows.
-  const unblocked = lost.filter((flow) => !isBlocked(after, flow) && !unknown.includes(flow));
-  if (withoutBaseline.state !== "healthy" || unblocked.length === 0) return { misses, accepted: [] };
+  const { unknown } = findUnnamedFlows(before, after, lost);
+  const isRightlyBlocked = (flow: WorkingFlow) => filtered.includes(flow) && isBlocked(after, flow);
+  const unblocked = lost.filter((flow) => !isRightlyBlocked(flow) && !unknown.includes(flow));
+  if (run.state !== "healthy" || unblocked.length === 0) return { misses: [], accepted: [] };
   const invalid = unblocked.filter((flow) => !isValidWithout(recording, flow));
-  if (invalid.length === 0) return { misses, accepted: ["valid-configuration"] };
-  misses.push({ name: "outage-healthy", detail: describe(withoutBaseline, invalid) });
-  return { misses, accepted: [] };
+  return {
+    misses: reportFlows("outage-healthy", run, recording, invalid),
+    accepted: invalid.length === 0 ? ["valid-configuration"] : [],
+  };
+}
+
+/** Returns a miss that describes the first flow, or none without a flow. */
+function reportFlows(
+  name: keyof typeof STATUS_MISSES,
+  { state, exitStatus }: StatusRun,
+  recording: MutationRecording,
+  flows: readonly WorkingFlow[],
+): StatusJudgement["misses"] {
+  const { before, after } = recording;
+  return flows.slice(0, 1).map((flow) => ({
+    name,
+    detail: [
+      `${state}, exit status ${exitStatus}`,
+      `${JSON.stringify(flow.flow)} is ${describeVerdicts(after, flow)}`,
+      `graded [${listGrades(before, after, flow).join()}], required ${getRequiredGrade(recording, flow)}`,
+    ].join("; "),
+  }));
 }
 
 /** Checks whether the remaining rows are a valid configuration, in which a lost flow is not meant to work. */
-function isValidWithout({ setting, before, after, working }: MutationRecording, flow: WorkingFlow): boolean {
+function isValidWithout(recording: MutationRecording, flow: WorkingFlow): boolean {
+  const { setting, before, after } = recording;
   // A router does not have to serve each address of a VM.
   if (VALID_SETTINGS.has(setting) || hasUndeclaredEnd(before, after, flow)) return true;
   if (hasRedirectedEnd(before, after, flow) || hasIdleVip(after, flow)) return true;
-  const isConnected = ({ zone }: FlowEnd) =>
-    working.some(({ client, server }) => client.zone === zone || server.zone === zone);
-  return ROUTE_EXCHANGE_SETTINGS.includes(setting) && isConnected(flow.client) && isConnected(flow.server);
+  return ROUTE_EXCHANGE_SETTINGS.includes(setting) && areZonesConnected(recording, flow);
 }
 
-function judgeNoOutage({ withBaseline, withoutBaseline }: Runs, breaksUnusedPaths: boolean): RuleResult {
+/** Checks whether the zones at both ends of a lost flow still have a working flow. */
+function areZonesConnected({ working }: MutationRecording, flow: WorkingFlow): boolean {
+  const isConnected = ({ zone }: FlowEnd) =>
+    working.some(({ client, server }) => client.zone === zone || server.zone === zone);
+  return isConnected(flow.client) && isConnected(flow.server);
+}
+
+function judgeNoOutage({ withBaseline, withoutBaseline }: Runs, breaksUnusedPaths: boolean): StatusJudgement {
   const faults = [...withBaseline.faults, ...withoutBaseline.faults];
   // The limits `never-worked` and `no-host` count the paths that break without a loss.
   const others = faults.filter(({ paths }) => paths === undefined || !breaksUnusedPaths);
@@ -131,13 +193,24 @@ function judgeNoOutage({ withBaseline, withoutBaseline }: Runs, breaksUnusedPath
   return { misses: [], accepted: others.length > 0 ? ["listed-defect"] : [] };
 }
 
-/** A removal can leave rows that refer to the network, so it can lower the state. The baseline must not add a fault. */
-function judgeRemoval({ withBaseline, withoutBaseline }: Runs): RuleResult {
+/**
+ * A removal can leave rows that refer to the network, so it can lower the state. The baseline may add only a fault
+ * with the required grade. A removed path is an error only if a zone has no working flow left.
+ */
+function judgeRemoval(
+  { withBaseline, withoutBaseline }: Runs,
+  recording: MutationRecording,
+  lost: readonly WorkingFlow[],
+): StatusJudgement {
   const known = new Set(withoutBaseline.faults.map(({ id }) => id));
-  return reportFalseFaults(withBaseline.faults.filter(({ id }) => !known.has(id)));
+  const isExpected = ({ grade, severity }: DoctorProblem) =>
+    lost
+      .filter((flow) => getRequiredGrade(recording, flow) === grade)
+      .some((flow) => grade === "closed" || severity === "warning" || !areZonesConnected(recording, flow));
+  return reportFalseFaults(withBaseline.faults.filter((fault) => !known.has(fault.id) && !isExpected(fault)));
 }
 
-function reportFalseFaults(faults: readonly DoctorProblem[]): RuleResult {
+function reportFalseFaults(faults: readonly DoctorProblem[]): StatusJudgement {
   const texts = new Set(faults.map((one) => `${getProblemState(one)} by ${one.name}: ${one.text}`));
   const misses = texts.size === 0 ? [] : [{ name: "false-fault", detail: [...texts].join("; ") } as const];
   return { misses, accepted: [] };
@@ -162,12 +235,9 @@ function hadError(before: DeploymentState, paths: PathSet): boolean {
  * Summarizes a report as `status` does. The random rules of a deployment have faults of their own, which would make
  * every outage look reported. These findings are muted, unless the mutation makes them worse.
  */
-function runStatus(
-  { before, after }: MutationRecording,
-  lost: readonly WorkingFlow[],
-  options: BaselineOptions,
-): DiagnosedRun {
-  const { report, pathsByProblem } = inspectDeployment(after, DOCTOR_CHECKS, options);
+function runStatus(recording: MutationRecording, lost: readonly WorkingFlow[], run: RunName): StatusRun {
+  const { before, after } = recording;
+  const { report, pathsByProblem } = inspectMutation(recording)[run];
   const problems = report.problems.filter((one) => {
     const broken = pathsByProblem.get(one.id);
     if (broken !== undefined && hasAffectedPath(before, broken, lost)) return true;
@@ -184,7 +254,13 @@ function runStatus(
     after,
     problems.filter((one) => getProblemState(one) !== "healthy"),
   );
-  return { state, exitStatus: decideExitStatus(severities, isIncomplete, "error"), faults };
+  return {
+    state,
+    exitStatus: decideExitStatus(severities, isIncomplete, "error"),
+    countsLoss: Object.values(report.losses ?? {}).some((count) => count > 0),
+    listsLoss: problems.some(({ grade }) => grade !== undefined),
+    faults,
+  };
 }
 
 /** Finds the same finding before a mutation. Its ID changes if one of its rows is renamed. */
@@ -201,12 +277,4 @@ function findEarlierProblem(before: DeploymentState, { id, code, rows }: DoctorP
 function isWorse(problem: DoctorProblem, old: DoctorProblem | undefined): boolean {
   if (old === undefined) return true;
   return getProblemState(problem) !== getProblemState(old) && getProblemState(old) !== "failed";
-}
-
-function omitFaults({ state, exitStatus }: StatusRun): StatusRun {
-  return { state, exitStatus };
-}
-
-function formatRun({ state, exitStatus }: StatusRun): string {
-  return `${state}, exit status ${exitStatus}`;
 }

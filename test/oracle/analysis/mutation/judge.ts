@@ -3,7 +3,7 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { inspectDeployment } from "#analysis/doctor/run-checks";
 import type { PathNetwork } from "#analysis/reachability/index";
 import { analyzeReachability, compareReachability, isBroken } from "#analysis/reachability/index";
-import type { PathSet } from "#analysis/reachability/paths";
+import type { LossGrade, PathSet } from "#analysis/reachability/paths";
 import type { DeploymentStatus, HealthState } from "#analysis/status/status";
 import { deriveStatus } from "#analysis/status/status";
 import { memoizeByIdentity } from "#core/model/index";
@@ -41,6 +41,11 @@ export function findUnnamedFlows(
     unknown: others.filter((flow) => isNamed(flow, "unknown")),
     omitted: others.filter((flow) => !isNamed(flow, "unknown")),
   };
+}
+
+/** Lists the grades that the comparison gives to the paths that contain a flow. */
+export function listGrades(before: DeploymentState, after: DeploymentState, flow: WorkingFlow): LossGrade[] {
+  return compare(before)(after).flatMap((change) => (hasFlow(change, flow) && change.grade) || []);
 }
 
 /**
@@ -133,7 +138,7 @@ export function containsEnd({ zone, prefix }: PathNetwork, end: FlowEnd): boolea
   );
 }
 
-/** Checks whether a filter, policy, ACL or discard route blocks a path that contains a flow. */
+/** Checks whether the analysis reports a path that contains a flow as blocked. */
 export function isBlocked(deployment: DeploymentState, flow: WorkingFlow): boolean {
   return analyze(deployment).groups.some((group) => group.verdict === "blocked" && hasFlow(group, flow));
 }

@@ -7,6 +7,8 @@ import { evaluateRun } from "./summary.ts";
 const HARMLESS: Judgement = {
   outcome: "harmless",
   detail: "",
+  isOutage: false,
+  states: { withBaseline: "healthy", withoutBaseline: "healthy" },
   lostFlows: 0,
   viewPaths: 0,
   assertions: 0,

@@ -5,6 +5,7 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { getSandboxRemotes } from "#test/harness/databases/names";
+import type { Lab } from "#test/harness/lab/lab";
 import type { FlowOutcome, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 import { EndlessForwardingError, PacketOracle } from "#test/harness/packets/packet-oracle";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
@@ -155,17 +156,8 @@ export class MutationTestbed {
     return forwarded;
   }
 
-  /** Reads all databases in full and checks the liveness of the components, as `status` does. */
-  async readDeploymentState(): Promise<DeploymentState> {
-    const { lab } = this.#oracle;
-    const toEndpoint = (database: DatabaseId) => ({ remotes: lab.getRemote(database), tls: {} });
-    const zones = lab.activeZones.map((name) => ({
-      name,
-      nb: toEndpoint(`${name}.nb`),
-      sb: toEndpoint(`${name}.sb`),
-    }));
-    const endpoints = { icNb: toEndpoint("ic.nb"), icSb: toEndpoint("ic.sb"), zones };
-    return new DeploymentState(await dumpDeployment(endpoints, { timeout: READ_TIMEOUT_MS }));
+  readDeploymentState(): Promise<DeploymentState> {
+    return readLabState(this.#oracle.lab);
   }
 
   /** Returns the state without a mutation. It is read again if an undo may have left other UUIDs behind. */
@@ -284,6 +276,18 @@ export class MutationTestbed {
   async #saveRows(): Promise<void> {
     this.#rows = (await Promise.all(this.#listDatabases().map((one) => saveRows(this.#clients, one)))).flat();
   }
+}
+
+/** Reads all databases in full and checks the liveness of the components, as `status` does. */
+export async function readLabState(lab: Lab): Promise<DeploymentState> {
+  const toEndpoint = (database: DatabaseId) => ({ remotes: lab.getRemote(database), tls: {} });
+  const zones = lab.activeZones.map((name) => ({
+    name,
+    nb: toEndpoint(`${name}.nb`),
+    sb: toEndpoint(`${name}.sb`),
+  }));
+  const endpoints = { icNb: toEndpoint("ic.nb"), icSb: toEndpoint("ic.sb"), zones };
+  return new DeploymentState(await dumpDeployment(endpoints, { timeout: READ_TIMEOUT_MS }));
 }
 
 /** Checks whether a host is on a network of VMs. Paths start only there, and not on an uplink or behind a next hop. */

@@ -14,7 +14,7 @@ import { listMisses } from "./judge-mutation.ts";
 import { listViolations } from "./limits.ts";
 import { MutationTestbed } from "./mutation-testbed.ts";
 import type { MutationResult } from "./run-mutations.ts";
-import { runMutations, selectMutations } from "./run-mutations.ts";
+import { judgeCase, recordCases, selectMutations } from "./run-mutations.ts";
 import { evaluateRun, formatResult, formatSummary } from "./summary.ts";
 
 const COUNT = Number(process.env.OVSDB_TEST_MUTATIONS ?? 500);
@@ -37,7 +37,8 @@ test.for(["23.03.1", "sid"] as const)(
     const testbed = await MutationTestbed.start(release);
     onTestFinished(() => testbed.stop());
     const results: MutationResult[] = [];
-    for await (const result of runMutations(testbed, CASES)) {
+    for await (const recorded of recordCases(testbed, CASES)) {
+      const result = judgeCase(recorded);
       results.push(result);
       const isExcused = result.excuses.length > 0 || (result.status?.accepted.length ?? 0) > 0;
       const isPlain = ["harmless", "reported"].includes(result.outcome) && !isExcused;

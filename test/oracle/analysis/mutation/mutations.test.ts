@@ -1,35 +1,20 @@
 /** A fixed sample of the cases in `mutations.long.test.ts` and `pairs.long.test.ts`. */
-import { expect, onTestFinished, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { loadJudges, NO_ZONE_FAILS } from "./defects.ts";
 import { listMisses } from "./judge-mutation.ts";
 import { judgePair } from "./judge-pair.ts";
+import type { LimitName } from "./limits.ts";
 import { MutationTestbed } from "./mutation-testbed.ts";
-import type { MutationResult } from "./run-mutations.ts";
-import { runMutations, selectSample } from "./run-mutations.ts";
+import type { MutationResult, RecordedCase } from "./run-mutations.ts";
+import { judgeCase, selectSample } from "./run-mutations.ts";
 import { runPairs } from "./run-pairs.ts";
+import { recordSample, SHORT_SAMPLE } from "./samples.ts";
+import { checkStateTables, formatStateTables, listWorseCells, readStateTables } from "./state-tables.ts";
 import { formatResult } from "./summary.ts";
 
-/** The seeds from here on share one small deployment. */
-const FIRST_SEED = 10_041;
-/** The outcome of each mutation, by setting. */
-const SAMPLES = [
-  {
-    release: "23.03.1",
-    outcomes: {
-      "nb.Logical_Router.policies": "reported",
-      "nb.Logical_Router_Port.enabled": "reported",
-      "nb.Logical_Switch_Port.options:nat-addresses": "harmless",
-    },
-  },
-  {
-    release: "sid",
-    outcomes: {
-      "nb.Logical_Router.policies": "reported",
-      "nb.NB_Global.options:ic-route-learn": "reported",
-      "chassis.ovn-encap-csum": "harmless",
-    },
-  },
-] as const;
+/** The only excuse of the short sample: an assertion about a deleted router is not decided. */
+const EXCUSES: Readonly<Record<string, LimitName>> = { "nb.Logical_Router": "assertion-undecided" };
 const PAIRED_SETTINGS = [
   "nb.Logical_Router.static_routes",
   "nb.Logical_Router_Port.enabled",
@@ -37,23 +22,42 @@ const PAIRED_SETTINGS = [
 ];
 const PAIR_COUNT = 3;
 
-test.for(SAMPLES)(
-  "each flow that a mutation loses on OVN $release is reported, and no other path becomes broken",
-  { timeout: INSTALL_TIMEOUT_MS },
-  async ({ release, outcomes }) => {
-    const testbed = await MutationTestbed.start(release);
-    onTestFinished(() => testbed.stop());
-    const cases = Object.keys(outcomes).map((setting, i) => ({
-      seed: FIRST_SEED + i,
-      candidates: selectSample(setting),
-    }));
-    const results: MutationResult[] = [];
-    for await (const result of runMutations(testbed, cases)) results.push(result);
+describe("the short sample", () => {
+  let recorded: RecordedCase[];
+  let results: MutationResult[];
+
+  beforeAll(async () => {
+    recorded = await recordSample(SHORT_SAMPLE);
+    results = recorded.map(judgeCase);
+  }, SHORT_SAMPLE.runs.length * INSTALL_TIMEOUT_MS);
+
+  test("each lost flow is reported, and no other path becomes broken", () => {
     expect(results.filter((result) => listMisses(result).length > 0).map(formatResult)).toEqual([]);
-    expect(Object.fromEntries(results.map(({ setting, outcome }) => [setting, outcome]))).toEqual(outcomes);
-    expect(results.filter(({ excuses }) => excuses.length > 0).map(formatResult)).toEqual([]);
-  },
-);
+    const excused = results.filter(
+      ({ setting, outcome, isOutage, excuses }) =>
+        outcome !== (isOutage ? "reported" : "harmless") ||
+        excuses.some((excuse) => excuse !== EXCUSES[setting]),
+    );
+    expect(excused.map(formatResult)).toEqual([]);
+  });
+
+  test("no cell is worse than in the committed tables", () => {
+    expect(checkStateTables(SHORT_SAMPLE, results)).toEqual([]);
+  });
+
+  test("a status in which no zone ever fails has a miss, and a worse cell in both tables", async () => {
+    const replay = await loadJudges(NO_ZONE_FAILS);
+    // A replay is expensive, and the cases that fail in both tables are sufficient.
+    const judgements = results.map((result, i) =>
+      result.states.withoutBaseline === "failed" && recorded[i] ? replay(recorded[i].recording) : result,
+    );
+    expect(judgements.flatMap(listMisses)).toContain(NO_ZONE_FAILS.caughtBy);
+    expect(listWorseCells(readStateTables(SHORT_SAMPLE), formatStateTables(judgements))).toEqual([
+      expect.stringMatching(/^outage without a baseline: \d+ degraded/),
+      expect.stringMatching(/^outage with a baseline: \d+ degraded/),
+    ]);
+  });
+});
 
 test("both faults of a pair are named, and muting either leaves the other", {
   timeout: INSTALL_TIMEOUT_MS,

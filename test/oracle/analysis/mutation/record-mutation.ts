@@ -1,9 +1,11 @@
 /** Applies a mutation, and records the databases and the packets for the judges. */
 import type { PathNetwork } from "#analysis/reachability/index";
+import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
+import { changesFilter, disableFilters } from "./filters.ts";
 import type { BrokenPath, PathEnds } from "./judge.ts";
-import { containsEnd, findUnnamedFlows, listNewlyBrokenPaths, listStoppedPaths } from "./judge.ts";
+import { containsEnd, findUnnamedFlows, isBlocked, listNewlyBrokenPaths, listStoppedPaths } from "./judge.ts";
 import { listHostlessPackets } from "./judge-zone-views.ts";
 import type { MutationInstance } from "./mutation.ts";
 import type { HostlessPacket, MutationTestbed, WorkingFlow } from "./mutation-testbed.ts";
@@ -25,6 +27,10 @@ export interface MutationRecording {
   readonly restored: readonly WorkingFlow[];
   /** The restored flows, and the additional flows that work only without the mutation. */
   readonly lost: readonly WorkingFlow[];
+  /** The lost flows that a filter was shown to stop. */
+  readonly filtered: readonly WorkingFlow[];
+  /** The lost flows between whose ends the protocol still works on another port. For ICMP, any protocol counts. */
+  readonly narrowed: readonly WorkingFlow[];
   /** The lost flows that were found to have a failing ECMP route without the mutation. */
   readonly unreliable: readonly WorkingFlow[];
   /** The packets to a peer's networks without hosts that their zone forwards only without the mutation. */
@@ -40,6 +46,8 @@ const FIRST_SOURCE_PORT = 15_000;
 const MAX_TESTED_PATHS = 6;
 /** Includes the ports that only a few ACLs and policies match. */
 const PATH_SERVICES = [...SERVICES, { protocol: "tcp", port: 22 }, { protocol: "tcp", port: 443 }] as const;
+/** Starts with a port that no rule names, which is the most likely one to remain open. */
+const REMAINING_PORTS = [9000, 80, 443, 22];
 
 /** Applies and undoes a mutation. The analysis selects only the flows that are sent in addition to the regular ones. */
 export async function recordMutation(
@@ -60,15 +68,26 @@ export async function recordMutation(
       .filter(({ flows }) => flows.length > 0)
       .slice(0, MAX_TESTED_PATHS);
   const extra = addFlows(listNewlyBrokenPaths);
-  const extraFlows = [...extra, ...addFlows(listStoppedPaths)].flatMap(({ flows }) => flows);
+  const suspected = addFlows(listStoppedPaths);
+  const extraFlows = [...extra, ...suspected].flatMap(({ flows }) => flows);
   const unaffected = new Set((await testbed.send(extraFlows)).map(({ flow }) => flow));
+  const affected = extraFlows.filter((flow) => !unaffected.has(flow));
+  const failing = [...failed.map(({ flow }) => flow), ...affected];
+  const narrowed = await findNarrowed(testbed, failing);
   const { hosts } = testbed.deployment;
   const hostless = listHostlessPackets(after, hosts);
   const forwarded = await testbed.findForwarded(hostless);
-  await testbed.undo(mutation);
+  const isFilter = changesFilter(setting, mutation);
+  let filtered = isFilter ? failing : [];
+  if (!isFilter && (suspected.length > 0 || failed.some((flow) => isBlocked(after, flow)))) {
+    const withoutFilters = disableFilters(testbed.rows);
+    await testbed.apply(withoutFilters);
+    filtered = (await testbed.send(failing)).map(({ flow }) => flow);
+    await testbed.undo(mutation, withoutFilters);
+  } else await testbed.undo(mutation);
   const stopped = await testbed.findForwarded(hostless.filter((packet) => !forwarded.includes(packet)));
   const restored = (await testbed.restoreFlows(failed)) ?? [];
-  const lost = [...restored, ...(await testbed.send(extraFlows.filter((flow) => !unaffected.has(flow))))];
+  const lost = [...restored, ...(await testbed.send(affected))];
   // Any change can reorder the routes of an ECMP group, and so move a flow to a route that already lost packets.
   const omitted = mutation.kind === "vm-port" ? [] : findUnnamedFlows(before, after, lost).omitted;
   const unreliable = await testbed.findUnreliableInAnyOrder(omitted);
@@ -83,10 +102,28 @@ export async function recordMutation(
     failed,
     restored,
     lost,
+    filtered: lost.filter(({ flow }) => filtered.includes(flow)),
+    narrowed: lost.filter(({ flow }) => narrowed.includes(flow)),
     unreliable,
     stopped,
     tested,
   };
+}
+
+/** Returns the failing flows that work with another port. See `MutationRecording.narrowed`. */
+async function findNarrowed(testbed: MutationTestbed, failing: readonly PacketFlow[]): Promise<PacketFlow[]> {
+  const hasOpenPort = async (flow: PacketFlow) => {
+    for (const protocol of flow.protocol === "icmp" ? (["udp", "tcp"] as const) : [flow.protocol])
+      for (const port of REMAINING_PORTS)
+        if ((await testbed.send([{ ...flow, protocol, port }])).length > 0) return true;
+    return false;
+  };
+  const narrowed: PacketFlow[] = [];
+  for (const flows of groupByKeys(failing, ({ from, to, protocol }) => [
+    `${from} ${to} ${protocol}`,
+  ]).values())
+    if (flows[0] !== undefined && (await hasOpenPort(flows[0]))) narrowed.push(...flows);
+  return narrowed;
 }
 
 /** Creates flows for each service between a host at each end of a path. Returns none if an end has no host. */

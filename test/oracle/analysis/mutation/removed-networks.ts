@@ -2,6 +2,7 @@
 import type { ZoneView } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { getOriginalName } from "./judge.ts";
 import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
@@ -10,8 +11,44 @@ import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 export function hasRemovedEnd(before: DeploymentState, after: DeploymentState, flow: WorkingFlow): boolean {
   return [flow.client, flow.server].some((end) => {
     const [old, current] = [findView(before, end), findView(after, end)];
-    if (current.nb.NB_Global.first()?.options.get("ovn-ic-drained") === "true") return true;
+    if (isDrained(current)) return true;
     return end.addresses.some((address) => isUndeclared(old, current, address) && !hasVm(current, address));
+  });
+}
+
+/** Checks whether the zone at either end of a flow is drained, or the end's switch, NAT address or VIP was deleted. */
+export function hasRetiredEnd(before: DeploymentState, after: DeploymentState, flow: WorkingFlow): boolean {
+  const isRetired = (end: FlowEnd) => {
+    const [old, current] = [findView(before, end), findView(after, end)];
+    const deleted = [...old.nb.Logical_Switch].filter(({ _uuid }) => !current.nb.Logical_Switch.get(_uuid));
+    const addresses = [...end.addresses, ...listNexthops(old, end)];
+    const ports = deleted.flatMap((ls) => old.nb.Logical_Switch_Port.follow(ls.ports));
+    return isDrained(current) || ports.some((port) => addresses.some((address) => isVmWith(port, address)));
+  };
+  const [old, current] = [findView(before, flow.server), findView(after, flow.server)];
+  return (
+    [flow.client, flow.server].some(isRetired) || countServices(current, flow) < countServices(old, flow)
+  );
+}
+
+/** Checks whether a routing protocol has a route to either end of a flow. */
+export function hasDynamicEnd(deployment: DeploymentState, flow: WorkingFlow): boolean {
+  return [flow.client, flow.server].some((end) =>
+    [...findView(deployment, end).sb.Learned_Route].some(({ ip_prefix }) =>
+      end.addresses.some((address) => hasAddress(ip_prefix, address)),
+    ),
+  );
+}
+
+/** Checks whether a zone has lost a router port together with the switch port that referred to it. */
+export function hasRemovedAttachment(before: DeploymentState, after: DeploymentState): boolean {
+  return [...before.loadedZones.values()].some(({ name: zone, view }) => {
+    const { nb } = findView(after, { zone });
+    const names = new Set([...nb.Logical_Switch_Port, ...nb.Logical_Router_Port].map(({ name }) => name));
+    return [...view.nb.Logical_Switch_Port].some(
+      ({ name, type, options }) =>
+        type === "router" && !names.has(name) && !names.has(options.get("router-port") ?? ""),
+    );
   });
 }
 
@@ -64,21 +101,42 @@ export function hasUnlistedNexthop(
 ): boolean {
   return [flow.client, flow.server].some((end) => {
     const [old, current] = [findView(before, end), findView(after, end)];
-    const listNexthops = ({ nb, sb }: ZoneView) =>
-      [...nb.Logical_Router_Static_Route, ...sb.Learned_Route]
-        .filter(({ ip_prefix }) => end.addresses.some((address) => hasAddress(ip_prefix, address)))
-        .map(({ nexthop }) => nexthop);
-    const vms = listNexthops(old).filter((nexthop) => hasVm(old, nexthop));
+    const vms = listNexthops(old, end).filter((nexthop) => hasVm(old, nexthop));
     const networks = [...current.nb.Logical_Router_Port]
       .flatMap((port) => port.networks)
       .filter((network) => vms.some((vm) => hasAddress(network, vm)));
-    return listNexthops(current).some(
+    return listNexthops(current, end).some(
       (nexthop) => !hasVm(current, nexthop) && networks.some((network) => hasAddress(network, nexthop)),
     );
   });
 }
 
-function findView({ loadedZones }: DeploymentState, { zone }: FlowEnd): ZoneView {
+function listNexthops({ nb, sb }: ZoneView, end: FlowEnd): string[] {
+  return [...nb.Logical_Router_Static_Route, ...sb.Learned_Route]
+    .filter(({ ip_prefix }) => end.addresses.some((address) => hasAddress(ip_prefix, address)))
+    .map(({ nexthop }) => nexthop);
+}
+
+/** Counts the NAT rules and VIPs for the destination of a flow, whether or not a router has their load balancer. */
+function countServices({ nb }: ZoneView, { flow }: WorkingFlow): number {
+  const rules = [...nb.NAT].filter(({ type, external_ip }) => type !== "snat" && external_ip === flow.to);
+  const vips = [...nb.Load_Balancer].flatMap(({ vips, protocol }) =>
+    [...vips.keys()].filter(
+      (vip) => vip === flow.to || (omitPort(vip) === flow.to && (protocol ?? "tcp") === flow.protocol),
+    ),
+  );
+  return rules.length + vips.length;
+}
+
+function isDrained({ nb }: ZoneView): boolean {
+  return nb.NB_Global.first()?.options.get("ovn-ic-drained") === "true";
+}
+
+function isVmWith({ type, addresses }: LogicalSwitchPort, address: string): boolean {
+  return type === "" && addresses.some((entry) => entry.split(" ").includes(address));
+}
+
+function findView({ loadedZones }: DeploymentState, { zone }: Pick<FlowEnd, "zone">): ZoneView {
   const found = [...loadedZones.values()].find(({ name }) => getOriginalName(name) === zone);
   if (found === undefined) throw new Error(`cannot judge a flow: zone ${zone} was not read`);
   return found.view;
@@ -90,7 +148,7 @@ function hasVm({ nb }: ZoneView, address: string): boolean {
     .map(({ ports }) => nb.Logical_Switch_Port.follow(ports))
     .filter((ports) => ports.some(({ type }) => type === "router"))
     .flat()
-    .some(({ type, addresses }) => type === "" && addresses.some((one) => one.split(" ").includes(address)));
+    .some((port) => isVmWith(port, address));
 }
 
 function isRedirected(before: ZoneView, after: ZoneView, address: string): boolean {

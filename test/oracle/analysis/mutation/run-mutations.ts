@@ -1,7 +1,9 @@
 /** Draws the mutation of each seed, and runs it. */
 
+import { expect } from "vitest";
 import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import { expectSameInterconnection } from "#test/harness/analysis/interconnection";
+import { listLossDisagreements } from "#test/harness/analysis/loss-agreement";
 import { createRandom, pickRandom } from "#test/harness/random";
 import { MUTATIONS } from "./catalog.ts";
 import type { Judgement } from "./judge-mutation.ts";
@@ -34,19 +36,16 @@ const SEEDS_PER_DEPLOYMENT = 20;
 /** The number of draws after which no candidate is considered to apply to a deployment. */
 const MAX_DRAWS = 100;
 
-/** Records and judges each case. A case is omitted only if none of its candidates applies to its deployment. */
-export async function* runMutations(
-  testbed: MutationTestbed,
-  cases: readonly MutationCase[],
-): AsyncGenerator<MutationResult> {
-  for await (const { recording, ...drawn } of recordCases(testbed, cases)) {
-    expectPathsOfEveryPair(recording.after);
-    expectSameInterconnection(recording.after, `seed ${drawn.seed}: ${drawn.description}`);
-    yield { ...drawn, ...judgeMutation(recording) };
-  }
+/** Applies all judges to a case, and asserts that the analyses of its rows agree with each other. */
+export function judgeCase({ recording, ...drawn }: RecordedCase): MutationResult {
+  const label = `seed ${drawn.seed}: ${drawn.description}`;
+  expectPathsOfEveryPair(recording.after);
+  expectSameInterconnection(recording.after, label);
+  expect(listLossDisagreements(recording.before, recording.after), label).toEqual([]);
+  return { ...drawn, ...judgeMutation(recording) };
 }
 
-/** Like `runMutations`, but does not judge the recordings. */
+/** Records each case. A case is omitted only if none of its candidates applies to its deployment. */
 export async function* recordCases(
   testbed: MutationTestbed,
   cases: readonly MutationCase[],

@@ -1,13 +1,10 @@
 /** Formats the results of a run of mutations, and evaluates its limits. */
 import type { Judgement } from "./judge-mutation.ts";
 import { listMisses, MISSES } from "./judge-mutation.ts";
-import type { StatusJudgement } from "./judge-status.ts";
-import { EFFECTS } from "./judge-status.ts";
 import type { LimitName, LimitResult } from "./limits.ts";
 import { evaluateLimits, LIMITS } from "./limits.ts";
 import type { MutationResult } from "./run-mutations.ts";
-
-const STATES = ["failed", "degraded", "unknown", "healthy"] as const;
+import { formatStateTables } from "./state-tables.ts";
 
 /** Evaluates the limits of a run that has one judgement for each seed. */
 export function evaluateRun(judgements: readonly Judgement[]): LimitResult[] {
@@ -61,23 +58,7 @@ export function formatSummary(results: readonly MutationResult[]): string {
     formatCount("harmless", "no flow is lost, and no path becomes broken"),
     ...Object.entries(MISSES).map(([name, text]) => formatCount(name, `MISS: ${text}`)),
     ...evaluateRun(results).map(({ text }) => text),
-    ...formatStateTable("without a baseline", results, "withoutBaseline"),
-    ...formatStateTable("with a baseline", results, "withBaseline"),
+    "",
+    formatStateTables(results),
   ].join("\n");
-}
-
-/** Counts the mutations with each effect and each state. The last column counts those with exit status 0. */
-function formatStateTable(
-  title: string,
-  results: readonly Judgement[],
-  run: keyof Pick<StatusJudgement, "withBaseline" | "withoutBaseline">,
-): string[] {
-  const formatRow = (label: string, cells: readonly (string | number)[]) =>
-    label.padEnd(20) + cells.map((cell) => String(cell).padStart(10)).join("");
-  const rows = EFFECTS.map((effect) => {
-    const runs = results.flatMap(({ status }) => (status?.effect === effect ? status[run] : []));
-    const counts = STATES.map((state) => runs.filter((one) => one.state === state).length);
-    return formatRow(effect, [...counts, runs.filter(({ exitStatus }) => exitStatus === 0).length]);
-  });
-  return ["", formatRow(title, [...STATES, "exit 0"]), ...rows];
 }
