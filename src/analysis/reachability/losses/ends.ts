@@ -155,13 +155,14 @@ function isVmOfNetwork(port: LogicalSwitchPort, { kind, prefix }: NetworkState):
   );
 }
 
-/** Checks whether the router has lost a port, and no switch port still waits for it. */
+/** Checks whether the router has lost a port, and no switch port or peer still waits for it. */
 function isInterfaceRemoved(
   before: ZoneView,
   port: LogicalRouterPort,
   { view, router }: LaterOwner,
 ): boolean {
   if (router && listRouterPorts(view, router).some(({ name }) => name === port.name)) return false;
+  if (view.nbIndexes.routerPortByName.get(port.peer)?.peer === port.name) return false;
   return before.nbIndexes.switchPortByRouterPort
     .find(port.name)
     .flatMap(({ name }) => view.nbIndexes.switchPortByName.get(name) ?? [])
