@@ -280,7 +280,10 @@ test("a path that closes while its zone cannot be read is reported afterwards", 
 });
 
 test("a path that closes while its zone is drained is reported after the undrain", () => {
-  const follower = followLoss(setZoneOptions({ "ovn-ic-drained": "true" }), dropTraffic(2));
+  const follower = followLoss(
+    setZoneOptions({ "ovn-ic-drained": "true", "ic-route-adv": "false" }),
+    dropTraffic(2),
+  );
   expect(follower.advance(2 * DAY_MS).losses).toEqual([]);
   expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
 });
