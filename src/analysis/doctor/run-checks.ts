@@ -33,8 +33,8 @@ import { listEnds, listEndZones, splitByRouter } from "../reachability/paths.ts"
 import { analyzeReachability, analyzeReachabilityInSteps } from "../reachability/reachability.ts";
 import type { LossCounts, PathCounts } from "../reachability/summary.ts";
 import { countByGrade, countByVerdict } from "../reachability/summary.ts";
-import type { BaselineComparison } from "./baseline/comparison.ts";
-import { compareWithBaseline } from "./baseline/comparison.ts";
+import type { BaselineComparison } from "./framework/baseline/comparison.ts";
+import { compareWithBaseline } from "./framework/baseline/comparison.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isDeploymentCheck } from "./framework/check.ts";
 import { completeExplainFix } from "./framework/explain-fix.ts";

@@ -1,7 +1,6 @@
 import type { FaultId } from "#core/model/diagnostics/faults";
 import type { Diagnostic, RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
-import type { LossGrade } from "../reachability/paths.ts";
 
 /**
  * The kind of thing that a finding is about.
@@ -20,6 +19,9 @@ export type Degradation =
   | "paths-lost"
   | "paths-waiting"
   | "sync-overdue";
+
+/** The values of `LossGrade` that have a finding. The others are only counted. */
+export type ReportedGrade = "closed" | "removed" | "narrowed";
 
 /** The paths that one problem breaks. */
 export interface BrokenPaths {
@@ -53,7 +55,7 @@ export interface Finding extends Omit<Problem, "code"> {
   /** Set only by a check that finds its own paths. The other findings get theirs through `faults`. */
   readonly paths?: BrokenPaths;
   /** Set for the loss of paths that worked earlier. The finding then keeps its own severity. */
-  readonly grade?: LossGrade;
+  readonly grade?: ReportedGrade;
   /** A route that the finding is about. A suggested `route explain` command gets its prefix and its transit switch. */
   readonly example?: Diagnostic | undefined;
   /** The faults that the finding reports. It is listed with the paths that stop at one of them, or at its effect. */

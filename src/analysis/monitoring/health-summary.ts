@@ -6,7 +6,7 @@ import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { PathLoss } from "../doctor/baseline/comparison.ts";
+import type { PathLoss } from "../doctor/framework/baseline/comparison.ts";
 import type { DoctorProblem, DoctorReport, Mute, ProblemTracker } from "../doctor/index.ts";
 import { applyMutes } from "../doctor/index.ts";
 import { createPathMatcher } from "../doctor/problem-tracker.ts";

@@ -3,8 +3,8 @@
 import type { Steps } from "#core/util/steps";
 import { selectAttached } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
-import type { BaselineComparison } from "../doctor/baseline/comparison.ts";
-import { compareWithBaseline } from "../doctor/baseline/comparison.ts";
+import type { BaselineComparison } from "../doctor/framework/baseline/comparison.ts";
+import { compareWithBaseline } from "../doctor/framework/baseline/comparison.ts";
 import { omitInconsistentZones } from "../doctor/inconsistent-zones.ts";
 import type { EvaluationInput } from "./evaluation-unit.ts";
 import { EvaluationUnit } from "./evaluation-unit.ts";

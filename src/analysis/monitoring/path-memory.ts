@@ -7,8 +7,8 @@
 
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
-import type { PathLoss } from "../doctor/baseline/comparison.ts";
 import { isStopped } from "../doctor/checks/routes/path-lost.ts";
+import type { PathLoss } from "../doctor/framework/baseline/comparison.ts";
 import type { PathGroup } from "../reachability/paths.ts";
 import { countPaths, LOSS_GRADES } from "../reachability/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";

@@ -2,7 +2,7 @@
 
 import type { ChassisDependency } from "../trace/dependency-kinds.ts";
 import type { EndGroup } from "./end-groups.ts";
-import type { PartialLoss } from "./losses/extent.ts";
+import type { PacketSet, PacketSpace } from "./packets/packet-space.ts";
 import type { PathGroup } from "./paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import type { TrafficClass } from "./traffic-classes.ts";
@@ -28,6 +28,15 @@ export interface ProbedPair {
   readonly partialLoss?: PartialLoss | undefined;
   /** See `findNarrowResults`. Set if the pair has several classes, and was evaluated before and after a change. */
   readonly narrowResults?: ReadonlySet<ProbeResult>;
+}
+
+/** The requests between two groups of ends that have lost a part of their traffic. */
+export interface PartialLoss {
+  readonly space: PacketSpace;
+  /** The requests that worked in the earlier state. */
+  readonly arrived: PacketSet;
+  /** The part of `arrived` that still works, or may still work. */
+  readonly remaining: PacketSet;
 }
 
 /** The result of a request in each state; null if the state lacks its path. */

@@ -26,7 +26,7 @@ function renderState(component: Component, label = ""): HTMLElement {
 /** Renders a table with one row for each component of a zone. */
 export function renderComponentTable({ components }: TopologyZone): HTMLElement {
   const getName = ({ kind, chassis }: Component) =>
-    ({ controller: "Controller", northd: "ovn-northd", gateway: `ovn-controller on ${chassis}` })[kind];
+    kind === "controller" ? "Controller" : kind === "northd" ? "ovn-northd" : `ovn-controller on ${chassis}`;
   return renderHtmlTable("Components", components, [
     { title: "Component", cell: getName },
     { title: "State", cell: (component) => renderState(component) },

@@ -1,6 +1,6 @@
 /** Checks that `snapshot diff`, `--baseline`, the monitor and `trace` agree about each path that a change affects. */
 import { vi } from "vitest";
-import { isReportedGrade } from "#analysis/doctor/baseline/comparison";
+import { isReportedGrade } from "#analysis/doctor/framework/baseline/comparison";
 import { listSummarizedPaths } from "#analysis/doctor/framework/broken-paths";
 import { omitInconsistentZones } from "#analysis/doctor/inconsistent-zones";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";

@@ -8,7 +8,7 @@ import type {
 import type { Assertion } from "#core/model/transit/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
-import type { BaselineComparison } from "../baseline/comparison.ts";
+import type { BaselineComparison } from "./baseline/comparison.ts";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
 
 /**

@@ -52,7 +52,8 @@ interface LaterOwner {
  */
 export function assessEnd(after: DeploymentState, end: NetworkState, hasLostOnlyVips: boolean): EndState {
   const zone = after.zones.get(end.zone);
-  if (zone === undefined) return after.isAvailable("icSb") && !isRenamed(after, end) ? "retired" : "unknown";
+  if (zone === undefined || (zone.kind === "unread" && zone.row === undefined))
+    return hasSameIcSb(end.domain.deployment, after) && !isRenamed(after, end) ? "retired" : "unknown";
   if (zone.kind === "ignored" && zone.reason === "decommissioned") return "retired";
   // IC-SB does not show why a peer has withdrawn a route.
   if (zone.kind === "peer")
@@ -72,6 +73,13 @@ export function assessEnd(after: DeploymentState, end: NetworkState, hasLostOnly
       ? assessService(end, owner, later, hasLostOnlyVips)
       : assessNetwork(after, end, owner, later);
   return state === "present" ? (findRemovedLink(after, end, owner, view) ?? state) : state;
+}
+
+/** A zone is also missing from an IC-SB that was not read, or that was replaced. */
+function hasSameIcSb(before: DeploymentState, after: DeploymentState): boolean {
+  return [...before.ic.icSb.Availability_Zone].some(({ _uuid }) =>
+    after.ic.icSb.Availability_Zone.get(_uuid),
+  );
 }
 
 /** Paths are matched by the names of their zones, so those of a renamed zone cannot be compared. */

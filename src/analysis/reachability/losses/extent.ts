@@ -6,21 +6,12 @@ import type { PathEnd } from "../networks.ts";
 import { divideServices, encodeAddress } from "../packets/encoding.ts";
 import type { Interval, PacketField, PacketSet, PacketSpace } from "../packets/packet-space.ts";
 import { NO_PACKETS } from "../packets/packet-space.ts";
-import type { StateResults } from "../pair-results.ts";
+import type { PartialLoss, StateResults } from "../pair-results.ts";
 import type { ProbeResult } from "../probes.ts";
 import { isUnknown } from "../probes.ts";
 import type { TrafficClass } from "../traffic-classes.ts";
 import { UNNAMED_SERVICES } from "../traffic-classes.ts";
 import { listNetworkHosts } from "./ends.ts";
-
-/** The requests between two groups of ends that have lost a part of their traffic. */
-export interface PartialLoss {
-  readonly space: PacketSpace;
-  /** The requests that worked in the earlier state. */
-  readonly arrived: PacketSet;
-  /** The part of `arrived` that still works, or may still work. */
-  readonly remaining: PacketSet;
-}
 
 /** Checks whether a request worked in the first state, and works or may work in the second. */
 export function mayRemain([before, after]: StateResults): boolean {

@@ -167,7 +167,7 @@ test("a standby with another encapsulation provides no failover, and a drain ont
   });
   expect(await readRemoteGateway()).toBe("gw1");
   expect(await run("gateway drain gw1 --yes --force")).toMatchObject({
-    stdout: expect.stringMatching(/ paths? lost: .* no encapsulation type in common/),
+    stdout: expect.stringMatching(/ paths? lost \(closed\): .* no encapsulation type in common/),
     status: 0,
   });
   expect(await readRemoteGateway()).toBe("gwb");

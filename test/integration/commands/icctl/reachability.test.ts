@@ -136,7 +136,7 @@ test("the plan to decommission a working zone shows all of its paths as lost", a
   const { sandbox } = await startTwoTenants();
   const { status, stdout } = await runOvnIc(sandbox, "az", "decommission", "az2", "--dry-run");
   expect(stdout.match(/^ +\d+ paths? .*/gm)).toEqual([
-    "  4 paths lost (closed): a network or a VM was removed, withdrawn or detached",
+    "  4 paths lost (retired): a network or a VM was removed, withdrawn or detached",
   ]);
   expect(status).toBe(1);
 });

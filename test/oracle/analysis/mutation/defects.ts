@@ -68,7 +68,7 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     title: "a baseline that shows no loss",
-    file: "src/analysis/doctor/baseline/comparison.ts",
+    file: "src/analysis/doctor/framework/baseline/comparison.ts",
     original: "return { baseline, losses };",
     replacement: "return { baseline, losses: [] };",
     caughtBy: "loss-accepted",

@@ -1,10 +1,10 @@
-import type { LossCause, PathLoss, ReportedGrade } from "#analysis/doctor/baseline/comparison";
-import { isReportedGrade } from "#analysis/doctor/baseline/comparison";
-import { listAttachmentPorts, listPathRouters } from "#analysis/doctor/baseline/path-rows";
+import type { LossCause, PathLoss } from "#analysis/doctor/framework/baseline/comparison";
+import { isReportedGrade } from "#analysis/doctor/framework/baseline/comparison";
+import { listAttachmentPorts, listPathRouters } from "#analysis/doctor/framework/baseline/path-rows";
 import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getRowKey } from "#analysis/doctor/framework/row-keys";
-import type { Finding } from "#analysis/fixes/finding";
+import type { Finding, ReportedGrade } from "#analysis/fixes/finding";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import { describeCause, describeLoss } from "#analysis/reachability/descriptions";
 import type { PathGroup } from "#analysis/reachability/paths";

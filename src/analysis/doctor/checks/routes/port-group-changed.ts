@@ -1,4 +1,4 @@
-import { listVmAclChanges } from "#analysis/doctor/baseline/vm-acls";
+import { listVmAclChanges } from "#analysis/doctor/framework/baseline/vm-acls";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { traceFix } from "#analysis/fixes/fixes";
 import { findInterface } from "#analysis/reachability/losses/ends";

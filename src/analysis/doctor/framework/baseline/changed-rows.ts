@@ -11,7 +11,7 @@ import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
-import { getRowKey } from "../framework/row-keys.ts";
+import { getRowKey } from "../row-keys.ts";
 import type { AttachedPaths } from "./path-rows.ts";
 import {
   createRef,

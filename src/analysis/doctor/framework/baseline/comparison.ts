@@ -1,5 +1,6 @@
 /** Finds the paths that deliver less than in an earlier state, and the changes that explain it. */
 
+import type { ReportedGrade } from "#analysis/fixes/finding";
 import type { UsedAttachment } from "#analysis/reachability/losses/attachments";
 import { listUsedAttachments } from "#analysis/reachability/losses/attachments";
 import type { ComparedStates } from "#analysis/reachability/losses/compared-states";
@@ -13,9 +14,6 @@ import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangedRow } from "./changed-rows.ts";
 import { findChangedRow } from "./changed-rows.ts";
-
-/** The grades that have a finding. The others are only counted. */
-export type ReportedGrade = Exclude<LossGrade, "retired" | "unknown">;
 
 export function isReportedGrade(grade: LossGrade): grade is ReportedGrade {
   return grade !== "retired" && grade !== "unknown";
