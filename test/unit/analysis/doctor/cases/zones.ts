@@ -56,23 +56,27 @@ const addUnregisteredChassis = (global: string) => (fixture: DeploymentFixture) 
     });
 
 /** Adds a hypervisor that is behind, and a VM of lr1 that runs on `chassis`. */
-const addLateHypervisor = (chassis: string) => (fixture: DeploymentFixture) =>
+const addGuestSwitch = (fixture: DeploymentFixture) =>
   fixture
-    .add("az1.sb", "Encap", { _uuid: "hv1", type: "geneve", ip: "10.255.0.9", chassis_name: "hv1" })
-    .add("az1.sb", "Chassis", { name: "hv1", encaps: ["hv1"] })
     .add(
       "az1.nb",
       "Logical_Switch_Port",
       { name: "ls1-lr1", type: "router", addresses: ["router"], options: { "router-port": "lr1-ls1" } },
-      { name: "vm1", addresses: ["aa:aa:aa:aa:01:10 10.0.1.10"] },
+      { name: "guest1", addresses: ["aa:aa:aa:aa:01:10 10.0.1.10"] },
     )
-    .add("az1.nb", "Logical_Switch", { name: "ls1", ports: ["ls1-lr1", "vm1"] })
+    .add("az1.nb", "Logical_Switch", { name: "ls1", ports: ["ls1-lr1", "guest1"] })
     .add("az1.sb", "Datapath_Binding", {
       _uuid: "ls1",
       tunnel_key: 2,
       nb_uuid: nbUuid("Logical_Switch", "ls1"),
-    })
-    .add("az1.sb", "Port_Binding", { logical_port: "vm1", datapath: "ls1", tunnel_key: 1, chassis })
+    });
+
+/** The layouts of the platforms already have the switch and its VM. */
+const addLateHypervisor = (chassis: string) => (fixture: DeploymentFixture) =>
+  (fixture.has("az1.nb", "Logical_Switch", "ls1") ? fixture : addGuestSwitch(fixture))
+    .add("az1.sb", "Encap", { _uuid: "hv1", type: "geneve", ip: "10.255.0.9", chassis_name: "hv1" })
+    .add("az1.sb", "Chassis", { name: "hv1", encaps: ["hv1"] })
+    .add("az1.sb", "Port_Binding", { logical_port: "guest1", datapath: "ls1", tunnel_key: 9, chassis })
     .setLiveness("az1", { lateChassis: ["hv1"] });
 
 function setTunnelAddress(fixture: DeploymentFixture, gateway: string, ip: string): DeploymentFixture {
