@@ -20,6 +20,8 @@ export interface ChurnOptions {
   readonly clustered: readonly FaultDatabaseId[];
   /** The number of runs between two leader changes. */
   readonly runsPerLeaderChange: number;
+  /** The value of `--timeout`. Default: that of the command. */
+  readonly timeoutSeconds?: number;
 }
 
 export interface ChurnResult {
@@ -39,11 +41,12 @@ const CHURN_INTERVAL_MS = 50;
 /** Long enough that a busy machine causes no elections. A transfer of leadership does not wait for it. */
 const ELECTION_TIMER_MS = 10_000;
 
-/** Starts the deployment, which stops when the test ends, and runs `status` with its default options. */
+/** Starts the deployment, which stops when the test ends, and runs `status`. */
 export async function runStatusUnderChurn({
   runs,
   clustered,
   runsPerLeaderChange,
+  timeoutSeconds = 30,
 }: ChurnOptions): Promise<ChurnResult> {
   const clusters = new Map(
     await Promise.all(clustered.map(async (id) => [id, await startTestCluster(id)] as const)),
@@ -57,7 +60,7 @@ export async function runStatusUnderChurn({
     icNbDb: deployment.remote("ic.nb"),
     icSbDb: deployment.remote("ic.sb"),
     az: ZONES.map((zone) => `${zone},nb=${deployment.remotes(zone).nb},sb=${deployment.remotes(zone).sb}`),
-    timeout: 30,
+    timeout: timeoutSeconds,
     failOn: "warning",
   } as const;
   await waitUntil(async () => (await collectStatus(options)).exitStatus === 0, "the zones are healthy");
