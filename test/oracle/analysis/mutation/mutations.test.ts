@@ -13,8 +13,11 @@ import { recordSample, SHORT_SAMPLE } from "./samples.ts";
 import { checkStateTables, formatStateTables, listWorseCells, readStateTables } from "./state-tables.ts";
 import { formatResult } from "./summary.ts";
 
-/** The only excuse of the short sample: an assertion about a deleted router is not decided. */
-const EXCUSES: Readonly<Record<string, LimitName>> = { "nb.Logical_Router": "assertion-undecided" };
+/** The only excuse of the short sample: an assertion that names a deleted or renamed router is not decided. */
+const EXCUSES: Readonly<Record<string, LimitName>> = {
+  "nb.Logical_Router": "assertion-undecided",
+  "nb.Logical_Router.name": "assertion-undecided",
+};
 const PAIRED_SETTINGS = [
   "nb.Logical_Router.static_routes",
   "nb.Logical_Router_Port.enabled",
