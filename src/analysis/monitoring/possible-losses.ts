@@ -2,6 +2,7 @@
 
 import { isHostPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { PathGroup } from "../reachability/paths.ts";
+import { deliversAny } from "../reachability/total-loss.ts";
 import { PathDivider } from "./path-divider.ts";
 
 /** Returns false if each path that delivered any traffic now delivers all of it. */
@@ -34,8 +35,4 @@ function mayEndAtVip({ destinations }: PathGroup): boolean {
     const prefix = router === null ? null : parsePrefix(text);
     return prefix !== null && isHostPrefix(prefix);
   });
-}
-
-function deliversAny(group: PathGroup): boolean {
-  return deliversAll(group) || group.verdict === "partly-broken" || group.crossings.length > 0;
 }

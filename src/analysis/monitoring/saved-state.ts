@@ -1,8 +1,8 @@
 /** Keeps the rows of a state while its tables change. */
 
-import type { AnyRow, DatabaseSchema, OvsSchema } from "ovsdb-client-ts";
+import type { AnyRow, DatabaseSchema } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
-import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
+import type { DatabaseName, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import type { AnyRowSource, DeploymentDumps } from "#deployment/state/deployment-state";
@@ -54,8 +54,7 @@ function saveDatabase(database: DatabaseName, selected: AnyRowSource, all = sele
 }
 
 function restoreDatabase<D extends DatabaseName>(database: D, { serverSchema, tables }: SavedDatabase) {
-  const copy = new MemoryDatabase<OvsSchema>(SCHEMAS[database], serverSchema ?? undefined);
+  const copy = new MemoryDatabase<Schemas[D]>(SCHEMAS[database], serverSchema ?? undefined);
   for (const [name, rows] of tables) copy.loadDecoded(name, rows);
-  // The cast is safe because the copy was created from this database's schema.
-  return copy as unknown as RowSource<Schemas[D]>;
+  return copy;
 }

@@ -34,9 +34,13 @@ export function getDirectionKey(from: PathNetwork | undefined, to: PathNetwork |
 }
 
 /** A verdict describes the worst traffic of a path, so a blocked or broken path can carry other traffic. */
-export function mayWork({ verdict, causes, crossings }: PathGroup): boolean {
-  const works = verdict === "reachable" || verdict === "peer" || verdict === "partly-broken";
-  return works || crossings.length > 0 || causes.some((cause) => cause.verdict === "unknown");
+export function deliversAny({ verdict, crossings }: PathGroup): boolean {
+  return verdict === "reachable" || verdict === "peer" || verdict === "partly-broken" || crossings.length > 0;
+}
+
+/** Like `deliversAny`, but traffic with an unknown result counts too. */
+export function mayWork(group: PathGroup): boolean {
+  return deliversAny(group) || group.causes.some((cause) => cause.verdict === "unknown");
 }
 
 function isRouted(group: PathGroup): boolean {
