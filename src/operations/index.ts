@@ -123,6 +123,8 @@ export type {
 export { DeploymentState } from "#deployment/state/deployment-state";
 export { SnapshotError } from "#deployment/state/dump-codec";
 export type { Snapshot, SnapshotReports } from "#deployment/state/snapshot";
+export type { DatabaseFileSet } from "#deployment/reader/index";
+export { readDatabaseFiles } from "#deployment/reader/index";
 export { readSnapshot } from "#deployment/state/snapshot";
 export type { DatabaseSelection, RowSelection } from "#deployment/state/table-selection";
 export { attachRouter } from "./attach/attach-router.ts";

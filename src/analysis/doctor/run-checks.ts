@@ -1,3 +1,4 @@
+import { isOffline } from "#core/connection/component-liveness";
 import { IC_DATABASES, memoizeByIdentity } from "#core/model/index";
 import type { CronJob } from "#core/model/liveness/cron-job";
 import { is } from "#core/util/arguments";
@@ -51,7 +52,7 @@ import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 import { findInconsistentZones, omitInconsistentZones } from "./inconsistent-zones.ts";
 import * as registry from "./registry.ts";
 import { listAssertionTenants } from "./shared/assertion-findings.ts";
-import { describeIcOutage } from "./shared/zone-liveness.ts";
+import { describeIcOutage, isUnreachable } from "./shared/zone-liveness.ts";
 import { listDuplicateNamePairs } from "./shared/zones.ts";
 
 /** All checks, sorted by code. */
@@ -164,7 +165,10 @@ export function* inspectInSteps(
   { verbose, withoutPaths, baseline, overdue, dryRuns = new ZoneDryRuns() }: InspectOptions,
 ): Steps<Inspection> {
   const inconsistent = findInconsistentZones(rawDeployment);
-  const deployment = omitIgnoredOptions(omitInconsistentZones(rawDeployment, inconsistent));
+  const consistent = omitIgnoredOptions(omitInconsistentZones(rawDeployment, inconsistent));
+  // During an outage of an IC database, that outage must be repaired first, and the zones are not evaluated.
+  const hasIcOutage = IC_DATABASES.some((name) => isUnreachable(rawDeployment, name));
+  const deployment = hasIcOutage ? consistent : consistent.withOptionalIc();
   const found = new Map<string, Detection>();
   const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
     for (const finding of findings) {
@@ -201,17 +205,17 @@ export function* inspectInSteps(
   const peers = listPeerZones(deployment);
   function* runCheck(check: DoctorCheck, comparison: BaselineComparison | undefined): Steps<void> {
     reportProgress();
-    // Both IC databases are required for per-zone checks and for paths.
     const away = findUnreachableIcDatabase(
       deployment,
       isDeploymentCheck(check) ? check.requires : IC_DATABASES,
     );
-    if (away !== undefined) skip(check, null, describeUnreachable(away), true);
+    if (away !== undefined && (hasIcOutage || !check.worksWithoutIc)) skip(check, null, describeUnreachable(away), true);
     else if (check.needsAllDomains === true && deployment.scope !== null)
       skip(check, null, SCOPE_REASON, false);
     else if (isDeploymentCheck(check)) {
       const reason = check.skipReason?.(deployment) ?? null;
-      if (reason === null) collect(check, check.find(deployment, rawDeployment, comparison));
+      const state = check.worksWithoutIc ? deployment : consistent;
+      if (reason === null) collect(check, check.find(state, rawDeployment, comparison));
       else skip(check, null, reason, false);
     } else
       for (const zone of deployment.zones.values()) {
@@ -235,12 +239,12 @@ export function* inspectInSteps(
       }
     yield;
   }
-  const hasPaths = !withoutPaths && findUnreachableIcDatabase(deployment, IC_DATABASES) === undefined;
+  const hasPaths = !withoutPaths && !hasIcOutage;
   function* inspect(): Steps<Inspection> {
     // A check that needs the paths would otherwise trace all of them in one step.
     if (hasPaths) yield* analyzeReachabilityInSteps(deployment);
     const comparison =
-      hasPaths && baseline ? yield* compareWithBaseline(omitIgnoredOptions(baseline), deployment) : undefined;
+      hasPaths && baseline ? yield* compareWithBaseline(omitIgnoredOptions(baseline).withOptionalIc(), deployment) : undefined;
     for (const check of hasPaths ? DOCTOR_CHECKS : checks) yield* runCheck(check, comparison);
     const sorted = [...found.values()].sort((a, b) => compareProblems(a.problem, b.problem));
     const { detections, groups, pathsByProblem } = hasPaths
@@ -248,8 +252,8 @@ export function* inspectInSteps(
       : { detections: sorted, groups: [], pathsByProblem: new Map() };
     yield;
     const reportsPaths = hasPaths && selected.has(registry.brokenPath.code);
-    const canCount =
-      reportsPaths && (groups.length > 0 || analyzeReachability(deployment).unreadZones.length === 0);
+    const hasAllZones = () => deployment.isAvailable("icSb") && analyzeReachability(deployment).unreadZones.length === 0;
+    const canCount = reportsPaths && (groups.length > 0 || hasAllZones());
     const assertions = hasPaths ? yield* evaluateAssertionsInSteps(deployment) : [];
     const icImpact = describeIcOutage(deployment);
     const report = {
@@ -269,7 +273,7 @@ export function* inspectInSteps(
         ...(reportsPaths ? listUnknownDomains(deployment, groups) : []),
         ...listUnknownAssertions(deployment, assertions, selected),
         ...(comparison && selected.has(registry.pathLost.code)
-          ? listUnknownLosses(deployment, comparison)
+          ? [...listUncomparedZones(deployment, comparison), ...listUnknownLosses(deployment, comparison)]
           : []),
       ],
       paths: canCount ? countByVerdict(groups) : null,
@@ -300,10 +304,13 @@ function completeProblem(
   const isOverdue = job === undefined ? isExpired : job.state === "overdue";
   const delay = isExpired ? ` (unchanged after ${Number((overdue.timeout / 1000).toFixed(1))} s)` : "";
   const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
+  const controller = deployment.zones.get(problem.zone)?.liveness.controller;
+  const mayBeSkew = pending.length > 0 && controller !== undefined && isOffline(controller);
+  const skew = mayBeSkew ? "; the files may have been copied at different times" : "";
   const assessed = {
     ...assessProblem(deployment, check, detection, isOverdue),
     ...(faults.length > 0 && { faults }),
-    text: problem.text + (job === undefined ? delay : cronDelay),
+    text: problem.text + (job === undefined ? delay : cronDelay) + skew,
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
   };
   const fix = gateFixes(deployment, assessed).map((one) => completeExplainFix(deployment, detection, one));
@@ -368,6 +375,22 @@ function countSelectedLosses(
   const isOfOtherTenant = (paths: PathSet) =>
     [baseline, deployment].every((state) => getTenantSelection(state)?.excludesPaths(paths));
   return countByGrade(losses.filter((loss) => !isOfOtherTenant(loss)));
+}
+
+/** A network that the baseline does not show could have been removed without a sign. */
+function listUncomparedZones({ zones }: DeploymentState, { baseline }: BaselineComparison): SkippedChecks[] {
+  return [...zones.values()].flatMap((zone) => {
+    const missing = findMissingDatabases(baseline, zone);
+    if (missing === null) return [];
+    const reason = `the paths to and from ${zone.name} cannot be compared: the baseline lacks ${missing}`;
+    return { zone: zone.name, reason, failed: false, checks: [registry.pathLost.code] };
+  });
+}
+
+function findMissingDatabases(baseline: DeploymentState, { name, kind }: ZoneState): string | null {
+  if (kind === "peer") return baseline.isAvailable("icSb") ? null : "IC-SB";
+  const isNew = baseline.isAvailable("icSb") && !baseline.zones.has(name);
+  return kind !== "loaded" || isNew || baseline.loadedZones.has(name) ? null : "its NB or SB";
 }
 
 /** A zone or a tenant with a path that may have been lost is not known to be healthy. */

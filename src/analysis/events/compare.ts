@@ -27,16 +27,18 @@ export interface ResourceDiff {
 
 export interface DeploymentComparison {
   readonly differences: readonly ResourceDiff[];
-  /** The databases that were not compared because they are available in only one of the two states. */
+  /** The databases that were not compared because they are missing from one of the states, or from both. */
   readonly unknown: readonly string[];
 }
 
 /** @example compareDeployments(new DeploymentState(before), new DeploymentState(now)).differences.length === 0 */
-export function compareDeployments(before: DeploymentState, now: DeploymentState): DeploymentComparison {
+export function compareDeployments(earlier: DeploymentState, later: DeploymentState): DeploymentComparison {
+  const [before, now] = [earlier.withOptionalIc(), later.withOptionalIc()];
   const known = (deployment: DeploymentState, { database }: ResourceKind) =>
     database === "nb" || database === "sb" || deployment.isAvailable(database);
   const zones = [...new Set([...before.zones.keys(), ...now.zones.keys()])];
   const isRead = (deployment: DeploymentState, zone: string) => deployment.loadedZones.has(zone);
+  const isIncomplete = (zone: string) => [before, now].some((state) => state.zones.get(zone)?.kind === "unread");
   const inBoth = new Set(zones.filter((zone) => isRead(before, zone) && isRead(now, zone)));
   return {
     differences: RESOURCE_KINDS.filter((kind) => known(before, kind) && known(now, kind)).flatMap((kind) =>
@@ -47,11 +49,11 @@ export function compareDeployments(before: DeploymentState, now: DeploymentState
       ),
     ),
     unknown: [
-      ...IC_DATABASES.filter((database) => before.isAvailable(database) !== now.isAvailable(database)).map(
+      ...IC_DATABASES.filter((database) => !before.isAvailable(database) || !now.isAvailable(database)).map(
         (database) => (database === "icNb" ? "OVN_IC_Northbound" : "OVN_IC_Southbound"),
       ),
       ...zones
-        .filter((zone) => isRead(before, zone) !== isRead(now, zone))
+        .filter((zone) => isRead(before, zone) !== isRead(now, zone) || isIncomplete(zone))
         .map((zone) => `the databases of zone ${zone}`),
     ],
   };

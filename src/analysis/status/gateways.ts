@@ -1,5 +1,6 @@
 /** Lists the gateways of all zones, and determines whether each transit port can fail over. */
 
+import { isOffline } from "#core/connection/component-liveness";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import {
   describeUnusableChassis,
@@ -254,7 +255,7 @@ function judgeFailoverComponents(zones: readonly ZoneState[]): PortVerdict | nul
   if (absent !== undefined) return { state: "no-failover", text: describeZoneComponent(absent) };
   // Whether a failover needs ovn-northd depends on the controller and its release.
   const doubtful =
-    controllers.find(({ liveness }) => liveness.state === "unknown") ??
+    controllers.find(({ liveness }) => liveness.state === "unknown" && !isOffline(liveness)) ??
     components.find(({ kind, liveness }) => kind === "northd" && liveness.state === "not-working");
   return doubtful === undefined ? null : { state: "unknown", text: describeZoneComponent(doubtful) };
 }
@@ -352,7 +353,7 @@ function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
   const liveness = findGatewayLiveness(zone, standby.chassis);
   const text = `ovn-controller on ${standby.chassis} ${liveness?.text}`;
   if (liveness?.state === "not-working") return { state: "no-failover", text };
-  if (liveness?.state === "unknown" && liveness.isUntestable !== true) return { state: "unknown", text };
+  if (liveness?.state === "unknown" && liveness.isUntestable !== true && !isOffline(liveness)) return { state: "unknown", text };
   return { state: "redundant", text: `can fail over to ${standby.chassis}` };
 }
 

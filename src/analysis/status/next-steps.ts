@@ -1,5 +1,6 @@
 /** Selects the next steps that `status` and the web UI show. */
 
+import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { getConnectionErrorCode, isSocketAccessDenied } from "#core/util/connection-failures";
 import { putDistinctFirst } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
@@ -39,7 +40,7 @@ export function findServerHint(failures: readonly { readonly reason: string }[])
 /** Lists the next steps. The IC databases must work before any other fault can be repaired. */
 export function listNextSteps(status: DeploymentStatus): NextStep[] {
   const hints = listIcHints(status);
-  if (hints.length === 0 && status.unreachable.length > 0)
+  if (hints.length === 0 && !status.unreachable.every(isAbsentDatabase))
     hints.push(
       findServerHint(status.unreachable) ?? "check the remotes, and the permissions of local sockets",
     );

@@ -1,5 +1,7 @@
 /** Summarizes a deployment in one line, for the first line of `status` and the title of the web UI. */
 
+import { isAbsentDatabase } from "#deployment/state/database-dump";
+import { DATABASE_LABELS } from "#core/model/index";
 import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import { nameZone, UNNAMED_ZONE } from "#deployment/state/deployment-state";
@@ -95,7 +97,7 @@ export function summarizeStatus(status: DeploymentStatus, isSelected = false): D
   if (zones.length === 0) states.push("unknown");
   const state = HEALTH_STATES.find((one) => states.includes(one)) ?? "unknown";
   if (unreachable.length > 0 && state !== "failed")
-    return { state, text: `Status unknown: cannot read ${nameUnreachable(status)}` };
+    return { state, text: `Status unknown: ${describeUnreadDatabases(status)}` };
   return { state, text: joinClauses(selectClauses(status, isSelected)) };
 }
 
@@ -150,14 +152,17 @@ function createSentence(topic: Clause["topic"], text: string): Clause {
   return { topic, text: upperFirst(text), isCapitalized: true };
 }
 
-function nameUnreachable({ unreachable }: DeploymentStatus): string {
-  return `${unreachable.length === 1 ? "one of " : ""}the IC databases`;
+function describeUnreadDatabases({ unreachable }: DeploymentStatus): string {
+  const [absent, other] = unreachable.filter(isAbsentDatabase);
+  if (absent === undefined) return `cannot read ${unreachable.length === 1 ? "one of " : ""}the IC databases`;
+  const subject = other ? "the IC databases are" : `the ${DATABASE_LABELS[absent.database]} database is`;
+  return `${subject} ${absent.reason}`;
 }
 
 function describeIcDatabases(status: DeploymentStatus): Clause[] {
   const { ic } = status;
   if (ic.state === "failed") return [createSentence("failed", "the IC databases have an error")];
-  if (ic.state === "unknown") return [createSentence("unknown", `cannot read ${nameUnreachable(status)}`)];
+  if (ic.state === "unknown") return [createSentence("unknown", describeUnreadDatabases(status))];
   if (ic.state !== "degraded") return [];
   return [createSentence("degraded", `the IC databases are degraded${describeReasons([ic])}`)];
 }

@@ -6,6 +6,7 @@
  * - `not-working`: `text` is the cause.
  * - `unknown`: `text` is the reason, and `hint` states what is needed to find out. With `isUntestable`, the
  *   probe itself succeeded, but the component offers no evidence, so another probe would have the same result.
+ *   With `isOffline`, the state was read from database files. Like passive evidence, that counts as not tested.
  *   With `cause`, it has responded to an earlier probe but not to this one, which does not prove a failure.
  *
  * `text` is a phrase that follows the name of the component, as in "ovn-northd is not running".
@@ -19,6 +20,7 @@ export type ComponentLiveness =
       readonly hint: string;
       readonly cause?: "unresponsive";
       readonly isUntestable?: true;
+      readonly isOffline?: true;
     };
 
 /**
@@ -29,3 +31,8 @@ export type ComponentLiveness =
  * - `impaired`: it runs, but cannot do its work.
  */
 export type LivenessCause = "stopped" | "unresponsive" | "impaired";
+
+/** Checks whether a component has no evidence only because the state was read from database files. */
+export function isOffline(liveness: ComponentLiveness): boolean {
+  return liveness.state === "unknown" && liveness.isOffline === true;
+}

@@ -4,7 +4,7 @@
  * The request is wrong:
  * - `invalid-argument`: an argument or a manifest is malformed, incomplete or ambiguous
  * - `invalid-config`: the remotes or TLS settings are missing or invalid, or belong to the wrong database
- * - `invalid-snapshot`: a snapshot is truncated, corrupt or in an unsupported format
+ * - `invalid-snapshot`: a snapshot or a set of database files is corrupt, ambiguous or in an unsupported format
  * - `unknown-zone`: the zone does not exist, or its databases are not configured
  * - `unknown-router`, `unknown-transit-switch`, `unknown-gateway`: no such object has the name. A transit router
  *   counts as a transit switch.

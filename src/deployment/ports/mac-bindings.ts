@@ -1,6 +1,6 @@
 /** Looks up the MAC bindings with which a router resolves the addresses that ovn-northd does not resolve. */
 
-import type { RowRef, ZoneView } from "#core/model/index";
+import type { RowRef, RowSource, Schemas, ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
@@ -22,6 +22,14 @@ export function listTransitRouterPorts(ports: readonly PortBinding[]): string[] 
   return ports.some(({ type }) => type === "remote")
     ? ports.flatMap((port) => PEER_OPTION.get(port) ?? [])
     : [];
+}
+
+/** Applies `listTransitRouterPorts` to all switches of an SB, and sorts the names. */
+export function listZoneTransitRouterPorts(sb: RowSource<Schemas["sb"]>): string[] {
+  const ports = sb.table("Port_Binding");
+  const remotePorts = ports.index(["type"]).find("remote");
+  const switches = new Set(remotePorts.map(({ datapath }) => datapath));
+  return [...switches].flatMap((uuid) => listTransitRouterPorts(ports.index(["datapath"]).find(uuid))).sort();
 }
 
 /**

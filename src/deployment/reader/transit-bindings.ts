@@ -3,7 +3,7 @@
 import type { OvsSchema, Replica, TableRequests, WaitOptions } from "ovsdb-client-ts";
 import { waitFor } from "ovsdb-client-ts/internal";
 import type { Schemas } from "#core/model/index";
-import { listTransitRouterPorts, MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
+import { listZoneTransitRouterPorts, MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
 
 /** The initial requests of a replica for `followTransitBindings`. */
 export const BINDING_REQUESTS: TableRequests<OvsSchema> = Object.fromEntries(
@@ -46,10 +46,7 @@ export function followTransitBindings(replica: Replica): (limits: WaitOptions) =
 
 function listMonitoredPorts(replica: Replica): string[] {
   // The cast is safe because the replica was created from the SB schema.
-  const ports = (replica as unknown as Replica<Schemas["sb"]>).table("Port_Binding");
-  const remotePorts = ports.index(["type"]).find("remote");
-  const switches = new Set(remotePorts.map(({ datapath }) => datapath));
-  return [...switches].flatMap((uuid) => listTransitRouterPorts(ports.index(["datapath"]).find(uuid))).sort();
+  return listZoneTransitRouterPorts(replica as unknown as Replica<Schemas["sb"]>);
 }
 
 /** Applies limits to the result of `Replica.setConditions`. */

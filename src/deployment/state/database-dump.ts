@@ -11,7 +11,7 @@ import { applyRowSelection } from "./table-selection.ts";
 /** One consistent state of a database. */
 export interface DatabaseDump {
   readonly database: DatabaseName;
-  /** The remote that served the dump. */
+  /** The remote that served the dump, or the path of its database file. */
   readonly remote: string;
   /** Time of the dump: ISO 8601, UTC. */
   readonly timestamp: string;
@@ -21,6 +21,11 @@ export interface DatabaseDump {
   readonly server: ServerState | null;
   /** The status of all servers of the database, if they were probed. */
   readonly probe?: ProbeReport;
+  /**
+   * Set if the rows come from a database file. `lastRecordTime` equals `timestamp`, or is null if no record has a time.
+   * `timestamp` is then the file's modification time.
+   */
+  readonly file?: { readonly lastRecordTime: string | null };
   /** The result of `isZoneRoleInstalled`. Set only in a full dump of an IC database with RBAC tables. */
   readonly hasZoneRole?: boolean;
   /**
@@ -51,6 +56,18 @@ export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDu
   if ("tables" in Object(dumpResult)) return true;
   requireArguments([dumpResult], { result: is.having("a DumpResult", "reason") });
   return false;
+}
+
+const ABSENT_REASON = "not in these files";
+
+/** Stands for a database that a set of database files does not include. */
+export function createAbsentDatabase(database: DatabaseName): UnreachableDatabase {
+  return { database, remote: null, reason: ABSENT_REASON };
+}
+
+/** Checks whether a database is only missing from a set of files. Unlike an unreachable one, it may be working. */
+export function isAbsentDatabase(dump: DumpResult): boolean {
+  return !isDatabaseDump(dump) && dump.reason === ABSENT_REASON;
 }
 
 /** Formats the database name, the remote and the error for display. */

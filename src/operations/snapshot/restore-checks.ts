@@ -36,7 +36,7 @@ export function describeDeploymentMismatch(snapshot: DeploymentState, live: Depl
   };
   if (overlaps(listIcUuids)) return null;
   const [savedZones, liveZones] = [listRegisteredZones(snapshot), listRegisteredZones(live)];
-  if (liveZones.length > 0 && !overlaps(listRegisteredZones)) {
+  if (snapshot.isAvailable("icSb") && liveZones.length > 0 && !overlaps(listRegisteredZones)) {
     const [saved = "no zones"] = summarizeNames("zone", savedZones);
     return `it has ${saved}, but IC-SB has ${summarizeNames("zone", liveZones)}`;
   }

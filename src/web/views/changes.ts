@@ -24,7 +24,7 @@ export function buildChangesView({ topology }: TopologyIndex): WebView {
         : h(
             "p",
             { class: "note" },
-            `Not compared (missing from one of the two sources): ${unknown.join(", ")}.`,
+            `Not compared (missing from one or both sources): ${unknown.join(", ")}.`,
           ),
     ],
   };

@@ -113,6 +113,7 @@ test("a mistake in the arguments of any export throws invalid-argument and write
     [deployment, "readRbacStatus", session],
     [deployment, "listAllocations", session, "ts1"],
     [deployment, "dumpDatabase", "icNb", icNb, { complete: true }],
+    [deployment, "readDatabaseFiles", ["backups"]],
     [deployment, "readSnapshot", Buffer.from("")],
     [deployment, "analyzeReachability", state],
     [deployment, "compareReachability", state, state],

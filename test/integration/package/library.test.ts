@@ -157,6 +157,7 @@ test("each expected failure has the code of its cause", async () => {
     ["invalid-argument", () => library.openSession({ remotes: { icNb: "unix:/nonexistent" } })],
     ["invalid-config", () => library.dumpDatabase("icSb", "nonsense")],
     ["unreachable", () => library.openSession({ ...options, icSb: "unix:/nonexistent" })],
+    ["invalid-snapshot", () => library.readDatabaseFiles(["/nonexistent"])],
     ["invalid-snapshot", () => library.readSnapshot(Buffer.from("text"))],
   ];
   for (const [code, fail] of failures) {

@@ -116,6 +116,8 @@ export interface CheckMetadata {
    * finding keeps its severity. Only a `ZoneCheck` may set this field.
    */
   readonly awaits?: "controller" | "northd" | "gateways";
+  /** Whether the check also runs on database files that lack an IC database, which then appears empty. */
+  readonly worksWithoutIc?: true;
   /** Whether the check counts the rows of all routing domains. It is skipped if only some domains are selected. */
   readonly needsAllDomains?: true;
 }

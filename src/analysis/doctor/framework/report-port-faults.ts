@@ -1,5 +1,7 @@
 /** Reports the faults that `src/deployment` detects, each under the check that the fault catalog names. */
 
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import type { LogicalSwitchPort } from "#core/schema/nb";
 import { getFaultCode, suggestFaultFixes } from "#analysis/faults/catalog";
 import { getFaultSubject } from "#analysis/faults/fault-subject";
 import type { Finding } from "#analysis/fixes/finding";
@@ -43,11 +45,15 @@ export function toFinding(deployment: DeploymentState, fault: Fault): Finding {
 
 /** Omits the effects of other faults, because their own checks report those. */
 const listZoneFaults = memoizePerPass((view: ZoneView, zone: LoadedZone, deployment: DeploymentState) => {
-  if (view.zone === null) return [];
+  if (view.zone === null && deployment.isAvailable("icSb")) return [];
   const { switchPortByType } = view.nbIndexes;
   const { portByZone, portBySwitch } = view.icSbIndexes;
+  const isOnTransitSwitch = (port: LogicalSwitchPort) =>
+    deployment.isAvailable("icNb")
+      ? findTransitSwitchOfPort(view, port) !== undefined
+      : TRANSIT_SWITCH_KEY.has(view.nbIndexes.switchByPort.get(port._uuid));
   const local = [...switchPortByType.find("router"), ...switchPortByType.find("switch")]
-    .filter((port) => findTransitSwitchOfPort(view, port) !== undefined)
+    .filter(isOnTransitSwitch)
     .flatMap((port) => listPortFaults(deployment, zone, port));
   const outdated = [...new Set(portByZone.find(view.zone).map((port) => port.transit_switch))]
     .map((transit) => portBySwitch.find(transit))

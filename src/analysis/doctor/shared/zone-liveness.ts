@@ -1,13 +1,16 @@
 /** Helpers for the checks that report the results of the liveness analysis. */
+import { isOffline } from "#core/connection/component-liveness";
+import { isAbsentDatabase } from "#deployment/state/database-dump";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { RowRef } from "#core/model/index";
 import { IC_DATABASES } from "#core/model/index";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { getDatabaseLiveness, isPeer } from "#deployment/state/deployment-state";
 
-/** Returns the reason to skip a check of `component` if its state is unknown, and otherwise null. */
+/** Returns the reason to skip a check of `component` if its probe had no result, and otherwise null. */
 export function skipIfUnknown(component: string, liveness: ComponentLiveness): string | null {
-  return liveness.state === "unknown" ? `${component} ${liveness.text}; ${liveness.hint}` : null;
+  if (liveness.state !== "unknown" || isOffline(liveness)) return null;
+  return `${component} ${liveness.text}; ${liveness.hint}`;
 }
 
 /** Returns whether a process holds the zone lock. `ovn-icctl sync --once` cannot run while it does. */
@@ -25,6 +28,11 @@ export function hasFailedIcDatabase(deployment: DeploymentState): boolean {
   return IC_DATABASES.some((name) => getDatabaseLiveness(deployment, name).liveness.state === "not-working");
 }
 
+/** Checks whether an attempt to read an IC database has failed. */
+export function isUnreachable(deployment: DeploymentState, name: "icNb" | "icSb"): boolean {
+  return !deployment.isAvailable(name) && !isAbsentDatabase(deployment.dumps[name]);
+}
+
 /**
  * Returns the effect of an outage of the IC databases, or undefined if both work. A standby gateway still claims
  * the port, but the other zones follow the move only through IC-SB. Not every controller publishes it without IC-NB.
@@ -32,7 +40,7 @@ export function hasFailedIcDatabase(deployment: DeploymentState): boolean {
 export function describeIcOutage(deployment: DeploymentState): string | undefined {
   const down = IC_DATABASES.filter(
     (name) =>
-      !deployment.isAvailable(name) || getDatabaseLiveness(deployment, name).liveness.state === "not-working",
+      isUnreachable(deployment, name) || getDatabaseLiveness(deployment, name).liveness.state === "not-working",
   );
   if (down.length === 0) return undefined;
   const subject =

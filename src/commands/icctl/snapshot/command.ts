@@ -1,3 +1,5 @@
+import { isDatabasePath } from "#deployment/reader/index";
+import { listFileTimes, readOvsdbFiles } from "../shared/databases/dump-files.ts";
 import { createHash } from "node:crypto";
 import { Command, Option } from "commander";
 import { formatTextTable } from "#commands/shared/format/table";
@@ -10,7 +12,7 @@ import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { iterateDumps } from "#deployment/state/deployment-state";
 import { SnapshotError } from "#deployment/state/dump-codec";
-import type { SnapshotReports } from "#deployment/state/snapshot";
+import type { Snapshot, SnapshotReports } from "#deployment/state/snapshot";
 import { readSnapshot } from "#deployment/state/snapshot";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import type { SaveSnapshotOptions } from "../shared/databases/save-snapshot.ts";
@@ -32,7 +34,7 @@ export function snapshotCommand(): Command {
     .option("--overwrite", "Replace an existing file");
   const print = new Command("show")
     .description("Show the contents of a snapshot")
-    .argument("<FILE>", "Snapshot or support bundle")
+    .argument("<FILE>", "Snapshot, support bundle, OVSDB file or directory")
     .option("--table <TABLE>", "Print the rows of a table")
     .addOption(new Option("--report <REPORT>", "Print a report from a support bundle").conflicts("json"))
     .option("--json", "Print JSON");
@@ -51,18 +53,32 @@ export function snapshotCommand(): Command {
     .addCommand(restoreCommand());
 }
 
-async function showSnapshot(file: string, { table, report, json }: ShowOptions): Promise<number> {
+/** Database files have neither a common time nor a common checksum. */
+interface ShownContents extends Omit<Snapshot, "timestamp"> {
+  readonly timestamp: string | null;
+  readonly sha256: string | null;
+}
+
+async function readContents(file: string): Promise<ShownContents> {
+  if (await isDatabasePath(file))
+    return { dumps: await readOvsdbFiles([file]), reports: new Map(), timestamp: null, sha256: null };
   const bytes = readInputFile(file);
-  const { dumps, reports, timestamp } = await readSnapshot(bytes).catch((error: unknown) => {
+  const snapshot = await readSnapshot(bytes).catch((error: unknown) => {
     throw error instanceof SnapshotError ? new CommandError(`${file}: ${error.message}`) : error;
   });
+  return { ...snapshot, sha256: createHash("sha256").update(bytes).digest("hex") };
+}
+
+async function showSnapshot(file: string, { table, report, json }: ShowOptions): Promise<number> {
+  const { dumps, reports, timestamp, sha256 } = await readContents(file);
   if (table !== undefined) return showTable(dumps, table);
   if (report !== undefined) return showReport(reports, report);
   const databases = flattenDumps(dumps).map(([zone, dump]) => summarizeDump(zone, dump));
   if (json === true)
-    printJson("snapshot show", { timestamp, sha256: sha256(bytes), databases, reports: [...reports.keys()] });
+    printJson("snapshot show", { timestamp, sha256, databases, reports: [...reports.keys()] });
   else {
-    print(`Taken ${toPrintable(timestamp)}, SHA-256 ${sha256(bytes)}\n\n`);
+    const heading = timestamp === null ? listFileTimes(dumps) : [`Taken ${toPrintable(timestamp)}, SHA-256 ${sha256}`];
+    print(`${heading.join("\n")}\n\n`);
     const rows = databases.map(({ zone, database, schemaVersion, remote, rows, reason }) => [
       zone ?? "",
       database,
@@ -89,10 +105,6 @@ function showReport(reports: SnapshotReports, name: string): number {
   return EXIT_STATUS.ok;
 }
 
-function sha256(bytes: Buffer): string {
-  return createHash("sha256").update(bytes).digest("hex");
-}
-
 /**
  * Prints the rows of a table as one JSON object per line. The rows come from every database that contains the
  * table.
@@ -115,13 +127,14 @@ function summarizeDump(zone: string | null, dump: DumpResult) {
   const rows = Object.entries(dump.tables).flatMap(([name, list]) =>
     list.length === 0 ? [] : [[name, list.length] as const],
   );
-  const { schema, timestamp, server } = dump;
+  const { schema, timestamp, server, file } = dump;
   return {
     zone,
     database,
     remote,
     timestamp,
     server,
+    ...file,
     schemaVersion: typeof schema["version"] === "string" ? schema["version"] : null,
     rows: Object.fromEntries(rows),
   };

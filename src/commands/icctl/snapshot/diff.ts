@@ -36,8 +36,8 @@ interface SnapshotComparison extends DeploymentComparison {
 export function snapshotDiffCommand(): Command {
   const command = new Command("diff")
     .description("Compare a snapshot with another one or with the live databases")
-    .argument("<FILE>", "Earlier snapshot")
-    .argument("[FILE2]", "Later snapshot (default: the live databases)")
+    .argument("<FILE>", "Earlier snapshot, OVSDB file or directory")
+    .argument("[FILE2]", "Later state (default: the live databases)")
     .option("-v, --verbose", "List all items and paths of each difference")
     .option("--json", "Print JSON");
   return addDeploymentOptions(addScopeOptions(command), true).action(
@@ -145,7 +145,7 @@ function formatSnapshotDiff(
     lines.push(`No differences${scope === null ? "" : ` in the ${scope} that could be compared`}.`);
   }
   for (const what of unknown)
-    lines.push(`Not compared (missing from one of the two sources): ${toPrintable(what)}`);
+    lines.push(`Not compared (missing from one or both sources): ${toPrintable(what)}`);
   return [lines, formatPathChanges(paths, options, palette)]
     .flatMap((section) => (section.length === 0 ? [] : `${section.join("\n")}\n`))
     .join("\n");

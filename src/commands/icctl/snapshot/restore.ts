@@ -1,3 +1,5 @@
+import { isDatabasePath } from "#deployment/reader/index";
+import { CommandError } from "#commands/shared/index";
 import { Command } from "commander";
 import { collectNames } from "#commands/shared/names";
 import { runSubcommand } from "#commands/shared/output";
@@ -9,7 +11,7 @@ import { prepareRestore, restoreSnapshot } from "#operations/snapshot/restore-sn
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { runInSession } from "../shared/change/run-change.ts";
-import { readDumpFile } from "../shared/databases/dump-files.ts";
+import { readSnapshotFile } from "../shared/databases/dump-files.ts";
 
 interface RestoreCommandOptions extends WriteOptions {
   readonly table?: readonly string[];
@@ -29,7 +31,14 @@ export function restoreCommand(): Command {
 
 async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
   const { table: only, except } = options;
-  const restore = prepareRestore(await readDumpFile(file), { name: file, only, except });
+  if (await isDatabasePath(file))
+    throw new CommandError(`cannot restore ${file}: it is an OVSDB file or a directory, not a snapshot`, {
+      hints: [
+        "restore a backup with ovsdb-client restore REMOTE <FILE",
+        "convert a clustered file first, with ovsdb-tool cluster-to-standalone",
+      ],
+    });
+  const restore = prepareRestore(await readSnapshotFile(file), { name: file, only, except });
   return runInSession("snapshot restore", options, (session, run) =>
     restoreSnapshot(session, restore, run),
   ).catch(suggestLocalSockets);

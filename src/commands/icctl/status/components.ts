@@ -5,7 +5,7 @@ import type { TerminalPalette } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import { formatTextTable } from "#commands/shared/format/table";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
-import { isPassive, nameController } from "../shared/format/coverage.ts";
+import { isUntested, nameController } from "../shared/format/coverage.ts";
 
 const STATE_TEXTS = { working: "working", "not-working": "NOT WORKING", unknown: "unknown" } as const;
 /** The state of a component that shows no sign of a failure, but did not have to respond. */
@@ -22,7 +22,7 @@ export function formatComponentTable(zones: readonly ZoneStatus[], palette: Term
     ].map(({ name, liveness }, i) => [
       i === 0 ? zone : "",
       name,
-      isPassive(liveness) ? NOT_TESTED : STATE_TEXTS[liveness.state],
+      isUntested(liveness) ? NOT_TESTED : STATE_TEXTS[liveness.state],
       omitRepeated(describe(liveness)),
     ]),
   );

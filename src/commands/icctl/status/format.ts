@@ -1,3 +1,4 @@
+import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { findServerHint, getCheckKey, listIcHints, listRepairSteps } from "#analysis/status/next-steps";
 import type {
   DeploymentStatus,
@@ -101,7 +102,8 @@ function formatWithLimit(
   const faults = listTenantFaults(status);
   if (faults.length > 0) parts.push(formatTenantTable(faults, maxItems, palette));
   const peers = zones.flatMap(({ zone, mode }) => (mode === "peer" ? zone : []));
-  const probed = unreachable.length === 0 ? zones : [];
+  const isEvaluated = unreachable.every(isAbsentDatabase);
+  const probed = isEvaluated ? zones : [];
   const atFault = toPrintable(formatNameList(otherZonesAtFault.toSorted(compareNatural)));
   const icText = toPrintable(Number.isFinite(maxItems) ? shortenText(ic.text) : ic.text);
   // The databases do not show a broken tunnel, which would contradict only this verdict.
@@ -111,7 +113,7 @@ function formatWithLimit(
     ...describeCronJobsAndDrains(zones, maxItems),
     ...(unreachable.length === 0 ? [`${icLabel}: ${icText}.`] : []),
     ...describeIcServers(ic),
-    ...(unreachable.length === 0 ? [describePathCounts(paths, selection)] : []),
+    ...(isEvaluated ? [describePathCounts(paths, selection)] : []),
     ...describeLossCounts(status.losses),
     ...(atFault === "" ? [] : [`Paths are broken by a problem in ${atFault}; see ${doctor}.`]),
     ...describeAssertionCounts(status.assertions),
@@ -251,11 +253,11 @@ function suggestCommands(
   const next = remoteCheck.length > 0 ? "Then" : "Next";
   const hints = listIcHints(status).map((hint) => toPrintable(hint));
   if (hints.length > 0) return hints.map((hint, i) => heading(`${i === 0 ? next : "Then"}: ${hint}`));
-  if (unreachable.length > 0) {
+  if (!unreachable.every(isAbsentDatabase)) {
     const hint = live ? findServerHint(unreachable) : undefined;
     return hint === undefined ? [] : [heading(`${next}: ${hint}`)];
   }
-  if (zones.length === 0)
+  if (zones.length === 0 && unreachable.length === 0)
     return [
       heading("Next: set the zone's name and run its controller:"),
       "  ovn-nbctl set NB_Global . name=az1",
@@ -268,7 +270,7 @@ function suggestCommands(
   ]);
   if ([ic, ...zones, ...listTenantFaults(status)].some(({ code }) => code !== undefined))
     return [...fixes, heading(`For all findings, run: ${formatFollowUp(["doctor"], selection)}`)];
-  if (fixes.length > 0) return fixes;
+  if (fixes.length > 0 || unreachable.length > 0) return fixes;
   // A zone need not take part in the selected routing domains.
   if (hasSelection(selection)) return [];
   if (ic.transitSwitches + ic.transitRouters === 0) return [heading("Next: ovn-ic-nbctl ts-add ts1")];

@@ -11,6 +11,7 @@ export const portNotBound = defineCheck({
   severity: "error",
   awaits: "northd",
   title: "a router port is not claimed by any gateway chassis",
+  worksWithoutIc: true,
   findInUnread: (zone, deployment) =>
     listZoneTransitPorts(deployment, zone)
       .flatMap((port) => findUnreadPortFault(zone, port) ?? [])

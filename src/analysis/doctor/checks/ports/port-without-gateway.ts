@@ -7,6 +7,7 @@ export const portWithoutGateway = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a router port on a transit switch has no gateway chassis",
+  worksWithoutIc: true,
   fixable: true,
   findIn: reportPortFaults(),
 });

@@ -14,7 +14,7 @@ export interface ComparisonOptions extends DeploymentOptions {
   readonly baseline?: string;
 }
 
-export function baselineOption(help = "Report the paths that worked in this snapshot and are lost"): Option {
+export function baselineOption(help = "Report the paths that worked in this snapshot or backup and are lost"): Option {
   return new Option("--baseline <FILE>", help);
 }
 
@@ -40,7 +40,7 @@ export async function readWithBaseline(options: ComparisonOptions): Promise<Depl
   const saved = await readSelected({ ...options, from: [file] }, EVERYTHING);
   const read = (before?: DeploymentDumps) => readSelected(options, needComparison(options, saved), before);
   const first = await read();
-  const defect = describeDefect(saved, first);
+  const defect = describeDefect(saved.withOptionalIc(), first.withOptionalIc());
   if (defect !== null)
     throw new CommandError(toPrintable(`cannot use ${file} as the baseline: ${defect}`), {
       hints: ["check the file with ovn-icctl snapshot show"],
@@ -57,7 +57,6 @@ export async function readWithBaseline(options: ComparisonOptions): Promise<Depl
 
 /** A baseline without paths would make every comparison succeed. */
 function describeDefect(saved: DeploymentState, current: DeploymentState): string | null {
-  if (!saved.isAvailable("icNb") || !saved.isAvailable("icSb")) return "it lacks an IC database";
   const mismatch = describeDeploymentMismatch(saved, current);
   if (mismatch !== null) return `it appears to belong to another deployment: ${mismatch}`;
   const zones = [...current.loadedZones.keys()];

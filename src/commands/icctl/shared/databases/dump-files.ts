@@ -1,3 +1,9 @@
+import { isDatabasePath } from "#deployment/reader/index";
+import { readDatabaseFiles } from "#deployment/reader/index";
+import { iterateDumps } from "#deployment/state/deployment-state";
+import { shortenLines } from "#commands/shared/format/shorten";
+import { DATABASE_LABELS } from "#core/model/index";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { toPrintable } from "#core/util/printable";
 import { combineDumps, haveSameIcRows, isSameDeployment } from "#deployment/state/combine-dumps";
@@ -13,7 +19,7 @@ import { readInputFile } from "../files.ts";
  * @param loader takes rows during parsing; those rows are missing from the result
  * @throws CommandError
  */
-export async function readDumpFile(file: string, loader?: IncrementalLoader): Promise<DeploymentDumps> {
+export async function readSnapshotFile(file: string, loader?: IncrementalLoader): Promise<DeploymentDumps> {
   const bytes = readInputFile(file);
   try {
     return (await parseSnapshot(bytes, loader?.takeRows)).dumps;
@@ -23,16 +29,58 @@ export async function readDumpFile(file: string, loader?: IncrementalLoader): Pr
   }
 }
 
-/** Like `readDumpFile`, but combines the snapshots of several zones. */
-export async function readDumpFiles(
+/**
+ * Reads either snapshots, or OVSDB files and directories that hold them.
+ *
+ * @throws CommandError, or an error of `readDatabaseFiles`
+ */
+export async function readDumpFiles(paths: readonly string[], loader?: IncrementalLoader): Promise<DeploymentDumps> {
+  const isDatabase = await Promise.all(paths.map(isDatabasePath));
+  if (!isDatabase.includes(true)) return combineSnapshots(paths, loader);
+  const other = paths.find((_, i) => !isDatabase[i]);
+  if (other !== undefined) {
+    // An unreadable or invalid file has a more specific error.
+    await readSnapshotFile(other);
+    throw new CommandError(`cannot combine the snapshot ${other} with OVSDB files`, { hints: ["pass only snapshots, or only OVSDB files"] });
+  }
+  const dumps = await readOvsdbFiles(paths);
+  printFileTimes(dumps);
+  return dumps;
+}
+
+/** Like `readDatabaseFiles`, but prints the warnings. */
+export async function readOvsdbFiles(paths: readonly string[]): Promise<DeploymentDumps> {
+  const { dumps, warnings } = await readDatabaseFiles(paths);
+  for (const warning of warnings) writeEscaped(2, `ovn-icctl: warning: ${toPrintable(warning)}\n`);
+  return dumps;
+}
+
+/** Returns a printable line for each database file, with the time of its last record. */
+export function listFileTimes(dumps: DeploymentDumps): string[] {
+  return [...iterateDumps(dumps)].map(([zone, { database, remote, file }]) => {
+    const name = DATABASE_LABELS[database] + (zone === null ? "" : ` of ${zone}`);
+    return toPrintable(`${remote}: ${name}, last record ${file?.lastRecordTime ?? "has no time"}`);
+  });
+}
+
+const MAX_LISTED_FILES = 10;
+
+function printFileTimes(dumps: DeploymentDumps): void {
+  const limit = { maxItems: MAX_LISTED_FILES, noun: "files", advice: `see ${suggestCommand("snapshot", "show")}` };
+  writeEscaped(2, "ovn-icctl: note: files that were copied at different times can show a change as pending\n");
+  for (const line of shortenLines(listFileTimes(dumps), limit)) writeEscaped(2, `  ${line}\n`);
+}
+
+/** Like `readSnapshotFile`, but combines the snapshots of several zones. */
+async function combineSnapshots(
   [first = "", ...others]: readonly string[],
   loader?: IncrementalLoader,
 ): Promise<DeploymentDumps> {
   // The comparison needs the rows that a loader would take.
-  const original = await readDumpFile(first, others.length === 0 ? loader : undefined);
+  const original = await readSnapshotFile(first, others.length === 0 ? loader : undefined);
   let combined = original;
   for (const file of others) {
-    const dumps = await readDumpFile(file);
+    const dumps = await readSnapshotFile(file);
     const names = toPrintable(`${first} and ${file}`);
     if (!isSameDeployment(original, dumps))
       throw new CommandError(`cannot combine ${names}: they have no IC database in common`, {

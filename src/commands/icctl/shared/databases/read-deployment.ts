@@ -35,7 +35,7 @@ export function addDeploymentOptions(command: Command, live = false): Command {
   if (!live)
     command.option(
       "--from <FILE>",
-      "Read a snapshot instead of the live databases; repeatable",
+      "Read a snapshot, OVSDB file or directory; repeatable",
       collectValues,
     );
   command.addOption(

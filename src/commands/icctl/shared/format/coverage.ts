@@ -1,5 +1,6 @@
 // The lines in which `status` and `doctor` state the evidence for their verdict.
 
+import { isOffline } from "#core/connection/component-liveness";
 import { ASSERTION_STATES } from "#analysis/assertions/assertion-outcome";
 import type { AssertionCounts } from "#analysis/assertions/assertions";
 import type { PathCounts } from "#analysis/reachability/index";
@@ -54,6 +55,8 @@ export function describeLossCounts(counts: LossCounts | null | undefined): strin
 export function describeUntested(zones: readonly Pick<ZoneStatus, "liveness">[]): string | null {
   const all = zones.map(({ liveness }) => liveness);
   const gateways = all.flatMap((zone) => zone.gateways.map(({ liveness }) => liveness));
+  if (all.some(({ controller }) => isOffline(controller)))
+    return "Not tested: controllers, ovn-northd, gateways, database servers; run the command against the live databases.";
   const names = [
     ...(all.some(({ controller }) => isPassive(controller)) ? [nameController("ovn")] : []),
     ...(all.some(({ northd }) => isPassive(northd)) ? ["ovn-northd"] : []),
@@ -83,7 +86,7 @@ interface UntestedParts {
  */
 export function summarizeUntested({ peers, zones, others = [], withTunnels }: UntestedParts): string[] {
   const components = zones.flatMap(({ liveness }) => [
-    ...[liveness.controller, liveness.northd].filter(isPassive),
+    ...[liveness.controller, liveness.northd].filter(isUntested),
     ...liveness.gateways.filter((gateway) => isUntestedGateway(gateway.liveness)),
     ...(isSilentPeer(liveness) ? [liveness.controller] : []),
   ]);
@@ -140,6 +143,11 @@ export function nameController(active: ActiveController): string {
 }
 
 /** Checks whether a component counts as working although it did not have to respond. */
-export function isPassive(liveness: ComponentLiveness): boolean {
+function isPassive(liveness: ComponentLiveness): boolean {
   return liveness.state === "working" && liveness.evidence === "passive";
+}
+
+/** Checks whether a component did not have to respond, and shows no sign of a failure. */
+export function isUntested(liveness: ComponentLiveness): boolean {
+  return isPassive(liveness) || isOffline(liveness);
 }

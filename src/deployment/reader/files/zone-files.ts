@@ -1,0 +1,99 @@
+/** Pairs NB files with SB files. Only NB has the name of its zone, and file names are the same in every zone. */
+
+import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { SCHEMAS } from "#core/model/index";
+import { getDatapathNbUuid } from "#core/model/transit/datapaths";
+import { IS_INTERCONN_KEY, IS_REMOTE_KEY, MONITOR_MAC_OPTION } from "#core/schema/keys/index";
+import { groupByKeys } from "#core/util/group-by";
+import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import { listZoneTransitRouterPorts, MAC_BINDING_TABLES } from "#deployment/ports/mac-bindings";
+import type { DatabaseDump } from "#deployment/state/database-dump";
+import { createAbsentDatabase, isDatabaseDump, loadDump } from "#deployment/state/database-dump";
+import type { ZoneDumps } from "#deployment/state/deployment-state";
+import { applyRowSelection } from "#deployment/state/table-selection";
+import { selectOnlyFile } from "./candidates.ts";
+
+interface NbFile {
+  readonly dump: DatabaseDump;
+  readonly name: string | null;
+  /** Equal for two copies of one database. A zone that was cloned from another one differs only in its name. */
+  readonly identity: string;
+  /** The values that ovn-northd copies to the zone's SB. */
+  readonly sharedValues: ReadonlySet<string>;
+}
+
+/**
+ * Returns a zone for each NB, and a zone without a name for each SB that belongs to none of them.
+ *
+ * @throws ProblemError if two files contain the same database
+ */
+export function pairZoneFiles(nbDumps: readonly DatabaseDump[], sbDumps: readonly DatabaseDump[]): ZoneDumps[] {
+  const nbFiles = nbDumps.map(identifyNb);
+  const sbsByNb = groupByKeys(sbDumps.map(omitLocalMacBindings), (sb) => [findNbOf(sb, nbFiles)]);
+  const zones = nbFiles.map(({ dump: nb, name, identity }) => {
+    const copies = nbFiles.filter((other) => other.identity === identity).map(({ dump }) => dump);
+    selectOnlyFile(copies, "the same NB");
+    const sb = selectOnlyFile(sbsByNb.get(nb) ?? [], `the SB that belongs to ${nb.remote}`);
+    return { name, nb, sb: sb ?? createAbsentDatabase("sb") };
+  });
+  const unpaired = sbsByNb.get(undefined) ?? [];
+  return [...zones, ...unpaired.map((sb) => ({ name: null, nb: createAbsentDatabase("nb"), sb }))];
+}
+
+function selectTables(dump: DatabaseDump, ...names: string[]): DatabaseDump {
+  const tables = Object.entries(dump.tables).filter(([name]) => names.includes(name));
+  return { ...dump, tables: Object.fromEntries(tables) };
+}
+
+function identifyNb(dump: DatabaseDump): NbFile {
+  const nb = loadDump(SCHEMAS.nb, selectTables(dump, "NB_Global", "Logical_Switch", "Logical_Router"));
+  const [global] = nb.table("NB_Global");
+  const datapaths = [...nb.table("Logical_Switch"), ...nb.table("Logical_Router")];
+  const sharedValues = new Set<string>(datapaths.map(({ _uuid }) => _uuid));
+  // ovn-northd chooses this address at random, so it identifies a zone that has no datapath yet.
+  const monitorMac = global?.options.get(MONITOR_MAC_OPTION.name);
+  if (monitorMac !== undefined) sharedValues.add(monitorMac);
+  return { dump, name: global?.name || null, identity: `${global?._uuid} ${global?.name}`, sharedValues };
+}
+
+/** Returns the NB that shares the most values with an SB. Files of different ages share only some. */
+function findNbOf(dump: DatabaseDump, nbFiles: readonly NbFile[]): DatabaseDump | undefined {
+  const sb = loadDump(SCHEMAS.sb, selectTables(dump, "SB_Global", "Datapath_Binding"));
+  const values = [
+    ...[...sb.table("SB_Global")].flatMap((global) => MONITOR_MAC_OPTION.get(global) ?? []),
+    ...[...sb.table("Datapath_Binding")].flatMap((datapath) => getDatapathNbUuid(datapath) ?? []),
+  ];
+  const counts = nbFiles.map(({ sharedValues }) => values.filter((value) => sharedValues.has(value)).length);
+  const highest = counts.reduce((a, b) => Math.max(a, b), 0);
+  if (highest === 0) return undefined;
+  const best = nbFiles.filter((_, i) => counts[i] === highest).map((nb) => nb.dump);
+  return selectOnlyFile(best, `the NB that belongs to ${dump.remote}`);
+}
+
+/** A read of live databases has only the bindings of transit ports, and both sources must give the same result. */
+function omitLocalMacBindings(dump: DatabaseDump): DatabaseDump {
+  const sb = loadDump(SCHEMAS.sb, selectTables(dump, "Port_Binding"));
+  const where = { column: "logical_port", values: listZoneTransitRouterPorts(sb) };
+  const tables = { ...dump.tables };
+  for (const name of MAC_BINDING_TABLES)
+    if (tables[name] !== undefined) tables[name] = applyRowSelection(tables[name], { columns: true, where });
+  return { ...dump, tables };
+}
+
+const NOT_TESTED: ComponentLiveness = {
+  state: "unknown",
+  text: "cannot be tested from database files",
+  hint: "run the command against the live databases",
+  isOffline: true,
+};
+
+/** Returns the liveness of a zone. Sequence numbers are no evidence, because each file has another age. */
+export function describeUntestedZone({ name: zone, sb }: ZoneDumps, configIndex: number): ZoneLiveness {
+  const chassis = isDatabaseDump(sb) ? loadDump(SCHEMAS.sb, selectTables(sb, "Chassis")).table("Chassis") : [];
+  const gateways = [...chassis]
+    .filter((row) => IS_INTERCONN_KEY.get(row) && !IS_REMOTE_KEY.get(row))
+    .map(({ name }) => name)
+    .sort()
+    .map((name) => ({ name, liveness: NOT_TESTED }));
+  return { zone, configIndex, activeController: null, controller: NOT_TESTED, northd: NOT_TESTED, gateways };
+}

@@ -1,0 +1,165 @@
+// The commands that read backups and copies of database files.
+import { copyFileSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, test } from "vitest";
+import { parseJsonOutput } from "#test/harness/json-output";
+import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { runOrThrow } from "#test/harness/programs/process";
+import { setGateway, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
+import type { Sandbox } from "#sandbox/index";
+
+const ZONE_FILES = ["az1/nb", "az1/sb", "az2/nb", "az2/sb"];
+const ALL_FILES = ["ic/nb", "ic/sb", ...ZONE_FILES];
+
+/** Runs `ovsdb-client backup` for each name, such as `az1/nb`, and returns the directory with the files. */
+async function backUp(sandbox: Sandbox, names = ALL_FILES): Promise<string> {
+  const { icNb, icSb, azs } = sandbox.layout;
+  const directory = createTempDirectory();
+  for (const servers of [{ name: "ic", nb: icNb, sb: icSb }, ...azs])
+    for (const database of ["nb", "sb"] as const) {
+      const name = `${servers.name}/${database}`;
+      if (!names.includes(name)) continue;
+      const file = join(directory, name);
+      mkdirSync(dirname(file), { recursive: true });
+      await runOrThrow(["sh", "-c", 'ovsdb-client backup "$0" >"$1"', servers[database], file]);
+    }
+  return directory;
+}
+
+async function startDeployment() {
+  const zones = await startTwoZones();
+  for (const n of [1, 2]) await setGateway(zones.sandbox, `az${n}`, `gw${n}`);
+  await zones.settled();
+  return { ...zones, run: (line: string) => runOvnIc(zones.sandbox, ...line.split(" ")) };
+}
+
+const containing = (text: string): unknown => expect.stringContaining(text);
+
+test("backups and the files of running servers give the live results, with untested processes", async () => {
+  const { sandbox, run } = await startDeployment();
+  const backups = await backUp(sandbox);
+  for (const directory of [backups, sandbox.layout.dir]) {
+    for (const line of ["reachability", "route list", "trace az1/10.0.1.2 az2/10.0.2.2"]) {
+      const { stdout, status } = await run(line);
+      expect.soft(await run(`${line} --from ${directory}`), line).toMatchObject({ stdout, status });
+    }
+    expect.soft(await run(`snapshot diff ${directory}`)).toMatchObject({ stdout: "No differences.\n", status: 0 });
+  }
+  const { stdout, stderr, status } = await run(`status -v ${ALL_FILES.map((name) => `--from ${backups}/${name}`).join(" ")}`);
+  expect(status).toBe(0);
+  expect(stdout).toMatch(/^Both zones are healthy/);
+  expect(stdout.match(/(controller|ovn-northd|gateway gw\d) +not tested/g)).toHaveLength(6);
+  expect(stderr).toMatch(/\/az2\/sb: SB of az2, last record 20\S+Z\n/);
+  parseJsonOutput((await run(`status --json --from ${backups}`)).stdout);
+  expect(parseJsonOutput((await run(`snapshot show ${backups}/az1/nb --json`)).stdout)).toMatchObject({
+    databases: [
+      { database: "icNb", reason: "not in these files" },
+      { database: "icSb", reason: "not in these files" },
+      { zone: "az1", database: "nb", lastRecordTime: expect.any(String), rows: { Logical_Router: 1 } },
+      { zone: "az1", database: "sb", reason: "not in these files" },
+    ],
+  });
+  expect(await run(`snapshot show ${backups} --table Logical_Flow`)).toMatchObject({ status: 1 });
+});
+
+test("an NB that was copied later shows a pending change, and the finding names that possibility", async () => {
+  const { sandbox, nbctl, run } = await startDeployment();
+  const backups = await backUp(sandbox);
+  await nbctl("az1", "lr-route-add", "lr1", "10.99.0.0/16", "10.0.1.9");
+  copyFileSync(join(await backUp(sandbox, ["az1/nb"]), "az1/nb"), join(backups, "az1/nb"));
+  expect((await run(`doctor -v --from ${backups}`)).stdout).toMatch(/10\.99\.0\.0\/16.*copied at different times/);
+});
+
+test("files without the IC databases show paths and port faults, and no outage of these databases", async () => {
+  const { sandbox, nbctl, settled, run } = await startDeployment();
+  const healthy = await run(`status --from ${await backUp(sandbox, ZONE_FILES)}`);
+  expect(healthy.status).toBe(1);
+  expect(healthy.stdout).toMatch(/^Status unknown: the IC databases are not in these files\./);
+  expect(healthy.stdout).toContain("Paths between zones: 2 reachable.");
+  expect(healthy.stdout + healthy.stderr).not.toMatch(/\bdown\b|cannot read|not registered|Next:/);
+
+  await nbctl("az1", "lsp-set-enabled", "ts1-az1", "disabled");
+  await settled();
+  for (const names of [ZONE_FILES, ["az1/nb", "az1/sb"]]) {
+    const { stdout } = await run(`doctor --json --from ${await backUp(sandbox, names)}`);
+    expect(parseJsonOutput(stdout)).toMatchObject({ problems: [{ code: "IC0412", zone: "az1" }] });
+  }
+});
+
+test("backups as a baseline show a loss, or name the zones whose paths they cannot compare", async () => {
+  const { sandbox, nbctl, settled, run } = await startDeployment();
+  const complete = [await backUp(sandbox), await backUp(sandbox, ZONE_FILES)];
+  for (const baseline of complete) expect.soft(await run(`status --baseline ${baseline}`)).toMatchObject({ status: 0 });
+  for (const names of [["az1/nb", "az1/sb"], ALL_FILES.slice(0, -1), ALL_FILES.slice(0, -2)])
+    expect.soft((await run(`status --baseline ${await backUp(sandbox, names)}`)).stdout, names.join()).toMatch(
+      /az2 +unknown +the paths to and from az2 cannot be compared: the baseline lacks its NB or SB/,
+    );
+
+  await nbctl("az1", "set", "Logical_Router", "lr1", "options:ic-route-deny-learn=10.0.2.0/24");
+  await settled();
+  const later = await backUp(sandbox, ZONE_FILES);
+  for (const baseline of complete) {
+    for (const line of ["doctor", `doctor --from ${later}`])
+      expect.soft((await run(`${line} --baseline ${baseline}`)).stdout, line).toContain("2 paths lost since the baseline");
+    expect.soft(await run(`snapshot diff ${baseline} ${later}`)).toMatchObject({ status: 2, stdout: containing("ic-route-deny-learn") });
+  }
+});
+
+test("zones without datapaths are paired regardless of file names, and other files are skipped", async () => {
+  const sandbox = await startTestSandbox();
+  for (const zone of ["az1", "az2"]) await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
+  const [backups, directory] = [await backUp(sandbox), createTempDirectory()];
+  for (const [name, source] of Object.entries({ a: "az1/nb", b: "az2/sb", c: "az2/nb", d: "az1/sb" }))
+    copyFileSync(join(backups, source), join(directory, name));
+  writeFileSync(join(directory, "schema"), '{"name":"Other","tables":{}}');
+  await runOrThrow(["ovsdb-tool", "create", join(directory, "other.db"), join(directory, "schema")]);
+  symlinkSync(directory, join(directory, "loop"));
+  symlinkSync("missing", join(directory, "dangling"));
+  const { stdout, stderr } = await runOvnIc(sandbox, "snapshot", "show", directory);
+  expect(stdout.match(/\/\w: \w+ of az\d/g)).toEqual(["/a: NB of az1", "/d: SB of az1", "/c: NB of az2", "/b: SB of az2"]);
+  expect(stderr).toBe("");
+});
+
+test("a second file of one database is an error that names both files", async () => {
+  const { sandbox, run } = await startDeployment();
+  const backups = await backUp(sandbox);
+  for (const name of ["ic/sb", "az1/nb", "az2/sb"]) {
+    const file = join(backups, name);
+    copyFileSync(file, `${file}.old`);
+    expect.soft(await run(`status --from ${backups}`)).toMatchObject({ status: 1, stdout: "", stderr: containing(`: ${file} and ${file}.old\n`) });
+    rmSync(`${file}.old`);
+  }
+});
+
+test("a cut last record is a warning, and earlier damage is an error with its offset", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
+  for (const name of ["first", "last"]) await sandbox.run("ovn-ic-nbctl", ["ts-add", name]);
+  const file = join(createTempDirectory(), "copy.db");
+  copyFileSync(join(sandbox.layout.icDir, "ovn_ic_nb_db.db"), file);
+  const text = readFileSync(file, "latin1");
+  const show = () => runOvnIc(sandbox, "snapshot", "show", file, "--table=Transit_Switch");
+
+  truncateSync(file, statSync(file).size - 10);
+  const cut = await show();
+  expect(JSON.parse(cut.stdout)).toMatchObject({ row: { name: "first" } });
+  expect(cut.stderr).toContain(`warning: ${file}: the last record, at offset ${text.lastIndexOf("OVSDB JSON")},`);
+
+  writeFileSync(file, text.replace('"first"', '"frist"'), "latin1");
+  const offset = text.lastIndexOf("OVSDB JSON", text.indexOf('"first"'));
+  expect(await show()).toMatchObject({ status: 1, stdout: "", stderr: expect.stringMatching(`${file}.*offset ${offset}\\b`) });
+});
+
+test("restore of a backup, an empty directory and a backup mixed with a snapshot are rejected", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
+  const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
+  const backups = await backUp(sandbox);
+  await run(`snapshot save ${backups}/a.snap`);
+  const messages = {
+    [`snapshot restore ${backups}/ic/nb`]: "ovsdb-client restore",
+    [`status --from ${createTempDirectory()}`]: "contains no readable NB, SB, IC-NB or IC-SB database",
+    [`status --from ${backups} --from ${backups}/a.snap`]: "cannot combine the snapshot",
+    [`status --from ${backups} --from ${backups}/missing`]: "missing: could not be read",
+  };
+  for (const [line, message] of Object.entries(messages))
+    expect.soft(await run(line), line).toMatchObject({ status: 1, stdout: "", stderr: containing(message) });
+});
