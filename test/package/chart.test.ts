@@ -1,5 +1,6 @@
 // Checks the Helm chart without a cluster.
 
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
@@ -7,7 +8,16 @@ import { createTempDirectory } from "../harness/programs/ic-daemon.ts";
 import { runOrThrow } from "../harness/programs/process.ts";
 import { VERSION } from "./built-packages.ts";
 import type { ChartValues } from "./helm-chart.ts";
-import { CHART, formatValues, OPTIONAL_VALUES, REQUIRED_VALUES, RenderedChart } from "./helm-chart.ts";
+import {
+  CHART,
+  createParentChart,
+  formatValues,
+  nestValues,
+  OPTIONAL_VALUES,
+  REQUIRED_VALUES,
+  RenderedChart,
+  WEB_UI_VALUES,
+} from "./helm-chart.ts";
 
 const ALL_VALUES = { ...REQUIRED_VALUES, ...OPTIONAL_VALUES };
 
@@ -45,6 +55,7 @@ test.each<[ChartValues, string]>([
     "zones.az2.sb is not set: set it to the remote of the zone's SB",
   ],
   [{ "snapshot.enabled": true }, "snapshot.claimName is not set: set it to a PersistentVolumeClaim"],
+  [{ "monitor.service.enabled": true }, "monitor.webUi.tokenSecretName is not set: set it to a Secret"],
 ])("the incomplete values %j fail with a message that names the missing value", async (values, message) => {
   await expect(render(values)).rejects.toThrow(message);
 });
@@ -53,6 +64,9 @@ test.each<[string, ChartValues, RegExp]>([
   ["an unknown key", { "controller.replicaCount": 3 }, /schema.*replicaCount/s],
   ["a remote without a method", { "ic.nb": "192.0.2.1:6645" }, /schema.*ic.nb/s],
   ["a zone name that is not a valid label", { "controller.zone": "az 1" }, /schema.*controller.zone/s],
+  ["a digest without an algorithm", { "image.digest": "0".repeat(64) }, /schema.*image.digest/s],
+  ["a privileged port", { "monitor.port": 80 }, /schema.*monitor.port/s],
+  ["a host name with a port", { "monitor.webUi.hosts": ["ui.example:443"] }, /schema.*webUi.hosts/s],
 ])("the schema rejects %s", async (_, values, message) => {
   await expect(render(values)).rejects.toThrow(message);
 });
@@ -118,4 +132,102 @@ test("the controller's pod gets the optional settings", async () => {
       { args: expect.arrayContaining(["--ssl-check-name", "--ic-sb-read=ssl:relay.example:6648"]) },
     ],
   });
+});
+
+test.each<[ChartValues, string]>([
+  [{ "monitor.podLabels": { app: "web" } }, 'podLabels cannot set "app" on the ovn-ic-monitor pods'],
+  [{ "controller.podLabels": { zone: "east" } }, 'podLabels cannot set "zone" on the ovn-ic pods'],
+  [{ "monitor.podAnnotations": { "checksum/config": "0" } }, 'podAnnotations cannot set "checksum/config"'],
+  [{ fullnameOverride: "a".repeat(44) }, "at most 52 characters: set fullnameOverride"],
+  [{ fullnameOverride: "a".repeat(56), "snapshot.enabled": false }, "63 characters: set fullnameOverride"],
+  [{ fullnameOverride: "1a" }, 'the Service name "1a-monitor" must start with a letter'],
+  [{ enabled: false }, 'add "condition: ovn-ic-tools.enabled"'],
+])("the unusable values %j fail with the reason", async (values, message) => {
+  await expect(render({ ...OPTIONAL_VALUES, ...values })).rejects.toThrow(message);
+});
+
+test("image.digest takes precedence over the tag", async () => {
+  const digest = `sha256:${"0".repeat(64)}`;
+  const chart = await render({ "image.digest": digest, "image.tag": "next" });
+  const [{ image }] = chart.get("Deployment", "ovn-ic").spec.template.spec.containers;
+  expect(image).toBe(`registry.example/ovn-ic-tools@${digest}`);
+});
+
+test.each<[ChartValues, string, unknown]>([
+  [{}, "dnsPolicy", "ClusterFirst"],
+  [{ hostNetwork: true, dnsPolicy: "Default" }, "dnsPolicy", "Default"],
+  [{ affinity: { nodeAffinity: {} } }, "affinity", { nodeAffinity: {}, podAntiAffinity: expect.any(Object) }],
+  [{ affinity: { podAntiAffinity: {} } }, "affinity", { podAntiAffinity: {} }],
+  [
+    { podSecurityContext: { runAsUser: null, runAsGroup: null, fsGroup: 0 } },
+    "securityContext",
+    { runAsNonRoot: true, fsGroup: 0, seccompProfile: { type: "RuntimeDefault" } },
+  ],
+])("the controller's values %j set the pod's %s to %j", async (values, field, expected) => {
+  const chart = await render(nestValues("controller", values));
+  expect(chart.get("Deployment", "ovn-ic").spec.template.spec).toHaveProperty(field, expected);
+});
+
+test("the web UI's peers are admitted to the monitors, but not to the controllers", async () => {
+  const peer = { ipBlock: { cidr: "192.0.2.0/24" } };
+  const prometheus = { namespaceSelector: expect.any(Object) };
+  const chart = await render({ ...WEB_UI_VALUES, "networkPolicy.webUiPeers": [peer] });
+  expect(chart.get("NetworkPolicy", "ovn-ic-monitor").spec).toHaveProperty("ingress.0.from", [
+    prometheus,
+    peer,
+  ]);
+  expect(chart.get("NetworkPolicy", "ovn-ic").spec).toHaveProperty("ingress.0.from", [prometheus]);
+});
+
+test("a subchart's objects are named after its alias, and a disabled subchart needs no values", async () => {
+  const values = {
+    "global.region": "east",
+    ...nestValues("Zone_1", { ...REQUIRED_VALUES, enabled: true, "monitor.enabled": false }),
+    "unused.enabled": false,
+  };
+  const chart = await RenderedChart.render(values, createParentChart(["Zone_1", "unused"]));
+  expect(chart.names).toEqual(listObjects("ovn-ic-zone-1"));
+});
+
+/** Series in the notation of promtool, with one sample every 10 s. */
+const WORKING_MONITOR = { series: 'ovn_ic_analysis_timestamp_seconds{instance="m1"}', values: "1+10x60" };
+const FAILED_MONITOR = { series: 'up{job="ovn-ic-monitor", instance="m1"}', values: "0x60" };
+const FAILED_PROBE = { series: 'up{job="ovn-ic-gateway-ping", instance="g1"}', values: "0x60" };
+
+test.each<[string, string[], ChartValues, object[]]>([
+  ["no probes", [], {}, [WORKING_MONITOR]],
+  ["a failed probe", ["OvnIcTunnelsNotProbed"], {}, [WORKING_MONITOR, FAILED_PROBE]],
+  [
+    "missing probes in externalJobs",
+    ["OvnIcTunnelsNotProbed"],
+    { "prometheusRule.externalJobs": ["ovn-ic-gateway-ping"] },
+    [WORKING_MONITOR],
+  ],
+  ["a missing monitor of the chart", ["OvnIcMonitorDown"], {}, []],
+  ["a disabled monitor", [], { "monitor.enabled": false }, []],
+  [
+    "a failed monitor outside the chart",
+    ["OvnIcMonitorDown", "OvnIcMonitorImpaired"],
+    { "monitor.enabled": false },
+    [FAILED_MONITOR],
+  ],
+  [
+    "a missing monitor in externalJobs",
+    ["OvnIcMonitorDown"],
+    { "monitor.enabled": false, "prometheusRule.externalJobs": ["ovn-ic-monitor"] },
+    [],
+  ],
+])("with %s, the rules raise the alerts %j", async (_, alerts, values, series) => {
+  const chart = await render({ "prometheusRule.enabled": true, ...values });
+  const query = {
+    expr: "group by (alertname) (ALERTS)",
+    eval_time: "5m",
+    exp_samples: alerts.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
+  };
+  const tests = [{ interval: "10s", input_series: series, promql_expr_test: [query] }];
+  const directory = createTempDirectory();
+  const file = join(directory, "test.json");
+  writeFileSync(join(directory, "rules.json"), JSON.stringify(chart.get("PrometheusRule", "ovn-ic").spec));
+  writeFileSync(file, JSON.stringify({ rule_files: ["rules.json"], evaluation_interval: "10s", tests }));
+  expect(await runOrThrow(["promtool", "test", "rules", file])).toContain("SUCCESS");
 });

@@ -2,6 +2,7 @@
 // describe. There is no kubelet, so the tests create the volumes and send the probes.
 
 import { chmodSync, chownSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { get } from "node:http";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { Certificates } from "ovsdb-client-ts/testing";
@@ -16,7 +17,7 @@ import { TARBALL } from "./built-packages.ts";
 import type { Container, ContainerOptions, Mount } from "./container-image.ts";
 import { CONTAINERFILE, ContainerImage } from "./container-image.ts";
 import type { ChartValues, PodSpec, PodVolume, Probe } from "./helm-chart.ts";
-import { REQUIRED_VALUES, RenderedChart } from "./helm-chart.ts";
+import { nestValues, REQUIRED_VALUES, RenderedChart, WEB_UI_VALUES } from "./helm-chart.ts";
 
 /** Replaces 0.0.0.0, because the containers use the host's network and fixed ports. */
 const ADDRESS = `127.${1 + (process.pid % 254)}.${(process.pid >> 8) & 255}.101`;
@@ -145,10 +146,18 @@ function preparePod(chart: RenderedChart, pod: PodSpec, secret: Files): Containe
     );
   };
   const sources = new Map(pod.volumes.map((volume) => [volume.name, create(volume)]));
+  const variables = new Map(
+    env.map(({ name, value, valueFrom }) => [
+      name,
+      valueFrom?.fieldRef.fieldPath === "status.podIP" ? ADDRESS : value,
+    ]),
+  );
+  const expandVariables = (word: string) =>
+    word.replace(/\$\((\w+)\)/g, (reference, name: string) => variables.get(name) ?? reference);
   return {
     command,
-    args: bindToOwnAddress(args),
-    env: env.map(({ name, value }) => `${name}=${value}`),
+    args: bindToOwnAddress(args).map(expandVariables),
+    env: [...variables].map(([name, value]) => `${name}=${value}`),
     mounts: volumeMounts.map(({ name, mountPath, readOnly = false }) =>
       bindMount(sources.get(name) ?? "", mountPath, readOnly),
     ),
@@ -167,6 +176,17 @@ function waitForResponse(
     const response = await fetch(`http://${ADDRESS}:${port}${path}`).catch(() => null);
     return response?.status === 200;
   }, `${path} returns status 200`);
+}
+
+/** Requests the web UI and returns the status. `fetch` cannot set the Host header. */
+function requestWebUi(host: string, token: string): Promise<number | undefined> {
+  const headers = { host, authorization: `Bearer ${token}` };
+  return new Promise((resolve, reject) => {
+    get(`http://${ADDRESS}:9477/`, { headers }, (response) => resolve(response.resume().statusCode)).on(
+      "error",
+      reject,
+    );
+  });
 }
 
 function waitForProbe(container: Container, pod: PodSpec, probe: Probe | undefined): Promise<void> {
@@ -267,18 +287,25 @@ test("SIGABRT ends the controller's container with status 134, and it restarts d
   await waitForStatus(image.run(options), "active");
 });
 
-test("the chart's monitor reads all databases, and serves the web UI with a token", async () => {
+test("the chart's monitor reads all databases, and serves the web UI under its names with the token", async () => {
   const databases = await startDatabases();
   const token = crypto.randomUUID();
-  const chart = await renderChart(databases, { "monitor.extraArgs": ["--http-token-file=/pki/token"] });
+  const chart = await renderChart(databases, { ...WEB_UI_VALUES, "monitor.webUi.hosts": ["ui.example"] });
   const container = await startPod(chart, "ovn-ic-monitor", { ...readClientFiles(databases), token });
   const countWorkingDatabases = async () => {
     const metrics = await (await fetch(`http://${ADDRESS}:9477/metrics`)).text();
     return metrics.match(/^ovn_ic_database_state\{.*state="working".*\} 1$/gm)?.length;
   };
   await expectEventually(countWorkingDatabases, 4);
-  const page = await fetch(`http://${ADDRESS}:9477/`, { headers: { authorization: `Bearer ${token}` } });
-  expect(page.status).toBe(200);
+  const serviceNames = ["", ".default", ".default.svc", ".default.svc.cluster.local"].map(
+    (domain) => `ovn-ic-monitor${domain}`,
+  );
+  for (const host of [...serviceNames, "ui.example", "localhost:9477"]) {
+    expect(await requestWebUi(host, token), host).toBe(200);
+    expect(await requestWebUi(host, "wrong"), host).toBe(401);
+  }
+  expect(await requestWebUi("other.example", token)).toBe(421);
+  expect((await container.exec("ovn-icctl", "status")).stdout).toContain("az1");
   expect(await container.stop()).toBe(0);
 });
 
@@ -304,6 +331,26 @@ test.each([
   const pod = chart.get("Deployment", name).spec.template.spec;
   await waitForResponse(image.run(preparePod(chart, pod, readClientFiles(databases))), 9479, "/readyz");
 });
+
+test.each([
+  ["ovn-ic", "controller"],
+  ["ovn-ic-monitor", "monitor"],
+])(
+  "the %s pod with hostNetwork and another user listens on its own address and %s.port",
+  async (name, component) => {
+    const databases = await startDatabases();
+    const podSecurityContext = { runAsUser: 4321, runAsGroup: 4321, fsGroup: 4321 };
+    const chart = await renderChart(
+      databases,
+      nestValues(component, { hostNetwork: true, port: 9480, podSecurityContext }),
+    );
+    // preparePod would hide a listener on all addresses.
+    expect(chart.get("Deployment", name).spec.template.spec.containers[0].args.join()).not.toContain(
+      "0.0.0.0",
+    );
+    await waitForResponse(await startPod(chart, name, readClientFiles(databases)), 9480, "/metrics");
+  },
+);
 
 test("the chart's snapshot job replaces the day's file only if it can read all databases", async () => {
   const databases = await startDatabases();

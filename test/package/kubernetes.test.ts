@@ -8,7 +8,14 @@ import { INSTALL_TIMEOUT_MS } from "../harness/programs/debian.ts";
 import { expectEventually } from "../harness/wait.ts";
 import { VERSION } from "./built-packages.ts";
 import type { ChartValues, PodSpec } from "./helm-chart.ts";
-import { CHART, formatValues, OPTIONAL_VALUES, REQUIRED_VALUES } from "./helm-chart.ts";
+import {
+  CHART,
+  createParentChart,
+  formatValues,
+  nestValues,
+  OPTIONAL_VALUES,
+  REQUIRED_VALUES,
+} from "./helm-chart.ts";
 import { KubernetesControlPlane } from "./kubernetes-control-plane.ts";
 
 const CONTRIB = join(import.meta.dirname, "../../contrib");
@@ -67,6 +74,18 @@ async function listPods(selector: string): Promise<readonly Pod[]> {
   return JSON.parse(await kubectl("get", "pods", `--selector=${selector}`, "--output=json")).items;
 }
 
+function listScrapedPods({ selector }: PodMonitorSpec): Promise<readonly Pod[]> {
+  const terms = selector.matchExpressions.map(
+    ({ key, operator, values }) => `${key} ${operator.toLowerCase()} (${values.join()})`,
+  );
+  return listPods(terms.join());
+}
+
+async function setPodSecurityLevel(level: "restricted" | "privileged"): Promise<void> {
+  const labels = ["enforce", "warn"].map((mode) => `pod-security.kubernetes.io/${mode}=${level}`);
+  await kubectl("label", "--overwrite", "namespace", namespace, ...labels);
+}
+
 /** Reports a pod's status, as a kubelet would. */
 async function setPodReady(name: string, ready: "True" | "False"): Promise<void> {
   const status = { phase: "Running", conditions: [{ type: "Ready", status: ready }] };
@@ -98,8 +117,7 @@ afterAll(() => controlPlane.stop());
 beforeEach(async () => {
   namespace = `test-${crypto.randomUUID()}`;
   await kubectl("create", "namespace", namespace);
-  const labels = ["enforce", "warn"].map((mode) => `pod-security.kubernetes.io/${mode}=restricted`);
-  await kubectl("label", "namespace", namespace, ...labels);
+  await setPodSecurityLevel("restricted");
 });
 
 /** Validates the rendered chart on the server, after an optional change to its text. */
@@ -179,7 +197,11 @@ test("an upgrade that disables the controller removes it, and a rollback recreat
 
 test("the PrometheusRule and the dashboard have the contents of the files in contrib", async () => {
   const runbook = "https://docs.example.com/runbook";
-  await install({ "prometheusRule.runbookUrl": runbook, "prometheusRule.labels": { release: "prometheus" } });
+  await install({
+    "prometheusRule.runbookUrl": runbook,
+    "prometheusRule.labels": { release: "prometheus" },
+    "prometheusRule.externalJobs": ["ovn-ic-gateway-ping"],
+  });
   const rules = readFileSync(join(CONTRIB, "prometheus/ovn-ic.rules.yml"), "utf8");
   const rule = await getObject("prometheusrule/ovn-ic");
   expect(rule.spec).toEqual(parse(rules.replaceAll("docs/runbook.md#", `${runbook}#`)));
@@ -195,10 +217,7 @@ test("the PodMonitor yields the jobs, labels and ports of the example Prometheus
   // The PodMonitor must not select the pods of another release.
   await install({ "controller.zone": "az2" }, "other");
   const spec: PodMonitorSpec = (await getObject("podmonitor/ovn-ic")).spec;
-  const selector = spec.selector.matchExpressions.map(
-    ({ key, operator, values }) => `${key} ${operator.toLowerCase()} (${values.join()})`,
-  );
-  const targets = (await listPods(selector.join())).map(({ metadata: { labels }, spec: { containers } }) => ({
+  const targets = (await listScrapedPods(spec)).map(({ metadata: { labels }, spec: { containers } }) => ({
     job: labels[spec.jobLabel],
     port: containers[0].ports?.find(({ name }) => name === spec.podMetricsEndpoints[0]?.port)?.containerPort,
     ...Object.fromEntries(spec.podTargetLabels.map((name) => [name, labels[name]])),
@@ -224,4 +243,105 @@ test.each(APPS)("a node drain evicts the last %s pod only if the pod is not read
   await setPodReady(second, "False");
   await expectEventually(readBudget, "0");
   await evictPod(second);
+});
+
+test("the pod settings apply to all components, and the other security defaults remain", async () => {
+  const preference = { matchExpressions: [{ key: "central", operator: "Exists" }] };
+  const podFields = {
+    hostNetwork: true,
+    priorityClassName: "system-cluster-critical",
+    affinity: {
+      nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference }] },
+    },
+  };
+  const settings = {
+    ...podFields,
+    podLabels: { team: "1" },
+    podAnnotations: { "example.com/inject": "false" },
+    podSecurityContext: { runAsUser: 1000680000 },
+    extraVolumes: [{ name: "scratch", emptyDir: {} }],
+    extraVolumeMounts: [{ name: "scratch", mountPath: "/scratch" }],
+  };
+  await setPodSecurityLevel("privileged");
+  await install({
+    ...nestValues("controller", settings),
+    ...nestValues("monitor", settings),
+    ...nestValues("snapshot", settings),
+  });
+  const { jobTemplate } = (await getObject("cronjob/ovn-ic-snapshot")).spec;
+  for (const pod of [...(await listPods("app")), jobTemplate.spec.template])
+    expect(pod).toMatchObject({
+      metadata: { labels: settings.podLabels, annotations: settings.podAnnotations },
+      spec: {
+        ...podFields,
+        dnsPolicy: "ClusterFirstWithHostNet",
+        securityContext: { ...settings.podSecurityContext, runAsNonRoot: true, fsGroup: 1000 },
+        volumes: expect.arrayContaining(settings.extraVolumes),
+        containers: [{ volumeMounts: expect.arrayContaining(settings.extraVolumeMounts) }],
+      },
+    });
+});
+
+test("an upgrade with hostNetwork frees one node's port for the new pod, and keeps the other pod", async () => {
+  const values = { "controller.hostNetwork": true, "controller.port": 19476 };
+  await setPodSecurityLevel("privileged");
+  await install(values);
+  for (const { metadata, spec } of await listPods("app=ovn-ic")) {
+    // The scheduler places pods with the same host port on different nodes.
+    expect(spec.containers[0].ports).toMatchObject([{ hostPort: 19476 }]);
+    await setPodReady(metadata.name, "True");
+  }
+  await expectEventually(async () => (await getObject("deployment/ovn-ic")).status.availableReplicas, 2);
+
+  await helm("upgrade", "ovn-ic", CHART, ...formatAllValues({ ...values, "image.tag": "next" }));
+  const listTags = async () =>
+    (await listPods("app=ovn-ic")).map(({ spec }) => spec.containers[0].image.split(":")[1]).sort();
+  await expectEventually(listTags, [VERSION, "next"]);
+});
+
+test("two aliases in one parent chart select only their own pods", async () => {
+  const aliases = ["az1", "az2"];
+  const values = aliases.flatMap((alias) =>
+    formatValues(nestValues(alias, { ...REQUIRED_VALUES, ...OPTIONAL_VALUES })),
+  );
+  await helm("install", "site", createParentChart(aliases), ...values);
+  await expectEventually(async () => (await listPods("app")).length, 8);
+  const listOwners = (pods: readonly Pod[]) =>
+    pods.map(({ metadata }) => metadata.name.replace(/-\w+-\w+$/, "")).sort();
+  for (const alias of aliases) {
+    const [controller, monitor] = [`site-${alias}`, `site-${alias}-monitor`];
+    const scraped = await listScrapedPods((await getObject(`podmonitor/${controller}`)).spec);
+    expect(listOwners(scraped)).toEqual([controller, controller, monitor, monitor]);
+    const { selector, ports } = (await getObject(`service/${monitor}`)).spec;
+    const terms = Object.entries(selector).map(([key, value]) => `${key}=${value}`);
+    const backends = await listPods(terms.join());
+    expect(listOwners(backends)).toEqual([monitor, monitor]);
+    expect(backends[0]?.spec.containers[0].ports).toMatchObject([{ name: ports[0].targetPort }]);
+  }
+});
+
+test("the longest fullnameOverride prefixes all objects, and the notes name existing objects", async () => {
+  const fullnameOverride = "a".repeat(43);
+  await install({ fullnameOverride });
+  const manifest = controlPlane.writeFile("manifest.yaml", await helm("get", "manifest", "ovn-ic"));
+  const names = (await kubectl("get", `--filename=${manifest}`, "--output=name")).trim().split("\n");
+  expect(names.filter((name) => !name.includes(`/${fullnameOverride}`))).toEqual([]);
+  const notes = await helm("get", "notes", "ovn-ic");
+  const mentioned = new Set(notes.match(/(deployment|cronjob)\/\S+/g));
+  expect(mentioned.size).toBe(3);
+  await kubectl("get", ...mentioned);
+  expect(notes).toContain("This chart does not probe the tunnels");
+  expect(notes).toContain("Add other clients to networkPolicy.webUiPeers");
+  expect(notes).not.toContain("Warning");
+});
+
+test("the README's values can be installed, and the notes warn about the port on the node", async () => {
+  const examples = readFileSync(join(CHART, "README.md"), "utf8").match(/(?<=```yaml\n)[^`]+/g) ?? [];
+  const files = examples.map((text, index) => `--values=${controlPlane.writeFile(`${index}.yaml`, text)}`);
+  await setPodSecurityLevel("privileged");
+  const notes = await helm("install", "ovn-ic", CHART, "--set=image.repository=example", ...files);
+  await expectEventually(async () => (await listPods("app")).length, 4);
+  expect(notes).toContain("Warning: the controller serves metrics on port 9476 of its node");
+  expect(notes).toContain(`http://ovn-ic-monitor.${namespace}.svc:80/`);
+  expect(notes).not.toMatch(/externalJobs|webUiPeers/);
 });

@@ -7,10 +7,24 @@ The templates that describe a component take a dictionary with these keys:
   config    the text of the component's config file
 */}}
 
+{{/*
+The prefix of all object names. Takes the chart's context. A subchart shares its release with other charts, so it
+appends its name or alias.
+*/}}
+{{- define "ovn-ic-tools.fullname" -}}
+{{- $suffix := ternary "" (printf "-%s" .Chart.Name | lower | replace "_" "-") .Chart.IsRoot }}
+{{- .Values.fullnameOverride | default (print .Release.Name $suffix) }}
+{{- end }}
+
+{{/* The labels that distinguish this chart's pods from those of other releases and aliases. Takes the chart's context. */}}
+{{- define "ovn-ic-tools.instanceLabels" -}}
+app.kubernetes.io/name: {{ .Chart.Name | quote }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
 {{/* The labels of every object. Takes the chart's context. */}}
 {{- define "ovn-ic-tools.labels" -}}
-app.kubernetes.io/name: {{ .Chart.Name }}
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{ include "ovn-ic-tools.instanceLabels" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
@@ -26,7 +40,27 @@ labels:
 {{/* The labels that select a component's pods. */}}
 {{- define "ovn-ic-tools.selectorLabels" -}}
 app: {{ .app }}
-app.kubernetes.io/instance: {{ .root.Release.Name | quote }}
+{{ include "ovn-ic-tools.instanceLabels" .root }}
+{{- end }}
+
+{{/* The metadata of a component's pods. Optionally takes the chart's own `podLabels` and `podAnnotations`. */}}
+{{- define "ovn-ic-tools.podMetadata" -}}
+{{- $labels := merge (include "ovn-ic-tools.selectorLabels" . | fromYaml) (.podLabels | default dict) }}
+{{- $annotations := deepCopy (.podAnnotations | default dict) }}
+{{- range $setting, $entries := dict "podLabels" $labels "podAnnotations" $annotations }}
+  {{- range $key, $value := index $.values $setting }}
+    {{- if hasKey $entries $key }}
+      {{- fail (printf "%s cannot set %q on the %s pods, because the chart sets it: use another key" $setting $key $.app) }}
+    {{- end }}
+    {{- $_ := set $entries $key $value }}
+  {{- end }}
+{{- end -}}
+labels:
+  {{- toYaml $labels | nindent 2 }}
+{{- with $annotations }}
+annotations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- end }}
 
 {{/* The remote of an IC database. Takes `root`, and "nb" or "sb" as `database`. */}}
@@ -66,13 +100,14 @@ data:
 automountServiceAccountToken: false
 terminationGracePeriodSeconds: 5
 securityContext:
-  runAsNonRoot: true
-  runAsUser: 1000
-  runAsGroup: 1000
-  fsGroup: 1000
-  # Otherwise, each mount makes the existing snapshots accessible to the group.
-  fsGroupChangePolicy: OnRootMismatch
-  seccompProfile: { type: RuntimeDefault }
+  {{- toYaml .values.podSecurityContext | nindent 2 }}
+{{- if .values.hostNetwork }}
+hostNetwork: true
+{{- end }}
+dnsPolicy: {{ .values.dnsPolicy | default (ternary "ClusterFirst" "ClusterFirstWithHostNet" (not .values.hostNetwork)) }}
+{{- with .values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
 {{- with .root.Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -92,6 +127,9 @@ volumes:
   - name: pki
     secret: { secretName: {{ quote . }}, defaultMode: 0440 }
   {{- end }}
+  {{- range .values.extraVolumes }}
+  - {{ toJson . }}
+  {{- end }}
 {{- end }}
 
 {{/* The fields that all containers have. The last one is `volumeMounts`, so that the caller can append to it. */}}
@@ -99,7 +137,11 @@ volumes:
 {{- $image := .root.Values.image }}
 {{- $repository := required "image.repository is not set: set it to an image that was built from contrib/Containerfile" $image.repository -}}
 name: {{ .app }}
+{{- if $image.digest }}
+image: {{ printf "%s@%s" $repository $image.digest | quote }}
+{{- else }}
 image: {{ printf "%s:%s" $repository ($image.tag | default .root.Chart.AppVersion) | quote }}
+{{- end }}
 imagePullPolicy: {{ $image.pullPolicy }}
 resources: {{ toJson .values.resources }}
 securityContext:
@@ -111,6 +153,22 @@ volumeMounts:
   {{- if .values.secretName }}
   - { name: pki, mountPath: /pki, readOnly: true }
   {{- end }}
+  {{- range .values.extraVolumeMounts }}
+  - {{ toJson . }}
+  {{- end }}
+{{- end }}
+
+{{/*
+The option for the metrics port. A node can have public addresses, so a pod in its network listens only on the address
+that the kubelet and Prometheus use. Other pods also listen on loopback, which `kubectl port-forward` needs.
+*/}}
+{{- define "ovn-ic-tools.listenOption" -}}
+--metrics-listen={{ if .values.hostNetwork }}[$(POD_IP)]{{ else }}0.0.0.0{{ end }}:{{ .values.port }}
+{{- end }}
+
+{{/* The environment variable that "ovn-ic-tools.listenOption" refers to. */}}
+{{- define "ovn-ic-tools.podIpVariable" -}}
+{ name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
 {{- end }}
 
 {{/* The fields of a Deployment's spec, except for the pod template. */}}
@@ -120,12 +178,21 @@ selector:
   matchLabels:
     {{- include "ovn-ic-tools.selectorLabels" . | nindent 4 }}
 strategy:
+  {{- if .values.hostNetwork }}
+  # An additional pod would stay pending if the old pods occupied the port on all eligible nodes.
+  rollingUpdate: { maxUnavailable: 1, maxSurge: 0 }
+  {{- else }}
   # A ready pod stops only after its replacement is ready, so a wrong value cannot stop the only replica.
   rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
+  {{- end }}
 {{- end }}
 
-{{/* Spreads a component's pods over the nodes. */}}
+{{/* The affinity of a Deployment's pods. Spreads them over the nodes, unless the values have a podAntiAffinity. */}}
 {{- define "ovn-ic-tools.affinity" -}}
+{{- with .values.affinity }}
+{{- toYaml . }}
+{{ end }}
+{{- if not (hasKey (.values.affinity | default dict) "podAntiAffinity") -}}
 podAntiAffinity:
   preferredDuringSchedulingIgnoredDuringExecution:
     - weight: 1
@@ -135,8 +202,9 @@ podAntiAffinity:
           matchLabels:
             {{- include "ovn-ic-tools.selectorLabels" . | nindent 12 }}
 {{- end }}
+{{- end }}
 
-{{/* The PodDisruptionBudget and the NetworkPolicy of a Deployment. */}}
+{{/* The PodDisruptionBudget and the NetworkPolicy of a Deployment. Optionally takes more `peers` to admit. */}}
 {{- define "ovn-ic-tools.policies" -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -165,6 +233,9 @@ spec:
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: {{ quote .root.Values.networkPolicy.prometheusNamespace }}
+        {{- range .peers }}
+        - {{ toJson . }}
+        {{- end }}
       ports:
         - { protocol: TCP, port: metrics }
 {{- end }}

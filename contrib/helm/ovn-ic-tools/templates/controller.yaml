@@ -5,7 +5,8 @@
 {{- $sb := required "controller.sb is not set: set it to the remote of the zone's SB, such as ssl:HOST:PORT" $values.sb }}
 {{- /* The controller does not read the config file. The file gives its TLS settings to the tools in the pod. */}}
 {{- $config := toToml (dict "tls" .Values.tls) }}
-{{- $component := dict "root" . "name" .Release.Name "app" "ovn-ic" "values" $values "config" $config }}
+{{- $name := include "ovn-ic-tools.fullname" . }}
+{{- $component := dict "root" . "name" $name "app" "ovn-ic" "values" $values "config" $config "podLabels" (dict "zone" $zone) }}
 {{- include "ovn-ic-tools.configMap" $component }}
 ---
 apiVersion: apps/v1
@@ -16,9 +17,7 @@ spec:
   {{- include "ovn-ic-tools.rollout" $component | nindent 2 }}
   template:
     metadata:
-      labels:
-        {{- include "ovn-ic-tools.selectorLabels" $component | nindent 8 }}
-        zone: {{ quote $zone }}
+      {{- include "ovn-ic-tools.podMetadata" $component | nindent 6 }}
     spec:
       {{- include "ovn-ic-tools.pod" $component | nindent 6 }}
         - name: run
@@ -28,8 +27,9 @@ spec:
       containers:
         - {{- include "ovn-ic-tools.container" $component | nindent 10 }}
             - { name: run, mountPath: /run/ovn }
-          # Both the controller and the tools read these variables.
           env:
+            - {{ include "ovn-ic-tools.podIpVariable" . }}
+            # Both the controller and the tools read these variables.
             - name: OVN_NB_DB
               value: {{ quote $nb }}
             - name: OVN_SB_DB
@@ -39,20 +39,20 @@ spec:
             - name: OVN_IC_SB_DB
               value: {{ include "ovn-ic-tools.icRemote" (dict "root" . "database" "sb") | quote }}
           args:
-            {{- range $name, $value := .Values.tls }}
+            {{- range $option, $value := .Values.tls }}
             {{- if kindIs "string" $value }}
-            - {{ printf "--%s=%s" $name $value | quote }}
+            - {{ printf "--%s=%s" $option $value | quote }}
             {{- else if $value }}
-            - --{{ $name }}
+            - --{{ $option }}
             {{- end }}
             {{- end }}
             - --log-format=json
-            - --metrics-listen=0.0.0.0:9476
+            - {{ include "ovn-ic-tools.listenOption" $component | quote }}
             {{- range $values.extraArgs }}
             - {{ quote . }}
             {{- end }}
           ports:
-            - { name: metrics, containerPort: 9476 }
+            - { name: metrics, containerPort: {{ $values.port }} }
           # Fails while the instance cannot work. A standby that could take over is ready.
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }

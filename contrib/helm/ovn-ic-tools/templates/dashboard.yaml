@@ -1,5 +1,5 @@
 {{- if .Values.dashboard.enabled }}
-{{- $name := printf "%s-dashboard" .Release.Name }}
+{{- $name := printf "%s-dashboard" (include "ovn-ic-tools.fullname" .) }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
