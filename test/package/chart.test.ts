@@ -168,6 +168,11 @@ test.each<[ChartValues, string, unknown]>([
   expect(chart.get("Deployment", "ovn-ic").spec.template.spec).toHaveProperty(field, expected);
 });
 
+test("by default, the Service is internal and keeps a client on one monitor", async () => {
+  const { spec } = (await render(WEB_UI_VALUES)).get("Service", "ovn-ic-monitor");
+  expect(spec).toMatchObject({ type: "ClusterIP", sessionAffinity: "ClientIP" });
+});
+
 test("the web UI's peers are admitted to the monitors, but not to the controllers", async () => {
   const peer = { ipBlock: { cidr: "192.0.2.0/24" } };
   const prometheus = { namespaceSelector: expect.any(Object) };

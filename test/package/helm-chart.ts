@@ -89,6 +89,7 @@ interface ObjectsByKind {
   readonly Deployment: { readonly spec: Workload };
   readonly NetworkPolicy: { readonly spec: object };
   readonly PrometheusRule: { readonly spec: object };
+  readonly Service: { readonly spec: object };
 }
 
 /** Returns the options that pass values to `helm`. */

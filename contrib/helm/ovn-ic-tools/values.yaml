@@ -99,6 +99,8 @@ monitor:
     enabled: false
     type: ClusterIP
     port: 80
+    # The page reloads whenever its event stream reaches another replica.
+    sessionAffinity: ClientIP
     annotations: {}
   # Options of ovn-icctl-monitor(8).
   extraArgs: []

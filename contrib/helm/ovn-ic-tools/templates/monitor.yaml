@@ -80,6 +80,7 @@ metadata:
   {{- end }}
 spec:
   type: {{ $service.type }}
+  sessionAffinity: {{ $service.sessionAffinity }}
   selector:
     {{- include "ovn-ic-tools.selectorLabels" $component | nindent 4 }}
   ports:
