@@ -12,6 +12,12 @@ export type {
   TransactMessage,
   UpdateMessage,
 } from "./client-diagnostics.ts";
+export {
+  type DatabaseFile,
+  isDatabaseFile,
+  type ReadDatabaseFileOptions,
+  readDatabaseFile,
+} from "./file/read-database-file.ts";
 export { type JsonObject, type JsonValue, parseJson, stringifyJson } from "./jsonrpc/json.ts";
 export type { RowEdit } from "./memory/apply-edits.ts";
 export { type CopySource, MemoryDatabase } from "./memory/memory-database.ts";
@@ -65,6 +71,7 @@ export {
   type CommitOutcome,
   ConnectionError,
   type ConnectionErrorOptions,
+  DatabaseFileError,
   LockNotHeldError,
   OvsdbError,
   type OvsdbErrorOptions,

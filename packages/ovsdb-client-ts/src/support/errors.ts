@@ -107,6 +107,20 @@ export class UnsuitableServerError extends ConnectionError {
   override readonly name: string = "UnsuitableServerError";
 }
 
+/** A database file is damaged or holds no database. */
+export class DatabaseFileError extends OvsdbError {
+  override readonly name: string = "DatabaseFileError";
+  readonly path: string;
+  /** The position in the file at which the invalid record starts, in bytes. */
+  readonly offset: number;
+
+  constructor(path: string, offset: number, reason: string, options: OvsdbErrorOptions = {}) {
+    super("database-file", sanitizeMessage(`cannot read ${path} at offset ${offset}: ${reason}`), options);
+    this.path = path;
+    this.offset = offset;
+  }
+}
+
 /** An operation exceeded the caller's timeout. */
 export class TimeoutError extends OvsdbError {
   override readonly name: string = "TimeoutError";

@@ -6,6 +6,7 @@ const lostReply = { cause: new api.TimeoutError("timed out"), resolve: async () 
 
 const ERRORS = [
   ["ConnectionError", "connection", new api.ConnectionError("")],
+  ["DatabaseFileError", "database-file", new api.DatabaseFileError("zoo.db", 0, "")],
   ["LockNotHeldError", "not-locked", new api.LockNotHeldError("Zoo")],
   ["OvsdbError", "lock", new api.OvsdbError("lock", "")],
   ["ProtocolError", "protocol", new api.ProtocolError("")],
@@ -26,9 +27,11 @@ test("the main entry point exports only the documented classes and functions", (
     "datumEquals",
     "decodeDatum",
     "encodeDatum",
+    "isDatabaseFile",
     "isUuid",
     "parseJson",
     "parseSchema",
+    "readDatabaseFile",
     "stringifyJson",
   ];
   expect(Object.keys(api).sort()).toEqual([...ERRORS.map(([name]) => name), ...others].sort());
