@@ -209,7 +209,8 @@ export function* inspectInSteps(
       deployment,
       isDeploymentCheck(check) ? check.requires : IC_DATABASES,
     );
-    if (away !== undefined && (hasIcOutage || !check.worksWithoutIc)) skip(check, null, describeUnreachable(away), true);
+    if (away !== undefined && (hasIcOutage || !check.worksWithoutIc))
+      skip(check, null, describeUnreachable(away), true);
     else if (check.needsAllDomains === true && deployment.scope !== null)
       skip(check, null, SCOPE_REASON, false);
     else if (isDeploymentCheck(check)) {
@@ -244,7 +245,9 @@ export function* inspectInSteps(
     // A check that needs the paths would otherwise trace all of them in one step.
     if (hasPaths) yield* analyzeReachabilityInSteps(deployment);
     const comparison =
-      hasPaths && baseline ? yield* compareWithBaseline(omitIgnoredOptions(baseline).withOptionalIc(), deployment) : undefined;
+      hasPaths && baseline
+        ? yield* compareWithBaseline(omitIgnoredOptions(baseline).withOptionalIc(), deployment)
+        : undefined;
     for (const check of hasPaths ? DOCTOR_CHECKS : checks) yield* runCheck(check, comparison);
     const sorted = [...found.values()].sort((a, b) => compareProblems(a.problem, b.problem));
     const { detections, groups, pathsByProblem } = hasPaths
@@ -252,7 +255,8 @@ export function* inspectInSteps(
       : { detections: sorted, groups: [], pathsByProblem: new Map() };
     yield;
     const reportsPaths = hasPaths && selected.has(registry.brokenPath.code);
-    const hasAllZones = () => deployment.isAvailable("icSb") && analyzeReachability(deployment).unreadZones.length === 0;
+    const hasAllZones = () =>
+      deployment.isAvailable("icSb") && analyzeReachability(deployment).unreadZones.length === 0;
     const canCount = reportsPaths && (groups.length > 0 || hasAllZones());
     const assertions = hasPaths ? yield* evaluateAssertionsInSteps(deployment) : [];
     const icImpact = describeIcOutage(deployment);

@@ -38,7 +38,8 @@ export function compareDeployments(earlier: DeploymentState, later: DeploymentSt
     database === "nb" || database === "sb" || deployment.isAvailable(database);
   const zones = [...new Set([...before.zones.keys(), ...now.zones.keys()])];
   const isRead = (deployment: DeploymentState, zone: string) => deployment.loadedZones.has(zone);
-  const isIncomplete = (zone: string) => [before, now].some((state) => state.zones.get(zone)?.kind === "unread");
+  const isIncomplete = (zone: string) =>
+    [before, now].some((state) => state.zones.get(zone)?.kind === "unread");
   const inBoth = new Set(zones.filter((zone) => isRead(before, zone) && isRead(now, zone)));
   return {
     differences: RESOURCE_KINDS.filter((kind) => known(before, kind) && known(now, kind)).flatMap((kind) =>

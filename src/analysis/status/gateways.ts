@@ -1,7 +1,7 @@
 /** Lists the gateways of all zones, and determines whether each transit port can fail over. */
 
-import { isOffline } from "#core/connection/component-liveness";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { isOffline } from "#core/connection/component-liveness";
 import {
   describeUnusableChassis,
   describeUnusableGateway,
@@ -353,7 +353,8 @@ function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
   const liveness = findGatewayLiveness(zone, standby.chassis);
   const text = `ovn-controller on ${standby.chassis} ${liveness?.text}`;
   if (liveness?.state === "not-working") return { state: "no-failover", text };
-  if (liveness?.state === "unknown" && liveness.isUntestable !== true && !isOffline(liveness)) return { state: "unknown", text };
+  if (liveness?.state === "unknown" && liveness.isUntestable !== true && !isOffline(liveness))
+    return { state: "unknown", text };
   return { state: "redundant", text: `can fail over to ${standby.chassis}` };
 }
 

@@ -1,11 +1,11 @@
 /** Selects the next steps that `status` and the web UI show. */
 
-import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { getConnectionErrorCode, isSocketAccessDenied } from "#core/util/connection-failures";
 import { putDistinctFirst } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
+import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone } from "#deployment/state/deployment-state";
 import type { PeerContact } from "../doctor/index.ts";
 import type { DeploymentStatus, Health } from "./status.ts";

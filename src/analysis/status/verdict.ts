@@ -1,9 +1,9 @@
 /** Summarizes a deployment in one line, for the first line of `status` and the title of the web UI. */
 
-import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { DATABASE_LABELS } from "#core/model/index";
 import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
+import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import type { Degradation } from "../doctor/index.ts";
 import type { DeploymentStatus, Health, HealthState, TenantStatus, ZoneStatus } from "./status.ts";

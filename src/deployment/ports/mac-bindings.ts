@@ -25,7 +25,7 @@ export function listTransitRouterPorts(ports: readonly PortBinding[]): string[] 
 }
 
 /** Applies `listTransitRouterPorts` to all switches of an SB, and sorts the names. */
-export function listZoneTransitRouterPorts(sb: RowSource<Schemas["sb"]>): string[] {
+export function listZoneTransitRouterPorts(sb: Pick<RowSource<Schemas["sb"]>, "table">): string[] {
   const ports = sb.table("Port_Binding");
   const remotePorts = ports.index(["type"]).find("remote");
   const switches = new Set(remotePorts.map(({ datapath }) => datapath));

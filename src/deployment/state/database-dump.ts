@@ -58,7 +58,7 @@ export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDu
   return false;
 }
 
-const ABSENT_REASON = "not in these files";
+export const ABSENT_REASON = "not in these files";
 
 /** Stands for a database that a set of database files does not include. */
 export function createAbsentDatabase(database: DatabaseName): UnreachableDatabase {

@@ -44,6 +44,11 @@ test.each(CASES)("absent IC databases add no error and no loss to $code (case %$
     const added = reports
       .flatMap(({ problems }) => problems)
       .filter(({ severity, grade }) => !isFailed && (severity === "error" || grade !== undefined));
-    expect.soft(added.map(({ text }) => text), name).toEqual([]);
+    expect
+      .soft(
+        added.map(({ text }) => text),
+        name,
+      )
+      .toEqual([]);
   }
 });

@@ -1,7 +1,5 @@
 /** Reports the faults that `src/deployment` detects, each under the check that the fault catalog names. */
 
-import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import type { LogicalSwitchPort } from "#core/schema/nb";
 import { getFaultCode, suggestFaultFixes } from "#analysis/faults/catalog";
 import { getFaultSubject } from "#analysis/faults/fault-subject";
 import type { Finding } from "#analysis/fixes/finding";
@@ -10,6 +8,8 @@ import { getFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import { findTransitSwitchOfPort, memoizePerPass, toRowRef } from "#core/model/index";
 import type { PortFault } from "#core/model/routing/router-link-faults";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import type { LogicalSwitchPort } from "#core/schema/nb";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import { findGatewayCause } from "#deployment/gateways/port-outages";
 import { listPortFaults } from "#deployment/ports/port-faults";

@@ -1,9 +1,10 @@
 /** Helpers for the checks that report the results of the liveness analysis. */
-import { isOffline } from "#core/connection/component-liveness";
-import { isAbsentDatabase } from "#deployment/state/database-dump";
+
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { isOffline } from "#core/connection/component-liveness";
 import type { RowRef } from "#core/model/index";
 import { IC_DATABASES } from "#core/model/index";
+import { isAbsentDatabase } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { getDatabaseLiveness, isPeer } from "#deployment/state/deployment-state";
 
@@ -40,7 +41,8 @@ export function isUnreachable(deployment: DeploymentState, name: "icNb" | "icSb"
 export function describeIcOutage(deployment: DeploymentState): string | undefined {
   const down = IC_DATABASES.filter(
     (name) =>
-      isUnreachable(deployment, name) || getDatabaseLiveness(deployment, name).liveness.state === "not-working",
+      isUnreachable(deployment, name) ||
+      getDatabaseLiveness(deployment, name).liveness.state === "not-working",
   );
   if (down.length === 0) return undefined;
   const subject =

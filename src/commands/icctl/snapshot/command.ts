@@ -1,5 +1,3 @@
-import { isDatabasePath } from "#deployment/reader/index";
-import { listFileTimes, readOvsdbFiles } from "../shared/databases/dump-files.ts";
 import { createHash } from "node:crypto";
 import { Command, Option } from "commander";
 import { formatTextTable } from "#commands/shared/format/table";
@@ -7,6 +5,7 @@ import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable, toPrintableJson } from "#core/util/printable";
+import { isDatabasePath } from "#deployment/reader/index";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -14,6 +13,7 @@ import { iterateDumps } from "#deployment/state/deployment-state";
 import { SnapshotError } from "#deployment/state/dump-codec";
 import type { Snapshot, SnapshotReports } from "#deployment/state/snapshot";
 import { readSnapshot } from "#deployment/state/snapshot";
+import { listFileTimes, readOvsdbFiles } from "../shared/databases/dump-files.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import type { SaveSnapshotOptions } from "../shared/databases/save-snapshot.ts";
 import { flattenDumps, saveSnapshot } from "../shared/databases/save-snapshot.ts";
@@ -77,7 +77,8 @@ async function showSnapshot(file: string, { table, report, json }: ShowOptions):
   if (json === true)
     printJson("snapshot show", { timestamp, sha256, databases, reports: [...reports.keys()] });
   else {
-    const heading = timestamp === null ? listFileTimes(dumps) : [`Taken ${toPrintable(timestamp)}, SHA-256 ${sha256}`];
+    const heading =
+      timestamp === null ? listFileTimes(dumps) : [`Taken ${toPrintable(timestamp)}, SHA-256 ${sha256}`];
     print(`${heading.join("\n")}\n\n`);
     const rows = databases.map(({ zone, database, schemaVersion, remote, rows, reason }) => [
       zone ?? "",
@@ -134,7 +135,7 @@ function summarizeDump(zone: string | null, dump: DumpResult) {
     remote,
     timestamp,
     server,
-    ...file,
+    lastRecordTime: file?.lastRecordTime,
     schemaVersion: typeof schema["version"] === "string" ? schema["version"] : null,
     rows: Object.fromEntries(rows),
   };

@@ -1,12 +1,12 @@
-import { isDatabasePath } from "#deployment/reader/index";
-import { CommandError } from "#commands/shared/index";
 import { Command } from "commander";
+import { CommandError } from "#commands/shared/index";
 import { collectNames } from "#commands/shared/names";
 import { runSubcommand } from "#commands/shared/output";
 import { IC_DATABASES } from "#core/model/index";
 import { SOCKET_OWNER_HINT } from "#core/util/connection-failures";
 import { getDefaultSocket } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
+import { isDatabasePath } from "#deployment/reader/index";
 import { prepareRestore, restoreSnapshot } from "#operations/snapshot/restore-snapshot";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";

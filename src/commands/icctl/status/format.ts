@@ -1,4 +1,3 @@
-import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { findServerHint, getCheckKey, listIcHints, listRepairSteps } from "#analysis/status/next-steps";
 import type {
   DeploymentStatus,
@@ -29,6 +28,7 @@ import { formatCommandLine, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
+import { isAbsentDatabase } from "#deployment/state/database-dump";
 import {
   describeAssertionCounts,
   describeLossCounts,

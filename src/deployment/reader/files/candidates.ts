@@ -1,6 +1,5 @@
 /** Finds the OVSDB files below a path, and rejects an ambiguous choice between them. */
 
-import { existsSync } from "node:fs";
 import { readdir, realpath, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { isDatabaseFile } from "ovsdb-client-ts";
@@ -35,8 +34,7 @@ export async function findDatabaseFiles(root: string, warnings: string[]): Promi
           await visit(join(path, entry.name), entry.isDirectory());
       else if (await isDatabaseFile(path)) pathByTarget.set(await realpath(path), path);
     } catch (error) {
-      // A support bundle has many links to files that it does not contain.
-      if (existsSync(path)) warnings.push(`${path}: could not be read (${describeErrno(error)})`);
+      warnings.push(`${path}: could not be read (${describeErrno(error)})`);
     }
   };
   await visit(root, true);
@@ -49,11 +47,16 @@ export async function findDatabaseFiles(root: string, warnings: string[]): Promi
  * @param subject the name of the database in the error message
  * @throws ProblemError if there are several candidates
  */
-export function selectOnlyFile(candidates: readonly DatabaseDump[], subject: string): DatabaseDump | undefined {
+export function selectOnlyFile(
+  candidates: readonly DatabaseDump[],
+  subject: string,
+): DatabaseDump | undefined {
   const [first, second] = candidates;
   if (first === undefined || second === undefined) return first;
   throw new ProblemError(`two files contain ${subject}: ${first.remote} and ${second.remote}`, {
     code: "invalid-snapshot",
-    hints: ["pass only one file for each database; ovn-icctl snapshot show FILE prints the time of its last record"],
+    hints: [
+      "pass only one file for each database; ovn-icctl snapshot show FILE prints the time of its last record",
+    ],
   });
 }

@@ -1,20 +1,21 @@
 /** Reads the state of a deployment from OVSDB files, without a server. */
 
-import { formatCountedNoun } from "#core/util/counted-noun";
+import { stat } from "node:fs/promises";
 import type { DatabaseFile } from "ovsdb-client-ts";
 import { OvsdbError, readDatabaseFile } from "ovsdb-client-ts";
+import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseName } from "#core/model/index";
 import { DATABASE_LABELS, SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/tables/databases";
 import { is, requireArguments } from "#core/util/arguments";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { ProblemError } from "#core/util/problem";
-import { assessDatabase } from "#core/connection/database-liveness";
+import { describeErrno } from "#core/util/system-error";
 import type { DatabaseDump } from "#deployment/state/database-dump";
 import { createAbsentDatabase } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { findDatabaseFiles, selectOnlyFile } from "./candidates.ts";
 import { describeUntestedZone, pairZoneFiles } from "./zone-files.ts";
-import { stat } from "node:fs/promises";
 
 /** The result of `readDatabaseFiles`. */
 export interface DatabaseFileSet {
@@ -34,7 +35,7 @@ export interface DatabaseFileSet {
  * @example const deployment = new DeploymentState((await readDatabaseFiles(["backups"])).dumps);
  */
 export async function readDatabaseFiles(paths: readonly string[]): Promise<DatabaseFileSet> {
-  requireArguments(arguments, { paths: is.required(is.arrayOf(is.name)) });
+  requireArguments(arguments, { paths: is.required(is.strings) });
   try {
     return await readFiles(paths);
   } catch (cause) {
@@ -49,7 +50,7 @@ async function readFiles(paths: readonly string[]): Promise<DatabaseFileSet> {
   for (const given of paths) {
     const countBefore = found.length;
     for (const path of await findDatabaseFiles(given, warnings)) {
-      const file = await readDatabaseFile(path, { keepTable });
+      const file = await readFile(path);
       const database = findDatabaseName(file.name);
       if (database === undefined) continue;
       found.push(await toDump(database, path, file));
@@ -58,10 +59,24 @@ async function readFiles(paths: readonly string[]): Promise<DatabaseFileSet> {
     if (found.length === countBefore)
       throw new ProblemError(`${given}: contains no readable NB, SB, IC-NB or IC-SB database`, {
         code: "invalid-snapshot",
-        hints: ["pass uncompressed database files or backups, a directory that holds them, or a snapshot file"],
+        hints: [
+          "pass uncompressed database files or backups, a directory that holds them, or a snapshot file",
+        ],
       });
   }
   return { dumps: assembleDumps(found), warnings };
+}
+
+async function readFile(path: string): Promise<DatabaseFile> {
+  try {
+    return await readDatabaseFile(path, { keepTable });
+  } catch (cause) {
+    if (!(cause instanceof Error && "syscall" in cause)) throw cause;
+    throw new ProblemError(`${path}: could not be read (${describeErrno(cause)})`, {
+      code: "invalid-snapshot",
+      cause,
+    });
+  }
 }
 
 function findDatabaseName(schemaName: string): DatabaseName | undefined {
@@ -83,9 +98,11 @@ async function toDump(database: DatabaseName, path: string, file: DatabaseFile):
   return { database, remote: path, timestamp, schema, server: null, file: origin, tables };
 }
 
-function* listOmissions({ truncatedAt, uncommittedEntries }: DatabaseFile): Generator<string> {
+function* listOmissions({ tables, truncatedAt, uncommittedEntries }: DatabaseFile): Generator<string> {
+  // A backup has all of its rows in one record.
+  const isEmpty = Object.values(tables).every((rows) => rows.length === 0);
   if (truncatedAt !== null)
-    yield `the last record, at offset ${truncatedAt}, is incomplete; using the state before it`;
+    yield `the last record, at offset ${truncatedAt}, is incomplete; using the state before it${isEmpty ? ", which is an empty database" : ""}`;
   if (uncommittedEntries > 0)
     yield `ignoring ${formatCountedNoun(uncommittedEntries, "log entry", "log entries")} that the file does not mark as committed`;
 }
@@ -100,6 +117,11 @@ function assembleDumps(found: readonly DatabaseDump[]): DeploymentDumps {
     icNb: select("icNb"),
     icSb: select("icSb"),
     zones,
-    liveness: { incremented: false, icNb: notProbed, icSb: notProbed, zones: zones.map(describeUntestedZone) },
+    liveness: {
+      incremented: false,
+      icNb: notProbed,
+      icSb: notProbed,
+      zones: zones.map(describeUntestedZone),
+    },
   };
 }

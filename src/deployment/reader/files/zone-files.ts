@@ -27,7 +27,10 @@ interface NbFile {
  *
  * @throws ProblemError if two files contain the same database
  */
-export function pairZoneFiles(nbDumps: readonly DatabaseDump[], sbDumps: readonly DatabaseDump[]): ZoneDumps[] {
+export function pairZoneFiles(
+  nbDumps: readonly DatabaseDump[],
+  sbDumps: readonly DatabaseDump[],
+): ZoneDumps[] {
   const nbFiles = nbDumps.map(identifyNb);
   const sbsByNb = groupByKeys(sbDumps.map(omitLocalMacBindings), (sb) => [findNbOf(sb, nbFiles)]);
   const zones = nbFiles.map(({ dump: nb, name, identity }) => {
@@ -89,7 +92,9 @@ const NOT_TESTED: ComponentLiveness = {
 
 /** Returns the liveness of a zone. Sequence numbers are no evidence, because each file has another age. */
 export function describeUntestedZone({ name: zone, sb }: ZoneDumps, configIndex: number): ZoneLiveness {
-  const chassis = isDatabaseDump(sb) ? loadDump(SCHEMAS.sb, selectTables(sb, "Chassis")).table("Chassis") : [];
+  const chassis = isDatabaseDump(sb)
+    ? loadDump(SCHEMAS.sb, selectTables(sb, "Chassis")).table("Chassis")
+    : [];
   const gateways = [...chassis]
     .filter((row) => IS_INTERCONN_KEY.get(row) && !IS_REMOTE_KEY.get(row))
     .map(({ name }) => name)

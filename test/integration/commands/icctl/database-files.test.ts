@@ -1,12 +1,21 @@
 // The commands that read backups and copies of database files.
-import { copyFileSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { runOrThrow } from "#test/harness/programs/process";
 import { setGateway, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
-import type { Sandbox } from "#sandbox/index";
 
 const ZONE_FILES = ["az1/nb", "az1/sb", "az2/nb", "az2/sb"];
 const ALL_FILES = ["ic/nb", "ic/sb", ...ZONE_FILES];
@@ -43,9 +52,13 @@ test("backups and the files of running servers give the live results, with untes
       const { stdout, status } = await run(line);
       expect.soft(await run(`${line} --from ${directory}`), line).toMatchObject({ stdout, status });
     }
-    expect.soft(await run(`snapshot diff ${directory}`)).toMatchObject({ stdout: "No differences.\n", status: 0 });
+    expect
+      .soft(await run(`snapshot diff ${directory}`))
+      .toMatchObject({ stdout: "No differences.\n", status: 0 });
   }
-  const { stdout, stderr, status } = await run(`status -v ${ALL_FILES.map((name) => `--from ${backups}/${name}`).join(" ")}`);
+  const { stdout, stderr, status } = await run(
+    `status -v ${ALL_FILES.map((name) => `--from ${backups}/${name}`).join(" ")}`,
+  );
   expect(status).toBe(0);
   expect(stdout).toMatch(/^Both zones are healthy/);
   expect(stdout.match(/(controller|ovn-northd|gateway gw\d) +not tested/g)).toHaveLength(6);
@@ -67,7 +80,9 @@ test("an NB that was copied later shows a pending change, and the finding names 
   const backups = await backUp(sandbox);
   await nbctl("az1", "lr-route-add", "lr1", "10.99.0.0/16", "10.0.1.9");
   copyFileSync(join(await backUp(sandbox, ["az1/nb"]), "az1/nb"), join(backups, "az1/nb"));
-  expect((await run(`doctor -v --from ${backups}`)).stdout).toMatch(/10\.99\.0\.0\/16.*copied at different times/);
+  expect((await run(`doctor -v --from ${backups}`)).stdout).toMatch(
+    /10\.99\.0\.0\/16.*copied at different times/,
+  );
 });
 
 test("files without the IC databases show paths and port faults, and no outage of these databases", async () => {
@@ -89,19 +104,24 @@ test("files without the IC databases show paths and port faults, and no outage o
 test("backups as a baseline show a loss, or name the zones whose paths they cannot compare", async () => {
   const { sandbox, nbctl, settled, run } = await startDeployment();
   const complete = [await backUp(sandbox), await backUp(sandbox, ZONE_FILES)];
-  for (const baseline of complete) expect.soft(await run(`status --baseline ${baseline}`)).toMatchObject({ status: 0 });
+  for (const baseline of complete)
+    expect.soft(await run(`status --baseline ${baseline}`)).toMatchObject({ status: 0 });
   for (const names of [["az1/nb", "az1/sb"], ALL_FILES.slice(0, -1), ALL_FILES.slice(0, -2)])
-    expect.soft((await run(`status --baseline ${await backUp(sandbox, names)}`)).stdout, names.join()).toMatch(
-      /az2 +unknown +the paths to and from az2 cannot be compared: the baseline lacks its NB or SB/,
-    );
+    expect
+      .soft((await run(`status --baseline ${await backUp(sandbox, names)}`)).stdout, names.join())
+      .toMatch(/az2 +unknown +the paths to and from az2 cannot be compared: the baseline lacks its NB or SB/);
 
   await nbctl("az1", "set", "Logical_Router", "lr1", "options:ic-route-deny-learn=10.0.2.0/24");
   await settled();
   const later = await backUp(sandbox, ZONE_FILES);
   for (const baseline of complete) {
     for (const line of ["doctor", `doctor --from ${later}`])
-      expect.soft((await run(`${line} --baseline ${baseline}`)).stdout, line).toContain("2 paths lost since the baseline");
-    expect.soft(await run(`snapshot diff ${baseline} ${later}`)).toMatchObject({ status: 2, stdout: containing("ic-route-deny-learn") });
+      expect
+        .soft((await run(`${line} --baseline ${baseline}`)).stdout, line)
+        .toContain("2 paths lost since the baseline");
+    expect
+      .soft(await run(`snapshot diff ${baseline} ${later}`))
+      .toMatchObject({ status: 2, stdout: containing("ic-route-deny-learn") });
   }
 });
 
@@ -116,7 +136,12 @@ test("zones without datapaths are paired regardless of file names, and other fil
   symlinkSync(directory, join(directory, "loop"));
   symlinkSync("missing", join(directory, "dangling"));
   const { stdout, stderr } = await runOvnIc(sandbox, "snapshot", "show", directory);
-  expect(stdout.match(/\/\w: \w+ of az\d/g)).toEqual(["/a: NB of az1", "/d: SB of az1", "/c: NB of az2", "/b: SB of az2"]);
+  expect(stdout.match(/\/\w: \w+ of az\d/g)).toEqual([
+    "/a: NB of az1",
+    "/d: SB of az1",
+    "/c: NB of az2",
+    "/b: SB of az2",
+  ]);
   expect(stderr).toBe("");
 });
 
@@ -126,7 +151,9 @@ test("a second file of one database is an error that names both files", async ()
   for (const name of ["ic/sb", "az1/nb", "az2/sb"]) {
     const file = join(backups, name);
     copyFileSync(file, `${file}.old`);
-    expect.soft(await run(`status --from ${backups}`)).toMatchObject({ status: 1, stdout: "", stderr: containing(`: ${file} and ${file}.old\n`) });
+    expect
+      .soft(await run(`status --from ${backups}`))
+      .toMatchObject({ status: 1, stdout: "", stderr: containing(`: ${file} and ${file}.old\n`) });
     rmSync(`${file}.old`);
   }
 });
@@ -142,11 +169,17 @@ test("a cut last record is a warning, and earlier damage is an error with its of
   truncateSync(file, statSync(file).size - 10);
   const cut = await show();
   expect(JSON.parse(cut.stdout)).toMatchObject({ row: { name: "first" } });
-  expect(cut.stderr).toContain(`warning: ${file}: the last record, at offset ${text.lastIndexOf("OVSDB JSON")},`);
+  expect(cut.stderr).toContain(
+    `warning: ${file}: the last record, at offset ${text.lastIndexOf("OVSDB JSON")},`,
+  );
 
   writeFileSync(file, text.replace('"first"', '"frist"'), "latin1");
   const offset = text.lastIndexOf("OVSDB JSON", text.indexOf('"first"'));
-  expect(await show()).toMatchObject({ status: 1, stdout: "", stderr: expect.stringMatching(`${file}.*offset ${offset}\\b`) });
+  expect(await show()).toMatchObject({
+    status: 1,
+    stdout: "",
+    stderr: expect.stringMatching(`${file}.*offset ${offset}\\b`),
+  });
 });
 
 test("restore of a backup, an empty directory and a backup mixed with a snapshot are rejected", async () => {

@@ -14,7 +14,9 @@ export interface ComparisonOptions extends DeploymentOptions {
   readonly baseline?: string;
 }
 
-export function baselineOption(help = "Report the paths that worked in this snapshot or backup and are lost"): Option {
+export function baselineOption(
+  help = "Report the paths that worked in this snapshot or backup and are lost",
+): Option {
   return new Option("--baseline <FILE>", help);
 }
 

@@ -1,13 +1,12 @@
-import { isDatabasePath } from "#deployment/reader/index";
-import { readDatabaseFiles } from "#deployment/reader/index";
-import { iterateDumps } from "#deployment/state/deployment-state";
 import { shortenLines } from "#commands/shared/format/shorten";
-import { DATABASE_LABELS } from "#core/model/index";
-import { suggestCommand } from "#core/util/suggested-commands";
 import { CommandError, writeEscaped } from "#commands/shared/index";
+import { DATABASE_LABELS } from "#core/model/index";
 import { toPrintable } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
+import { isDatabasePath, readDatabaseFiles } from "#deployment/reader/index";
 import { combineDumps, haveSameIcRows, isSameDeployment } from "#deployment/state/combine-dumps";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
+import { iterateDumps } from "#deployment/state/deployment-state";
 import { SnapshotError } from "#deployment/state/dump-codec";
 import type { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { parseSnapshot } from "#deployment/state/snapshot";
@@ -34,14 +33,19 @@ export async function readSnapshotFile(file: string, loader?: IncrementalLoader)
  *
  * @throws CommandError, or an error of `readDatabaseFiles`
  */
-export async function readDumpFiles(paths: readonly string[], loader?: IncrementalLoader): Promise<DeploymentDumps> {
+export async function readDumpFiles(
+  paths: readonly string[],
+  loader?: IncrementalLoader,
+): Promise<DeploymentDumps> {
   const isDatabase = await Promise.all(paths.map(isDatabasePath));
   if (!isDatabase.includes(true)) return combineSnapshots(paths, loader);
   const other = paths.find((_, i) => !isDatabase[i]);
   if (other !== undefined) {
     // An unreadable or invalid file has a more specific error.
     await readSnapshotFile(other);
-    throw new CommandError(`cannot combine the snapshot ${other} with OVSDB files`, { hints: ["pass only snapshots, or only OVSDB files"] });
+    throw new CommandError(`cannot combine the snapshot ${other} with OVSDB files`, {
+      hints: ["pass only snapshots, or only OVSDB files"],
+    });
   }
   const dumps = await readOvsdbFiles(paths);
   printFileTimes(dumps);
@@ -66,8 +70,15 @@ export function listFileTimes(dumps: DeploymentDumps): string[] {
 const MAX_LISTED_FILES = 10;
 
 function printFileTimes(dumps: DeploymentDumps): void {
-  const limit = { maxItems: MAX_LISTED_FILES, noun: "files", advice: `see ${suggestCommand("snapshot", "show")}` };
-  writeEscaped(2, "ovn-icctl: note: files that were copied at different times can show a change as pending\n");
+  const limit = {
+    maxItems: MAX_LISTED_FILES,
+    noun: "files",
+    advice: `see ${suggestCommand("snapshot", "show")}`,
+  };
+  writeEscaped(
+    2,
+    "ovn-icctl: note: files that were copied at different times can show a change as pending\n",
+  );
   for (const line of shortenLines(listFileTimes(dumps), limit)) writeEscaped(2, `  ${line}\n`);
 }
 

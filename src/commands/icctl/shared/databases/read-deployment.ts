@@ -33,11 +33,7 @@ export interface DeploymentOptions extends EndpointOptions, ScopeOptions {
  */
 export function addDeploymentOptions(command: Command, live = false): Command {
   if (!live)
-    command.option(
-      "--from <FILE>",
-      "Read a snapshot, OVSDB file or directory; repeatable",
-      collectValues,
-    );
+    command.option("--from <FILE>", "Read a snapshot, OVSDB file or directory; repeatable", collectValues);
   command.addOption(
     new Option("--timeout <SECONDS>", "Time limit for each read; 0 disables it")
       .argParser(parseSeconds)

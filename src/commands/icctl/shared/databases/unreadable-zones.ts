@@ -7,7 +7,7 @@ import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
 import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
-import { isDatabaseDump } from "#deployment/state/database-dump";
+import { ABSENT_REASON, isAbsentDatabase, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 
 /** The databases to report. The IC databases are optional, because some commands report them in their result. */
@@ -26,7 +26,7 @@ interface ReadFailure {
 export function listUnreadableZoneDatabases({ zones }: ReportedDumps): ReadFailure[] {
   return zones.flatMap(({ name, nb, sb, ignored }) =>
     [nb, sb].flatMap((dump) => {
-      if (ignored || isDatabaseDump(dump) || dump.remote === null) return [];
+      if (ignored || isDatabaseDump(dump) || (dump.remote === null && !isAbsentDatabase(dump))) return [];
       const zone = name === null ? "the local zone" : `zone ${name}`;
       return { name: `the ${dump.database.toUpperCase()} of ${zone}`, reason: dump.reason };
     }),
@@ -38,6 +38,7 @@ export function describeReadFailures(failures: readonly ReadFailure[]): string[]
   return [...groupByKeys(failures, ({ reason }) => [splitCommandError(reason).error])].map(
     ([error, group]) => {
       const names = formatNameList([...new Set(group.map(({ name }) => name))]);
+      if (error === ABSENT_REASON) return `${ABSENT_REASON}: ${names}`;
       return `cannot read ${names}: ${group.length === 1 ? group[0]?.reason : error}`;
     },
   );

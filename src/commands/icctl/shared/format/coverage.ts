@@ -1,6 +1,5 @@
 // The lines in which `status` and `doctor` state the evidence for their verdict.
 
-import { isOffline } from "#core/connection/component-liveness";
 import { ASSERTION_STATES } from "#analysis/assertions/assertion-outcome";
 import type { AssertionCounts } from "#analysis/assertions/assertions";
 import type { PathCounts } from "#analysis/reachability/index";
@@ -10,6 +9,7 @@ import { LOSS_GRADES } from "#analysis/reachability/paths";
 import type { LossCounts } from "#analysis/reachability/summary";
 import type { ZoneStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { isOffline } from "#core/connection/component-liveness";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
