@@ -458,6 +458,13 @@ test("a default route that was deleted in another zone is not blamed for a chang
   expect(findLosses(readdress(), before).problems).toMatchObject([{ zone: "az2" }]);
 });
 
+test("a harmless change to a transit port is not blamed for a router port that another zone has deleted", () => {
+  const now = withoutGateway().set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: true });
+  expect(findLosses(now).problems).toMatchObject([
+    { zone: "az2", text: expect.stringContaining("was removed") },
+  ]);
+});
+
 /** Moves the network of az2 to a second router behind lr2. */
 function withInnerRouter({ hasLink = true, hasRoute = true } = {}): DeploymentFixture {
   const fixture = createDeploymentWithVms();

@@ -70,14 +70,22 @@ export function findChangedRow(
   if (own !== undefined && (row?.table !== "Logical_Router" || "option" in row)) return own;
   const removed = findRemovedPort(after, paths);
   if (removed !== undefined) return removed;
-  // A path disappears with the port or the VIP at its end more often than with a route.
-  const isUnlikely = ({ table }: RowRef) =>
-    cause.cause === "no-path" && table === "Logical_Router_Static_Route";
-  const [changed] = states
+  const changes = states
     .flatMap((state) => listCandidates(state, paths, cause))
-    .sort((a, b) => Number(isUnlikely(a.row)) - Number(isUnlikely(b.row)))
-    .flatMap((candidate) => compareRow(states, candidate.zone, candidate.row));
-  return changed ?? own;
+    .flatMap(({ zone: name, row: candidate }) =>
+      compareRow(states, name, candidate).map((change) => ({
+        change,
+        rank: rankForMissingPath(candidate, change),
+      })),
+    );
+  if (cause.cause === "no-path") changes.sort((a, b) => a.rank - b.rank);
+  return changes[0]?.change ?? own;
+}
+
+/** A path disappears most often with a removed port or VIP at its end, and least often with a route. */
+function rankForMissingPath({ table }: RowRef, change: ChangedRow): number {
+  if (table === "Logical_Router_Static_Route") return 2;
+  return change.row === undefined ? 0 : 1;
 }
 
 /** Lists the rows that can lead a packet to an unchanged obstacle, the most likely first. */
@@ -98,8 +106,10 @@ function listCandidates(deployment: DeploymentState, paths: AttachedPaths, { cau
 
 /** Finds a transit switch or a port that the paths used, and that no longer exists. */
 function findRemovedPort(after: DeploymentState, { attachments }: AttachedPaths): ChangedRow | undefined {
+  const isDeleted = (transit: string) =>
+    after.isAvailable("icNb") && !after.ic.icNbIndexes.transitSwitchByName.has(transit);
   for (const { transit, ports } of attachments)
-    if (ports[0]?.table === "Logical_Switch_Port" && !after.ic.icNbIndexes.transitSwitchByName.has(transit))
+    if (ports[0]?.table === "Logical_Switch_Port" && isDeleted(transit))
       return { zone: null, key: [transit], text: `Transit_Switch ${transit} was removed` };
   for (const attachment of attachments) {
     const [{ zone }, [port]] = [attachment, listMissingPorts(after, attachment)];
