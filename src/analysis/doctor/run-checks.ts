@@ -308,17 +308,25 @@ function completeProblem(
   const isOverdue = job === undefined ? isExpired : job.state === "overdue";
   const delay = isExpired ? ` (unchanged after ${Number((overdue.timeout / 1000).toFixed(1))} s)` : "";
   const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
-  const controller = deployment.zones.get(problem.zone)?.liveness.controller;
-  const mayBeSkew = pending.length > 0 && controller !== undefined && isOffline(controller);
-  const skew = mayBeSkew ? "; the files may have been copied at different times" : "";
   const assessed = {
     ...assessProblem(deployment, check, detection, isOverdue),
     ...(faults.length > 0 && { faults }),
-    text: problem.text + (job === undefined ? delay : cronDelay) + skew,
+    text:
+      problem.text + (job === undefined ? delay : cronDelay) + describeLimitsOfFiles(deployment, detection),
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
   };
   const fix = gateFixes(deployment, assessed).map((one) => completeExplainFix(deployment, detection, one));
   return { ...assessed, fix };
+}
+
+/** Returns the clauses that qualify a change that has not propagated, if the state comes from database files. */
+function describeLimitsOfFiles(deployment: DeploymentState, { problem, pending }: Detection): string {
+  const controller = deployment.zones.get(problem.zone)?.liveness.controller;
+  if (controller === undefined || !isOffline(controller)) return "";
+  const timing = "; the files may have been copied at different times";
+  if (!deployment.isAvailable("icSb") && getCheck(problem.code).awaits === "controller")
+    return `${timing}, and only IC-SB shows which zone is out of date`;
+  return pending.length > 0 ? timing : "";
 }
 
 const CHECK_BY_CODE = new Map<string | null, DoctorCheck>(DOCTOR_CHECKS.map((check) => [check.code, check]));

@@ -5,7 +5,7 @@ import { putDistinctFirst } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
-import { isAbsentDatabase } from "#deployment/state/database-dump";
+import { ABSENT_REASON, isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone } from "#deployment/state/deployment-state";
 import type { PeerContact } from "../doctor/index.ts";
 import type { DeploymentStatus, Health } from "./status.ts";
@@ -32,7 +32,10 @@ const UNREACHABLE_IC_HINT =
 /** Returns the step for servers that may be down. Returns undefined if all errors have a cause on this side. */
 export function findServerHint(failures: readonly { readonly reason: string }[]): string | undefined {
   const mayBeDown = failures.some(
-    ({ reason }) => !isSocketAccessDenied(reason) && getConnectionErrorCode(reason) === "unreachable",
+    ({ reason }) =>
+      !reason.endsWith(ABSENT_REASON) &&
+      !isSocketAccessDenied(reason) &&
+      getConnectionErrorCode(reason) === "unreachable",
   );
   return mayBeDown ? UNREACHABLE_IC_HINT : undefined;
 }

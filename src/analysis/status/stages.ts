@@ -1,5 +1,6 @@
 /** Assigns each `doctor` check to a `status` stage, and describes the stages that have no problems. */
 
+import { isOffline } from "#core/connection/component-liveness";
 import { findRoutersByStaticRoute, isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
 import { describeCronJob } from "#core/model/liveness/cron-job";
 import { resolveRouteNexthop } from "#core/model/routing/next-hops";
@@ -34,6 +35,7 @@ export function describeStage(deployment: DeploymentState, zone: ZoneState, stag
   const selection = getTenantSelection(deployment);
   switch (stage) {
     case "databases":
+      if (isOffline(zone.liveness.controller)) return "NB and SB read from files";
       return isPeer(zone) ? "NB and SB not configured" : "NB and SB reachable";
     case "controller":
       return describeController(zone.liveness);

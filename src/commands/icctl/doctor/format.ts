@@ -319,12 +319,12 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
   // Untested components matter only if they could contradict the verdict.
   const isClean = !hasProblems(diagnosis) && !hasUnreachableDatabase(diagnosis);
   const zones = isClean ? status.zones : [];
-  const verified = isClean
-    ? [
-        ...(paths === null ? [] : [describePathCounts(paths, selection)]),
-        ...describeAssertionCounts(assertions),
-      ]
-    : [];
+  // Without an IC database, the paths are almost the only evidence.
+  const showsPaths = paths !== null && (isClean || status.unreachable.length > 0);
+  const verified = [
+    ...(showsPaths ? [describePathCounts(paths, selection)] : []),
+    ...(isClean ? describeAssertionCounts(assertions) : []),
+  ];
   if (verbose === true)
     return [
       verified,

@@ -6,7 +6,7 @@ import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";
-import { describePeers } from "../shared/format/coverage.ts";
+import { describePeers, describeUnavailableIc } from "../shared/format/coverage.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
@@ -82,8 +82,8 @@ function formatVerdict(
   unavailable: readonly UnavailableDatabase[],
   palette: TerminalPalette,
 ): string {
-  if (unavailable.some(({ zone }) => zone === null))
-    return palette.warning("Status unknown: cannot read the IC databases.");
+  const gap = describeUnavailableIc(unavailable);
+  if (gap !== null) return palette.warning(`Status unknown: ${gap}.`);
   const countPorts = (count: number) => formatCountedNoun(count, "transit port");
   const total = countPorts(ports.length);
   const count = (wanted: ListedTransitPort["state"]) => ports.filter(({ state }) => state === wanted).length;

@@ -25,7 +25,7 @@ import { addDeploymentOptions, readSelected } from "../shared/databases/read-dep
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zones.ts";
 import { parsePrefixArgument } from "../shared/events/filter.ts";
-import { describePeers } from "../shared/format/coverage.ts";
+import { describePeers, describeUnavailableIc } from "../shared/format/coverage.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import { formatFollowUp } from "../shared/format/selection.ts";
 import { formatRouteList, sortRoutes } from "./list-format.ts";
@@ -91,7 +91,9 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     const palette = await selectPalette(process.stdout, process.env);
     const getDomainName = (name: string) =>
       findRoutingDomain(deployment, { kind: "transit-switch", name })?.transitSwitches[0] ?? name;
-    print(formatRouteList(routes, palette, options.verbose, getDomainName));
+    const gap = describeUnavailableIc(unavailable);
+    if (gap !== null && routes.length === 0) print(`Routes unknown: ${gap}.\n`);
+    else print(formatRouteList(routes, palette, options.verbose, getDomainName));
     for (const line of describePeers(listPeerZones(deployment))) print(`\n${line}\n`);
     // Suggest `route explain` only if the user selected routes by state, because filtered routes are normal
     // in a healthy deployment.

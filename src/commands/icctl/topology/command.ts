@@ -7,6 +7,7 @@ import { CommandError } from "#commands/shared/index";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { EVERYTHING } from "#deployment/reader/index";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -81,6 +82,11 @@ function buildCheckedTopology(deployment: DeploymentState, { config }: Deploymen
 async function readDeploymentPair(file: string, options: TopologyOptions) {
   const before = await readSelected({ ...options, from: [file] }, EVERYTHING);
   const now = await readSelected(options, needComparison(options, before));
+  // Every port and route would otherwise appear as added or removed.
+  if (![before, now].every((state) => state.isAvailable("icNb") && state.isAvailable("icSb")))
+    throw new CommandError("cannot compare the topologies: both states must have the IC databases", {
+      hints: [`compare the other databases with ${suggestCommand("snapshot", "diff", file)}`],
+    });
   return selectDomainsInBoth({ before, now }, toDomainSelector(options));
 }
 

@@ -5,7 +5,7 @@ import { takeFitting } from "#commands/shared/format/shorten";
 import { measureColumns } from "#commands/shared/format/table";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
-import { describePeers } from "../shared/format/coverage.ts";
+import { describePeers, describeUnavailableIc } from "../shared/format/coverage.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { formatFollowUp } from "../shared/format/selection.ts";
 
@@ -41,7 +41,8 @@ export function renderTree(
     return [formatTransitHeader(transit, palette), ...branches].join("\n");
   });
   const joined = new Set(topology.transits.flatMap(({ ports }) => ports.map(({ zone }) => zone)));
-  const alone = zones.flatMap(({ name }) => (joined.has(name) ? [] : [name]));
+  const hasAllPorts = describeUnavailableIc(topology.unavailable) === null;
+  const alone = zones.flatMap(({ name }) => (hasAllPorts && !joined.has(name) ? [name] : []));
   const parts = [
     formatSummary(topology),
     ...trees,
@@ -68,8 +69,8 @@ function selectTransits({ transits, problems }: Topology): readonly TransitDatap
 }
 
 function formatSummary({ zones, transits, routes, unavailable }: Topology): string {
-  if (unavailable.some(({ zone }) => zone === null))
-    return "Topology incomplete: cannot read the IC databases.";
+  const gap = describeUnavailableIc(unavailable);
+  if (gap !== null) return `Topology incomplete: ${gap}.`;
   const several = transits.some(({ kind }) => kind === "router")
     ? formatCountedNoun(transits.length, "transit switch or router", "transit switches and routers")
     : formatCountedNoun(transits.length, "transit switch", "transit switches");

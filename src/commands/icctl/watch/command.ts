@@ -11,6 +11,7 @@ import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
+import { toPrintable } from "#core/util/printable";
 import { EVERYTHING, LiveDeployment } from "#deployment/reader/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { OutageEventSource } from "../shared/databases/outage-events.ts";
@@ -90,7 +91,9 @@ async function listChangesSince(
   if (options.compare === undefined) return [];
   const before = await readSelected({ from: [options.compare], timeout: 0 }, EVERYTHING);
   printer.filter.updateDomains(before);
-  const { differences } = compareDeployments(before, now);
+  const { differences, unknown } = compareDeployments(before, now);
   hideProgress();
+  for (const part of unknown)
+    writeEscaped(2, `ovn-icctl watch: warning: not compared: ${toPrintable(part)}\n`);
   return buildChangeEvents(differences, now, new Date().toISOString());
 }

@@ -48,19 +48,20 @@ async function readFiles(paths: readonly string[]): Promise<DatabaseFileSet> {
   const warnings: string[] = [];
   const found: DatabaseDump[] = [];
   for (const given of paths) {
-    const countBefore = found.length;
+    let hasDatabase = false;
     for (const path of await findDatabaseFiles(given, warnings)) {
       const file = await readFile(path);
       const database = findDatabaseName(file.name);
       if (database === undefined) continue;
-      found.push(await toDump(database, path, file));
+      hasDatabase = true;
+      if (!hasLostAllRows(file)) found.push(await toDump(database, path, file));
       for (const omission of listOmissions(file)) warnings.push(`${path}: ${omission}`);
     }
-    if (found.length === countBefore)
+    if (!hasDatabase)
       throw new ProblemError(`${given}: contains no readable NB, SB, IC-NB or IC-SB database`, {
         code: "invalid-snapshot",
         hints: [
-          "pass uncompressed database files or backups, a directory that holds them, or a snapshot file",
+          "check the permissions, and unpack compressed files; name a snapshot itself, not its directory",
         ],
       });
   }
@@ -98,11 +99,17 @@ async function toDump(database: DatabaseName, path: string, file: DatabaseFile):
   return { database, remote: path, timestamp, schema, server: null, file: origin, tables };
 }
 
-function* listOmissions({ tables, truncatedAt, uncommittedEntries }: DatabaseFile): Generator<string> {
-  // A backup has all of its rows in one record.
-  const isEmpty = Object.values(tables).every((rows) => rows.length === 0);
-  if (truncatedAt !== null)
-    yield `the last record, at offset ${truncatedAt}, is incomplete; using the state before it${isEmpty ? ", which is an empty database" : ""}`;
+/** A backup has all rows in one record. The state before that record would look like a database that was reset. */
+function hasLostAllRows({ tables, truncatedAt }: DatabaseFile): boolean {
+  return truncatedAt !== null && Object.values(tables).every((rows) => rows.length === 0);
+}
+
+function* listOmissions(file: DatabaseFile): Generator<string> {
+  const { truncatedAt, uncommittedEntries } = file;
+  const effect = hasLostAllRows(file)
+    ? "ignoring the file, which has no rows before it"
+    : "using the state before it";
+  if (truncatedAt !== null) yield `the last record, at offset ${truncatedAt}, is incomplete; ${effect}`;
   if (uncommittedEntries > 0)
     yield `ignoring ${formatCountedNoun(uncommittedEntries, "log entry", "log entries")} that the file does not mark as committed`;
 }

@@ -16,14 +16,12 @@ import { selectOnlyFile } from "./candidates.ts";
 interface NbFile {
   readonly dump: DatabaseDump;
   readonly name: string | null;
-  /** Equal for two copies of one database. A zone that was cloned from another one differs only in its name. */
-  readonly identity: string;
   /** The values that ovn-northd copies to the zone's SB. */
   readonly sharedValues: ReadonlySet<string>;
 }
 
 /**
- * Returns a zone for each NB, and a zone without a name for each SB that belongs to none of them.
+ * Returns a zone for each NB, and one for each SB that belongs to none of them, which is named after its file.
  *
  * @throws ProblemError if two files contain the same database
  */
@@ -32,15 +30,21 @@ export function pairZoneFiles(
   sbDumps: readonly DatabaseDump[],
 ): ZoneDumps[] {
   const nbFiles = nbDumps.map(identifyNb);
+  for (const [name, files] of groupByKeys(nbFiles, (file) => (file.name === null ? [] : [file.name])))
+    selectOnlyFile(
+      files.map(({ dump }) => dump),
+      `the NB of zone ${name}`,
+    );
   const sbsByNb = groupByKeys(sbDumps.map(omitLocalMacBindings), (sb) => [findNbOf(sb, nbFiles)]);
-  const zones = nbFiles.map(({ dump: nb, name, identity }) => {
-    const copies = nbFiles.filter((other) => other.identity === identity).map(({ dump }) => dump);
-    selectOnlyFile(copies, "the same NB");
+  const zones = nbFiles.map(({ dump: nb, name }) => {
     const sb = selectOnlyFile(sbsByNb.get(nb) ?? [], `the SB that belongs to ${nb.remote}`);
     return { name, nb, sb: sb ?? createAbsentDatabase("sb") };
   });
   const unpaired = sbsByNb.get(undefined) ?? [];
-  return [...zones, ...unpaired.map((sb) => ({ name: null, nb: createAbsentDatabase("nb"), sb }))];
+  return [
+    ...zones,
+    ...unpaired.map((sb) => ({ name: `(${sb.remote})`, nb: createAbsentDatabase("nb"), sb })),
+  ];
 }
 
 function selectTables(dump: DatabaseDump, ...names: string[]): DatabaseDump {
@@ -56,7 +60,7 @@ function identifyNb(dump: DatabaseDump): NbFile {
   // ovn-northd chooses this address at random, so it identifies a zone that has no datapath yet.
   const monitorMac = global?.options.get(MONITOR_MAC_OPTION.name);
   if (monitorMac !== undefined) sharedValues.add(monitorMac);
-  return { dump, name: global?.name || null, identity: `${global?._uuid} ${global?.name}`, sharedValues };
+  return { dump, name: global?.name || null, sharedValues };
 }
 
 /** Returns the NB that shares the most values with an SB. Files of different ages share only some. */

@@ -87,11 +87,19 @@ test("an NB that was copied later shows a pending change, and the finding names 
 
 test("files without the IC databases show paths and port faults, and no outage of these databases", async () => {
   const { sandbox, nbctl, settled, run } = await startDeployment();
-  const healthy = await run(`status --from ${await backUp(sandbox, ZONE_FILES)}`);
+  const bundle = await backUp(sandbox, ZONE_FILES);
+  const healthy = await run(`status --from ${bundle}`);
   expect(healthy.status).toBe(1);
   expect(healthy.stdout).toMatch(/^Status unknown: the IC databases are not in these files\./);
   expect(healthy.stdout).toContain("Paths between zones: 2 reachable.");
-  expect(healthy.stdout + healthy.stderr).not.toMatch(/\bdown\b|cannot read|not registered|Next:/);
+  for (const line of ["status", "doctor", "topology", "route list", "gateway list"]) {
+    const { stdout, stderr } = await run(`${line} --from ${bundle}`);
+    expect.soft(stdout, line).toContain("not in these files");
+    expect
+      .soft(stdout + stderr, line)
+      .not.toMatch(/\bdown\b|cannot read|not registered|without ports|No routes|Next:/);
+  }
+  expect(await run(`topology --json --compare ${bundle}`)).toMatchObject({ status: 1, stdout: "" });
 
   await nbctl("az1", "lsp-set-enabled", "ts1-az1", "disabled");
   await settled();
@@ -118,7 +126,7 @@ test("backups as a baseline show a loss, or name the zones whose paths they cann
     for (const line of ["doctor", `doctor --from ${later}`])
       expect
         .soft((await run(`${line} --baseline ${baseline}`)).stdout, line)
-        .toContain("2 paths lost since the baseline");
+        .toContain("2 paths lost since the baseline (closed): Logical_Router lr1 was changed");
     expect
       .soft(await run(`snapshot diff ${baseline} ${later}`))
       .toMatchObject({ status: 2, stdout: containing("ic-route-deny-learn") });
@@ -179,6 +187,17 @@ test("a cut last record is a warning, and earlier damage is an error with its of
     status: 1,
     stdout: "",
     stderr: expect.stringMatching(`${file}.*offset ${offset}\\b`),
+  });
+});
+
+test("a cut backup counts as absent, and not as a database that was reset", async () => {
+  const { sandbox, run } = await startDeployment();
+  const backups = await backUp(sandbox);
+  const file = join(backups, "ic/sb");
+  truncateSync(file, statSync(file).size - 10);
+  expect(await run(`status --from ${backups}`)).toMatchObject({
+    stdout: containing("Status unknown: the IC-SB database is not in these files."),
+    stderr: containing("is incomplete; ignoring the file"),
   });
 });
 

@@ -64,5 +64,5 @@ function describeDefect(saved: DeploymentState, current: DeploymentState): strin
   const zones = [...current.loadedZones.keys()];
   return zones.length === 0 || zones.some((zone) => saved.loadedZones.has(zone))
     ? null
-    : "it lacks the NB and SB of the configured zones";
+    : "it lacks the NB or SB of every configured zone, so no path can be compared";
 }

@@ -15,6 +15,8 @@ import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { ActiveController } from "#deployment/liveness/liveness";
+import { ABSENT_REASON } from "#deployment/state/database-dump";
+import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import type { SelectionOptions } from "./selection.ts";
 import { formatFollowUp } from "./selection.ts";
 
@@ -135,6 +137,15 @@ export function describePeers(peers: readonly string[]): string[] {
   return summarizeNames("peer", peers).map((names) =>
     toPrintable(`Not checked: the NB and SB of ${names}; only IC-SB was used.`),
   );
+}
+
+/** Returns a clause about the IC databases if one of them is unavailable, and otherwise null. */
+export function describeUnavailableIc(unavailable: readonly UnavailableDatabase[]): string | null {
+  const missing = unavailable.find(({ zone }) => zone === null);
+  if (missing === undefined) return null;
+  return missing.reason === ABSENT_REASON
+    ? `an IC database is ${ABSENT_REASON}`
+    : "cannot read the IC databases";
 }
 
 /** Returns the name of a zone's active controller. */
