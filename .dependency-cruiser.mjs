@@ -59,7 +59,8 @@ export default {
       ["wire"],
       ["replica"],
       ["txn"],
-      ["relays", "memory", "file"],
+      ["relays", "memory"],
+      ["file"],
     ]),
     // The `generate`, `internal` and `testing` directories are separate entry points of the client package, so
     // they may import any client module.

@@ -26,7 +26,10 @@ export interface DatabaseFile {
    * and all columns, but no `_version`. A column that the file omits has its default value.
    */
   readonly tables: Record<string, JsonObject[]>;
-  /** The time of the last applied record that has one, by the clock of its writer; null if there is none. */
+  /**
+   * The time of the last applied record that has one, by the clock of its writer; null if there is none.
+   * A compaction or a backup has its own time, not that of the last transaction.
+   */
   readonly lastRecordTime: Date | null;
   /** The byte offset of a last record that was ignored because the file ends within it; otherwise null. */
   readonly truncatedAt: number | null;

@@ -89,7 +89,8 @@ test.each(examples)("$heading", async ({ code, output }) => {
   });
   writeFileSync(program, outputFiles[0]?.text ?? "");
   const databases = ["OVN_IC_NB_DB", "OVN_NB_DB", "OVS_DB"].map((name) => `${name}=${server.remote}`);
-  const stdout = await runProgram("env", [...databases, runtime, ...flags, program]);
+  const file = `DB_FILE=${join(server.dir, "s.db")}`;
+  const stdout = await runProgram("env", [...databases, file, runtime, ...flags, program]);
   expect(printed(stdout)).toBe(printed(output));
 });
 
