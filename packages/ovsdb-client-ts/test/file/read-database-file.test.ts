@@ -130,6 +130,18 @@ describe("a clustered file", () => {
     expectError(start + clustered(...records), start.length, reason),
   );
 
+  test("applies differences to a string that a conversion without data has turned into a set", async () => {
+    const name = { type: { key: "string", min: 0, max: "unlimited" } };
+    const conversion = {
+      term: 1,
+      index: 3,
+      data: [{ ...zoo, tables: { Keeper: { columns: { name } } } }, null],
+    };
+    const change = entry(4, { ...setName("new"), _is_diff: true });
+    const { tables } = await read(start + clustered(conversion, change, { commit_index: 4 }));
+    expect(tables).toEqual({ Keeper: [{ _uuid: ["uuid", UUID], name: ["set", ["new", "old"]] }] });
+  });
+
   test("keeps a row that only a skipped table refers to in a conversion without data", async () => {
     const rows = {
       Animal: { [UUID]: { name: "emu" } },
