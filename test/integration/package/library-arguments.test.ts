@@ -126,6 +126,8 @@ test("a mistake in the arguments of any export throws invalid-argument and write
     [deployment, "listRoutingDomains", state],
     [deployment, "selectDomains", state, { switches: ["ts1"] }],
     [deployment, "traceTraffic", state, { source: "10.0.1.1", target: "10.0.2.1" }],
+    [ovsdb, "isDatabaseFile", "nb.db"],
+    [ovsdb, "readDatabaseFile", "nb.db", { keepTable: callback }],
     [ovsdb.OvsdbClient, "connect", { remotes: icNb, database: "OVN_IC_Northbound", timeout: 1000 }],
     [client, "select", "Transit_Switch", { where: [] }],
     [client, "replica", { Transit_Switch: {} }, { readOnly: true }],
@@ -135,7 +137,8 @@ test("a mistake in the arguments of any export throws invalid-argument and write
     [txn, "commit", { dryRun: true }],
   ];
   const functions = Object.keys({ ...core, ...deployment, ...ovsdb }).filter((name) => /^[a-z]/.test(name));
-  const tested = calls.flatMap(([owner, name]) => (owner === core || owner === deployment ? name : []));
+  const modules: readonly object[] = [core, deployment, ovsdb];
+  const tested = calls.flatMap(([owner, name]) => (modules.includes(owner) ? name : []));
   expect([...tested, ...WITHOUT_OPTIONS, ...CODECS, "parseSchema"].sort()).toEqual(functions.sort());
 
   const mistakes: [Call, string][] = [

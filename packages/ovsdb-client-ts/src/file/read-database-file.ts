@@ -56,7 +56,7 @@ const READ_OPTIONS = is.object<ReadDatabaseFileOptions>({ keepTable: is.function
  * @example await isDatabaseFile("/var/lib/ovn/ovnnb_db.db"); // true
  */
 export async function isDatabaseFile(path: string): Promise<boolean> {
-  requireArguments([path], { path: is.required(is.string) });
+  requireArguments(arguments, { path: is.required(is.string) });
   const stats = await stat(path).catch(() => null);
   return stats !== null && (await detectModel(path)) !== null;
 }
@@ -81,7 +81,7 @@ export async function readDatabaseFile(
   path: string,
   options: ReadDatabaseFileOptions = {},
 ): Promise<DatabaseFile> {
-  requireArguments([path, options], { path: is.required(is.string), options: READ_OPTIONS });
+  requireArguments(arguments, { path: is.required(is.string), options: READ_OPTIONS });
   const model = await detectModel(path);
   if (model === null) throw new DatabaseFileError(path, 0, "not an OVSDB database file");
   return new Replay(model, options.keepTable ?? (() => true)).read(path);
