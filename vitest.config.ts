@@ -1,5 +1,6 @@
-import { chmodSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
@@ -12,12 +13,23 @@ const conditions = ["source", "node", "import", "module", "default"];
 
 const { version } = JSON.parse(readFileSync(new URL("./package.json", import.meta.url), "utf8"));
 
-// Remove the caller's database and run directory variables from the test environment. Keep the variables that
-// locate the schemas and the OVN build from Debian sid.
-const PASSED = new Set(["OVN_PKGDATADIR", "OVN_SID_ROOT"]);
+// Remove the caller's database and directory variables from the test environment.
 for (const name of Object.keys(process.env)) {
-  if (/^OV[NS]_/.test(name) && !PASSED.has(name)) delete process.env[name];
+  if (/^OV[NS]_/.test(name) && name !== "OVN_SID_ROOT" && name !== "OVN_PKGDATADIR") delete process.env[name];
 }
+
+// scripts/setup.sh unpacks these directories. OVN 23.03 takes precedence over the system's release, so that the
+// results are the same on every system. The tools only replace missing programs.
+const ovnRoot = join(import.meta.dirname, ".cache/ovn-bookworm");
+const toolsRoot = join(import.meta.dirname, ".cache/tools");
+process.env.PATH = `${ovnRoot}/wrappers/bin:${process.env.PATH}:${toolsRoot}/wrappers/bin`;
+if (existsSync(ovnRoot)) {
+  process.env.OVSDB_TEST_OVN_ROOT = ovnRoot;
+  delete process.env.OVN_PKGDATADIR;
+}
+
+// Debian 13 gives ordinary users the mask 002, and the programs distrust files that a group can write.
+process.umask(0o022);
 
 // Unset NODE_EXTRA_CA_CERTS, because loading the certificates adds 60 ms to each of the thousands of Node.js
 // processes that the tests start. Only the package tests need the certificates, to contact a registry.
@@ -34,6 +46,8 @@ chmodSync(directory, 0o1777);
 process.env.TMPDIR = directory;
 // The host's ovn-ic-db-params.conf can lead to a real deployment.
 process.env.OVN_SYSCONFDIR = directory;
+// fish and the compile cache of bin/launch.js would write to the user's home directory.
+process.env.XDG_CACHE_HOME = process.env.XDG_DATA_HOME = directory;
 process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 
 // A fixed seed makes runs repeatable. Use `OVSDB_TEST_SEED=$RANDOM` to try other inputs.

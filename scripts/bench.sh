@@ -7,7 +7,7 @@ export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
 # Adds 38 ms to each Node.js start, which would skew comparisons with OVN.
 unset NODE_EXTRA_CA_CERTS
 
-scripts/setup.sh --check
+scripts/setup.sh --check --all
 node scripts/build.mjs --programs >&2
 names=() options=()
 # Separate benchmark names from options and their values.

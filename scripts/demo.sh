@@ -25,6 +25,7 @@ done
 
 scripts/setup.sh --demo # Before bin/ is on PATH, so that it finds the OVN programs of the same names.
 export PATH="$PWD/bin:$PATH:/usr/sbin:/sbin"
+export XDG_CACHE_HOME=$PWD/.cache # Keeps the compile cache of bin/launch.js in the checkout.
 node scripts/build.mjs --programs >&2
 
 title() { printf '\n# %s\n' "$*"; }

@@ -4,8 +4,9 @@
 #
 #   scripts/install-ovn.sh [--bootable] SUITE [DIR]
 #
-# SUITE is a release such as trixie, sid or experimental. DIR defaults to .cache/ovn-SUITE. --bootable creates a
-# complete system for package tests (default: .cache/debian-SUITE), which requires root and debootstrap.
+# SUITE is a release such as trixie, sid or experimental, or `host` for this machine's apt sources. DIR defaults to
+# .cache/ovn-SUITE. --bootable creates a complete system for package tests (default: .cache/debian-SUITE), which
+# requires root and debootstrap.
 #
 # Prints the version of ovn-ic in DIR. An existing DIR is reused; remove it to upgrade. DEBIAN_MIRROR
 # overrides http://deb.debian.org/debian.
@@ -62,11 +63,10 @@ fi
 
 # Build in a sibling directory so that DIR is never incomplete.
 mkdir -p "$(dirname "$dir")"
-root=$(mktemp -d "$dir.XXXXXX")
-chmod 755 "$root"
-log=$root.log
-apt=$root.apt
-trap 'rm -rf --one-file-system "$root" "$log" "$apt"' EXIT
+work=$(mktemp -d "$dir.XXXXXX")
+root=$work/root
+log=$work/log
+trap 'rm -rf --one-file-system "$work"' EXIT
 
 run() {
   say "$1"
@@ -74,40 +74,6 @@ run() {
   "$@" </dev/null >>"$log" 2>&1 && return
   tail -n 30 "$log" >&2
   fail "failed: $*"
-}
-
-# Runs apt with an empty package database and only this release. Keeps the host's mirror access settings.
-apt_get() {
-  apt-get -q -y -o "Dir::Etc::SourceList=$apt/sources.list" -o Dir::Etc::SourceParts=/dev/null \
-    -o Dir::Etc::Preferences=/dev/null -o Dir::Etc::PreferencesParts=/dev/null \
-    -o "Dir::State=$apt" -o "Dir::State::Status=$apt/status" -o "Dir::Cache=$apt" \
-    -o APT::Sandbox::User=root -o Acquire::Languages=none "$@"
-}
-
-unpack_all() {
-  local package
-  # Some packages in older releases install files here.
-  ln -s usr/bin usr/sbin usr/lib usr/lib64 "$root"
-  mkdir -p "$root"/usr/{bin,sbin,lib,lib64}
-  for package in "$apt"/archives/*.deb; do
-    dpkg-deb --fsys-tarfile "$package" | tar -x --keep-directory-symlink --no-same-owner -C "$root" || return
-  done
-}
-
-unpack() {
-  type -P apt-get dpkg-deb >/dev/null || fail "requires apt-get and dpkg-deb (Debian or Ubuntu)"
-  mkdir -p "$apt"/{lists,archives}/partial
-  : >"$apt/status"
-  # Experimental is not a complete release: its packages depend on those of sid. Between OVN releases it
-  # has no OVN, and apt then selects the packages of sid.
-  local source sources=("$suite")
-  [[ $suite != experimental ]] || sources+=(sid)
-  for source in "${sources[@]}"; do
-    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $source main"
-  done >"$apt/sources.list"
-  run "package lists of Debian $suite" apt_get update
-  run "packages: ${packages[*]}" apt_get install -t "$suite" --no-install-recommends --download-only "${packages[@]}"
-  run "unpacking" unpack_all
 }
 
 make_bootable() {
@@ -125,7 +91,12 @@ make_bootable() {
   rm -rf "$root"/var/lib/apt/lists/*
 }
 
-if [[ $kind == ovn ]]; then unpack; else make_bootable; fi
+if [[ $kind == ovn ]]; then
+  say "unpacking OVN in $dir"
+  "$repository/scripts/unpack-packages.sh" "$suite" "$root" "${packages[@]}"
+else
+  make_bootable
+fi
 find_missing "$root"
 ((${#missing[@]} == 0)) || fail "the packages of $suite do not provide ${missing[*]}"
 mv -T "$root" "$dir"

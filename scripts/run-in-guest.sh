@@ -12,22 +12,12 @@ cd "$(dirname "$0")/.."
 export PATH="$PATH:/usr/sbin:/sbin"
 cache=$PWD/.cache/guest
 
-unpack_packages() (
-  kernel=$(apt-cache depends linux-image-amd64 | grep -o 'linux-image-[0-9].*') || {
-    echo 'guest: cannot find the package linux-image-amd64; run "apt-get update"' >&2
-    exit 1
-  }
+unpack_kernel() {
   rm -rf "$cache.partial"
-  mkdir "$cache.partial"
-  cd "$cache.partial"
-  apt-get -qq -o APT::Sandbox::User="$(id -un)" download "$kernel" busybox-static
-  for package in *.deb; do dpkg-deb --extract "$package" .; done
-  rm ./*.deb
-  # Debian 13 has moved these directories to /usr.
-  for directory in bin lib; do [[ -e $directory ]] || ln -s "usr/$directory" .; done
-  depmod --basedir . "${kernel#linux-image-}"
+  scripts/unpack-packages.sh host "$cache.partial" linux-image-amd64 busybox-static
+  depmod --basedir "$cache.partial" "$(ls "$cache.partial/lib/modules")"
   mv "$cache.partial" "$cache"
-)
+}
 
 # Writes the initial file system to the current directory. Its arguments are the command.
 write_initramfs() {
@@ -75,7 +65,7 @@ if [[ $(uname -m) != x86_64 ]]; then
 fi
 scripts/setup.sh --check --guest
 mkdir -p .cache
-{ flock 9 && if [[ ! -d $cache ]]; then unpack_packages >&2; fi; } 9>"$cache.lock"
+{ flock 9 && if [[ ! -d $cache ]]; then unpack_kernel >&2; fi; } 9>"$cache.lock"
 version=$(ls "$cache/lib/modules")
 
 work=$(mktemp -d)

@@ -1,18 +1,22 @@
 #!/usr/bin/env bash
-# Installs missing dependencies, and prints nothing if there are none. Debian packages need root.
+# Provides missing dependencies, and prints nothing if there are none. Every mode installs the Node.js packages.
 #
-#   scripts/setup.sh             Node.js packages and the Debian packages for the tests
+# These modes need no root, and change nothing outside the checkout:
+#
+#   scripts/setup.sh             OVN 23.03 and the other programs for `npm test`, unpacked in .cache
 #   scripts/setup.sh --npm       only Node.js packages: enough to build, lint and check types
-#   scripts/setup.sh --demo      Node.js packages and the OVN packages for the demo
-#   scripts/setup.sh --native    Node.js packages and Bun, to build the executable (for ARCH=arm64 or x64, if set)
-#   scripts/setup.sh --tools     Node.js packages and the tools for `npm run docs` and `scripts/check-runtimes.sh`
-#   scripts/setup.sh --guest     Node.js packages and QEMU, for the kernel test in `npm run test:long`
-#   scripts/setup.sh --release   Node.js packages, Bun for both architectures, debhelper and Helm
+#   scripts/setup.sh --demo      OVN for the demo and the sandbox, unpacked in .cache unless it is installed
+#   scripts/setup.sh --native    Bun, to build the executable (for ARCH=arm64 or x64, if set)
+#   scripts/setup.sh --tools     the tools for `npm run docs` and `scripts/check-runtimes.sh`
+#
+# These modes install Debian packages as root, without starting or enabling their services:
+#
+#   scripts/setup.sh --all       everything for `npm run test:all` and the benchmarks
+#   scripts/setup.sh --guest     QEMU, for the kernel test in `npm run test:long`
+#   scripts/setup.sh --release   Bun for both architectures, debhelper and Helm
 #   scripts/setup.sh --package   everything needed to build and test the packages, the image and the chart
 #
 # With --check as the first argument, it installs nothing and fails with a hint if a dependency is missing.
-#
-# The tests and the demo start their own servers in temporary directories, so no services are started.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -37,7 +41,19 @@ demo_needs=(
   ovn-ic-db:ovn-ic-nb.ovsschema
   ovn-ic-db:ovn-ic-sb.ovsschema
 )
-test_needs=(
+unpacked_needs=(
+  openssl:openssl
+  openssh-server:sshd
+  socat:socat
+  bsdutils:script
+  procps:ps
+  mandoc:mandoc
+  zsh:zsh
+  fish:fish
+)
+# The guides, the suggested fixes and the benchmarks name OVN's installed files. An unpacked shell cannot find its
+# completion functions, and an SSH session cannot find an unpacked socat.
+installed_needs=(
   "${demo_needs[@]}"
   openvswitch-switch:ovs-vsctl
   ovn-ic:ovn-ic
@@ -45,21 +61,18 @@ test_needs=(
   iproute2:ip
   iputils-ping:ping
   nftables:nft
-  openssl:openssl
   openssh-client:ssh
   socat:socat
-  bsdutils:script
   ansible-core:ansible-playbook
   zsh:zsh
   fish:fish
   chromium-headless-shell:chromium-headless-shell
-  mandoc:mandoc
   prometheus:prometheus
   prometheus:promtool
   systemd:systemd-analyze
 )
-package_needs=("${test_needs[@]}" debhelper:dh lintian:lintian debootstrap:debootstrap systemd-container:systemd-nspawn)
-package_needs+=(shellcheck:shellcheck)
+package_needs=("${installed_needs[@]}" debhelper:dh lintian:lintian debootstrap:debootstrap)
+package_needs+=(systemd-container:systemd-nspawn shellcheck:shellcheck)
 schema_dirs=(${OVN_PKGDATADIR:+"$OVN_PKGDATADIR"} /usr/share/ovn /usr/local/share/ovn)
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -84,11 +97,11 @@ present() {
   return 1
 }
 
-# Sets missing_packages and missing_things.
+# find_missing NEED...: sets missing_packages and missing_things.
 find_missing() {
   local need package
   missing_packages=() missing_things=()
-  for need in "${needs[@]}"; do
+  for need; do
     present "${need#*:}" && continue
     package=${need%%:*}
     missing_things+=("${need#*:}")
@@ -96,80 +109,104 @@ find_missing() {
   done
 }
 
-# policy-rc.d prevents Debian from starting services. An existing file is left unchanged.
-forbid_service_start() {
-  policy=/usr/sbin/policy-rc.d
-  [[ -e $policy || -L $policy ]] && return
-  trap 'rm -f "$policy"' EXIT
-  printf '#!/bin/sh\nexit 101\n' >"$policy"
-  chmod 755 "$policy"
+# Exits with the result of find_missing unless this run can download the packages.
+require_apt() {
+  fail_if_checking "${missing_things[*]}"
+  type -P apt-get >/dev/null && return
+  say "missing: ${missing_things[*]}"
+  say "apt-get not found: install the equivalents of these Debian packages: ${missing_packages[*]}"
+  say "hint: set OVN_PKGDATADIR if the schemas are not in ${schema_dirs[*]}"
+  exit 1
 }
 
-apt_install() {
+# The sandbox uses this directory if OVN is not installed.
+unpack_for_demo() {
+  find_missing "${demo_needs[@]}"
+  [[ ${#missing_packages[@]} -eq 0 || -d .cache/ovn-host ]] && return
+  require_apt
+  scripts/install-ovn.sh host >/dev/null
+}
+
+# vitest.config.ts adds both directories to PATH.
+unpack_for_tests() {
+  local tools=.cache/tools
+  PATH=$PATH:$tools/wrappers/bin find_missing "${unpacked_needs[@]}"
+  if [[ ${#missing_packages[@]} -ne 0 ]]; then
+    require_apt
+    rm -rf "$tools"
+    find_missing "${unpacked_needs[@]}"
+    say "unpacking ${missing_packages[*]} in $tools"
+    scripts/unpack-packages.sh host "$tools" "${missing_packages[@]}"
+  fi
+  [[ -d .cache/ovn-bookworm ]] && return
+  if type -P apt-get >/dev/null; then
+    fail_if_checking "OVN 23.03 in .cache/ovn-bookworm"
+    scripts/install-ovn.sh bookworm >/dev/null
+  else
+    # The tests that request no release can still run on the system's OVN.
+    find_missing "${demo_needs[@]}"
+    [[ ${#missing_packages[@]} -eq 0 ]] || require_apt
+  fi
+}
+
+# Lists the links that enable systemd units and init scripts. A link to /dev/null masks a unit.
+list_service_links() {
+  find /etc -type l \( -path '/etc/systemd/*' -o -path '/etc/rc[2S].d/S*' \) ! -lname /dev/null | sort
+}
+
+# Disables the services that are not in $1, an earlier result of list_service_links.
+disable_new_services() {
+  local link
+  comm -13 <(echo "$1") <(list_service_links) | while read -r link; do
+    case $link in
+      /etc/systemd/*) rm -f "$link" ;;
+      # The number in the name of an existing link can change.
+      *) grep -q "/S..${link##*/S??}\$" <<<"$1" || update-rc.d "${link##*/S??}" disable ;;
+    esac
+  done
+}
+
+# Debian starts and enables each service that it installs. policy-rc.d prevents only the start.
+apt_install() (
+  links=$(list_service_links)
+  policy=/usr/sbin/policy-rc.d
+  trap 'disable_new_services "$links"' EXIT
+  if [[ ! -e $policy && ! -L $policy ]]; then
+    trap 'rm -f "$policy"; disable_new_services "$links"' EXIT
+    printf '#!/bin/sh\nexit 101\n' >"$policy"
+    chmod 755 "$policy"
+  fi
   DEBIAN_FRONTEND=noninteractive apt-get -q -y -o DPkg::Lock::Timeout=300 \
     install --no-install-recommends "$@" </dev/null
-}
+)
 
 install_debian_packages() {
-  needs=("$@")
-  find_missing
+  find_missing "$@"
   [[ ${#missing_packages[@]} -eq 0 ]] && return
-  fail_if_checking "${missing_things[*]}"
-  local command="apt-get install --no-install-recommends ${missing_packages[*]}"
-  if ! type -P apt-get >/dev/null; then
-    say "missing: ${missing_things[*]}"
-    say "apt-get not found: install the equivalents of these Debian packages: ${missing_packages[*]}"
-    say "hint: set OVN_PKGDATADIR if the schemas are not in ${schema_dirs[*]}"
-    exit 1
-  fi
+  require_apt
   if [[ $EUID -ne 0 ]]; then
-    say "missing: ${missing_things[*]}"
-    say "installation requires root; run: sudo apt-get update && sudo $command"
+    say "cannot install Debian packages without root: ${missing_packages[*]}"
+    printf 'hint: run "npm run setup -- %s" as root\n' "$mode" >&2
     exit 1
   fi
-  say "installing Debian packages: ${missing_packages[*]}"
+  say "installing Debian packages on this system, with their services disabled: ${missing_packages[*]}"
   local log
   log=$(mktemp)
-  forbid_service_start
   # Package lists may be empty or stale. Update them only if the packages are unavailable.
   if ! apt_install "${missing_packages[@]}" >"$log" 2>&1; then
     if ! { apt-get -q update </dev/null && apt_install "${missing_packages[@]}"; } >"$log" 2>&1; then
       cat "$log" >&2
       rm -f "$log"
-      say "failed: $command"
+      say "failed: apt-get install --no-install-recommends ${missing_packages[*]}"
       exit 1
     fi
   fi
   rm -f "$log"
-  find_missing
+  find_missing "$@"
   if [[ ${#missing_things[@]} -ne 0 ]]; then
     say "still missing after installation: ${missing_things[*]}"
     exit 1
   fi
-}
-
-# Downloads openssh-server and its missing libraries to the current directory.
-download_sshd() {
-  local libraries
-  mapfile -t libraries < <(apt-get -s install --no-install-recommends openssh-server | awk '/^Inst lib/ { print $2 }')
-  apt-get -qq -o APT::Sandbox::User=root download openssh-server "${libraries[@]}" >&2
-}
-
-# The package is only unpacked, because installing it would enable an SSH server on this machine.
-unpack_sshd() {
-  local prefix=.cache/sshd package
-  [[ -x /usr/sbin/sshd || -d $prefix ]] && return
-  fail_if_checking sshd
-  say "unpacking openssh-server in $prefix"
-  rm -rf "$prefix.new"
-  mkdir -p "$prefix.new"
-  if ! (cd "$prefix.new" && { download_sshd || { apt-get -qq update >&2 && download_sshd; }; }); then
-    say "cannot download openssh-server"
-    say "hint: run sudo apt-get update, or install /usr/sbin/sshd"
-    exit 1
-  fi
-  for package in "$prefix.new"/*.deb; do dpkg-deb --extract "$package" "$prefix.new"; done
-  mv "$prefix.new" "$prefix"
 }
 
 require_node() {
@@ -242,19 +279,20 @@ if [[ ${1-} == --check ]]; then
   shift
 fi
 mode=${1-}
-if [[ ! $mode =~ ^(--(npm|demo|native|tools|guest|release|package))?$ ]]; then
-  say "unknown option $mode: expected --npm, --demo, --native, --tools, --guest, --release or --package"
+if [[ ! $mode =~ ^(--(npm|demo|native|tools|all|guest|release|package))?$ ]]; then
+  say "unknown option $mode: expected --npm, --demo, --native, --tools, --all, --guest, --release or --package"
   exit 1
 fi
 
 require_node
 install_node_packages .
 case $mode in
-  "")
-    install_debian_packages "${test_needs[@]}"
-    unpack_sshd
+  "") unpack_for_tests ;;
+  --all)
+    install_debian_packages "${installed_needs[@]}"
+    unpack_for_tests
     ;;
-  --demo) install_debian_packages "${demo_needs[@]}" ;;
+  --demo) unpack_for_demo ;;
   --native) install_bun ;;
   --tools) for directory in tools/docs tools/package; do install_node_packages "$directory"; done ;;
   --guest) install_debian_packages qemu-system-x86:qemu-system-x86_64 kmod:depmod ;;
@@ -267,6 +305,7 @@ case $mode in
     for arch in x64 arm64; do ARCH=$arch install_bun; done
     install_node_packages tools/package
     install_debian_packages "${package_needs[@]}"
+    unpack_for_tests
     install_conda_programs
     ;;
 esac

@@ -8,7 +8,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 repository=$PWD
-scripts/setup.sh
+if [[ ${OVSDB_TEST_TIER:-fast} == fast ]]; then scripts/setup.sh; else scripts/setup.sh --all; fi
 
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT

@@ -11,7 +11,9 @@
 #   native      the tests that start programs, on the standalone executable
 #   package     the tests of the packages, the image, the chart and the guides for real hosts
 #
-# A path selects its tests whatever their tier: `npm test -- test/faults`.
+# `check` and `fast` need no root. The other suites need root, and install missing Debian packages.
+#
+# A path selects its tests whatever their tier: `npm run test:all -- test/faults`.
 #
 # A failed check does not stop the tests. The output ends with the failures and `N passed, N failed`, where
 # each failed check counts once. Exits 0 only if nothing failed.
@@ -80,12 +82,12 @@ case $suite in
     projects=(--project unit)
     ;;
   fast | remainder | all | long)
-    need scripts/setup.sh
+    if [[ $suite == fast ]]; then need scripts/setup.sh; else need scripts/setup.sh --all; fi
     (($# > 0)) || prefetch_releases
     need node scripts/build.mjs --libraries
     ;;
   native)
-    need scripts/setup.sh
+    need scripts/setup.sh --all
     need scripts/setup.sh --native
     need node scripts/build.mjs --libraries
     need node scripts/build/native.mjs

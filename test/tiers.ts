@@ -8,16 +8,15 @@ const TEST_DIRECTORIES = ["packages/ovsdb-client-ts/test", "test"];
 
 /**
  * The directories and files of the fast tier. Each kind of test on real servers is represented by the files
- * that cover the most for their time. CONTRIBUTING.md, "Tiers", gives the time budget.
+ * that cover the most for their time. CONTRIBUTING.md, "Tiers", gives the time budget. These tests must need
+ * neither root nor a program that `scripts/setup.sh` cannot unpack.
  */
 const FAST_TIER = [
   "packages/ovsdb-client-ts/test",
   "test/unit",
   "test/oracle/core/sync/mixed-zones.test.ts",
-  "test/e2e/packets.test.ts",
   "test/faults/failover.test.ts",
   "test/integration/commands/ctl/process.test.ts",
-  "test/integration/commands/daemon/startup.test.ts",
   "test/integration/commands/icctl/arguments.test.ts",
   "test/integration/commands/icctl/doctor-routing.test.ts",
   "test/integration/commands/loaded-modules.test.ts",
@@ -34,7 +33,6 @@ const FAST_TIER = [
   "test/integration/docs/scripted-sync.test.ts",
   "test/integration/package/library.test.ts",
   "test/integration/sandbox/sandbox.test.ts",
-  "test/integration/web/live-updates.test.ts",
 ];
 
 /** The files in the directories above that are too slow for the fast tier. */

@@ -1,4 +1,4 @@
-# The tests need Debian 12, whose OVN is their oldest release. They unpack the other OVN releases themselves.
+# The tests unpack their OVN releases themselves.
 name: test
 on:
   push:
@@ -35,7 +35,7 @@ jobs:
       - run: scripts/test.sh remainder
       - run: npm run demo
 
-  # The demo uses the system's OVN, so it also runs on newer systems.
+  # The demo uses the OVN of the system's apt sources, so it also runs on newer systems.
   demo:
     strategy:
       fail-fast: false

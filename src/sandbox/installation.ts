@@ -9,11 +9,13 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { delimiter, join, resolve } from "node:path";
+import { delimiter, dirname, join, resolve } from "node:path";
+import { IS_STANDALONE_EXECUTABLE } from "#platform/self-exec";
 import { isSandboxBin } from "./directory.ts";
 import { SandboxError } from "./error.ts";
 
@@ -49,6 +51,8 @@ export type OvnProgram = keyof typeof PROGRAM_PACKAGES;
 export type OvnSchemaFile = keyof typeof SCHEMA_PACKAGES;
 
 const PROGRAM_NAMES = Object.keys(PROGRAM_PACKAGES) as OvnProgram[];
+const SCHEMA_NAMES = Object.keys(SCHEMA_PACKAGES) as OvnSchemaFile[];
+const FILE_PACKAGES = { ...PROGRAM_PACKAGES, ...SCHEMA_PACKAGES };
 
 /**
  * The OVN programs that this package replaces. This package's versions must take precedence in the user's
@@ -87,19 +91,49 @@ interface DynamicLoader {
 export function findInstallation(root?: string, schemas?: string): OvnInstallation {
   const base = root === undefined ? undefined : requireDirectory("--ovn-root", root);
   const programDirs = base === undefined ? systemProgramDirs() : listPrefixedDirs(base, ["bin", "sbin"]);
+  const programs = findFiles(PROGRAM_NAMES, programDirs, constants.X_OK);
   const schemaDirs =
-    base === undefined ? systemSchemaDirs() : listPrefixedDirs(base, ["share/ovn", "share/openvswitch"]);
+    base === undefined
+      ? systemSchemaDirs(programs.get("ovn-northd"))
+      : listPrefixedDirs(base, ["share/ovn", "share/openvswitch"]);
   return {
     location: base === undefined ? "on this system's PATH" : `in ${base}`,
     root: base,
     loader: base === undefined ? undefined : findDynamicLoader(base),
-    programs: findFiles(PROGRAM_NAMES, programDirs, constants.X_OK),
+    programs,
     schemas: findFiles(
-      Object.keys(SCHEMA_PACKAGES) as OvnSchemaFile[],
+      SCHEMA_NAMES,
       schemas === undefined ? schemaDirs : [requireDirectory("--schema-dir", schemas)],
       constants.R_OK,
     ),
   };
+}
+
+/**
+ * Chooses the root directory for a sandbox that names none. If the system lacks one of `programs` and this program
+ * runs from a checkout, the result is the OVN that `scripts/setup.sh --demo` has unpacked there.
+ *
+ * @param schemas see `findInstallation`
+ * @returns undefined for the system's installation.
+ */
+export function chooseDefaultRoot(programs: readonly OvnProgram[], schemas?: string): string | undefined {
+  const script = process.argv[1] ?? "";
+  if (IS_STANDALONE_EXECUTABLE || !existsSync(script)) return undefined;
+  const bin = dirname(realpathSync(script));
+  const unpacked = join(bin, "../.cache/ovn-host");
+  // The parent directory of any other script, such as /tmp, may be writable by other users.
+  if (!existsSync(join(bin, "launch.js")) || !existsSync(unpacked)) return undefined;
+  return listMissingFiles(findInstallation(undefined, schemas), programs).length > 0 ? unpacked : undefined;
+}
+
+function listMissingFiles(
+  installation: OvnInstallation,
+  programs: readonly OvnProgram[],
+): (OvnProgram | OvnSchemaFile)[] {
+  return [
+    ...programs.filter((name) => !installation.programs.has(name)),
+    ...SCHEMA_NAMES.filter((name) => !installation.schemas.has(name)),
+  ];
 }
 
 function requireDirectory(option: string, path: string): string {
@@ -119,9 +153,11 @@ function systemProgramDirs(): string[] {
   return dirs.filter((path) => path !== "" && !isSandboxBin(path));
 }
 
-function systemSchemaDirs(): string[] {
+/** Prefers the schemas in the prefix of `northd`, because the system may also have another release. */
+function systemSchemaDirs(northd: string | undefined): string[] {
   const own = process.env.OVN_PKGDATADIR;
-  return [...(own ? [own] : []), "/usr/share/ovn", "/usr/local/share/ovn"];
+  const prefixed = northd === undefined ? [] : [join(northd, "../../share/ovn")];
+  return [...(own ? [own] : []), ...prefixed, "/usr/share/ovn", "/usr/local/share/ovn"];
 }
 
 function findFiles<Name extends string>(
@@ -186,18 +222,12 @@ function findDynamicLoader(root: string): DynamicLoader | undefined {
  * @throws SandboxError listing the missing files and their Debian packages.
  */
 export function requirePrograms(installation: OvnInstallation, programs: readonly OvnProgram[]): void {
-  const missing = programs.filter((name) => !installation.programs.has(name));
-  const schemas = (Object.keys(SCHEMA_PACKAGES) as OvnSchemaFile[]).filter(
-    (name) => !installation.schemas.has(name),
-  );
-  if (missing.length + schemas.length === 0) return;
-  const packages = [
-    ...missing.map((name) => PROGRAM_PACKAGES[name]),
-    ...schemas.map((name) => SCHEMA_PACKAGES[name]),
-  ];
+  const missing = listMissingFiles(installation, programs);
+  if (missing.length === 0) return;
+  const packages = missing.map((name) => FILE_PACKAGES[name]);
   const install = `apt-get install --no-install-recommends ${[...new Set(packages)].join(" ")}`;
   const where = installation.root === undefined ? "" : ` inside ${installation.root}`;
-  throw new SandboxError(`not found ${installation.location}: ${[...missing, ...schemas].join(", ")}`, {
+  throw new SandboxError(`not found ${installation.location}: ${missing.join(", ")}`, {
     hints: [`on Debian, run ${install}${where}`],
   });
 }

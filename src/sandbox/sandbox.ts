@@ -19,7 +19,7 @@ import {
 import { buildZoneScripts, getSandboxEnv, getZoneEnv } from "./environment.ts";
 import { SandboxError } from "./error.ts";
 import type { OvnInstallation, OvnProgram, OvnSchemaFile } from "./installation.ts";
-import { findInstallation, linkPrograms, requirePrograms } from "./installation.ts";
+import { chooseDefaultRoot, findInstallation, linkPrograms, requirePrograms } from "./installation.ts";
 import type { ControllerKind, SandboxOptions } from "./options.ts";
 import { listRequiredPrograms, validateSandboxOptions } from "./options.ts";
 import type { SandboxProcess } from "./processes.ts";
@@ -70,8 +70,10 @@ export interface Sandbox {
 export async function startSandbox(options: SandboxOptions = {}): Promise<Sandbox> {
   const azs = options.azs ?? ["az1", "az2"];
   validateSandboxOptions(options, azs);
-  const installation = findInstallation(options.ovnRoot, options.schemas);
-  requirePrograms(installation, listRequiredPrograms(options));
+  const programs = listRequiredPrograms(options);
+  const root = options.ovnRoot ?? chooseDefaultRoot(programs, options.schemas);
+  const installation = findInstallation(root, options.schemas);
+  requirePrograms(installation, programs);
   const setpriv = findInstallation().programs.get("setpriv");
   if (setpriv === undefined)
     throw new SandboxError("setpriv not found in PATH", {

@@ -5,6 +5,7 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { DEFAULT_OVN_ROOT } from "#client/test/fixtures/ovn-files";
 import type { SandboxZone } from "#sandbox/index";
 import type { OvnInstallation } from "#sandbox/installation";
 import { joinCtlCommands } from "../harness/command-line.ts";
@@ -163,7 +164,7 @@ export class Chassis {
 
   async #startDatabase(): Promise<void> {
     const file = join(this.#directory, "conf.db");
-    const schema = `${this.#options.installation.root ?? ""}/usr/share/openvswitch/vswitch.ovsschema`;
+    const schema = `${this.#options.installation.root ?? DEFAULT_OVN_ROOT}/usr/share/openvswitch/vswitch.ovsschema`;
     await runOrThrow(["ovsdb-tool", "create", file, schema]);
     const control = `--unixctl=${join(this.#directory, "ovsdb-server.ctl")}`;
     this.#daemon("ovsdb-server", ["ovsdb-server", `--remote=punix:${this.#socket}`, control, file]);

@@ -27,7 +27,7 @@ const REQUIRED_PROGRAMS = new Map([
  */
 export async function requireNetworking(): Promise<void> {
   if (process.getuid?.() !== 0)
-    throw new Error("packet tests require root: run `npm test -- test/e2e` as root");
+    throw new Error("packet tests require root: run `npm run test:all -- test/e2e` as root");
   for (const [program, name] of REQUIRED_PROGRAMS) {
     const found = await runOrThrow(["sh", "-c", `command -v ${program}`]).catch(() => "");
     if (found === "") throw new Error(`${program} is missing: apt-get install ${name}`);

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, it } from "vitest";
 import { runProgram } from "#client/src/testing/programs";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { scaleRounds } from "../harness/faults/rounds.ts";
@@ -49,7 +50,7 @@ it("converges after a zone's databases are converted to a newer release and back
   await testbed.injectFault("zone's database converted", scaleRounds(4, 40), async (round) => {
     const database = round % 2 === 0 ? "az1.nb" : "az1.sb";
     const file = `ovn-${database.slice(-2)}.ovsschema`;
-    await convertDatabase(database, join(round % 4 < 2 ? newest : "/usr/share/ovn", file));
+    await convertDatabase(database, join(round % 4 < 2 ? newest : OVN_DATA_DIR, file));
   });
 });
 

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { restartControllerFix } from "#analysis/fixes/fixes";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { findInstallation } from "#sandbox/installation";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import { buildDaemonEnv, createTempDirectory, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
@@ -26,6 +27,7 @@ function createHostShell(namespace: Namespace, directory: string): HostShell {
     PATH: `${BIN_DIRECTORY}:${process.env.PATH}`,
     HOME: directory,
     OVN_DBDIR: directory,
+    OVN_PKGDATADIR: OVN_DATA_DIR,
     OVN_SYSCONFDIR: directory,
   };
   const exported: string[] = [];

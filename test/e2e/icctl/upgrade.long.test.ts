@@ -25,8 +25,7 @@ let oracle: PacketOracle;
 let sandbox: Sandbox;
 
 beforeAll(async () => {
-  // With an explicit root, the sandbox runs the system's programs through wrappers, which can be replaced.
-  oracle = await PacketOracle.start("23.03.1", ZONES, { ovnRoot: "/", ovnIc: OVN_IC_COMMAND });
+  oracle = await PacketOracle.start("23.03.1", ZONES, { ovnIc: OVN_IC_COMMAND });
   sandbox = oracle.lab.sandbox;
   return () => oracle.stop();
 }, INSTALL_TIMEOUT_MS);

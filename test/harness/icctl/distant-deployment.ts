@@ -6,6 +6,7 @@ import { rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Certificates, Server } from "ovsdb-client-ts/testing";
 import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts/testing";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
@@ -17,7 +18,6 @@ import { WideAreaNetwork } from "../wan/wide-area-network.ts";
 import { startGatewayElection } from "../zones/gateway-election.ts";
 
 const ZONES = ["az1", "az2", "az3"];
-const SCHEMA_DIRECTORY = "/usr/share/ovn";
 /** Keeps the first member the leader, even on a busy machine. */
 const ELECTION_TIMER_MS = 300_000;
 
@@ -105,11 +105,11 @@ export class DistantDeployment {
   async #replaceServers(kind: "nb" | "sb"): Promise<void> {
     const { sandbox, certificates: tls } = this;
     await this.#replaceServer(`ic-${kind}`, kind === "nb" ? sandbox.icNb : sandbox.icSb, async () => {
-      const schema = join(SCHEMA_DIRECTORY, `ovn-ic-${kind}.ovsschema`);
+      const schema = join(OVN_DATA_DIR, `ovn-ic-${kind}.ovsschema`);
       return (await startCluster({ schema, tls, electionTimer: ELECTION_TIMER_MS })).members;
     });
     await sandbox.run(`ovn-ic-${kind}ctl`, ["init"]);
-    const schema = join(SCHEMA_DIRECTORY, `ovn-${kind}.ovsschema`);
+    const schema = join(OVN_DATA_DIR, `ovn-${kind}.ovsschema`);
     for (const zone of sandbox.azs.values())
       await this.#replaceServer(`${zone.name}/${kind}`, zone[kind], async () => [
         await startStandalone({ schema, tls, tcp: true, dbFile: join(zone.dir, `ovn${kind}_db.db`) }),

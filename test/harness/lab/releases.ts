@@ -16,5 +16,7 @@ export async function startLab(
 /** Starts a lab in which az1 runs OVN 23.03.1. The other zones and the IC databases run the release of sid. */
 export async function startMixedLab(): Promise<Lab> {
   const root = ensureOvnRoot("sid");
-  return Lab.start({ azs: ["az2", "az3"], ovnRoot: root }, false, [{ azs: ["az1"] }]);
+  return Lab.start({ azs: ["az2", "az3"], ovnRoot: root }, false, [
+    { azs: ["az1"], ovnRoot: ensureOvnRoot("23.03.1") },
+  ]);
 }

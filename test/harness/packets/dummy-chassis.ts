@@ -10,6 +10,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import type { JsonValue } from "ovsdb-client-ts";
 import { Connection } from "#client/src/jsonrpc/connection";
+import { DEFAULT_OVN_ROOT } from "#client/test/fixtures/ovn-files";
 import { groupByKeys } from "#core/util/group-by";
 import type { SandboxZone } from "#sandbox/index";
 import type { OvnInstallation } from "#sandbox/installation";
@@ -103,7 +104,12 @@ export class DummyChassis {
 
   async #startDatabase({ root }: OvnInstallation, action: "create" | "convert"): Promise<void> {
     const [file, socket] = [this.#path("conf.db"), this.#path("db.sock")];
-    await runOrThrow(["ovsdb-tool", action, file, `${root ?? ""}/usr/share/openvswitch/vswitch.ovsschema`]);
+    await runOrThrow([
+      "ovsdb-tool",
+      action,
+      file,
+      `${root ?? DEFAULT_OVN_ROOT}/usr/share/openvswitch/vswitch.ovsschema`,
+    ]);
     await this.#startDaemon("ovsdb-server", ["ovsdb-server", `--remote=punix:${socket}`, file], socket);
   }
 

@@ -1,9 +1,9 @@
-/** OpenSSH's server on a loopback port. `scripts/setup.sh` unpacks it in `.cache/sshd` unless it is installed. */
+/** OpenSSH's server on a loopback port. `scripts/setup.sh` unpacks it in `.cache/tools` unless it is installed. */
 
 import { spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { waitUntil } from "../wait.ts";
 import { createTempDirectory, ROOT } from "./ic-daemon.ts";
 import { runOrThrow } from "./process.ts";
 
-const UNPACKED = join(ROOT, ".cache/sshd/usr");
+const UNPACKED = join(ROOT, ".cache/tools/wrappers/bin");
 
 /** As root, sshd needs a directory and an account for privilege separation. A mount namespace provides them. */
 const PRIVILEGE_SEPARATION_SCRIPT = `mount -t tmpfs -o mode=755 none /run && mkdir -m 755 /run/sshd &&
@@ -73,12 +73,10 @@ async function startDaemon([program = "", ...args]: string[]): Promise<number> {
 }
 
 function getSshdCommand(): string[] {
-  if (!existsSync(UNPACKED)) return ["/usr/sbin/sshd"];
-  const lib = join(UNPACKED, "lib");
-  const libraryPath = readdirSync(lib).map((name) => join(lib, name));
+  if (!existsSync(join(UNPACKED, "sshd"))) return ["/usr/sbin/sshd"];
   // OpenSSH 9.8 and 10.0 moved parts of the server to these programs.
   const parts = Object.entries({ SshdSessionPath: "sshd-session", SshdAuthPath: "sshd-auth" })
-    .filter(([, name]) => existsSync(join(lib, "openssh", name)))
-    .map(([option, name]) => `-o${option}=${join(lib, "openssh", name)}`);
-  return ["env", `LD_LIBRARY_PATH=${libraryPath.join(":")}`, join(UNPACKED, "sbin/sshd"), ...parts];
+    .filter(([, name]) => existsSync(join(UNPACKED, name)))
+    .map(([option, name]) => `-o${option}=${join(UNPACKED, name)}`);
+  return [join(UNPACKED, "sshd"), ...parts];
 }

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { onTestFinished } from "vitest";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
 import { nb } from "#core/schema/nb";
@@ -28,7 +29,7 @@ export function writeNewestSchemas(nbOverrides: { readonly version?: string } = 
 }
 
 function extendInstalledSchema(file: string, described: OvsSchema): object {
-  const installed: OvsSchema = JSON.parse(readFileSync(`/usr/share/ovn/${file}`, "utf8"));
+  const installed: OvsSchema = JSON.parse(readFileSync(`${OVN_DATA_DIR}/${file}`, "utf8"));
   const tables = Object.entries(described.tables).map(([name, table]) => {
     const installedTable = installed.tables[name];
     return [

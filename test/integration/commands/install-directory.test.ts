@@ -2,12 +2,13 @@ import { readdirSync } from "node:fs";
 import * as nodeModule from "node:module";
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { installProgram } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
 import { IS_CORE_ONLY } from "#test/layers";
 
 async function startDatabase(database: "nb" | "sb"): Promise<string> {
-  const server = await startStandalone({ schema: `/usr/share/ovn/ovn-ic-${database}.ovsschema` });
+  const server = await startStandalone({ schema: `${OVN_DATA_DIR}/ovn-ic-${database}.ovsschema` });
   onTestFinished(() => server.stop());
   return server.remote;
 }

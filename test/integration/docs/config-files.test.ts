@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { Certificates } from "#client/test/fixtures/index";
 import { makeCertificates, startStandalone } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
 import { programCommand, ROOT } from "#test/harness/programs/built-programs";
 import {
@@ -55,7 +56,7 @@ const SERVICES: typeof COMMANDS = [
 ];
 
 async function startServer(tls: Certificates, ...schemas: [string, string]) {
-  const [schema = "", ...extraSchemas] = schemas.map((name) => `/usr/share/ovn/${name}.ovsschema`);
+  const [schema = "", ...extraSchemas] = schemas.map((name) => `${OVN_DATA_DIR}/${name}.ovsschema`);
   const server = await startStandalone({ schema, extraSchemas, tls, tcp: true });
   onTestFinished(() => server.stop());
   return server;

@@ -11,6 +11,7 @@ import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { startSandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import type { PackedTarball } from "#test/harness/programs/checkout";
@@ -249,7 +250,7 @@ describe("ovsdb-client-ts", () => {
       const sources = await import("ovsdb-client-ts");
       expect(JSON.parse(stdout).sort()).toEqual(Object.keys(sources).sort());
 
-      const schema = "/usr/share/ovn/ovn-ic-nb.ovsschema";
+      const schema = `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema`;
       const words = ["generate", schema, "--name", "icNb", "--output", "ic-nb.ts"];
       await run(join(project, "node_modules/.bin/ovsdb-client-ts"), words, { cwd: project });
       writeFileSync(join(project, "use.ts"), CONSUMER_SOURCE);

@@ -1,8 +1,10 @@
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, test } from "vitest";
+import { installProgram } from "#test/harness/programs/built-programs";
 import { createTempDirectory, ROOT } from "#test/harness/programs/ic-daemon";
+import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 
 function makeCheckout(): string {
   const directory = createTempDirectory();
@@ -30,14 +32,64 @@ test("a program in an unbuilt checkout prints a hint instead of a stack trace", 
   });
 });
 
-test("the demo requires only Open vSwitch and OVN programs", () => {
+/** Creates a value for PATH that provides only Node.js and the named programs of /usr/bin. */
+function createPath(...programs: string[]): string {
+  const directory = createTempDirectory();
+  for (const program of [process.execPath, ...programs.map((name) => `/usr/bin/${name}`)])
+    symlinkSync(program, join(directory, basename(program)));
+  return directory;
+}
+
+/** Runs a shell command in a checkout whose Node.js packages count as installed. */
+function runInCheckout(command: string, PATH: string) {
   const cwd = makeCheckout();
   mkdirSync(join(cwd, "node_modules"));
   writeFileSync(join(cwd, "node_modules/.package-lock.json"), "{}");
-  const PATH = createTempDirectory();
-  for (const program of [process.execPath, "/usr/bin/dirname"])
-    symlinkSync(program, join(PATH, basename(program)));
-  const args = ["scripts/setup.sh", "--check", "--demo"];
-  const { stderr } = spawnSync("/bin/bash", args, { cwd, env: { PATH }, encoding: "utf8" });
+  return spawnSync("/bin/sh", ["-c", command], { cwd, env: { PATH }, encoding: "utf8" });
+}
+
+test("the demo requires only Open vSwitch and OVN programs", () => {
+  const { stderr } = runInCheckout("scripts/setup.sh --check --demo", createPath("bash", "dirname"));
   expect(stderr).toMatch(/^setup: not installed:( ov[ns]\S+)+\n/);
+});
+
+test("without apt, the demo's set-up lists the packages to install", () => {
+  const { status, stderr } = runInCheckout("scripts/setup.sh --demo", createPath("bash", "dirname"));
+  expect(status).toBe(1);
+  expect(stderr).toMatch(/install the equivalents of these Debian packages: .*ovn-central/);
+});
+
+test("an installation that fails halfway disables its own units and no others", () => {
+  const PATH = createPath(
+    ..."bash chmod comm cat dirname find ln ls mkdir mktemp mount rm sort unshare".split(" "),
+  );
+  const wants = "/etc/systemd/system/multi-user.target.wants";
+  writeFileSync(
+    join(PATH, "apt-get"),
+    `#!/bin/sh
+[ "$2" = update ] && exit
+ln -sv /new ${wants}/new.service
+exit 100`,
+    { mode: 0o755 },
+  );
+  const script = `mount -t tmpfs none /etc && mount -t tmpfs none /usr/sbin && mkdir -p ${wants} || exit
+    ln -s /old ${wants}/old.service
+    scripts/setup.sh --all
+    ls ${wants}; ls /usr/sbin`;
+  const { stdout, stderr } = runInCheckout(`unshare --mount bash -c '${script}'`, PATH);
+  expect(stderr).toMatch(/^setup: installing Debian packages on this system.*\n.*new\.service/);
+  expect(stdout).toBe("old.service\n");
+});
+
+test("the sandbox of a checkout uses the unpacked OVN only if PATH has none", () => {
+  const checkout = createTempDirectory();
+  const [node, script] = installProgram("ovn-icctl", checkout);
+  mkdirSync(join(checkout, ".cache"));
+  symlinkSync(ensureOvnRoot("25.03.0"), join(checkout, ".cache/ovn-host"));
+  const args = [script, "sandbox", "--", "in_az1", "ovn-nbctl", "--version"];
+  const readVersion = (PATH: string) =>
+    execFileSync(node, args, { env: { PATH }, encoding: "utf8", stdio: "pipe" });
+  const withoutOvn = createPath("setpriv", "sh");
+  expect(readVersion(withoutOvn)).toContain("ovn-nbctl 25.03");
+  expect(readVersion(`${ensureOvnRoot("23.03.1")}/wrappers/bin:${withoutOvn}`)).toContain("ovn-nbctl 23.03");
 });

@@ -1,11 +1,13 @@
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { formatError } from "#commands/shared/hints";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { identifyProcess, startSandbox } from "#sandbox/index";
 import { findInstallation } from "#sandbox/installation";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
+import { ensureOvnRoot, findOvnProgram } from "#test/harness/programs/ovn-releases";
 import { createTestDirectory, findProcessesUnder } from "../sandbox-helpers.ts";
 
 async function start(options: SandboxOptions = {}): Promise<Sandbox> {
@@ -136,7 +138,7 @@ test("lists all missing programs and schemas with their Debian packages", async 
 test("a failed start stops its processes and reports the cause", async () => {
   const [dir, schemas] = [createTestDirectory(), createTestDirectory()];
   for (const name of ["ovn-nb", "ovn-ic-nb", "ovn-ic-sb"]) {
-    symlinkSync(join(installedSchemas, `${name}.ovsschema`), join(schemas, `${name}.ovsschema`));
+    symlinkSync(join(OVN_DATA_DIR, `${name}.ovsschema`), join(schemas, `${name}.ovsschema`));
   }
   writeFileSync(join(schemas, "ovn-sb.ovsschema"), '{"name": "OVN_Southbound"}');
   await expect(startSandbox({ dir, schemas })).rejects.toThrow(/^az\d\/sb exited.*database schema/s);
@@ -205,22 +207,27 @@ test("a controller that exits immediately fails with its own error message", asy
   );
 });
 
-const installedSchemas = process.env.OVN_PKGDATADIR ?? "/usr/share/ovn";
-
 test("an installation prefix comes first on PATH, except for programs that this project provides", async () => {
   const ovnRoot = createTestDirectory();
   for (const dir of ["bin", "sbin", "share"]) mkdirSync(join(ovnRoot, dir));
-  symlinkSync(installedSchemas, join(ovnRoot, "share/ovn"));
-  for (const name of ["ovsdb-tool", "ovn-nbctl", "ovn-sbctl", "ovn-ic-nbctl", "ovn-ic-sbctl"]) {
-    symlinkSync(join("/usr/bin", name), join(ovnRoot, "bin", name));
+  symlinkSync(OVN_DATA_DIR, join(ovnRoot, "share/ovn"));
+  for (const name of ["ovsdb-tool", "ovn-nbctl", "ovn-sbctl", "ovn-ic-nbctl", "ovn-ic-sbctl"] as const) {
+    symlinkSync(findOvnProgram(name), join(ovnRoot, "bin", name));
   }
-  symlinkSync("/usr/sbin/ovsdb-server", join(ovnRoot, "sbin/ovsdb-server"));
+  symlinkSync(findOvnProgram("ovsdb-server"), join(ovnRoot, "sbin/ovsdb-server"));
   const sandbox = await start({ ovnRoot, azs: ["az1"], northd: false });
   const bin = join(sandbox.dir, "bin");
   expect(sandbox.env.PATH?.startsWith(`${bin}:`)).toBe(true);
   expect(readdirSync(bin).sort()).toEqual(["ovn-nbctl", "ovn-sbctl", "ovsdb-server", "ovsdb-tool"]);
   expect(await sandbox.run("ovn-ic-nbctl", ["ts-list"])).toBe("");
   await expect(sandbox.run("ovn-trace", [])).rejects.toThrow("not found in this OVN installation: ovn-trace");
+});
+
+test("takes the schemas from the prefix of the ovn-northd in PATH", () => {
+  const prefix = join(ensureOvnRoot("25.03.0"), "usr");
+  vi.stubEnv("PATH", join(prefix, "bin"));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(findInstallation().schemas.get("ovn-nb.ovsschema")).toBe(join(prefix, "share/ovn/ovn-nb.ovsschema"));
 });
 
 test("finds OVN's ovn-ic when this project's script or executable shadows it", () => {
@@ -231,14 +238,12 @@ test("finds OVN's ovn-ic when this project's script or executable shadows it", (
   const found = () => findInstallation(ovnRoot).programs.get("ovn-ic");
   symlinkSync(join(BIN_DIRECTORY, "ovn-ic"), ours);
   expect(found()).toBeUndefined();
-  symlinkSync("/usr/bin/ovn-ic", theirs);
+  symlinkSync(findOvnProgram("ovn-ic"), theirs);
   expect(found()).toBe(theirs);
 });
 
 test("runs programs from another system root with its loader and their original names", async () => {
-  const ovnRoot = createTestDirectory();
-  mkdirSync(join(ovnRoot, "etc"));
-  symlinkSync("/usr", join(ovnRoot, "usr"));
+  const ovnRoot = ensureOvnRoot("23.03.1");
   const sandbox = await start({ ovnRoot, azs: ["az1"], controllers: new Map([["az1", "c"]]) });
   const nb = sandbox.processes.get("az1/nb");
   expect(findProcessesUnder(sandbox.dir).find(({ pid }) => pid === nb?.pid)?.command).toContain("ld-linux");

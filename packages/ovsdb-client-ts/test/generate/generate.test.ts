@@ -5,6 +5,7 @@ import { parseSchema } from "ovsdb-client-ts";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { runCli } from "../../src/generate/command.ts";
 import { makeTempDirectory, startStandalone } from "../fixtures/index.ts";
+import { OVN_DATA_DIR, OVS_DATA_DIR } from "../fixtures/ovn-files.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
 const dir = makeTempDirectory();
@@ -90,9 +91,9 @@ test("--check ignores formatting, detects an outdated file and writes nothing", 
 });
 
 test.each([
-  "/usr/share/ovn/ovn-nb.ovsschema",
-  "/usr/share/ovn/ovn-sb.ovsschema",
-  "/usr/share/openvswitch/vswitch.ovsschema",
+  `${OVN_DATA_DIR}/ovn-nb.ovsschema`,
+  `${OVN_DATA_DIR}/ovn-sb.ovsschema`,
+  `${OVS_DATA_DIR}/vswitch.ovsschema`,
 ])("a module generated from %s is up to date for a server with that schema", async (schema) => {
   const server = await startStandalone({ schema });
   onTestFinished(() => server.stop());

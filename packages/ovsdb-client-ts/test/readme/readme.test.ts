@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCli } from "../../src/generate/command.ts";
 import type { Server } from "../fixtures/index.ts";
 import { runProgram, startStandalone, transact } from "../fixtures/index.ts";
+import { OVN_DATA_DIR, OVS_DATA_DIR } from "../fixtures/ovn-files.ts";
 
 const resolvePath = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const readme = readFileSync(resolvePath("../../README.md"), "utf8");
@@ -31,13 +32,17 @@ function printed(text: string): string {
   return runtime === process.execPath ? text : text.replaceAll('"', "'").replace(/,?\s+/g, " ");
 }
 
+function relocateSchemas(text: string): string {
+  return text.replaceAll("/usr/share/ovn/", `${OVN_DATA_DIR}/`);
+}
+
 let server: Server;
 let dir: string;
 beforeAll(async () => {
   server = await startStandalone({
-    schema: "/usr/share/ovn/ovn-ic-nb.ovsschema",
+    schema: `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema`,
     seed: (txn) => txn.insert("Transit_Switch", { name: "ts1" }),
-    extraSchemas: ["/usr/share/ovn/ovn-nb.ovsschema", "/usr/share/openvswitch/vswitch.ovsschema"],
+    extraSchemas: [`${OVN_DATA_DIR}/ovn-nb.ovsschema`, `${OVS_DATA_DIR}/vswitch.ovsschema`],
   });
   // ovs-vswitchd creates this row at startup.
   await transact(server.remote, "Open_vSwitch", { op: "insert", table: "Open_vSwitch", row: {} });
@@ -78,7 +83,7 @@ test.each(examples)("$heading", async ({ code, output }) => {
   const program = join(dir, "example.mjs");
   const { outputFiles } = await build({
     // Resolve the example's imports from this directory, as for any other program in this repository.
-    stdin: { contents: code, loader: "ts", resolveDir: resolvePath(".") },
+    stdin: { contents: relocateSchemas(code), loader: "ts", resolveDir: resolvePath(".") },
     bundle: true,
     write: false,
     platform: "node",
@@ -96,7 +101,7 @@ test.each(examples)("$heading", async ({ code, output }) => {
 
 test("the generate example produces a module", async () => {
   const [, words = ""] = /^npx ovsdb-client-ts (.*) --output \S+$/m.exec(readme) ?? [];
-  const { status, stdout } = await runCli(words.split(" "));
+  const { status, stdout } = await runCli(words.split(" ").map(relocateSchemas));
   expect(status).toBe(0);
   expect(stdout).toContain("export const icNb = {");
 });

@@ -3,6 +3,7 @@ import { OvsdbClient, parseSchema } from "ovsdb-client-ts";
 import { compareAtoms, setHas } from "ovsdb-client-ts/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { startStandalone } from "../fixtures/index.ts";
+import { OVN_DATA_DIR, OVS_DATA_DIR } from "../fixtures/ovn-files.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
 describe("parseSchema", () => {
@@ -57,7 +58,7 @@ describe("parseSchema", () => {
   });
 
   test("reads the schemas that OVN and OVS install", () => {
-    for (const dir of ["/usr/share/ovn", "/usr/share/openvswitch"]) {
+    for (const dir of [OVN_DATA_DIR, OVS_DATA_DIR]) {
       for (const file of readdirSync(dir).filter((name) => name.endsWith(".ovsschema"))) {
         const schema = parseSchema(JSON.parse(readFileSync(`${dir}/${file}`, "utf8")), {
           checkReferences: true,

@@ -4,12 +4,13 @@ import { connect as connectNet, createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { connect } from "../../src/transport/connect.ts";
 import { makeCertificates, makeTempDirectory, startStandalone } from "../fixtures/index.ts";
+import { OVN_DATA_DIR } from "../fixtures/ovn-files.ts";
 
 test("an attempt that is cancelled during its TLS handshake leaves no error in the server's log", async () => {
   const directory = makeTempDirectory();
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const pki = await makeCertificates(directory);
-  await using server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema", tls: pki });
+  await using server = await startStandalone({ schema: `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema`, tls: pki });
   // The fixture's own test of the port is not a TLS client.
   await expect
     .poll(() => readFileSync(server.log, "utf8"), { timeout: 20_000 })

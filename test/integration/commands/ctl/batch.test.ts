@@ -4,12 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { programCommand } from "#test/harness/programs/built-programs";
 import type { CtlProcessResult } from "./programs.ts";
 import { nbctl, nbctlInHost } from "./programs.ts";
 
 async function startServer() {
-  const server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
+  const server = await startStandalone({ schema: `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema` });
   onTestFinished(() => server.stop());
   return server;
 }

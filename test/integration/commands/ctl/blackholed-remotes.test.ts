@@ -8,6 +8,7 @@ import {
   openSilentPort,
   startStandalone,
 } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { nbctl } from "./programs.ts";
 
 const CALLS = 8;
@@ -18,7 +19,7 @@ test.each([
 ] as const)(
   "two remotes that %s before a good one: every call with -t 5 ends well",
   async (_, method, port) => {
-    const server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
+    const server = await startStandalone({ schema: `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema` });
     onTestFinished(() => server.stop());
     const remotes = [
       `${method}:127.0.0.1:${await port()}`,

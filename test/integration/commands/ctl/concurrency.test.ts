@@ -9,6 +9,7 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { readTransactionLog } from "#test/harness/databases/transaction-log";
 import { runCtlInHost } from "#test/harness/programs/ic-daemon";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
@@ -228,7 +229,7 @@ function hasSameRows(got: unknown, rows: readonly object[]): boolean {
 test(
   `${SHELLS} clients with ${LINES} lines each are serializable`,
   async () => {
-    const server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
+    const server = await startStandalone({ schema: `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema` });
     onTestFinished(() => server.stop());
     await nbctl(server.remote, "ts-add", "common");
     const outcomes: ReportedOutcome[] = [];

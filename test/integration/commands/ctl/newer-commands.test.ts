@@ -4,6 +4,7 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Server } from "#client/test/fixtures/index";
 import { startStandalone } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { icNb } from "#core/schema/ic-nb";
 import { splitCommandLine } from "#test/harness/command-line";
 import { nbctlInHost } from "./programs.ts";
@@ -125,7 +126,7 @@ test("creates, shows and deletes transit switch ports", async () => {
 });
 
 test("commands fail without writing if the schema lacks their tables", async () => {
-  const old = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
+  const old = await startStandalone({ schema: `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema` });
   onTestFinished(() => old.stop());
   const { status, stderr } = await nbctlInHost(old.remote, "ts-add", "x", "--", "tr-add", "tr0");
   expect({ status, stderr }).toEqual({

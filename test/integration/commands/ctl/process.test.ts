@@ -7,12 +7,13 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { icNb } from "#core/schema/ic-nb";
 import { programCommand, programShellCommand, ROOT } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
 import { nbctl, startCtl } from "./programs.ts";
 
-async function startServer(schema: string | object = "/usr/share/ovn/ovn-ic-nb.ovsschema") {
+async function startServer(schema: string | object = `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema`) {
   const server = await startStandalone({ schema });
   onTestFinished(() => server.stop());
   return server;
@@ -161,7 +162,7 @@ test("tables of the newest schema are available and can be abbreviated", async (
 });
 
 test("a program rejects a server with the wrong database", async () => {
-  const { remote } = await startServer("/usr/share/ovn/ovn-ic-sb.ovsschema");
+  const { remote } = await startServer(`${OVN_DATA_DIR}/ovn-ic-sb.ovsschema`);
   const { status, stderr } = await nbctl(remote, "ts-list");
   expect(status).toBe(1);
   expect(stderr).toMatch(/^ovn-ic-nbctl: unix:\S+: database connection failed \(.*\)\n$/);

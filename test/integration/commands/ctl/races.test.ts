@@ -1,9 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
 import { startCluster, startRewritingProxy, startStandalone, transact } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
+import { findOvnProgram } from "#test/harness/programs/ovn-releases";
 import { nbctl, nbctlInHost, startCtl } from "./programs.ts";
 
-const schema = "/usr/share/ovn/ovn-ic-nb.ovsschema";
+const schema = `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema`;
 const database = "OVN_IC_Northbound";
 
 async function startServer() {
@@ -28,7 +30,7 @@ test.each([
   const { remote } = await startServer();
   const toServer = (text: string) => {
     if (text.includes('"transact"'))
-      execFileSync("/usr/bin/ovn-ic-nbctl", [`--db=${remote}`, "--may-exist", "ts-add", "ts7"]);
+      execFileSync(findOvnProgram("ovn-ic-nbctl"), [`--db=${remote}`, "--may-exist", "ts-add", "ts7"]);
     return text;
   };
   const filter = await startRewritingProxy({ target: remote, toServer });

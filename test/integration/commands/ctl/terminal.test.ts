@@ -5,8 +5,10 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { Server } from "#client/test/fixtures/index";
 import { startStandalone } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
+import { findOvnProgram } from "#test/harness/programs/ovn-releases";
 import { runOnTerminal } from "#test/harness/programs/terminal";
 
 /**
@@ -16,10 +18,10 @@ const NAME = "ts\u001b[31m\u009b2J\u200e\u200f\u061c\u202e\u2067\r\tä\u05d0\u{1
 const ESCAPED_NAME = "ts\\x1b[31m\\x9b2J\\u200e\\u200f\\u061c\\u202e\\u2067\\x0d\tä\u05d0\u{1f600}";
 
 const NBCTL_COMMAND = programCommand("ovn-ic-nbctl");
-const UPSTREAM_NBCTL_COMMAND = ["/usr/bin/ovn-ic-nbctl"];
+const UPSTREAM_NBCTL_COMMAND = [findOvnProgram("ovn-ic-nbctl")];
 
 async function startServer(): Promise<Server> {
-  const server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
+  const server = await startStandalone({ schema: `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema` });
   onTestFinished(() => server.stop());
   expect(
     await runProgram([...UPSTREAM_NBCTL_COMMAND, `--db=${server.remote}`, "ts-add", NAME]),

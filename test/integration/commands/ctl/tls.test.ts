@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Certificates, Server } from "#client/test/fixtures/index";
 import { makeCertificates, makeTempDirectory, startStandalone } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { expireWaits } from "#test/harness/expiring-waits";
 import { IS_NATIVE, programCommand } from "#test/harness/programs/built-programs";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
@@ -20,9 +21,9 @@ beforeAll(async () => {
   dir = makeTempDirectory();
   pki = await makeCertificates(dir);
   server = await startStandalone({
-    schema: "/usr/share/ovn/ovn-ic-nb.ovsschema",
+    schema: `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema`,
     tls: pki,
-    extraSchemas: ["ovn-ic-sb", "ovn-nb", "ovn-sb"].map((name) => `/usr/share/ovn/${name}.ovsschema`),
+    extraSchemas: ["ovn-ic-sb", "ovn-nb", "ovn-sb"].map((name) => `${OVN_DATA_DIR}/${name}.ovsschema`),
   });
   remote = server.remotes.ssl ?? "";
   clientTlsOptions = ["-p", pki.clientKey, "-c", pki.clientCert];
@@ -179,7 +180,7 @@ test.each([
 );
 
 test("the server logs no error after a command has exited", async () => {
-  await using quiet = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema", tls: pki });
+  await using quiet = await startStandalone({ schema: `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema`, tls: pki });
   const command = [
     ...programCommand("ovn-ic-nbctl"),
     `--db=${quiet.remotes.ssl}`,

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { icNb } from "#core/schema/ic-nb";
 import { nbctl, nbctlInHost, startCtl } from "./programs.ts";
 
@@ -62,7 +63,7 @@ test("--wait skips the increment and the wait for a no-op, but sync does not", a
 });
 
 test("--wait=sb fails without writing if the schema has no sequence numbers", async () => {
-  const { remote } = await startServer("/usr/share/ovn/ovn-ic-nb.ovsschema");
+  const { remote } = await startServer(`${OVN_DATA_DIR}/ovn-ic-nb.ovsschema`);
   expect(await nbctl(remote, "--wait=sb", "ts-add", "x")).toMatchObject({
     status: 1,
     stdout: "",

@@ -12,6 +12,7 @@ import {
   OVN_IC_COMMAND,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
+import { findOvnProgram } from "#test/harness/programs/ovn-releases";
 import { waitUntil } from "#test/harness/wait";
 
 /** Runs a command with a private /dev directory, in which the log socket is redirected. */
@@ -86,7 +87,7 @@ const SYSLOG_METHODS: Readonly<Record<string, readonly [() => Promise<Receiver>,
 
 describe.each([
   ["ours", OVN_IC_COMMAND],
-  ["C", ["/usr/bin/ovn-ic"]],
+  ["C", [findOvnProgram("ovn-ic")]],
 ] as const)("%s", (_, command) => {
   test.each(Object.entries(SYSLOG_METHODS))("%s", async (_way, [listen, format]) => {
     const { args, launcher = [], received } = await listen();

@@ -10,6 +10,7 @@ import {
   startSlowLink,
   startStandalone,
 } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { extendSchema } from "#core/model/rbac/index";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
@@ -72,7 +73,7 @@ test("doctor reports lost cluster members and expiring certificates", async () =
 });
 
 test("--upgrade-to names the procedure in ovsdb(7) only for a cluster and a target from 23.09", async () => {
-  const getSchemaFile = (name: string) => `/usr/share/ovn/ovn-ic-${name}.ovsschema`;
+  const getSchemaFile = (name: string) => `${OVN_DATA_DIR}/ovn-ic-${name}.ovsschema`;
   await using north = await startStandalone({ schema: getSchemaFile("nb") });
   await using south = await startStandalone({ schema: getSchemaFile("sb") });
   await using cluster = await startCluster({ schema: getSchemaFile("sb"), size: 1 });

@@ -4,6 +4,7 @@ import { chmodSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { makeCertificates, startStandalone } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { connect } from "#core/index";
 import { resetDatabase } from "#test/harness/databases/reset";
 import { installProgram, programCommand, programShellCommand } from "#test/harness/programs/built-programs";
@@ -52,7 +53,7 @@ test("ovn-icctl uses the controller's remotes, and names the file first if they 
 
 test("the file's TLS settings apply only to its remotes, and only ovn-icctl outside a sandbox reads it", async () => {
   const pki = await makeCertificates(createTempDirectory());
-  const server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema", tls: pki });
+  const server = await startStandalone({ schema: `${OVN_DATA_DIR}/ovn-ic-nb.ovsschema`, tls: pki });
   onTestFinished(() => server.stop());
   const { env, run } = createHost(
     `--ic-nb-db=${server.remotes.ssl} -p ${pki.clientKey} -c ${pki.clientCert} -C ${pki.ca}`,

@@ -3,13 +3,16 @@ import { expect, onTestFinished, test } from "vitest";
 import { startLab } from "#test/harness/lab/releases";
 import { ATTACHED_TOPOLOGY } from "#test/harness/lab/topology";
 import { OVN_ICCTL_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
-import { detectVersion } from "#test/harness/programs/ovn-releases";
+import { detectVersion, ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import { expectEventually } from "#test/harness/wait";
 import { addRouter, attachToSwitch, startTestSandbox } from "#test/harness/zones/zones";
 
 test("reports a filter that OVN's controller ignores, and the option on its help page removes the route", async () => {
   const zones = ["az1", "az2"];
-  const sandbox = await startTestSandbox({ controllers: new Map(zones.map((zone) => [zone, "c"])) });
+  const sandbox = await startTestSandbox({
+    ovnRoot: ensureOvnRoot("23.03.1"),
+    controllers: new Map(zones.map((zone) => [zone, "c"])),
+  });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
   for (const [i, zone] of zones.entries()) {
     await addRouter(sandbox, zone, i + 1);
@@ -32,7 +35,14 @@ test("reports a filter that OVN's controller ignores, and the option on its help
 });
 
 test("an unchanged manifest does not wait for the router ID that OVN 23.03 omits from its routes", async () => {
-  const sandbox = [...OVN_ICCTL_COMMAND, "sandbox", "--example=kube-ovn", "--controller=c", "--"];
+  const sandbox = [
+    ...OVN_ICCTL_COMMAND,
+    "sandbox",
+    `--ovn-root=${ensureOvnRoot("23.03.1")}`,
+    "--example=kube-ovn",
+    "--controller=c",
+    "--",
+  ];
   const script = ["sh", "-c", '"$@" export | "$@" apply --adopt --yes -', "sh", ...OVN_ICCTL_COMMAND];
   const { status, stdout, stderr } = await runProgram([...sandbox, ...script]);
   expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: "No changes.\n" });

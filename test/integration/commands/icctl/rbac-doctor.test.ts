@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { reduceSchema } from "#core/model/rbac/index";
 import { getRestrictedAccess } from "#sandbox/index";
 import { formatTlsArgs } from "#sandbox/rbac";
@@ -12,7 +13,7 @@ import { listLearnedRoutes, settle, startTwoZones } from "#test/harness/zones/zo
 const CHECK_RBAC = ["doctor", "--check=IC0217,IC0218,IC0219,IC0913"];
 
 test("the commands that IC0901 suggests convert the IC databases and keep RBAC", async () => {
-  const { sandbox } = await startTwoZones({}, { rbac: true, schemas: "/usr/share/ovn" });
+  const { sandbox } = await startTwoZones({}, { rbac: true, schemas: OVN_DATA_DIR });
   const run = (...args: string[]) => runOvnIc(sandbox, ...args);
   const { stdout } = await run("doctor", "--check=IC0901", "--verbose");
   const conversions = [

@@ -8,6 +8,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { startSlowLink } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { OWNER_COLUMN, ZONE_ROLE } from "#core/model/rbac/index";
 import type { EnableRbacSpec } from "#operations/rbac/enable";
 import { enableRbac } from "#operations/rbac/enable";
@@ -503,7 +504,7 @@ test("the access of an unrestricted zone is read without a connection to the zon
 
 test("schema extends an IC schema so that ovsdb-tool accepts it, and rejects another schema", async () => {
   const extend = (file: string) =>
-    runProgram([...OVN_ICCTL_COMMAND, "rbac", "schema", `/usr/share/ovn/${file}`]);
+    runProgram([...OVN_ICCTL_COMMAND, "rbac", "schema", `${OVN_DATA_DIR}/${file}`]);
   const file = join(createTempDirectory(), "extended");
   const { stdout } = await extend("ovn-ic-sb.ovsschema");
   expect(stdout).toContain("RBAC_Role");

@@ -5,6 +5,7 @@ import type { OvsSchema, TlsOptions } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { startCluster } from "ovsdb-client-ts/testing";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { extendSchema } from "#core/model/rbac/index";
 import { getCredentials } from "#sandbox/directory";
 import { getRestrictedAccess } from "#sandbox/index";
@@ -62,10 +63,10 @@ describe.each(RELEASES)("the IC schemas of OVN %s", (release) => {
   it.each(versions)("let a zone make only the expected writes on ovsdb-server %s", async (version) => {
     const directory = createTestDirectory();
     for (const file of ["ovn-nb.ovsschema", "ovn-sb.ovsschema"])
-      copyFileSync(join("/usr/share/ovn", file), join(directory, file));
+      copyFileSync(join(OVN_DATA_DIR, file), join(directory, file));
     for (const name of IC_DATABASES)
       writeFileSync(join(directory, `${SCHEMA_FILES[name]}.ovsschema`), JSON.stringify(schemas[name]));
-    const ovnRoot = version === "3.1" ? undefined : sidRoot;
+    const ovnRoot = version === "3.1" ? ensureOvnRoot("23.03.1") : sidRoot;
     const sandbox = await startTestSandbox({ ...SANDBOX_OPTIONS, schemas: directory, ovnRoot });
     const restricted = getRestrictedAccess(sandbox.layout, TESTED_ZONE);
     for (const name of IC_DATABASES) {

@@ -1,11 +1,12 @@
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { expireWaits } from "#test/harness/expiring-waits";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 
 test("reports and abandons a database larger than --max-message-size", async () => {
   const schemas = ["ovn-ic-nb", "ovn-ic-sb", "ovn-nb", "ovn-sb"].map(
-    (name) => `/usr/share/ovn/${name}.ovsschema`,
+    (name) => `${OVN_DATA_DIR}/${name}.ovsschema`,
   );
   const [schema = "", ...extraSchemas] = schemas;
   const server = await startStandalone({ schema, extraSchemas });

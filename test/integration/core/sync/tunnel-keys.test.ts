@@ -154,7 +154,7 @@ it("a transit switch does not limit ovn-northd 26.03 after ic-vxlan_mode was rem
 });
 
 it("a zone on 23.03 gets no ic-vxlan_mode=false, which would limit its keys after an upgrade", async () => {
-  const sandbox = await startTestSandbox({ azs: ["az1"] });
+  const sandbox = await startTestSandbox({ azs: ["az1"], ovnRoot: ensureOvnRoot("23.03.1") });
   const az1 = createTestController(sandbox, "az1");
   const readConfig = async () => {
     await settle(sandbox, az1);

@@ -25,7 +25,7 @@ test.each(selectReleases("23.03.1", "25.03.0", "sid"))(
   "the ic-* options in ovn-ic of %s are those of the option table",
   { timeout: INSTALL_TIMEOUT_MS },
   (release) => {
-    const executable = readFileSync(join(ensureOvnRoot(release) ?? "/", "usr/bin/ovn-ic"), "latin1");
+    const executable = readFileSync(join(ensureOvnRoot(release), "usr/bin/ovn-ic"), "latin1");
     const names = new Set(executable.match(/(?<![\w-])ic-[a-z][\w-]+(?=\0)/g));
     const expected = [...OPTION_RELEASES].flatMap(([name, since]) =>
       since !== null && isAtLeast(release, since) ? name : [],

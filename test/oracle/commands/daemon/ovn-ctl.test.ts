@@ -56,7 +56,7 @@ function readUnitCommand(root: string, key: string): string[] {
 }
 
 describe.each(selectReleases("23.03.1", "sid"))("ovn-ctl and the unit file of %s", (release) => {
-  const root = ensureOvnRoot(release) ?? "/";
+  const root = ensureOvnRoot(release);
 
   test("starts the daemon, reports its status, handles a second start and stops it", async () => {
     const { directory, env, run } = createOvnCtl(root);

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { SCHEMAS } from "#core/model/tables/databases";
 import { COLUMN_CLASSES, classifySetting } from "#core/schema/forwarding-settings";
 
@@ -43,7 +44,7 @@ const TRACED_TABLES = {
 };
 
 const TABLES = (["nb", "sb"] as const).flatMap((database) => {
-  const installed: OvsSchema = JSON.parse(readFileSync(`/usr/share/ovn/ovn-${database}.ovsschema`, "utf8"));
+  const installed: OvsSchema = JSON.parse(readFileSync(`${OVN_DATA_DIR}/ovn-${database}.ovsschema`, "utf8"));
   const declared: OvsSchema = SCHEMAS[database];
   return TRACED_TABLES[database].map((table) => {
     const key = `${database}.${table}`;

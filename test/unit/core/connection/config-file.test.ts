@@ -1,9 +1,9 @@
-import { chmodSync, lchownSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { getDefaultConfigPath, loadConfig } from "#core/connection/config-file";
-import { testIf } from "#test/harness/test-if";
+import { writeLinkedConfig } from "#test/harness/linked-config";
 
 test("the system-wide config file is used only without OVN_IC_CONFIG and a user's file", () => {
   const directory = mkdtempSync(join(tmpdir(), "config-"));
@@ -41,17 +41,6 @@ test("relative socket and TLS paths resolve against the config file's directory"
   });
 });
 
-/** Writes `real/etc/config.toml`, which is loaded through the symbolic link `links/etc`. */
-function writeLinkedConfig(text = 'ic.nb.command = ["ssh"]') {
-  const directory = mkdtempSync(join(tmpdir(), "config-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const at = (path: string) => `${directory}/${path}`;
-  for (const path of ["real/etc", "links"]) mkdirSync(at(path), { recursive: true, mode: 0o755 });
-  writeFileSync(at("real/etc/config.toml"), text, { mode: 0o644 });
-  symlinkSync("../real/etc", at("links/etc"));
-  return { at, load: () => loadConfig(at("links/etc/config.toml"), {}) };
-}
-
 test("names each command of a cluster after its key, and resolves a relative program", () => {
   const { at, load } = writeLinkedConfig(
     'zones."a,b".nb = [{ command = ["ssh", "./x"] }, { command = ["./y"] }]',
@@ -81,14 +70,4 @@ test.each([
   expect(load).toThrow(`${at(path)} is writable`);
   writeFileSync(at("real/etc/config.toml"), 'ic.nb = "tcp:db"');
   expect(load).not.toThrow();
-});
-
-testIf(process.geteuid?.() === 0)("refuses a command if another user owns a part of the path", () => {
-  for (const path of ["real/etc/config.toml", "real", "links", "links/etc"]) {
-    const { at, load } = writeLinkedConfig();
-    chmodSync(at("links"), "1777");
-    expect(load).not.toThrow();
-    lchownSync(at(path), 65534, 0);
-    expect(load).toThrow(`${at(path)} is owned by user 65534`);
-  }
 });

@@ -1,13 +1,12 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { BaseType, ColumnSchema, DatabaseSchema, OvsSchema } from "ovsdb-client-ts";
 import { parseSchema } from "ovsdb-client-ts";
 import { describe, expect, it } from "vitest";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
 import { nb } from "#core/schema/nb";
 import { sb } from "#core/schema/sb";
-
-const DIRECTORIES = ["/usr/share/ovn", "/usr/local/share/ovn"];
 
 /** The enum values that were removed in OVN releases between 22.03 and 26.09. */
 const DROPPED = new Set(["stt"]);
@@ -16,11 +15,7 @@ const DROPPED = new Set(["stt"]);
 const FORMER_MAX_VALUES: Readonly<Record<string, number>> = { "QoS.action": 63 };
 
 function installed(file: string): DatabaseSchema {
-  const path = DIRECTORIES.map((directory) => `${directory}/${file}`).find((candidate) =>
-    existsSync(candidate),
-  );
-  if (path === undefined) throw new Error(`${file} is in none of ${DIRECTORIES.join(", ")}: install OVN`);
-  return parseSchema(JSON.parse(readFileSync(path, "utf8")));
+  return parseSchema(JSON.parse(readFileSync(`${OVN_DATA_DIR}/${file}`, "utf8")));
 }
 
 function shape(column: ColumnSchema): unknown {
