@@ -1,6 +1,7 @@
 /** Implements `--user` (ovs-vswitchd(8), "Daemon Options"). */
 import { execFileSync } from "node:child_process";
 import { fchownSync } from "node:fs";
+import { getErrno } from "#core/util/system-error";
 import { isSingleLinkRegularFile } from "./safe-open.ts";
 import { DaemonError } from "./startup.ts";
 
@@ -14,10 +15,10 @@ export interface UserIds {
 /**
  * Looks up USER, USER:GROUP, USER: or :GROUP.
  *
- * @throws DaemonError if not running as root, or if the user or group is unknown.
+ * @throws DaemonError if this process cannot change its user, or if the user or group is unknown.
  */
 export function lookUpUser(spec: string): UserIds {
-  if (process.geteuid?.() !== 0) throw new DaemonError("only root can use --user option");
+  requireUserSwitching();
   const [user = "", group = ""] = spec.split(":");
   const uid = user === "" ? 0 : lookUpId(["passwd", user], 2, `user ${user}`);
   const gid =
@@ -41,6 +42,29 @@ export function dropPrivileges({ uid, gid, groups }: UserIds, logFile: number | 
   process.setgroups?.(groups);
   process.setgid?.(gid);
   process.setuid?.(uid);
+}
+
+/**
+ * Some builds of Node.js with a shared libuv disable all functions that change IDs (CVE-2024-22017). The manual
+ * also forbids the system calls in that case, and `spawn` has no option for supplementary groups.
+ */
+function requireUserSwitching(): void {
+  if (process.geteuid?.() !== 0) throw new DaemonError("only root can use --user option");
+  try {
+    // This call changes nothing, but fails before the caller has started a process or changed a file's owner.
+    process.seteuid?.(0);
+  } catch (error) {
+    if (getErrno(error) !== "ERR_INVALID_STATE") throw error;
+    throw new DaemonError(
+      `cannot use --user: this build of Node.js (${process.execPath}) cannot change its user`,
+      {
+        hints: [
+          "use the standalone executable from the Debian package or the tarball",
+          "or omit --user, and start the daemon as that user, for example with User= in its systemd unit",
+        ],
+      },
+    );
+  }
 }
 
 function lookUpGroupIds(user: string): number[] {

@@ -16,7 +16,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { installProgram } from "#test/harness/programs/built-programs";
+import { IS_NATIVE, installProgram } from "#test/harness/programs/built-programs";
 import {
   buildDaemonEnv,
   createTempDirectory,
@@ -25,6 +25,7 @@ import {
   runProgram,
 } from "#test/harness/programs/ic-daemon";
 import { isAlive } from "#test/harness/programs/process";
+import { testIf } from "#test/harness/test-if";
 import { waitUntil } from "#test/harness/wait";
 
 const NOBODY_UID = 65_534;
@@ -137,6 +138,30 @@ test("the monitor process drops its privileges, restarts the daemon, and does no
   expect(statSync(file).uid).toBe(0);
   process.kill(monitor, "SIGTERM");
   await waitUntil(() => !isAlive(monitor), "the monitor has exited");
+});
+
+/** Disables the same functions as the Node.js package of Debian 13. */
+const DISABLE_ID_CHANGES = `
+  for (const name of ["setuid", "seteuid", "setgid", "setegid", "setgroups", "initgroups"])
+    process[name] = () => {
+      throw Object.assign(new Error(name + "() disabled"), { code: "ERR_INVALID_STATE" });
+    };`;
+
+testIf(!IS_NATIVE)("--user fails with the alternatives if Node.js cannot change its user", async () => {
+  const { theirs, roots, file } = makeDirectories();
+  const preload = join(roots, "preload.cjs");
+  writeFileSync(preload, DISABLE_ID_CHANGES);
+  const env = { ...buildDaemonEnv(theirs), NODE_OPTIONS: `--require=${preload}` };
+  for (const form of [[], ["--monitor"], ["--detach", "--monitor"]]) {
+    const words = [...OVN_IC_COMMAND, ...form, "--user=nobody", "-vconsole:off", `--log-file=${file}`];
+    expect(await runProgram(words, env)).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(
+        /^ovn-ic: cannot use --user: .*\n.*standalone executable.*\n.*User=.*\n$/,
+      ),
+    });
+  }
+  expect(statSync(file).uid).toBe(0);
 });
 
 test("a link or FIFO at the pidfile path is left untouched", async () => {
