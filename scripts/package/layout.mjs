@@ -82,7 +82,7 @@ export function layOut(prefix) {
   copy("completion/_ovn-ic-tools", "share/zsh/site-functions/_ovn-ic-tools");
   // In /usr/local, ovn-ic.service would silently override the distribution's unit of the same name.
   for (const name of readdirSync(join(root, "contrib/systemd")))
-    if (name !== "ovn-ic.service") copy(`contrib/systemd/${name}`, `lib/systemd/system/${name}`);
+    if (name.startsWith("ovn-ic-")) copy(`contrib/systemd/${name}`, `lib/systemd/system/${name}`);
   for (const name of DOCUMENTS)
     cpSync(join(root, name), place(`share/doc/ovn-ic-tools/${name}`), {
       recursive: true,
