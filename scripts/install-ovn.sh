@@ -27,7 +27,7 @@ needed=(
   usr/bin/ovn-ic-sbctl usr/bin/ovn-northd usr/bin/ovn-ic usr/bin/ovn-trace usr/bin/ovn-controller
   usr/share/ovn/ovn-{nb,sb,ic-nb,ic-sb}.ovsschema
 )
-[[ $kind == ovn ]] || packages+=(systemd-sysv openssh-server) needed+=(usr/lib/systemd/systemd usr/sbin/sshd)
+[[ $kind == ovn ]] || packages+=(systemd-sysv openssh-server cron) needed+=(usr/lib/systemd/systemd usr/sbin/{sshd,cron})
 
 say() { printf 'install-ovn: %s\n' "$*" >&2; }
 

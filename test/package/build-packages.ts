@@ -34,8 +34,9 @@ async function arePackagesUpToDate(): Promise<boolean> {
 
 /** Builds the tarball and the Debian package from the executable in `checkout`. */
 export async function buildPackages(checkout: string, variables: NodeJS.ProcessEnv = {}): Promise<void> {
-  // Compressing the Debian package would take longer than testing it.
-  const env = { ...process.env, DPKG_DEB_COMPRESSOR_LEVEL: "0", ...variables };
+  // With xz, unpacking the Debian package would take longer than most tests. lintian rejects an uncompressed one.
+  const compression = { DPKG_DEB_COMPRESSOR_TYPE: "gzip", DPKG_DEB_COMPRESSOR_LEVEL: "1" };
+  const env = { ...process.env, ...compression, ...variables };
   for (const script of ["bin.mjs", "deb.mjs"])
     await execute(process.execPath, [join(checkout, "scripts/package", script)], { env });
 }

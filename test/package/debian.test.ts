@@ -17,7 +17,9 @@ import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "../harness/wait.ts
 import { buildPackages } from "./build-packages.ts";
 import { DEBIAN_PACKAGE, EXECUTABLE, TARBALL } from "./built-packages.ts";
 import { DebianMachine } from "./debian-machine.ts";
+import { readCodeBlock } from "./host-guide.ts";
 import { createKubeOvnPod } from "./kube-ovn-pod.ts";
+import { LoggedWarnings } from "./logged-warnings.ts";
 
 const INSTALLED_OVN_IC = "/usr/lib/ovn-ic-tools/bin/ovn-ic";
 const CONFIG_FILE = `
@@ -210,6 +212,7 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     writeFileSync(machine.path("/etc/ovn/ovn-ic.toml"), CONFIG_FILE);
   });
 
+  const remove = () => machine.run("sh", "-c", "dpkg --remove ovn-ic-tools 2>&1");
   const version = async () => (await machine.run("ovn-ic", "--version")).split("\n")[0];
   /** Returns the executable of the running controller. */
   const running = () => machine.run("sh", "-c", "readlink /proc/$(cat /run/ovn/ovn-ic.pid)/exe");
@@ -260,7 +263,7 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     await install(versions.second);
     expect(await machine.run("cat", "/run/ovn/ovn-ic.pid")).not.toBe(before);
     expect(await running()).toBe(`${INSTALLED_OVN_IC}\n`);
-    await machine.run("dpkg", "--remove", "ovn-ic-tools");
+    expect(await remove()).not.toContain("no controller");
     expect(await running()).toBe("/usr/bin/ovn-ic\n");
     expect(lost).toEqual([]);
   });
@@ -330,10 +333,20 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     await install(versions.second);
     expect(await readAll("ActiveState")).toEqual(new Set(["active"]));
     for (const id of await readAll("InvocationID")) expect(before).not.toContain(id);
-    await machine.run("dpkg", "--remove", "ovn-ic-tools");
+    await remove();
     expect(await readAll("ActiveState")).toEqual(new Set(["inactive"]));
     await machine.run("systemctl", "start", "ovn-ic");
   });
+
+  test.each(["ovn-ic-tools.service", "ovn-ic-sync.timer"])(
+    "warns on removal while %s replaces OVN's unit",
+    async (unit) => {
+      await machine.run("systemctl", "stop", "ovn-ic");
+      await machine.run("systemctl", "start", unit);
+      expect(await remove()).toContain("this zone now has no controller");
+      await machine.run("systemctl", "start", "ovn-ic");
+    },
+  );
 
   test("ovn-ic-tools.service runs as another user, and does not change the owner of other daemons' files", async () => {
     const databases = [
@@ -369,6 +382,7 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     await waitForLearnedRoute(machine, "10.0.7.0/24");
     const status = await machine.run("env", "OVN_RUNDIR=/run/ovn-ic", "ovn-appctl", "-t", "ovn-ic", "status");
     expect(status).toContain("Status: active");
+    expect(await machine.run("cat", "/var/log/ovn-ic/ovn-ic.log")).toContain("lock acquired");
     expect(await listFilesOfUser()).toBe("");
 
     await machine.run("rm", "-r", dropIns, "/etc/default/ovn-ic");
@@ -416,5 +430,53 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     expect(readFileSync(machine.path(file), "utf8")).toBe(wrapper);
     await machine.run("rm", file);
     await machine.run("dpkg-divert", "--local", "--rename", "--remove", file);
+  });
+
+  /** Runs each service, and checks its work, its user and its log. The routes are in `network`, such as 10.3. */
+  async function expectServicesToWork(user: string, network: string): Promise<void> {
+    const daemons = ["ovn-ic-tools", "ovn-ic-monitor", "ovn-ic-gateway-ping"];
+    await machine.run("systemctl", "stop", "ovn-ic");
+    await machine.run("sh", "-c", "rm -f /etc/default/ovn-ic-*; : >/var/log/ovn/ovn-ic.log");
+    const warnings = await LoggedWarnings.watch(machine);
+    await warnings.take();
+
+    await advertiseRoute(machine, `${network}.1.0/24`);
+    await machine.run("systemctl", "start", "ovn-ic-sync");
+    expect(await machine.run("ovn-nbctl", "lr-route-list", "lr1")).toContain(`${network}.1.0/24`);
+    for (const unit of daemons) await machine.run("systemctl", "start", unit);
+    await waitForLearnedRoute(machine, `${network}.2.0/24`);
+    await waitForMetric(9477, /^ovn_ic_database_state\{az="az1",.*state="working"\} 1$/m);
+    await waitForMetric(9478, /^ovn_ic_tunnel_probes_sent_total\{.*\} [1-9]/m);
+    for (const unit of daemons) {
+      const pid = await readProperty(unit, "MainPID");
+      expect(await machine.run("stat", "--format=%U", `/proc/${pid}`)).toBe(`${user}\n`);
+      await expect.poll(() => machine.run("journalctl", "--quiet", `_PID=${pid}`)).toContain("ovn-ic");
+    }
+    expect(await warnings.take()).toEqual([]);
+    expect(await machine.run("cat", "/var/log/ovn/ovn-ic.log")).toContain("lock acquired");
+    await machine.run("systemctl", "start", "ovn-ic");
+  }
+
+  test("every service works and logs as installed", () => expectServicesToWork("root", "10.3"));
+
+  // This test is the last, because it does not restore the user of OVN's daemons.
+  test("every service works and logs with the drop-in if OVN runs as openvswitch", async () => {
+    const script = `
+      id openvswitch || useradd --system --user-group openvswitch
+      echo OVN_CTL_OPTS=--ovn-user=openvswitch:openvswitch | tee /etc/default/ovn-{central,ic}
+      systemctl restart ovn-ovsdb-server-{,ic-}{nb,sb} ovn-northd
+      for database in nb sb _ic_nb _ic_sb; do
+        ovsdb-client -t 60 wait unix:/run/ovn/ovn$database"_db.sock" _Server connected
+      done
+      chown -R openvswitch: /run/openvswitch`;
+    await machine.run("bash", "-ec", script);
+    await expect(machine.run("systemctl", "start", "ovn-ic-sync")).rejects.toThrow(
+      "ovn-ic-sync.service failed",
+    );
+
+    const commands = readCodeBlock("docs/installation.md", "If OVN runs as `openvswitch`", "text");
+    await machine.run("bash", "-ec", commands);
+    await expectServicesToWork("openvswitch", "10.4");
+    await machine.run("rm", "-r", "/etc/systemd/system/ovn-ic-tools.service.d");
   });
 });

@@ -43,6 +43,14 @@ function parseSteps(block: string, output: string | undefined): Step[] {
   }));
 }
 
+/** Returns the first code block in `language` after a heading, for a guide whose blocks name no hosts. */
+export function readCodeBlock(page: string, heading: string, language: string): string {
+  const [, section = ""] = readFileSync(join(ROOT, page), "utf8").split(`# ${heading}\n`);
+  const block = section.split(`\`\`\`${language}\n`)[1]?.split("```")[0];
+  if (block === undefined) throw new Error(`${page} has no ${language} block after the heading "${heading}"`);
+  return block;
+}
+
 export class HostGuide {
   readonly text: string;
   /** The steps between each heading and the next. */

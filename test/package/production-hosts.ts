@@ -1,6 +1,6 @@
 /**
- * The deployment from which docs/production.md starts: three Debian 12 machines, each the central node of a zone,
- * with standalone IC databases on az1 and plain TCP. Each zone has a separate gateway with one VM.
+ * The deployment from which the guides for real hosts start: three Debian machines, each the central node of a zone
+ * without interconnection. Each zone has a separate chassis with one VM.
  */
 import { execFile } from "node:child_process";
 import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -58,9 +58,10 @@ export class Host {
   }
 }
 
-/** The central node of a zone, and the zone's VM. */
+/** The central node of a zone, and the zone's gateway and VM. */
 export interface ProductionZone {
   readonly host: Host;
+  readonly gateway: Chassis;
   readonly vm: Namespace;
 }
 
@@ -73,13 +74,14 @@ interface Site {
 }
 
 export interface ProductionHostsOptions extends Omit<Site, "underlay"> {
+  readonly suite: "bookworm" | "trixie";
   /** The Debian package of ovn-ic-tools. */
   readonly debianPackage: string;
   /** The file that receives all scripts and their output. */
   readonly transcript: string;
 }
 
-/** Boots the hosts, and connects their zones through transit switch ts1. az3 runs OVN's controller. */
+/** Boots the hosts, and creates a router and a VM in each zone. */
 export async function startProductionHosts(options: ProductionHostsOptions): Promise<ProductionHosts> {
   const { directory, cleanUp } = options;
   const underlay = await Namespace.make();
@@ -87,17 +89,24 @@ export async function startProductionHosts(options: ProductionHostsOptions): Pro
   await underlay.ip(`link add ${BRIDGE} type bridge`, `link set ${BRIDGE} up`);
   await runOrThrow(["ssh-keygen", "-q", "-N", "", "-t", "ed25519", "-f", join(directory, "id_ed25519")]);
 
-  const start = async (name: HostName) => {
-    const host = await bootHost(name, { ...options, underlay });
-    if (name === "az1") await startIcDatabases(host);
-    return { host, vm: await startZone(host, { directory, underlay, cleanUp }) };
-  };
+  const site = { ...options, underlay };
+  const start = async (name: HostName) => startZone(await bootHost(name, site), site);
   return { az1: await start("az1"), az2: await start("az2"), az3: await start("az3") };
+}
+
+/** Reboots a zone's central node. The gateway keeps running. */
+export async function rebootCentralNode({ host, gateway }: ProductionZone): Promise<void> {
+  await host.machine.reboot();
+  await gateway.vsctl("set", "Open_vSwitch", ".", `external_ids:ovn-remote="${getSbRemote(host)}"`);
+}
+
+function getSbRemote({ machine }: Host): string {
+  return `unix:${machine.path("/run/ovn/ovnsb_db.sock")}`;
 }
 
 async function bootHost(name: HostName, options: ProductionHostsOptions & Site): Promise<Host> {
   const { directory, underlay, cleanUp } = options;
-  const { root } = ensureDebianOvn("debian", "bookworm");
+  const { root } = ensureDebianOvn("debian", options.suite);
   const machine = await DebianMachine.boot(root, join(directory, `${name}.log`), name);
   cleanUp(() => machine.stop());
   await underlay.connect(name, machine.network, "eth0");
@@ -117,7 +126,6 @@ async function bootHost(name: HostName, options: ProductionHostsOptions & Site):
   const host = new Host(name, machine, options.transcript);
   // A central node has no datapath.
   await host.runScript("dpkg --purge ovn-host openvswitch-switch; dpkg --install ovn-ic-tools.deb");
-  if (name !== "az3") await host.runScript("ovn-ic-tools use");
   return host;
 }
 
@@ -131,26 +139,18 @@ function forwardMirror(machine: DebianMachine, log: string): ChildDaemon {
   return new ChildDaemon(machine.network.inside(["socat", listen, `EXEC:${connect}`]), log);
 }
 
-async function startIcDatabases(host: Host): Promise<void> {
-  await host.runScript(`
-    ovn-ic-nbctl set-connection ptcp:6645
-    ovn-ic-sbctl set-connection ptcp:6646
-    ovn-ic-nbctl ts-add ts1 -- set Transit_Switch ts1 other_config:subnet=169.254.100.0/24`);
-}
-
-/** Starts a zone's gateway and its controller, attaches a router, and returns the VM. */
-async function startZone(host: Host, { directory, underlay, cleanUp }: Site): Promise<Namespace> {
+async function startZone(host: Host, { directory, underlay, cleanUp }: Site): Promise<ProductionZone> {
   const number = getNumber(host.name);
   const mac = `0a:00:00:00:0${number}:02`;
   const gateway = await Chassis.start(
     {
       name: `gw${number}`,
       directory,
-      zone: { sb: `unix:${host.machine.path("/run/ovn/ovnsb_db.sock")}` },
+      zone: { sb: getSbRemote(host) },
       underlay,
       bridge: BRIDGE,
       address: `198.51.100.${number}`,
-      gateway: true,
+      gateway: false,
       // The gateways already run the release to which docs/upgrades.md upgrades the central nodes.
       installation: findInstallation(ensureOvnRoot("25.03.0")),
       datapath: "netdev",
@@ -160,15 +160,10 @@ async function startZone(host: Host, { directory, underlay, cleanUp }: Site): Pr
   const vm = await gateway.addVm("vm", mac, getVmAddress(host.name), `10.0.${number}.1`);
   cleanUp(() => vm.remove());
   await host.runScript(`
-    export OVN_IC_NB_DB=tcp:192.0.2.1:6645 OVN_IC_SB_DB=tcp:192.0.2.1:6646
-    ovn-nbctl set NB_Global . name=${host.name} -- lr-add lr${number} -- ls-add ls \\
+    ovn-nbctl lr-add lr${number} -- ls-add ls \\
       -- lrp-add lr${number} lr-ls 0a:00:00:00:0${number}:01 10.0.${number}.1/24 \\
       -- lsp-add ls ls-lr -- set Logical_Switch_Port ls-lr type=router addresses=router options:router-port=lr-ls \\
       -- lsp-add ls vm -- lsp-set-addresses vm "${mac} ${getVmAddress(host.name)}"
-    ovn-sbctl --timeout=60 wait-until Chassis gw${number}
-    echo "--ic-nb-db=$OVN_IC_NB_DB --ic-sb-db=$OVN_IC_SB_DB" >/etc/ovn/ovn-ic-db-params.conf
-    systemctl restart ovn-ic
-    ovn-icctl wait --zone ${host.name}
-    ovn-icctl attach lr${number} ts1 --yes --wait`);
-  return vm;
+    ovn-sbctl --timeout=60 wait-until Chassis gw${number}`);
+  return { host, gateway, vm };
 }

@@ -1,24 +1,22 @@
-// Runs "Using real hosts" from docs/tutorial.md. Each host has its own network namespace and OVN directories.
-import { readFileSync } from "node:fs";
+// Runs "Using real hosts" from docs/tutorial.md without systemd. Each zone is one host, with its own network namespace
+// and OVN directories.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { restartControllerFix } from "#analysis/fixes/fixes";
 import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { findInstallation } from "#sandbox/installation";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
-import { buildDaemonEnv, createTempDirectory, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
+import { buildDaemonEnv, createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import { Chassis } from "../chassis.ts";
 import { Namespace, requireNetworking } from "../namespaces.ts";
 import { DATAPLANE_TIMEOUT_MS, isReachable } from "../zones.ts";
+import { readTutorialSteps } from "./tutorial-steps.ts";
 
 const OVN_CTL = "/usr/share/ovn/scripts/ovn-ctl";
-const IC_ADDRESS = "198.51.100.1";
+const START_UNIT = "ovn-ic-tools use && systemctl restart ovn-ic";
 
-/** Matches the host in a prompt, the command and its documented output. */
-const STEP_PATTERN = /^(\w+)# (.*)\n((?:(?!\w+# |```).*\n)*)/gm;
-
-/** Runs a command line, expects it to succeed and returns its output. Exported variables persist. */
+/** Runs a command line, expects it to succeed and returns its output. */
 type HostShell = (line: string) => Promise<string>;
 
 function createHostShell(namespace: Namespace, directory: string): HostShell {
@@ -30,12 +28,10 @@ function createHostShell(namespace: Namespace, directory: string): HostShell {
     OVN_PKGDATADIR: OVN_DATA_DIR,
     OVN_SYSCONFDIR: directory,
   };
-  const exported: string[] = [];
   return async (line) => {
-    const script = [...exported, line].join("\n").replaceAll("/etc/ovn/", `${directory}/ovn/`);
+    const script = line.replaceAll("/etc/ovn/", `${directory}/ovn/`);
     const { status, stdout, stderr } = await runProgram(namespace.inside(["sh", "-ec", script]), env);
     expect(status, `${line}\n${stdout}${stderr}`).toBe(0);
-    if (line.startsWith("export ")) exported.push(line);
     return stdout;
   };
 }
@@ -50,17 +46,13 @@ async function startZone(n: number, underlay: Namespace) {
       zone: { sb: `unix:${join(directory, name, "ovnsb_db.sock")}` },
       underlay,
       bridge: "underlay",
-      address: `192.0.2.${n}`,
+      address: `198.51.100.${n}`,
       gateway: false,
       installation: findInstallation(undefined),
       datapath: "netdev",
     },
     (made) => onTestFinished(() => made.kill()),
   );
-  // TCP needs its own link, because the userspace datapath does not complete offloaded checksums.
-  await underlay.connect(`mgmt${n}`, chassis.namespace, "mgmt");
-  await underlay.ip(`addr add ${IC_ADDRESS} peer 198.51.100.1${n} dev mgmt${n}`);
-  await chassis.namespace.ip(`addr add 198.51.100.1${n} peer ${IC_ADDRESS} dev mgmt`);
   const run = createHostShell(chassis.namespace, join(directory, name));
   onTestFinished(async () => void (await run(`${OVN_CTL} stop_ic & ${OVN_CTL} stop_northd; wait`)));
   const mac = `0a:00:00:00:0${n}:0a`;
@@ -73,7 +65,7 @@ async function startZone(n: number, underlay: Namespace) {
     ovn-nbctl --wait=sb sync`);
   chassis.startController();
   await waitUntil(async () => (await run("ovn-sbctl show")).includes("Port_Binding vm"), "the VM is bound");
-  return { run, vm };
+  return { run, vm, namespace: chassis.namespace };
 }
 
 test("the tutorial connects two zones, each from its own node", async () => {
@@ -81,15 +73,18 @@ test("the tutorial connects two zones, each from its own node", async () => {
   const underlay = await Namespace.make();
   onTestFinished(() => underlay.remove());
   await underlay.ip("link add underlay up type bridge");
-  const ic = createHostShell(underlay, createTempDirectory());
-  onTestFinished(async () => void (await ic(`${OVN_CTL} stop_ic_ovsdb`)));
   const [az1, az2] = await Promise.all([startZone(1, underlay), startZone(2, underlay)]);
-  const shells: Record<string, HostShell> = { ic, az1: az1.run, az2: az2.run };
+  // TCP needs its own link, because the userspace datapath does not complete offloaded checksums.
+  await az1.namespace.connect("mgmt", az2.namespace, "mgmt");
+  for (const [index, { namespace }] of [az1, az2].entries())
+    await namespace.ip(`addr add 192.0.2.${index + 1}/24 dev mgmt`, "link set lo up");
+  onTestFinished(async () => void (await az1.run(`${OVN_CTL} stop_ic_ovsdb`)));
+  await az1.run(`${OVN_CTL} start_ic_ovsdb`);
+  const shells: Record<string, HostShell> = { az1: az1.run, gw1: az1.run, az2: az2.run, gw2: az2.run };
 
-  const page = readFileSync(join(ROOT, "docs/tutorial.md"), "utf8");
-  for (const [, host = "", line = "", documented = ""] of page.matchAll(STEP_PATTERN)) {
-    const output = await shells[host]?.(line);
-    for (const part of documented.split("…\n")) expect(output, line).toContain(part);
+  for (const { host, command, excerpts } of readTutorialSteps()) {
+    const output = await shells[host]?.(command.replace(START_UNIT, `${OVN_CTL} start_ic`));
+    for (const excerpt of excerpts) expect(output, command).toContain(excerpt);
   }
 
   // The suggested fix has no options, so the restarted controller must find its remotes in the stored file.
