@@ -107,7 +107,8 @@ esac
 if [[ $suite =~ ^(check|fast|all)$ ]]; then
   begin types scripts/check-types.sh
   begin lint biome ci --colors=off --error-on-warnings .
-  begin "import rules" depcruise src packages/*/src
+  # SWC, the parser of depcruise, would unpack itself in the home directory.
+  begin "import rules" env XDG_CACHE_HOME="$outputs" depcruise src packages/*/src
   begin "dead code" knip --no-progress
 fi
 

@@ -4,6 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { findInstallation, linkPrograms } from "#sandbox/installation";
 import type { DatabaseId } from "../databases/names.ts";
 import { SCHEMA_FILES, toDatabaseName } from "../databases/names.ts";
@@ -18,7 +19,7 @@ const sidRoot = IS_UPSTREAM ? ensureOvnRoot("sid") : undefined;
 export const CONTROLLER_LABEL = sidRoot === undefined ? "ovn-ic-tools" : `OVN ovn-ic ${detectVersion("sid")}`;
 
 /** The directory of the schemas. */
-export const SCHEMA_DIRECTORY = join(sidRoot ?? "/", "usr/share/ovn");
+export const SCHEMA_DIRECTORY = sidRoot === undefined ? OVN_DATA_DIR : join(sidRoot, "usr/share/ovn");
 
 /** Returns the command that runs the controller under test as a daemon in a sandbox. */
 export function getControllerCommand(sandbox: string): readonly string[] {
