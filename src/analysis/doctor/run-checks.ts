@@ -70,8 +70,8 @@ export interface SkippedChecks {
   readonly tag?: string | null;
   readonly reason: string;
   /**
-   * True if the checks were skipped because a configured database was unreachable or inconsistent. False if
-   * they were skipped because they did not apply.
+   * True if the checks were skipped because a configured database was unreachable, inconsistent or missing from
+   * the baseline. False if they were skipped because they did not apply.
    */
   readonly failed: boolean;
   readonly checks: readonly CheckCode[];
@@ -395,7 +395,7 @@ function listUncomparedZones({ zones }: DeploymentState, { baseline }: BaselineC
     const missing = findMissingDatabases(baseline, zone);
     if (missing === null) return [];
     const reason = `the paths to and from ${zone.name} cannot be compared: the baseline lacks ${missing}`;
-    return { zone: zone.name, reason, failed: false, checks: [registry.pathLost.code] };
+    return { zone: zone.name, reason, failed: true, checks: [registry.pathLost.code] };
   });
 }
 

@@ -13,7 +13,7 @@ import { iterateDumps } from "#deployment/state/deployment-state";
 import { SnapshotError } from "#deployment/state/dump-codec";
 import type { Snapshot, SnapshotReports } from "#deployment/state/snapshot";
 import { readSnapshot } from "#deployment/state/snapshot";
-import { listFileTimes, readOvsdbFiles } from "../shared/databases/dump-files.ts";
+import { createSnapshotFileError, listFileTimes, readOvsdbFiles } from "../shared/databases/dump-files.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import type { SaveSnapshotOptions } from "../shared/databases/save-snapshot.ts";
 import { flattenDumps, saveSnapshot } from "../shared/databases/save-snapshot.ts";
@@ -64,7 +64,7 @@ async function readContents(file: string): Promise<ShownContents> {
     return { dumps: await readOvsdbFiles([file]), reports: new Map(), timestamp: null, sha256: null };
   const bytes = readInputFile(file);
   const snapshot = await readSnapshot(bytes).catch((error: unknown) => {
-    throw error instanceof SnapshotError ? new CommandError(`${file}: ${error.message}`) : error;
+    throw error instanceof SnapshotError ? createSnapshotFileError(file, error) : error;
   });
   return { ...snapshot, sha256: createHash("sha256").update(bytes).digest("hex") };
 }

@@ -94,7 +94,7 @@ const NOT_TESTED: ComponentLiveness = {
   isOffline: true,
 };
 
-/** Returns the liveness of a zone. Sequence numbers are no evidence, because each file has another age. */
+/** Returns the liveness of a zone. Sequence numbers are ignored, because the files have different ages. */
 export function describeUntestedZone({ name: zone, sb }: ZoneDumps, configIndex: number): ZoneLiveness {
   const chassis = isDatabaseDump(sb)
     ? loadDump(SCHEMAS.sb, selectTables(sb, "Chassis")).table("Chassis")

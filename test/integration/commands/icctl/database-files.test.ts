@@ -118,9 +118,12 @@ test("backups as a baseline show a loss, or name the zones whose paths they cann
   for (const baseline of complete)
     expect.soft(await run(`status --baseline ${baseline}`)).toMatchObject({ status: 0 });
   for (const names of [["az1/nb", "az1/sb"], ALL_FILES.slice(0, -1), ALL_FILES.slice(0, -2)])
-    expect
-      .soft((await run(`status --baseline ${await backUp(sandbox, names)}`)).stdout, names.join())
-      .toMatch(/az2 +unknown +the paths to and from az2 cannot be compared: the baseline lacks its NB or SB/);
+    expect.soft(await run(`status --baseline ${await backUp(sandbox, names)}`), names.join()).toMatchObject({
+      status: 1,
+      stdout: expect.stringMatching(
+        /az2 +unknown +the paths to and from az2 cannot be compared: the baseline lacks its NB or SB/,
+      ),
+    });
 
   await nbctl("az1", "set", "Logical_Router", "lr1", "options:ic-route-deny-learn=10.0.2.0/24");
   await settled();
@@ -204,12 +207,15 @@ test("a cut backup counts as absent, and not as a database that was reset", asyn
   });
 });
 
-test("restore of a backup, an empty directory and a backup mixed with a snapshot are rejected", async () => {
+test("an archive, two baselines, an empty directory, mixed formats and the restore of a backup are rejected", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"] });
   const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
   const backups = await backUp(sandbox);
   await run(`snapshot save ${backups}/a.snap`);
+  await runOrThrow(["tar", "-czf", `${backups}/ic.tgz`, "-C", backups, "ic"]);
   const messages = {
+    [`status --from ${backups}/ic.tgz`]: "unpack it first",
+    [`doctor --baseline ${backups}/az1/nb --baseline ${backups}/az1/sb`]: "only one baseline is allowed",
     [`snapshot restore ${backups}/ic/nb`]: "ovsdb-client restore",
     [`status --from ${createTempDirectory()}`]: "contains no readable NB, SB, IC-NB or IC-SB database",
     [`status --from ${backups} --from ${backups}/a.snap`]: "cannot combine the snapshot",

@@ -1,4 +1,4 @@
-import { Option } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import { CommandError } from "#commands/shared/index";
 import { toPrintable } from "#core/util/printable";
 import { EVERYTHING } from "#deployment/reader/index";
@@ -15,9 +15,14 @@ export interface ComparisonOptions extends DeploymentOptions {
 }
 
 export function baselineOption(
-  help = "Report the paths that worked in this snapshot or backup and are lost",
+  help = "Report the paths that worked in this snapshot or backup directory and are lost",
 ): Option {
-  return new Option("--baseline <FILE>", help);
+  return new Option("--baseline <FILE>", help).argParser((file, previous: string | undefined) => {
+    // `--from` is repeatable, and ignoring the first baseline could hide a loss.
+    if (previous !== undefined)
+      throw new InvalidArgumentError("only one baseline is allowed; put several OVSDB files in a directory");
+    return file;
+  });
 }
 
 /** The first state, its baseline, and a function that reads the state again. */
@@ -64,5 +69,5 @@ function describeDefect(saved: DeploymentState, current: DeploymentState): strin
   const zones = [...current.loadedZones.keys()];
   return zones.length === 0 || zones.some((zone) => saved.loadedZones.has(zone))
     ? null
-    : "it lacks the NB or SB of every configured zone, so no path can be compared";
+    : "no path can be compared, because it does not have both the NB and the SB of any configured zone";
 }

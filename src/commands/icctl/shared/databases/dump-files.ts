@@ -24,8 +24,15 @@ export async function readSnapshotFile(file: string, loader?: IncrementalLoader)
     return (await parseSnapshot(bytes, loader?.takeRows)).dumps;
   } catch (error) {
     const isFileError = error instanceof SnapshotError || (error instanceof Error && "code" in error);
-    throw isFileError ? new CommandError(`${file}: ${error.message}`) : error;
+    throw isFileError ? createSnapshotFileError(file, error) : error;
   }
+}
+
+const ARCHIVE_SUFFIX = /\.(tar|tgz|gz|xz|bz2|zst|zip)$/;
+
+export function createSnapshotFileError(file: string, { message }: Error): CommandError {
+  const hints = ARCHIVE_SUFFIX.test(file) ? ["if this archive contains OVSDB files, unpack it first"] : [];
+  return new CommandError(`${file}: ${message}`, { hints });
 }
 
 /**
