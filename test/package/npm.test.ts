@@ -31,13 +31,9 @@ describe.each([
     expect(status, stdout + stderr).toBe(0);
   });
 
-  test("passes arethetypeswrong as a package of ES modules", async () => {
-    const { status, stdout, stderr } = await runProgram([
-      join(TOOLS, "attw"),
-      tarball,
-      "--profile",
-      "esm-only",
-    ]);
+  test("passes arethetypeswrong as a package of ES modules", { timeout: PACK_TIMEOUT_MS }, async () => {
+    const command = [join(TOOLS, "attw"), tarball, "--profile", "esm-only"];
+    const { status, stdout, stderr } = await runProgram(command, process.env, PACK_TIMEOUT_MS);
     expect(status, stdout + stderr).toBe(0);
   });
 });
