@@ -356,6 +356,9 @@ function formatNextStep(diagnosis: DoctorReport, next: string, palette: Terminal
     );
   if (worst !== undefined && worst.severity !== "info")
     return palette.heading(`${next}: ${suggestCommand("doctor", "--explain", worst.code)}`);
-  const hint = findServerHint(diagnosis.skipped.filter(({ failed }) => failed));
+  // No server is at fault if a zone is missing only from the baseline.
+  const affectsOnlyComparison = ({ zone, checks }: SkippedChecks) =>
+    zone !== null && checks.every((code) => code === pathLost.code);
+  const hint = findServerHint(diagnosis.skipped.filter((gap) => gap.failed && !affectsOnlyComparison(gap)));
   return hint === undefined ? "" : palette.heading(palette.wrap(`${next}: ${hint}`));
 }

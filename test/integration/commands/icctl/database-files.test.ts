@@ -124,6 +124,8 @@ test("backups as a baseline show a loss, or name the zones whose paths they cann
         /az2 +unknown +the paths to and from az2 cannot be compared: the baseline lacks its NB or SB/,
       ),
     });
+  const ofOneZone = await backUp(sandbox, ["az1/nb", "az1/sb"]);
+  expect.soft((await run(`doctor --baseline ${ofOneZone}`)).stdout).not.toContain("database servers");
 
   await nbctl("az1", "set", "Logical_Router", "lr1", "options:ic-route-deny-learn=10.0.2.0/24");
   await settled();
