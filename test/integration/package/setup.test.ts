@@ -76,7 +76,7 @@ exit 100`,
     ln -s /old ${wants}/old.service
     scripts/setup.sh --all
     ls ${wants}; ls /usr/sbin`;
-  const { stdout, stderr } = runInCheckout(`unshare --mount bash -c '${script}'`, PATH);
+  const { stdout, stderr } = runInCheckout(`unshare --mount bash --norc -c '${script}'`, PATH);
   expect(stderr).toMatch(/^setup: installing Debian packages on this system.*\n.*new\.service/);
   expect(stdout).toBe("old.service\n");
 });
