@@ -226,7 +226,12 @@ install_node_packages() {
   if [[ -e $marker ]] && { $check || [[ ! $1/package-lock.json -nt $marker ]]; }; then return; fi
   fail_if_checking "Node.js packages in $1/node_modules"
   say "installing Node.js packages in $1/node_modules (npm ci)"
-  (cd "$1" && npm ci --no-audit --no-fund --loglevel=error >&2)
+  (
+    # An older npm runs the install script of SWC, which would unpack itself in the home directory.
+    cache=$(mktemp -d)
+    trap 'rm -rf "$cache"' EXIT
+    cd "$1" && XDG_CACHE_HOME=$cache npm ci --no-audit --no-fund --loglevel=error >&2
+  )
   touch "$marker"
 }
 
