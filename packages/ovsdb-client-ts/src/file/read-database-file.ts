@@ -27,7 +27,7 @@ export interface DatabaseFile {
    */
   readonly tables: Record<string, JsonObject[]>;
   /**
-   * The time of the last applied record that has one, by the clock of its writer; null if there is none.
+   * The last timestamp in the applied records, by their writer's clock. Null if no record has a timestamp.
    * A compaction or a backup has its own time, not that of the last transaction.
    */
   readonly lastRecordTime: Date | null;

@@ -60,7 +60,7 @@ export class RecordDecoder {
   }
 
   /**
-   * Handles the end of the file. Returns the offset of a truncated last record, or null if there is none.
+   * Handles the end of the file. Returns the offset of the last record if it is truncated, and otherwise null.
    *
    * @throws ProtocolError if the record only seems truncated because its length is damaged.
    */

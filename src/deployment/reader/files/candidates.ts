@@ -42,7 +42,7 @@ export async function findDatabaseFiles(root: string, warnings: string[]): Promi
 }
 
 /**
- * Returns the only candidate for a database, or undefined if there is none.
+ * Returns the only candidate for a database, or undefined if no file contains that database.
  *
  * @param subject the name of the database in the error message
  * @throws ProblemError if there are several candidates
