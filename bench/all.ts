@@ -9,16 +9,19 @@
  */
 import { writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { ROOT } from "#test/harness/programs/built-programs";
 import { reportCommands } from "./results/commands.ts";
 import { CONTROLLERS } from "./results/comparison.ts";
 import { reportController, reportLogicalFlows } from "./results/controller.ts";
 import { reportDiagnosis } from "./results/diagnosis.ts";
 import { reportFailover } from "./results/failover.ts";
 import { reportLargeZone } from "./results/large-zone.ts";
-import { describeCommit, LARGE_ZONE_TITLES, REPORT_PATH } from "./results/report-file.ts";
 import { runOnce } from "./sync/controller-process.ts";
 import { describeMachine } from "./sync/report.ts";
+
+const REPORT_PATH = join(ROOT, "bench/RESULTS.md");
 
 const { trial } = parseArgs({ options: { trial: { type: "boolean", default: false } } }).values;
 const runs = trial ? 1 : 3;
@@ -32,10 +35,16 @@ const sections = {
   "Time to logical flows": () => reportLogicalFlows(scale(10_000), runs),
   "Diagnosis of large deployments": async () => reportDiagnosis(runs, trial),
   "Gateway failover": () => reportFailover(runs),
-  [LARGE_ZONE_TITLES.tenants]: async () => reportLargeZone("tenants", runs, trial),
-  [LARGE_ZONE_TITLES.provider]: async () => reportLargeZone("provider", runs, trial),
-  [LARGE_ZONE_TITLES.kube]: async () => reportLargeZone("kube", runs, trial),
+  "Few attached routers in a large zone": async () => reportLargeZone("tenants", runs, trial),
+  "Many VMs on provider networks": async () => reportLargeZone("provider", runs, trial),
+  "A large kube-ovn cluster": async () => reportLargeZone("kube", runs, trial),
 };
+
+function describeCommit(): string {
+  const git = (...args: string[]) => runOnce("git", "-C", ROOT, ...args);
+  const isModified = git("status", "--porcelain", "--", ".", ":!bench/RESULTS.md") !== "";
+  return `${git("rev-parse", "--short", "HEAD")}${isModified ? ", with uncommitted changes" : ""}`;
+}
 
 const introduction = `# Benchmark results
 

@@ -4,15 +4,14 @@
  *
  *     npm run bench -- large-zone [--shape=tenants|provider|kube] [--size=N] [--routes=N] [--runs=N]
  *                                 [--election-runs=N] [--churn-seconds=N] [--parts=NAME,...] [--only=NAME,...]
- *                                 [--against=CHECKOUT] [--elections-against] [--update-report]
+ *                                 [--against=CHECKOUT] [--elections-against]
  *
  * `--size` is the number of unattached tenants, provider networks or nodes. `--routes` applies only to `tenants`.
  * `--parts` selects keys of `PARTS`, and `--only` selects commands from `defineCommands`. The shape sets the defaults.
  * `--against` compares with another built checkout, which is labelled with the name of its directory.
- * Its elections are counted only with `--elections-against`. `--update-report` replaces the section in RESULTS.md.
+ * Its elections are counted only with `--elections-against`.
  */
 import { execFileSync } from "node:child_process";
-import { loadavg } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "#test/harness/programs/built-programs";
@@ -27,9 +26,7 @@ import { NbCluster } from "./large-zone/elections.ts";
 import { KUBE_SHAPE } from "./large-zone/kube-shape.ts";
 import { PROVIDER_SHAPE } from "./large-zone/provider-shape.ts";
 import { TENANTS_SHAPE } from "./large-zone/tenants-shape.ts";
-import { describeCommit, LARGE_ZONE_TITLES, replaceSection } from "./results/report-file.ts";
 import { findNativeVariants, nodeVariant, variantFromPath } from "./sync/controller-process.ts";
-import { describeMachine } from "./sync/report.ts";
 import { NODE_VARIANT_NAME } from "./sync/variant-names.ts";
 import { findUpstreamDirectories } from "./upstream.ts";
 
@@ -41,9 +38,9 @@ const PARTS = {
   controller: reportControllers,
 };
 const SHAPES = new Map([
-  ["tenants", { ...TENANTS_SHAPE, title: LARGE_ZONE_TITLES.tenants }],
-  ["provider", { ...PROVIDER_SHAPE, title: LARGE_ZONE_TITLES.provider }],
-  ["kube", { ...KUBE_SHAPE, title: LARGE_ZONE_TITLES.kube }],
+  ["tenants", TENANTS_SHAPE],
+  ["provider", PROVIDER_SHAPE],
+  ["kube", KUBE_SHAPE],
 ]);
 
 const { values } = parseArgs({
@@ -58,7 +55,6 @@ const { values } = parseArgs({
     only: { type: "string" },
     against: { type: "string" },
     "elections-against": { type: "boolean", default: false },
-    "update-report": { type: "boolean", default: false },
   },
 });
 const shape =
@@ -84,38 +80,30 @@ const builds: Build[] = [{ name: NODE_VARIANT_NAME, checkout: ROOT }];
 if (values.against !== undefined)
   builds.push({ name: basename(resolve(values.against)), checkout: resolve(values.against) });
 
-const lines: string[] = [];
-
-/** Prints a part of the section at once, so that a later failure does not lose it. */
-function print(text: string): void {
-  lines.push(text);
-  console.log(text);
-}
-
 async function reportCommands(zone: LargeZone): Promise<void> {
-  print(
+  console.log(
     `\nThe commands run on Node.js. \`monitor\` is measured until its first analysis is complete.\n\n${formatHead()}`,
   );
   for (const command of commands) {
     const measure = (build: Build) => measureCost(zone, () => command.run(build, zone.environment));
-    print(formatCostRows(`\`${command.label}\``, await measureSeries(builds, runs, measure)));
+    console.log(formatCostRows(`\`${command.label}\``, await measureSeries(builds, runs, measure)));
   }
 }
 
 async function reportChurn(zone: LargeZone): Promise<void> {
   const { churn } = shape;
   if (churn === undefined) return;
-  print(`
+  console.log(`
 In the next table, \`monitor\` is already running, and one port of az1 is replaced every second for ${churnSeconds} s.
 \`ovn-northd\` is suspended, and the benchmark writes the port bindings.
 
 ${formatHead()}`);
   const measure = (build: Build) => measureChurn(zone, build, churn, churnSeconds);
-  print(formatCostRows("`monitor`", await measureSeries(builds, runs, measure)));
+  console.log(formatCostRows("`monitor`", await measureSeries(builds, runs, measure)));
 }
 
 async function reportElections(zone: LargeZone): Promise<void> {
-  print(`
+  console.log(`
 In the next table, az1's NB is an otherwise idle cluster of three members with the default election timer of one second.
 *Elections* is the increase of the Raft term during all runs.
 
@@ -125,7 +113,7 @@ ${formatHead(["Runs", "Failed runs", "Elections"])}`);
     for (const command of electionCommands)
       for (const build of values["elections-against"] ? builds : builds.slice(0, 1)) {
         const { failedRuns, elections } = await cluster.countElections(command, build, electionRuns);
-        print(formatRow([`\`${command.label}\``, build.name, electionRuns, failedRuns, elections]));
+        console.log(formatRow([`\`${command.label}\``, build.name, electionRuns, failedRuns, elections]));
       }
   } finally {
     await cluster.stop();
@@ -138,12 +126,12 @@ async function reportControllers(zone: LargeZone): Promise<void> {
     ...findNativeVariants(),
   ];
   const upstream = variantFromPath(join(findUpstreamDirectories().at(-1) ?? "", "ovn-ic"));
-  print(`
+  console.log(`
 A controller starts in az1, which has already converged. The wall time ends when NB has a new transit switch, and the other values
 end when the controller is idle. \`ovn-northd\` is not running, and the IC databases have the schemas of ${upstream.name}.
 
 ${formatHead()}`);
-  print(formatCostRows("Controller", await measureControllers(zone, variants, upstream, runs)));
+  console.log(formatCostRows("Controller", await measureControllers(zone, variants, upstream, runs)));
 }
 
 const reportProgress = (step: string) =>
@@ -153,12 +141,9 @@ const reportProgress = (step: string) =>
 if (commands.includes(allCommands.library))
   execFileSync(process.execPath, [join(ROOT, "scripts/build.mjs"), "--libraries"]);
 
-print(`${shape.describe(size, routes)}
+console.log(`${shape.describe(size, routes)}
 *Longest wait* is the longest response time for another client of az1's NB or SB.
-*Servers* are those of az1's NB and SB and of the IC databases. Times and peak memory are medians of ${runs} runs.
-
-Measured by \`npm run bench -- large-zone --shape=${values.shape}\` at commit ${describeCommit()}.
-Machine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)} at the start.`);
+*Servers* are those of az1's NB and SB and of the IC databases. Times and peak memory are medians of ${runs} runs.`);
 const zone = await LargeZone.start((empty) => shape.populate(empty, size, routes));
 try {
   reportProgress("setup");
@@ -169,4 +154,3 @@ try {
 } finally {
   await zone.stop();
 }
-if (values["update-report"]) replaceSection(shape.title, lines.join("\n"));
