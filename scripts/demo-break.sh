@@ -43,15 +43,10 @@ expect "ovn-icctl route explain" "$output" "10.0.2.0/24 from az2/lr2 is not lear
 run in_az1 ovn-nbctl remove Logical_Router lr1 options ic-route-deny-learn
 settle
 
-title "Fault 3: a router port name has a typo"
-run in_az1 ovn-nbctl lsp-set-options ts1-lr1 router-port=lr1-ts
+title "Fault 3: a transit port is disabled. List the finding and its fix"
+run in_az1 ovn-nbctl lrp-set-enabled lr1-ts1 disabled
 settle
 found ovn-icctl doctor
-expect "ovn-icctl doctor" "$output" "IC0401 port-without-router"
-run in_az1 ovn-nbctl set Logical_Switch_Port ts1-lr1 options:router-port=lr1-ts1
-run in_az1 ovn-icctl sync
+expect "ovn-icctl doctor" "$output" "az1 has failed" "ovn-nbctl lrp-set-enabled lr1-ts1 enabled"
+run in_az1 ovn-nbctl lrp-set-enabled lr1-ts1 enabled
 settle
-
-title "All faults are fixed"
-run ovn-icctl status
-run ovn-icctl route explain 10.0.2.0/24

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # `npm run demo`: two availability zones learn each other's routes over a transit switch, on real servers.
+# The demo ends with `status`, and a `trace` across both zones.
 #
 #   npm run demo              run the demo and stop the servers
 #   npm run demo -- --break   also inject, diagnose and fix three faults
@@ -108,7 +109,9 @@ routes2=$(run in_az2 ovn-nbctl lr-route-list lr2)
 printf '%s\n' "$routes2"
 expect "routes of lr2" "$routes2" "10.0.1.0/24" "169.254.100.1" "(learned)"
 
-title "Trace a packet from VM 1 to VM 2 as far as az2's port on the transit switch"
+title "OVN's ovn-trace follows a packet from vm1 only as far as az2's port on the transit switch"
+in_az1 ovn-nbctl --wait=sb sync
+in_az2 ovn-nbctl --wait=sb sync
 trace=$(run in_az1 ovn-trace --minimal sw1 \
   'inport == "vm1" && eth.src == 0a:00:00:00:01:02 && eth.dst == 0a:00:00:00:01:01 && ip4.src == 10.0.1.2 && ip4.dst == 10.0.2.2 && ip.ttl == 64 && icmp4.type == 8')
 printf '%s\n' "$trace"
@@ -119,6 +122,16 @@ if $break; then
   source scripts/demo-break.sh
 fi
 
+title "Check the health of both zones"
+health=$(run ovn-icctl status) || fail "$health"
+printf '%s\n' "$health"
+expect "ovn-icctl status" "$health" "Both zones are healthy."
+
+title "Trace a request from vm1 to vm2, and its reply, across both zones"
+trace=$(run ovn-icctl trace vm1 vm2) || fail "$trace"
+printf '%s\n' "$trace"
+expect "ovn-icctl trace" "$trace" "vm1 (10.0.1.2) can reach vm2 (10.0.2.2)"
+
 if $page; then
   title "Export the topology as a self-contained HTML file"
   file=$(mktemp --tmpdir ovn-ic-topology.XXXXXX.html)
@@ -126,7 +139,7 @@ if $page; then
   ovn-icctl topology --format=html >"$file"
 fi
 
-printf '\n# Done: both zones have learned the routes of the other.\n'
+printf '\n# Done: both zones are healthy, and vm1 can reach vm2.\n'
 if $keep; then
   cat <<END
 
@@ -138,11 +151,9 @@ if $keep; then
   ovn-icctl sandbox --stop $OVN_IC_SANDBOX
 END
 else
-  cat <<END
-
-# Next steps:
-  npm run demo -- --break   Inject three faults and diagnose them with status, doctor and route explain
-  npm run demo -- --page    Export the topology as an HTML file to view in a browser
-  npm run demo -- --keep    Leave the sandbox running after the demo
-END
+  title "Next steps:"
+  $break || echo "  npm run demo -- --break   Inject three faults and diagnose them with status, doctor and route explain"
+  $page || echo "  npm run demo -- --page    Export the topology as an HTML file to view in a browser"
+  echo "  npm run demo -- --keep    Leave the sandbox running after the demo"
+  echo "  To inspect your own zones, read docs/existing-deployment.md."
 fi
