@@ -17,10 +17,11 @@ import {
 } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 
-const CONFIG_FILES = readdirSync(join(ROOT, "docs"))
-  .filter((guide) => guide.endsWith(".md"))
-  .flatMap((guide) => {
-    const blocks = readFileSync(join(ROOT, "docs", guide), "utf8").matchAll(
+const GUIDES = readdirSync(join(ROOT, "docs"))
+  .filter((name) => name.endsWith(".md"))
+  .map((name) => `docs/${name}`);
+const CONFIG_FILES = ["README.md", ...GUIDES].flatMap((guide) => {
+    const blocks = readFileSync(join(ROOT, guide), "utf8").matchAll(
       /(?:^```toml|\.toml <<END)\n(.*?)^(?:```|END)/gms,
     );
     return Array.from(blocks, ([, text = ""], index) => ({ guide, number: index + 1, text }));

@@ -8,6 +8,7 @@ import { runPageExamples } from "./run-examples.ts";
 
 /** The guides with sandbox examples. `test/package/production.test.ts` runs the guides for real hosts. */
 const PAGES = [
+  "existing-deployment",
   "tutorial",
   "operations",
   "gateways",
