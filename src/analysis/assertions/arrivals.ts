@@ -100,7 +100,7 @@ function hasArrived(branch: TraceState, { owner, switches }: ForbiddenTarget): b
 }
 
 function findLastHop({ steps, zone, packet }: TraceState) {
-  const step = steps.findLast((one) => one.kind === "router");
+  const step = steps.findLast((candidate) => candidate.kind === "router");
   const port = step?.zone === zone.name ? zone.view.nbIndexes.routerPortByName.get(step.port) : undefined;
   return step && port && { step, port, isOnLink: step.nexthop === formatAddress(packet.destination) };
 }
@@ -132,7 +132,7 @@ export function createExposureTest(end: RouterLocation): (block: AddressBlock) =
   return ({ network: { owner, prefix }, port }) => {
     // The uplinks of a peer are not visible.
     if (owner === null || (port !== undefined && isExternalPort(owner.view, port))) return "open";
-    const entrances = [owner, ...uplinked].filter((one) => hasUplink(one, prefix));
+    const entrances = [owner, ...uplinked].filter((candidate) => hasUplink(candidate, prefix));
     if (entrances.length === 0) return "none";
     const hidesNetwork = ({ view, router }: DomainRouter) =>
       view.nb.NAT.follow(router.nat)
@@ -146,8 +146,8 @@ export function createExposureTest(end: RouterLocation): (block: AddressBlock) =
 function listUplinkRouters({ domain }: RouterLocation, owner: DomainRouter): DomainRouter[] {
   const reached = new Set([owner]);
   // The loop also visits the routers that it adds.
-  for (const one of reached)
-    for (const { prefix, routers } of listInnerRoutes(domain, one))
+  for (const router of reached)
+    for (const { prefix, routers } of listInnerRoutes(domain, router))
       for (const next of prefix.length === 0 ? routers : []) reached.add(next);
   return [...reached];
 }

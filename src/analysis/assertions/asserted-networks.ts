@@ -105,7 +105,7 @@ function selectRouterNetworks({ expect }: Assertion, end: RouterLocation, other:
     if (kind === "external" && isSharedUplink(block, other, ofOther.get(key) ?? [])) return false;
     // The unused part of a route has no hosts, but a route without any network is lost.
     if (role === "unassigned")
-      return isOffered(block) && !all.some((one) => one.role === "hosts" && isWithin(one, prefix));
+      return isOffered(block) && !all.some((network) => network.role === "hosts" && isWithin(network, prefix));
     if (kind === "service") return !network.isIdle && isOffered(block) && !isOnOmittedUplink(block);
     if (isOffered(block)) return true;
     // Without a route in another zone, a prefix that both ends use is local, as a join network is.
@@ -132,7 +132,7 @@ function isUplink({ network: { owner, kind, prefix }, port }: AddressBlock): boo
   if (owner === null || kind !== "external") return false;
   const { view, router } = owner;
   return (
-    [...getEdgeNetworks(view, router).values()].some((one) => one.kind === "routed" && one.port === port) ||
+    [...getEdgeNetworks(view, router).values()].some((network) => network.kind === "routed" && network.port === port) ||
     view.nb.NAT.follow(router.nat)
       .flatMap(({ external_ip }) => parseNetwork(external_ip) ?? [])
       .some((address) => prefixContains(prefix, address))

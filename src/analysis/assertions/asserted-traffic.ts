@@ -170,8 +170,8 @@ export function traceForbiddenTraffic(
     (host) => findBlock(host) !== null,
     assertion,
   );
-  const exposed = translations.filter((one) => isExposedTranslation(one, switches));
-  const isExposedAlias = (address: Address) => exposed.some((one) => prefixContains(one.address, address));
+  const exposed = translations.filter((translation) => isExposedTranslation(translation, switches));
+  const isExposedAlias = (address: Address) => exposed.some((translation) => prefixContains(translation.address, address));
   const locateTarget = ({ packet }: TraceState, probe: Probe, isDirect: boolean): ForbiddenTarget => {
     const block = findBlock(packet.destination);
     const port = packet.service?.port;
@@ -188,8 +188,8 @@ export function traceForbiddenTraffic(
       const client = locateAddress(source, probe.source);
       const server = locateAddress(destination, probe.destination);
       const isTemplate = !isDirect && destination.prefix.length === 0;
-      return probeIsolation(probe, assertion.protocol, lookups, (one, own) => {
-        const all = traceRequest(deployment, client, server, toPacket(one), own);
+      return probeIsolation(probe, assertion.protocol, lookups, (variant, own) => {
+        const all = traceRequest(deployment, client, server, toPacket(variant), own);
         for (const branch of all) recordAddressLookups(branch, !isDirect && !isTemplate);
         // An untranslated packet for a NAT address or a VIP matters only if a host can have that address too.
         const isHostless = (branch: TraceState) =>
@@ -337,8 +337,8 @@ function selectServices(
 function selectTranslatedRequests(space: PacketSpace, family: 4 | 6, translations: readonly Translation[]) {
   return translations
     .filter(({ address }) => address.family === family)
-    .map((one) =>
-      space.intersect(space.fromIntervals("server", [encodePrefix(one.address)]), selectServices(space, one)),
+    .map((translation) =>
+      space.intersect(space.fromIntervals("server", [encodePrefix(translation.address)]), selectServices(space, translation)),
     )
     .reduce((sum, set) => space.unite(sum, set), NO_PACKETS);
 }

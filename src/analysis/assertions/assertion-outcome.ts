@@ -40,5 +40,5 @@ export function createUnknownOutcome(
 
 /** Returns the first of the worst outcomes, or undefined for an empty list. */
 export function selectWorstOutcome(outcomes: readonly AssertionOutcome[]): AssertionOutcome | undefined {
-  return ASSERTION_STATES.flatMap((state) => outcomes.find((one) => one.state === state) ?? [])[0];
+  return ASSERTION_STATES.flatMap((state) => outcomes.find((outcome) => outcome.state === state) ?? [])[0];
 }

@@ -140,15 +140,15 @@ function findMirror(deployment: DeploymentState, end: string): AssertionOutcome 
   if (view === undefined || router === undefined) return undefined;
   const getDomain = ({ _uuid: uuid }: LogicalRouter) =>
     findRoutingDomain(deployment, { kind: "router", zone, uuid }) ?? uuid;
-  const isAtEnd = (one: LogicalRouter) =>
-    one === router || (!hasTransitPort(view, one) && getDomain(one) === getDomain(router));
+  const isAtEnd = (candidate: LogicalRouter) =>
+    candidate === router || (!hasTransitPort(view, candidate) && getDomain(candidate) === getDomain(router));
   for (const { name, type, sink } of view.nb.Mirror) {
     const port = type === "lport" ? view.nbIndexes.switchPortByName.get(sink) : undefined;
     const ls = port && findPortSwitch(view, port);
     if (port === undefined || ls === undefined) continue;
     const routers = [...walkLinkedSwitches(deployment, view, ls)]
       .flatMap((linked) => (linked.view === view ? listSwitchPorts(view, linked.ls) : []))
-      .flatMap((one) => view.nbIndexes.routerByPort.find(findPeerRouterPort(view, one)?._uuid));
+      .flatMap((switchPort) => view.nbIndexes.routerByPort.find(findPeerRouterPort(view, switchPort)?._uuid));
     if (!routers.some(isAtEnd)) continue;
     const reason = `mirror ${name} copies packets to port ${sink}`;
     return { state: "unknown", reason, subject: { zone, row: switchPortRef(port) } };

@@ -149,7 +149,7 @@ function listRouterEntries(domain: DomainState, owner: DomainRouter): PrefixEntr
   return [
     ...networks
       .filter((network) => !isConnected(network))
-      .map((one): PrefixEntry => (isOnlyAdvertised(one) ? [one.prefix, "unassigned"] : toEntry(one))),
+      .map((network): PrefixEntry => (isOnlyAdvertised(network) ? [network.prefix, "unassigned"] : toEntry(network))),
     ...listInnerRoutes(domain, owner).map((route): PrefixEntry => [route.prefix, route]),
     ...reserved.map((prefix): PrefixEntry => [prefix, "reserved"]),
     ...networks.filter(isConnected).map((network) => toEntry(network)),

@@ -252,10 +252,10 @@ export function subtractIncompatibilities(
   after: readonly Incompatibility[],
   before: readonly Incompatibility[],
 ): Incompatibility[] {
-  return after.filter((one) => {
-    const known = before.find(({ name, zone }) => name === one.name && zone === one.zone);
-    if (known === undefined || (isHarmful(one) && !isHarmful(known))) return true;
+  return after.filter((incompatibility) => {
+    const known = before.find(({ name, zone }) => name === incompatibility.name && zone === incompatibility.zone);
+    if (known === undefined || (isHarmful(incompatibility) && !isHarmful(known))) return true;
     const uses = new Set(known.uses);
-    return one.uses.some((use) => !uses.has(use));
+    return incompatibility.uses.some((use) => !uses.has(use));
   });
 }

@@ -39,8 +39,8 @@ export function createCauseFinder(
 ): (problem: DoctorProblem) => ProblemCause {
   // Several checks can report a fault. Those that only observe its effects name it as their cause too.
   const ranked = problems.toSorted(
-    (a, b) =>
-      Number(a.causedBy !== undefined) - Number(b.causedBy !== undefined) || a.code.localeCompare(b.code),
+    (left, right) =>
+      Number(left.causedBy !== undefined) - Number(right.causedBy !== undefined) || left.code.localeCompare(right.code),
   );
   const reporters = groupByKeys(ranked, ({ faults = [] }) => faults);
   // A filter or a path that has disappeared is not a fault, so such a loss is matched with an error by its rows.
@@ -55,7 +55,7 @@ export function createCauseFinder(
       .flatMap(({ uuid }) => errors.get(uuid) ?? []);
   const findRoot = (problem: DoctorProblem, visited: readonly DoctorProblem[] = []): DoctorProblem => {
     const next =
-      problem.causedBy?.map((id) => reporters.get(id)?.[0]).find((one) => one !== undefined) ??
+      problem.causedBy?.map((id) => reporters.get(id)?.[0]).find((reporter) => reporter !== undefined) ??
       listErrorsOfRows(problem)[0];
     return next === undefined || visited.includes(next) ? problem : findRoot(next, [...visited, problem]);
   };
@@ -91,8 +91,8 @@ export function selectWithEffects(
   const findCause = createCauseFinder(deployment, problems);
   return listGroups(problems, findCause).flatMap((members) => {
     const { code } = selectHead(members, findCause);
-    const isWhole = members.every((one) => one.code !== code || isSelected(one));
-    return members.filter((one) => isSelected(one) || (isWhole && !isPendingChange(one)));
+    const isWhole = members.every((member) => member.code !== code || isSelected(member));
+    return members.filter((member) => isSelected(member) || (isWhole && !isPendingChange(member)));
   });
 }
 
@@ -128,20 +128,20 @@ function mergeProblems(members: CauseGroup, findCause: CauseFinder): DoctorProbl
   const { root, outage } = findCause(worst);
   const head = selectHead(members, findCause);
   // A finding that explains all others describes the cause better than its effect on the ports does.
-  const isExplained = members.every((one) => findCause(one).root === root);
+  const isExplained = members.every((member) => findCause(member).root === root);
   const text = isExplained || head !== root ? head.text : (outage?.text ?? head.text);
   const { degrades: _degrades, paths: _paths, ...identity } = head;
-  const degrades = worst.severity === "warning" && members.find((one) => one.degrades)?.degrades;
+  const degrades = worst.severity === "warning" && members.find((member) => member.degrades)?.degrades;
   // A lost path that is broken is also among the paths of its cause.
-  const listPaths = (own: readonly DoctorProblem[]) => own.flatMap((one) => one.paths ?? []);
+  const listPaths = (own: readonly DoctorProblem[]) => own.flatMap((member) => member.paths ?? []);
   const paths =
     mergeBrokenPaths(listPaths(members.filter(({ code }) => code !== pathLost.code))) ??
     mergeBrokenPaths(listPaths(members));
-  const rows = [head, ...members].flatMap((one) => one.rows);
+  const rows = [head, ...members].flatMap((member) => member.rows);
   const examples = members
-    .filter((one) => one.text !== text)
+    .filter((member) => member.text !== text)
     .slice(0, MAX_EXAMPLES)
-    .map((one) => (one.code === head.code ? one.text : `${one.code} ${one.text}`));
+    .map((member) => (member.code === head.code ? member.text : `${member.code} ${member.text}`));
   return {
     ...identity,
     severity: worst.severity,

@@ -74,7 +74,7 @@ export function subtractProblems(
     (problem) =>
       !byIdentity
         .get(identify(problem))
-        ?.some((one) => needsConfirmation(one) || getRank(one) >= getRank(problem)),
+        ?.some((earlier) => needsConfirmation(earlier) || getRank(earlier) >= getRank(problem)),
   );
 }
 
@@ -126,7 +126,7 @@ export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDi
   ];
   // An invalid value is usually the cause of the other errors.
   const refused = describe("refuse", "error").sort(
-    (a, b) => Number(isInvalidInput(b)) - Number(isInvalidInput(a)),
+    (left, right) => Number(isInvalidInput(right)) - Number(isInvalidInput(left)),
   );
   return {
     errors: refused.map((problem) => ({ ...toChangeProblem(problem), waiver: problem.id })),

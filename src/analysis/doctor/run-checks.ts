@@ -56,8 +56,8 @@ import { describeIcOutage, isUnreachable } from "./shared/zone-liveness.ts";
 import { listDuplicateNamePairs } from "./shared/zones.ts";
 
 /** All checks, sorted by code. */
-export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sort((a, b) =>
-  a.code < b.code ? -1 : 1,
+export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sort((left, right) =>
+  left.code < right.code ? -1 : 1,
 );
 
 /** A group of checks that were skipped for the same reason. */
@@ -103,7 +103,7 @@ function findUnreachableIcDatabase(
   { dumps }: DeploymentState,
   names: readonly (typeof IC_DATABASES)[number][],
 ): UnreachableDatabase | undefined {
-  return names.map((name) => dumps[name]).find((one): one is UnreachableDatabase => !isDatabaseDump(one));
+  return names.map((name) => dumps[name]).find((dump): dump is UnreachableDatabase => !isDatabaseDump(dump));
 }
 
 /**
@@ -249,7 +249,7 @@ export function* inspectInSteps(
         ? yield* compareWithBaseline(omitIgnoredOptions(baseline).withOptionalIc(), deployment)
         : undefined;
     for (const check of hasPaths ? DOCTOR_CHECKS : checks) yield* runCheck(check, comparison);
-    const sorted = [...found.values()].sort((a, b) => compareProblems(a.problem, b.problem));
+    const sorted = [...found.values()].sort((left, right) => compareProblems(left.problem, right.problem));
     const { detections, groups, pathsByProblem } = hasPaths
       ? assessPaths(deployment, getCheck, sorted)
       : { detections: sorted, groups: [], pathsByProblem: new Map() };
@@ -284,13 +284,13 @@ export function* inspectInSteps(
       ...(baseline && { losses: comparison ? countSelectedLosses(deployment, comparison) : null }),
       ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
     };
-    const waiting = detections.filter((one) => one.pending.length > 0);
+    const waiting = detections.filter((detection) => detection.pending.length > 0);
     const scheduled = new Map<string, CronJob>();
-    for (const one of waiting) {
-      const job = findAwaitedCronJob(deployment, getCheck(one.problem.code), one);
-      if (job !== undefined) scheduled.set(one.problem.id, job);
+    for (const detection of waiting) {
+      const job = findAwaitedCronJob(deployment, getCheck(detection.problem.code), detection);
+      if (job !== undefined) scheduled.set(detection.problem.id, job);
     }
-    const pending = new Map(waiting.map((one) => [one.problem.id, one.pending]));
+    const pending = new Map(waiting.map((detection) => [detection.problem.id, detection.pending]));
     return { report, pending, scheduled, reportsPaths, groups, pathsByProblem };
   }
   return yield* withMemoizationInSteps(deployment, inspect());
@@ -315,7 +315,7 @@ function completeProblem(
       problem.text + (job === undefined ? delay : cronDelay) + describeLimitsOfFiles(deployment, detection),
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
   };
-  const fix = gateFixes(deployment, assessed).map((one) => completeExplainFix(deployment, detection, one));
+  const fix = gateFixes(deployment, assessed).map((command) => completeExplainFix(deployment, detection, command));
   return { ...assessed, fix };
 }
 
@@ -363,7 +363,7 @@ function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGr
       const tenants = listEnds(group).flatMap((end) => getTenants(end).get(transit) ?? []);
       // A blocked path to another tenant does not show that a tenant's own paths can be evaluated.
       if (group.verdict === "blocked" && new Set(tenants.map(formatTenant)).size > 1) return [];
-      for (const one of tenants) owners.set(formatTenant(one), { transit, tag: one.tag });
+      for (const tenant of tenants) owners.set(formatTenant(tenant), { transit, tag: tenant.tag });
       return tenants.length === 0 ? [transit] : [...new Set(tenants.map(formatTenant))];
     });
   return [...groupByKeys(readable.flatMap(splitByRouter), listOwners)].flatMap(([name, own]) => {
@@ -455,19 +455,19 @@ function describeNotLoaded(zone: ZoneState): [reason: string, failed: boolean] {
   if (zone.kind === "peer") return ["its databases are not configured", false];
   if (zone.kind === "ignored") return [IGNORED_ZONE_REASONS[zone.reason], false];
   const { dumps } = zone;
-  const away = [dumps.nb, dumps.sb].find((one): one is UnreachableDatabase => !isDatabaseDump(one));
+  const away = [dumps.nb, dumps.sb].find((dump): dump is UnreachableDatabase => !isDatabaseDump(dump));
   return [away === undefined ? "" : describeUnreachable(away), true];
 }
 
 /** Orders problems by severity. Within one severity, a cause comes before its effects. */
-export function compareProblems(a: DoctorProblem, b: DoctorProblem): number {
-  const bySeverity = SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
+export function compareProblems(left: DoctorProblem, right: DoctorProblem): number {
+  const bySeverity = SEVERITIES.indexOf(right.severity) - SEVERITIES.indexOf(left.severity);
   if (bySeverity !== 0) return bySeverity;
-  const [first, second] = [getSortPosition(a.code), getSortPosition(b.code)];
+  const [first, second] = [getSortPosition(left.code), getSortPosition(right.code)];
   if (first.at !== second.at) return first.at < second.at ? -1 : 1;
   if (first.steps !== second.steps) return second.steps - first.steps;
-  const [one, other] = [a, b].map(({ code, zone, text }) => `${code} ${zone ?? ""} ${text}`);
-  return (one ?? "") < (other ?? "") ? -1 : 1;
+  const [leftKey, other] = [left, right].map(({ code, zone, text }) => `${code} ${zone ?? ""} ${text}`);
+  return (leftKey ?? "") < (other ?? "") ? -1 : 1;
 }
 
 function getSortPosition(code: CheckCode, steps = 0): { readonly at: CheckCode; readonly steps: number } {

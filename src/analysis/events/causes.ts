@@ -49,7 +49,7 @@ function explainWithdrawal(
 ): ChangeCause | null {
   const left = evaluateAdvertising(deployment, zone, network)
     .map(({ advertisement }) => advertisement)
-    .filter((one) => one.transitSwitch === transitSwitch);
+    .filter((advertisement) => advertisement.transitSwitch === transitSwitch);
   if (left.length === 0) return { reason: "no-source" };
   return left.some(({ advertised }) => advertised !== null) ? null : findFirstRejection(left);
 }

@@ -78,8 +78,8 @@ export function diffResources(
 ): ResourceDiff[] {
   const old = groupByKeys(before, ({ zone }) => [zone]);
   const current = groupByKeys(now, ({ zone }) => [zone]);
-  const zones = [...new Set([...old.keys(), ...current.keys()])].sort((a, b) =>
-    compareStrings(a ?? "", b ?? ""),
+  const zones = [...new Set([...old.keys(), ...current.keys()])].sort((left, right) =>
+    compareStrings(left ?? "", right ?? ""),
   );
   return zones.flatMap((zone) => {
     const unequal = pairResources(old.get(zone) ?? [], current.get(zone) ?? [], byNameAndValue);
@@ -95,9 +95,9 @@ export function diffResources(
   });
 }
 
-const compareStrings = (a: string, b: string) => (a === b ? 0 : a < b ? -1 : 1);
-const byName = (a: Resource, b: Resource) => compareStrings(a.name, b.name);
-const byNameAndValue = (a: Resource, b: Resource) => byName(a, b) || compareStrings(a.value, b.value);
+const compareStrings = (left: string, right: string) => (left === right ? 0 : left < right ? -1 : 1);
+const byName = (left: Resource, right: Resource) => compareStrings(left.name, right.name);
+const byNameAndValue = (left: Resource, right: Resource) => byName(left, right) || compareStrings(left.value, right.value);
 
 /**
  * Matches each old resource with a new resource that is equal according to the comparator `by`. Returns the

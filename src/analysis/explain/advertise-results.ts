@@ -104,7 +104,7 @@ function attachExistingRoute(view: ZoneView, candidate: AdvertisedCandidate): Ad
   const { transitSwitch, prefix, source } = advertisement;
   if (candidate.route !== null || transitSwitch === null) return candidate;
   const route = findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).find(
-    (one) => view.isOwnRow(one) && ROUTE_SOURCE_KEY.get(one) === source.uuid,
+    (icRoute) => view.isOwnRow(icRoute) && ROUTE_SOURCE_KEY.get(icRoute) === source.uuid,
   );
   if (route === undefined) return candidate;
   return { advertisement: { ...advertisement, advertised: icRouteRef(route) }, route };
@@ -238,11 +238,11 @@ function evaluateTransitNetwork(
   network: string,
 ): AdvertisedCandidate[] {
   const { view } = zone;
-  const port = view.nb.Logical_Router_Port.follow(router.ports).find((one) =>
-    one.networks.some((text) => networkKey(text) === network),
+  const port = view.nb.Logical_Router_Port.follow(router.ports).find((candidate) =>
+    candidate.networks.some((text) => networkKey(text) === network),
   );
   if (port === undefined || !isTransitPort(view, router, port)) return [];
-  const text = port.networks.find((one) => networkKey(one) === network) ?? network;
+  const text = port.networks.find((portNetwork) => networkKey(portNetwork) === network) ?? network;
   const rejection: RouteRejection = { reason: "transit-network", decidedBy: routerPortRef(port) };
   const { advertisement } = createRejectedResult(zone, router, prefixKey(text), null, rejection);
   return [{ advertisement: { ...advertisement, source: routerPortRef(port) }, route: null }];

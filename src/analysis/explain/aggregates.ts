@@ -49,7 +49,7 @@ export function isWithinConfiguredAggregate(domain: DomainRows, text: string): b
   const asked = parsePrefix(text);
   const covers = (row: LogicalRouter | LogicalRouterPort) =>
     asked !== null &&
-    parseAggregates(AGGREGATE_OPTION.get(row) ?? "").prefixes.some((one) => prefixContains(one, asked));
+    parseAggregates(AGGREGATE_OPTION.get(row) ?? "").prefixes.some((aggregate) => prefixContains(aggregate, asked));
   return domain
     .listRouters()
     .some(({ view, router }) => [router, ...listRouterPorts(view, router)].some(covers));
@@ -67,7 +67,7 @@ export function evaluateSuppressingAggregates(
     if (zone === undefined || suppressedBy === undefined || found.has(key)) continue;
     const domain = getSwitchDomainRows(deployment, transitSwitch ?? "");
     const candidates = evaluateAdvertising(deployment, zone, suppressedBy, domain).filter(
-      ({ advertisement: one }) => one.router === router && one.transitSwitch === transitSwitch,
+      ({ advertisement: candidate }) => candidate.router === router && candidate.transitSwitch === transitSwitch,
     );
     // If the router has an ordinary route to the aggregate's prefix, that route is advertised instead.
     const passing = candidates.filter(({ advertisement: { checks } }) =>
@@ -170,8 +170,8 @@ function listCoveringAggregates(
       const drops =
         view !== undefined &&
         router !== undefined &&
-        lookupCoveringRoutes(view, router, asked, route.route_table).some((one) =>
-          isAggregateDiscard(view, one),
+        lookupCoveringRoutes(view, router, asked, route.route_table).some((choice) =>
+          isAggregateDiscard(view, choice),
         );
       return { about: { prefix, zone, router: router?.name ?? null, contributors: [] }, drops };
     });

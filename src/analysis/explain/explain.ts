@@ -252,7 +252,7 @@ function explainInDomains(
       routers.every(
         ({ zone, router, state }) =>
           state === "learned" ||
-          [...owners, ...staticPaths].some((one) => one.zone === zone && one.router === router),
+          [...owners, ...staticPaths].some((owner) => owner.zone === zone && owner.router === router),
       );
     const nearby = paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network);
     const hasSubnets = nearby.some(({ relation }) => relation === "more-specific");
@@ -401,7 +401,7 @@ function buildAggregatePaths(
       learnResults:
         route === null
           ? []
-          : path.learnResults.map((one) => checkLongestMatch(deployment, one, network, route)),
+          : path.learnResults.map((result) => checkLongestMatch(deployment, result, network, route)),
     }));
   });
 }

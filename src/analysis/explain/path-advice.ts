@@ -48,8 +48,8 @@ export function omitUnrelatedFixes(
     return {
       ...path,
       checks: isOnPath && !isUnwanted ? path.checks : path.checks.map(omitFix),
-      learnResults: path.learnResults.map((one) =>
-        isNeeded(one) ? one : { ...one, checks: one.checks.map(omitFix) },
+      learnResults: path.learnResults.map((result) =>
+        isNeeded(result) ? result : { ...result, checks: result.checks.map(omitFix) },
       ),
     };
   });

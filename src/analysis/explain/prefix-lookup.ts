@@ -39,7 +39,7 @@ export function findNearbyPrefixes(networks: LazyNetworks, network: string): Nea
   const within = networks()
 
     .filter((prefix) => prefix.length > asked.length && prefixContains(asked, prefix))
-    .sort((a, b) => a.length - b.length);
+    .sort((left, right) => left.length - right.length);
   return [
     ...findCoveringPrefixes(networks(), asked)
       .filter((prefix) => prefix !== network)
@@ -55,7 +55,7 @@ export function findNearbyPrefixes(networks: LazyNetworks, network: string): Nea
 function findCoveringPrefixes(networks: readonly Prefix[], inner: Address | Prefix): string[] {
   return networks
     .filter((prefix) => prefixContains(prefix, inner))
-    .sort((a, b) => b.length - a.length)
+    .sort((left, right) => right.length - left.length)
     .map(formatPrefix);
 }
 

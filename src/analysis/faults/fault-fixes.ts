@@ -75,12 +75,12 @@ export function claimPortFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[]
   const showBfd = { zone: name, host: assigned.hostname || assigned.name, argv: ["ovs-appctl", "bfd/show"] };
   const states = gateways.candidates
     .filter(({ canClaim }) => canClaim)
-    .map(({ chassis }) => liveness.gateways.find((one) => one.name === chassis)?.liveness);
+    .map(({ chassis }) => liveness.gateways.find((gateway) => gateway.name === chassis)?.liveness);
   const usesBfd = states.length > 1;
-  if (usesBfd && states.every((one) => one?.state === "working" && one.evidence === "response"))
+  if (usesBfd && states.every((gatewayState) => gatewayState?.state === "working" && gatewayState.evidence === "response"))
     return [showBfd];
   const fixes = [startChassisFix(name, assigned)];
-  if (usesBfd && !states.some((one) => one?.state === "not-working"))
+  if (usesBfd && !states.some((gatewayState) => gatewayState?.state === "not-working"))
     fixes.push(addCondition(showBfd, "ovn-controller is running"));
   if (listUnassignedGateways(zone, port).length > 0)
     fixes.push(addCondition(addGatewayFix(zone, port), `${assigned.name} cannot be recovered`));
@@ -92,7 +92,7 @@ export function useIcGatewayFixes(zone: LoadedZone, port: LogicalRouterPort): Fi
   const chassis = findRedirectChassis(zone.view, port.name);
   if (chassis === undefined) return [];
   const enable = chassisSettingFix(zone.name, chassis, "ovn-is-interconn=true");
-  const assigned = listAssignedGateways(zone.view, port).map((one) => one.chassis);
+  const assigned = listAssignedGateways(zone.view, port).map((gateway) => gateway.chassis);
   const gateways = listGatewayChassis(zone.view);
   if (!assigned.includes(chassis.name) || gateways.length === 0) return [enable];
   const condition = "the port should move to another gateway instead";

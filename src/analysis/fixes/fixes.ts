@@ -325,7 +325,7 @@ export function uniqueNameOrUuid(
   all: Iterable<{ readonly name: string }>,
 ): string {
   let matches = 0;
-  for (const one of all) if (one.name === name) matches++;
+  for (const candidate of all) if (candidate.name === name) matches++;
   return matches === 1 && isPlainName(name) ? name : uuid;
 }
 

@@ -121,7 +121,7 @@ function removeGatewayFix({ name: zone, view }: LoadedZone, port: LogicalRouterP
   }
   // `lrp-del-gateway-chassis PORT gw10` can remove gw1 instead (findings/gateway-removal-by-prefix.sh).
   const writes = listAssignedGateways(view, port)
-    .filter((one) => one.chassis === chassis)
+    .filter((gateway) => gateway.chassis === chassis)
     .map(({ row }) =>
       changeElement("remove", "Logical_Router_Port", port.name, "gateway_chassis", row._uuid),
     );

@@ -112,7 +112,7 @@ export function* summarizeHealth(
     isIcDoubtful: isDoubtful(ic),
     tenants: [...transits, ...detachedRouters]
       .filter(isKnown)
-      .map((one) => ({ ...one, zones: listZones(one) })),
+      .map((tenant) => ({ ...tenant, zones: listZones(tenant) })),
     paths: [...groupByKeys(groups, ({ transits }) => transits.slice(0, 1))].map(([transit, own]) => ({
       transit,
       ...countPaths(own),

@@ -156,8 +156,8 @@ export class IncrementalHealth {
       (unit) => this.#getDueTime(unit) <= now && unit.duration <= maxDuration,
     );
     // The oldest result is next in any case, so that a stream of urgent changes does not starve the others.
-    const [oldest, ...others] = due.sort((a, b) => a.finishedAt - b.finishedAt || 0);
-    others.sort((a, b) => Number(b.isUrgent) - Number(a.isUrgent));
+    const [oldest, ...others] = due.sort((left, right) => left.finishedAt - right.finishedAt || 0);
+    others.sort((left, right) => Number(right.isUrgent) - Number(left.isUrgent));
     for (const [i, unit] of (oldest === undefined ? [] : [oldest, ...others]).entries()) {
       if (i > 1 && performance.now() - now > MAX_ROUND_MS) break;
       if (unit instanceof Shard) yield* this.#evaluateShard(unit, deployment, inputs, now);
@@ -238,7 +238,7 @@ export class IncrementalHealth {
       const checks = mode === "sharded" ? COUNTING_CHECKS : DOCTOR_CHECKS;
       this.#remainder = mode === "whole" ? null : new Shard(null, this.#timeout, checks);
       if (mode === "whole")
-        this.#shards = [this.#shards.find((one) => one.seeds === null) ?? new Shard(null, this.#timeout)];
+        this.#shards = [this.#shards.find((shard) => shard.seeds === null) ?? new Shard(null, this.#timeout)];
     }
     if (mode !== "sharded") return;
     const { switches, routers } = this.#pruneSeeds(seeds);

@@ -28,7 +28,7 @@ export function buildMonitorTopology(report: MonitorReport): Topology {
   const states = listZoneStates(report);
   const status = {
     ...described,
-    zones: described.zones.map((one) => ({ ...one, ...states.find(({ zone }) => zone === one.zone) })),
+    zones: described.zones.map((zoneStatus) => ({ ...zoneStatus, ...states.find(({ zone }) => zone === zoneStatus.zone) })),
     transits: health.tenants.filter(({ kind }) => kind !== "router"),
     detachedRouters: health.tenants.filter(({ kind }) => kind === "router"),
   };
@@ -43,9 +43,9 @@ export function buildMonitorTopology(report: MonitorReport): Topology {
       const [since] = parts.flatMap(({ match }) => match?.since ?? []).sort();
       return since === undefined ? cause : { ...cause, since };
     }),
-    zones: topology.zones.map((one) => ({
-      ...one,
-      components: components.filter(({ zone }) => zone === one.name),
+    zones: topology.zones.map((topologyZone) => ({
+      ...topologyZone,
+      components: components.filter(({ zone }) => zone === topologyZone.name),
     })),
   };
 }

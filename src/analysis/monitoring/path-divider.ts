@@ -42,7 +42,7 @@ export class PathDivider<T extends PathSet> {
         return [
           { sources, destinations: otherDestinations },
           { sources: otherSources, destinations: part.destinations },
-        ].filter((one) => countPaths(one) > 0);
+        ].filter((part) => countPaths(part) > 0);
       });
     return [...matched, ...rest.map((part) => ({ ...part, match: undefined }))];
   }

@@ -96,7 +96,7 @@ export class PathMemory {
   *#mergeLosses(now: number): Steps<void> {
     const all = this.baselines
       .flatMap((baseline) => baseline.result?.losses.map((loss) => ({ ...loss, baseline })) ?? [])
-      .sort((a, b) => LOSS_GRADES.indexOf(a.grade) - LOSS_GRADES.indexOf(b.grade));
+      .sort((left, right) => LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade));
     const [earlier, assigned] = [new PathDivider(this.#tracked), new PathDivider<PathLoss>([])];
     const fresh = { since: new Date().toISOString(), startedAt: now, wasStopped: false };
     const tracked: TrackedLoss[] = [];
@@ -116,7 +116,7 @@ export class PathMemory {
   /** Above the limit, the baselines with the least severe losses are dropped, and among those the oldest. */
   #selectBaselines(losses: readonly TrackedLoss[]): Set<KeptBaseline> {
     const ranked = losses.toSorted(
-      (a, b) => LOSS_GRADES.indexOf(a.grade) - LOSS_GRADES.indexOf(b.grade) || b.startedAt - a.startedAt,
+      (left, right) => LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade) || right.startedAt - left.startedAt,
     );
     const needed = new Set(ranked.map(({ baseline }) => baseline));
     const byShard = groupByKeys(needed, ({ seeds }) => [seeds?.switches?.[0]]);

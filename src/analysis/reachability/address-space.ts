@@ -50,7 +50,7 @@ export class AddressSpace {
     if (prefix === null || (known !== undefined && ROLES.indexOf(known.role) >= ROLES.indexOf(role))) return;
     this.#nodes.set(key, { prefix, role });
     if (prefix.length === 0 && role === "network")
-      for (const one of UNROUTABLE_PREFIXES) this.setRole(one, "reserved");
+      for (const unroutable of UNROUTABLE_PREFIXES) this.setRole(unroutable, "reserved");
   }
 
   /** Returns the canonical text of the prefix to which an address belongs, or "". All roles must have been set. */

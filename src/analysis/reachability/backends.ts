@@ -183,7 +183,7 @@ function createNetworkLookup<T extends Pick<LocatedNetwork, "key" | "prefix">>(
   networks: readonly T[],
 ): NetworkLookup<T> {
   const byKey = groupByKeys(networks, ({ key }) => [key]);
-  const lengths = [...new Set(networks.map(({ prefix }) => prefix.length))].sort((a, b) => b - a);
+  const lengths = [...new Set(networks.map(({ prefix }) => prefix.length))].sort((left, right) => right - left);
   return (address) =>
     lengths.map((length) => byKey.get(formatSupernet(address, length))).find((found) => found) ?? [];
 }
@@ -259,7 +259,7 @@ function traceVip(client: Client, zone: string, { _uuid }: LoadBalancer, vip: Vi
     tried.add(getBackendNetwork(network.domain, backend));
     const zones = getDomainHosts(network.domain)
       .findNetworks(backend)
-      .map((one) => one.zone);
+      .map((hostNetwork) => hostNetwork.zone);
     if (zones.includes(zone)) return [];
     const [backendZone = null] = zones;
     const common = {
@@ -280,7 +280,7 @@ function traceVip(client: Client, zone: string, { _uuid }: LoadBalancer, vip: Vi
       .map((obstacle) => ({ ...common, direction: "replies", obstacle }));
   });
   const works = traced.verdict === "reachable" || traced.verdict === "peer";
-  const isConclusive = (works || losses.length > 0) && vip.networks.every((one) => tried.has(one));
+  const isConclusive = (works || losses.length > 0) && vip.networks.every((vipNetwork) => tried.has(vipNetwork));
   const lost = new Set(losses.map(({ direction, backendZone }) => `${direction} ${backendZone}`));
   return { losses, outcome: isConclusive ? [owner.router._uuid, ...[...lost].sort()].join() : null };
 }
@@ -292,7 +292,7 @@ function traceVip(client: Client, zone: string, { _uuid }: LoadBalancer, vip: Vi
  */
 function findLoss({ obstacles }: PacketPath, isInOtherZone: boolean): TraceObstacle | undefined {
   const lacksRoute = ({ cause }: TraceObstacle) => cause === "no-route" || cause === "discard-route";
-  const first = obstacles.find((one) => one.certain || (isInOtherZone && lacksRoute(one)));
+  const first = obstacles.find((obstacle) => obstacle.certain || (isInOtherZone && lacksRoute(obstacle)));
   if (first === undefined || lacksRoute(first)) return first;
   return isInOtherZone && FAULT_CATALOG[first.cause].verdict !== "blocked" ? first : undefined;
 }

@@ -32,10 +32,10 @@ export const listBroadcastDomains = memoizeByIdentity(
         listSwitchPorts(view, ls).some(({ type }) => type === "switch" || type === ""),
       );
       if (!isStretched || found.some((known) => copies.some(({ ls }) => known.has(ls)))) continue;
-      const switches = new Map(copies.map((one) => [one.ls, one]));
+      const switches = new Map(copies.map((copy) => [copy.ls, copy]));
       // Iteration over a Map also visits the entries that are added meanwhile.
-      for (const one of switches.values())
-        for (const next of [...listPeerSwitches(one), ...listCopies(TRANSIT_SWITCH_KEY.get(one.ls))])
+      for (const zoneSwitch of switches.values())
+        for (const next of [...listPeerSwitches(zoneSwitch), ...listCopies(TRANSIT_SWITCH_KEY.get(zoneSwitch.ls))])
           switches.set(next.ls, next);
       found.push(switches);
     }

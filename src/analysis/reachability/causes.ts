@@ -80,7 +80,7 @@ export function findRouteFilter(paths: readonly RoutePath[]): RouteRejection | n
 
 /** Checks whether a fault withholds a route on a path that no filter rejects. */
 export function hasRouteFault(paths: readonly RoutePath[]): boolean {
-  return listRouteRejections(paths).some((one) => typeof one !== "string" && getVerdict(one) === "broken");
+  return listRouteRejections(paths).some((rejection) => typeof rejection !== "string" && getVerdict(rejection) === "broken");
 }
 
 export function describeRouteRejection(rejection: RouteRejection): string {
@@ -150,7 +150,7 @@ function routesToPeerNat({ zone, row }: TraceObstacle, { domain, peer }: Located
 }
 
 function findRouter({ routers }: DomainState, zone: string | null, uuid: string | undefined) {
-  return routers.find((one) => one.zone === zone && one.router._uuid === uuid);
+  return routers.find((candidate) => candidate.zone === zone && candidate.router._uuid === uuid);
 }
 
 function getVerdict(found: Classification): CauseVerdict {
@@ -198,7 +198,7 @@ function isOnNoNetwork({ explanation }: TraceObstacle): boolean {
 function classifyDiscard({ zone, row }: TraceObstacle, target: LocatedNetwork): Classification {
   const { deployment, routers } = target.domain;
   const holder = routers.find(
-    (one) => one.zone === zone && one.router.static_routes.some((uuid) => uuid === row?.uuid),
+    (candidate) => candidate.zone === zone && candidate.router.static_routes.some((uuid) => uuid === row?.uuid),
   );
   if (holder === undefined || !isAggregateDiscardRow(holder.view, row)) return "blocked";
   // The unused part of an aggregate does not belong to a less specific network, such as a default route.
@@ -264,7 +264,7 @@ function listRouteRejections(paths: readonly RoutePath[]): Classification[] {
 }
 
 function selectClassification(candidates: readonly Classification[]): Classification {
-  const find = (verdict: CauseVerdict) => candidates.find((one) => getVerdict(one) === verdict);
+  const find = (verdict: CauseVerdict) => candidates.find((candidate) => getVerdict(candidate) === verdict);
   return find("broken") ?? find("blocked") ?? candidates[0] ?? "not-connected";
 }
 

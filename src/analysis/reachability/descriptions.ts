@@ -57,10 +57,10 @@ export function summarizeReachabilityChanges(
       return { effect, ...(grade && { grade }), text, cause: causes[0] ?? null, pathCount, changes };
     })
     .sort(
-      (a, b) =>
-        EFFECTS_BY_SEVERITY.indexOf(a.effect) - EFFECTS_BY_SEVERITY.indexOf(b.effect) ||
-        LOSS_GRADES.indexOf(a.grade ?? "retired") - LOSS_GRADES.indexOf(b.grade ?? "retired") ||
-        b.pathCount - a.pathCount,
+      (left, right) =>
+        EFFECTS_BY_SEVERITY.indexOf(left.effect) - EFFECTS_BY_SEVERITY.indexOf(right.effect) ||
+        LOSS_GRADES.indexOf(left.grade ?? "retired") - LOSS_GRADES.indexOf(right.grade ?? "retired") ||
+        right.pathCount - left.pathCount,
     );
 }
 

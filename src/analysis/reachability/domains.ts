@@ -48,8 +48,8 @@ export function groupLinked<T>(items: readonly T[], getKeys: (item: T) => readon
   for (const item of items) {
     const own = getKeys(item);
     const related = [...new Set(own.flatMap((key) => groups.get(key) ?? []))];
-    const keys = new Set([...related.flatMap((one) => [...one.keys]), ...own]);
-    const group = { items: [...related.flatMap((one) => one.items), item], keys };
+    const keys = new Set([...related.flatMap((relatedGroup) => [...relatedGroup.keys]), ...own]);
+    const group = { items: [...related.flatMap((relatedGroup) => relatedGroup.items), item], keys };
     for (const key of keys) groups.set(key, group);
   }
   return Array.from(new Set(groups.values()), (group) => group.items);
@@ -65,12 +65,12 @@ export function getDomainState(deployment: DeploymentState, domain: RoutingDomai
 const getStateCache = memoizeByIdentity((_: DeploymentState) => new Map<RoutingDomain, DomainState>());
 
 /** Adds the names to a router. It can be in another domain, if a physical network connects the two. */
-export function findDomainRouter(state: DomainState, one: ZoneRouter): DomainRouter {
-  return getOrCreate(getRouterCache(state), one.router, () => identifyRouter([state.deployment], one));
+export function findDomainRouter(state: DomainState, zoneRouter: ZoneRouter): DomainRouter {
+  return getOrCreate(getRouterCache(state), zoneRouter.router, () => identifyRouter([state.deployment], zoneRouter));
 }
 
 const getRouterCache = memoizeByIdentity(
-  ({ routers }: DomainState) => new Map(routers.map((one) => [one.router, one])),
+  ({ routers }: DomainState) => new Map(routers.map((domainRouter) => [domainRouter.router, domainRouter])),
 );
 
 function listDomainStates(
@@ -95,8 +95,8 @@ function createDomainState(
     index,
     deployment,
     domain,
-    routers: routers.map((one) => identifyRouter(deployments, one)),
-    lostAttachments: lost.map((one) => ({ ...one, ...identifyRouter(deployments, one) })),
+    routers: routers.map((router) => identifyRouter(deployments, router)),
+    lostAttachments: lost.map((attachment) => ({ ...attachment, ...identifyRouter(deployments, attachment) })),
   };
 }
 
@@ -113,5 +113,5 @@ function identifyRouter(
 
 /** Checks whether a port on one of the domain's transit switches has an address. */
 export function isTransitAddress({ deployment, domain }: DomainState, address: string): boolean {
-  return domain.transitSwitches.some((one) => findPortByAddress(deployment, one, address, undefined));
+  return domain.transitSwitches.some((transitSwitch) => findPortByAddress(deployment, transitSwitch, address, undefined));
 }

@@ -41,14 +41,14 @@ export class GatewayMove {
     this.#targets = new Map(rebindings.map(({ binding, chassis }) => [binding, chassis]));
     this.#isBetweenWorkingGateways = rebindings.every(({ zone: { view }, binding, chassis }) =>
       [view.sb.Chassis.follow(binding.chassis), view.sbIndexes.chassisByName.get(chassis)].every(
-        (one) => one && !failed.has(one.name) && (binding.type === "remote" || isIcGateway(one)),
+        (chassisRow) => chassisRow && !failed.has(chassisRow.name) && (binding.type === "remote" || isIcGateway(chassisRow)),
       ),
     );
   }
 
   /** Checks whether traces with these dependencies take the same logical path afterwards, and have the same result. */
   preserves(dependencies: Iterable<ChassisDependency>): boolean {
-    for (const one of dependencies) if (!this.#preservesDependency(one)) return false;
+    for (const dependency of dependencies) if (!this.#preservesDependency(dependency)) return false;
     return this.#isBetweenWorkingGateways;
   }
 
@@ -74,16 +74,16 @@ export class GatewayMove {
   #relocateCrossing(crossing: PathCrossing, dependencies: readonly ChassisDependency[]): PathCrossing | null {
     const { from, to } = crossing;
     const tunnels = dependencies.filter(
-      (one): one is TunnelDependency =>
-        one.on === "tunnel" &&
-        one.zone.name === from.zone &&
-        one.to.binding?.logical_port === to.port &&
-        one.from.chassis?.name === from.gateway,
+      (dependency): dependency is TunnelDependency =>
+        dependency.on === "tunnel" &&
+        dependency.zone.name === from.zone &&
+        dependency.to.binding?.logical_port === to.port &&
+        dependency.from.chassis?.name === from.gateway,
     );
     const [tunnel] = tunnels;
     if (tunnel === undefined) return null;
     const gateway = this.#locate(tunnel.from);
-    if (tunnels.some((one) => this.#locate(one.from) !== gateway)) return null;
+    if (tunnels.some((tunnel) => this.#locate(tunnel.from) !== gateway)) return null;
     return { ...crossing, from: { ...from, gateway }, to: { ...to, gateway: this.#locate(tunnel.to) } };
   }
 

@@ -54,7 +54,7 @@ export function selectChangedLocalPairs(before: DeploymentState): PairFilter {
 function compareRouter({ loadedZones }: DeploymentState, now: ZoneRouter) {
   const view = loadedZones.get(now.zone)?.view;
   const router = view?.nb.Logical_Router.get(now.router._uuid);
-  const listChanged = <Row>(list: (one: ZoneRouter) => readonly Row[]) => {
+  const listChanged = <Row>(list: (owner: ZoneRouter) => readonly Row[]) => {
     const old = new Set(view && router ? list({ zone: now.zone, view, router }) : []);
     const rows = new Set(list(now));
     return [...[...old].filter((row) => !rows.has(row)), ...[...rows].filter((row) => !old.has(row))];
@@ -65,13 +65,13 @@ function compareRouter({ loadedZones }: DeploymentState, now: ZoneRouter) {
   ]);
   return {
     hasChangedRules: rules.length > 0,
-    hasChangedPorts: listChanged((one) => listRouterPorts(one.view, one.router)).length > 0,
-    routes: listChanged((one) => listStaticRoutes(one.view, one.router)),
+    hasChangedPorts: listChanged((owner) => listRouterPorts(owner.view, owner.router)).length > 0,
+    routes: listChanged((owner) => listStaticRoutes(owner.view, owner.router)),
   };
 }
 
 /** Returns a function that selects the groups for which a router may be the next hop of another. */
-function createReceiverTest(routers: readonly ZoneRouter[]): (one: ZoneRouter) => (to: EndGroup) => boolean {
+function createReceiverTest(routers: readonly ZoneRouter[]): (sender: ZoneRouter) => (to: EndGroup) => boolean {
   if (routers.some(({ view, router }) => hasReroutePolicy(view, router))) return () => () => true;
   const routes = routers.flatMap(({ view, router }) => listStaticRoutes(view, router));
   const byNexthop = groupByKeys(routes, ({ nexthop }) => hostKeys([nexthop]));

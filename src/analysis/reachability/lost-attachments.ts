@@ -31,7 +31,7 @@ export function listLostAttachments(deployment: DeploymentState, domain: Routing
   const all = [...domain.transitSwitches, ...domain.transitRouters].flatMap(
     (name) => byTransit.get(name) ?? [],
   );
-  return [...new Map(all.map((one) => [one.networks ?? one.router, one])).values()];
+  return [...new Map(all.map((attachment) => [attachment.networks ?? attachment.router, attachment])).values()];
 }
 
 /** @internal Returns a fault unless the chassis of a declared port is one gateway, whether or not the port is bound. */
@@ -61,7 +61,7 @@ const groupLostAttachments = memoizeByIdentity((deployment: DeploymentState) =>
     [
       ...[...deployment.loadedZones.values()].flatMap((zone) => listWithoutSwitchPort(deployment, zone)),
       ...listDeclaredPorts(deployment).flatMap((port) => listWithoutChassis(deployment, port)),
-    ].sort((a, b) => (a.fault.text < b.fault.text ? -1 : 1)),
+    ].sort((left, right) => (left.fault.text < right.fault.text ? -1 : 1)),
     ({ transit }) => [transit],
   ),
 );
@@ -90,7 +90,7 @@ function listWithoutChassis(deployment: DeploymentState, port: ResolvedTransitPo
       ? view.nbIndexes.routerPortByName.get(declaration.peer)
       : view.nb.Logical_Router_Port.index("peer").get(name);
   if (peer !== undefined)
-    return listSeparatedRouters(deployment, zone, peer._uuid).map((one) => ({ ...one, transit, fault }));
+    return listSeparatedRouters(deployment, zone, peer._uuid).map((separated) => ({ ...separated, transit, fault }));
   const router = view.nbIndexes.routerByTransitRouter.get(transit);
   if (router === undefined || !view.nbIndexes.switchPortByRouterPort.has(name)) return [];
   return [{ zone: zone.name, view, router, transit, fault, networks: port.addresses }];

@@ -199,7 +199,7 @@ export function isOnlyAdvertised({ owner, prefix, key }: NetworkState): boolean 
   return (
     isHostPrefix(prefix) ||
     [...getEdgeNetworks(view, router)].some(
-      ([other, one]) => other !== key && prefixContains(prefix, one.prefix),
+      ([other, otherNetwork]) => other !== key && prefixContains(prefix, otherNetwork.prefix),
     )
   );
 }
@@ -222,7 +222,7 @@ function createShadowTest(own: readonly NetworkState[]): (service: NetworkState)
   const byKey = groupByKeys(connected, ({ key }) => [key]);
   const lengths = [...new Set(connected.map(({ prefix }) => prefix.length))];
   return ({ zone, prefix }) =>
-    lengths.some((length) => byKey.get(formatSupernet(prefix, length))?.every((one) => one.zone !== zone));
+    lengths.some((length) => byKey.get(formatSupernet(prefix, length))?.every((network) => network.zone !== zone));
 }
 
 /** Lists the connected networks, and the other networks that are advertised or that another zone routes to. */
@@ -239,7 +239,7 @@ function listNetworks(
   for (const { key } of own) space.setRole(key, "local");
   // A floating IP or a VIP is reached through an uplink that the zones share, unless it has a route of its own.
   const internal = services.filter(({ zone, owner, prefix, key }) => {
-    if (!external.some((one) => one.zone !== zone && prefixContains(one.prefix, prefix))) return true;
+    if (!external.some((network) => network.zone !== zone && prefixContains(network.prefix, prefix))) return true;
     return owner !== null && getEdgeNetworks(owner.view, owner.router).get(key)?.kind === "routed";
   });
   const isOffered = getOfferTest(domain);
@@ -294,7 +294,7 @@ function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean 
   if (!hasTagTenants(deployment, domain)) return true;
   const [own, others] = [listTenantPorts(network), listTenantPorts(other)];
   if (own.length === 0 || others.length === 0) return true;
-  return own.some((port) => others.some((one) => includesTenant(findPortDomain(deployment, port), one)));
+  return own.some((port) => others.some((otherDomain) => includesTenant(findPortDomain(deployment, port), otherDomain)));
 }
 
 function listTenantPorts({ domain: { deployment }, zone, owner, peer }: NetworkState): TenantPort[] {
@@ -330,8 +330,8 @@ function listIgnoredNetworks(domain: DomainState, known: readonly NetworkState[]
   if (domain.domain.unreadZones.length > 0) return [];
   return domain.routers.flatMap((owner) =>
     listIgnoredDestinations(domain, owner)
-      .filter((one) => !known.some(({ prefix }) => prefix.length > 0 && prefixesOverlap(prefix, one.prefix)))
-      .map((one) => ({ ...one, domain, zone: owner.zone, owner, kind: "routed", services: [] })),
+      .filter((destination) => !known.some(({ prefix }) => prefix.length > 0 && prefixesOverlap(prefix, destination.prefix)))
+      .map((destination) => ({ ...destination, domain, zone: owner.zone, owner, kind: "routed", services: [] })),
   );
 }
 
@@ -339,8 +339,8 @@ function listLostNetworks(domain: DomainState): NetworkState[] {
   return domain.lostAttachments.flatMap((owner): NetworkState[] => {
     const { zone, fault, networks } = owner;
     if (networks === undefined)
-      return listOwnNetworks(domain, owner).flatMap((one) =>
-        one.kind === "connected" ? { ...one, fault } : [],
+      return listOwnNetworks(domain, owner).flatMap((network) =>
+        network.kind === "connected" ? { ...network, fault } : [],
       );
     return networks
       .flatMap((text) => parseNetwork(text) ?? [])

@@ -159,9 +159,9 @@ export function listEndZones(set: PathSet): string[] {
 }
 
 /** Orders networks by zone, router and prefix. */
-export function compareNetworks(a: PathNetwork | undefined, b: PathNetwork | undefined): number {
+export function compareNetworks(left: PathNetwork | undefined, right: PathNetwork | undefined): number {
   const compare = (field: "zone" | "router" | "prefix") =>
-    a?.[field] === b?.[field] ? 0 : compareNatural(a?.[field] ?? "", b?.[field] ?? "");
+    left?.[field] === right?.[field] ? 0 : compareNatural(left?.[field] ?? "", right?.[field] ?? "");
   return compare("zone") || compare("router") || compare("prefix");
 }
 

@@ -69,10 +69,10 @@ const listNamedPorts = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
 function describeSwitch(view: ZoneView, ls: LogicalSwitch, port: LogicalRouterPort): unknown {
   const own = hostKeys([port.mac, ...port.networks]);
   const ports = listSwitchPorts(view, ls);
-  const link = ports.find((one) => findPeerRouterPort(view, one) === port);
+  const link = ports.find((switchPort) => findPeerRouterPort(view, switchPort) === port);
   // A path ends at the switch, so a VM matters only if it takes the packets for the router.
   const others = ports.filter(
-    (one) => one !== link && (one.type !== "" || listPortAddresses(one).some((key) => own.includes(key))),
+    (switchPort) => switchPort !== link && (switchPort.type !== "" || listPortAddresses(switchPort).some((key) => own.includes(key))),
   );
   const acls = listSwitchAcls(view, ls).map((acl) => JSON.stringify(describeAcl(view, ls, acl, link?.name)));
   return [

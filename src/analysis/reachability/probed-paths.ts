@@ -119,7 +119,7 @@ function* probeDomains(
   for (const [family, groups] of groupByKeys(listEndGroups(domains), ({ family }) => [family])) {
     let classifier = new TrafficClassifier(family);
     // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
-    const sorted = groups.toSorted((a, b) => compareNetworks(a.networks[0], b.networks[0]));
+    const sorted = groups.toSorted((left, right) => compareNetworks(left.networks[0], right.networks[0]));
     for (const from of groups.filter((from) => from.states.some((state) => state && isSource(state)))) {
       const stopped = new StoppedPairs((probe) => traceInStates(probe, states));
       const destinations = sorted
@@ -140,7 +140,7 @@ function* probeDomains(
 
 /** Lists the transit switches and routers that the paths between two groups count against. */
 export function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
-  const state = from.states.findLast((one) => one !== undefined)?.domain;
+  const state = from.states.findLast((endState) => endState !== undefined)?.domain;
   if (state === undefined) return [];
   const all = getDomainTransits(state);
   if (all.length === 1 && to.states[state.index]?.domain === state) return all;
@@ -218,7 +218,7 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     return { ...probed, delivery, isStoppedAtSource: false };
   };
   for (const state of states) result.push(evaluate(state));
-  return { result, lookups, getKey: () => result.map((one) => one && getResultKey(one)).join() };
+  return { result, lookups, getKey: () => result.map((probeResult) => probeResult && getResultKey(probeResult)).join() };
 }
 
 /** Groups the paths whose traffic consists of the same classes. */
@@ -246,7 +246,7 @@ function groupPaths<R>(
       const listRest = () =>
         own
           .flatMap(({ position }) => sets[position] ?? [])
-          .map((one) => ({ ...one, packets: project(one.packets) }));
+          .map((set) => ({ ...set, packets: project(set.packets) }));
       getOrCreate(groups, key, () => ({ networks: [], rest: listRest() })).networks.push(network);
     }
     return [...groups.values()];
@@ -278,7 +278,7 @@ export function findPathEnds(
 function findUnreadDatabase(deployment: DeploymentState, { from, to }: Probe): ProbeResult | null {
   // The end of a zone that was read in another state has no counterpart among the networks of a peer.
   const isUnread = ({ network: { zone }, states }: PathEnd) =>
-    listUnavailableDatabases(deployment).some((one) => one.zone === zone) ||
+    listUnavailableDatabases(deployment).some((database) => database.zone === zone) ||
     (isPeer(deployment.zones.get(zone)) && !states.some((state) => state?.peer));
   const zone = [from, to].find(isUnread)?.network.zone;
   if (zone === undefined && deployment.isAvailable("icSb")) return null;

@@ -59,7 +59,7 @@ function getServiceKey(service: TraceService | null): string {
 function findClosedPort(network: LocatedNetwork, probe: Probe): PathCause | null {
   const { services } = network;
   const key = getServiceKey(probe.service);
-  const isAccepted = services.length === 0 || services.some((one) => getServiceKey(one) === key);
+  const isAccepted = services.length === 0 || services.some((accepted) => getServiceKey(accepted) === key);
   return isAccepted ? null : describeClosedPort(network, probe);
 }
 
@@ -158,7 +158,7 @@ export function runProbe(
   const isStoppedEarly = (paths: readonly PacketPath[]) =>
     paths.every(
       (path) =>
-        !path.steps.some(seeksHost) && assessRequest(path).every((one) => one !== null && isIntended(one)),
+        !path.steps.some(seeksHost) && assessRequest(path).every((cause) => cause !== null && isIntended(cause)),
     );
   const traced = tracePacket(
     deployment,
@@ -174,7 +174,7 @@ export function runProbe(
   const branches = traced.forward.paths.map(assessRequest);
   const requests = branches.flat();
   const deliveries = traced.forward.paths.map((path, i) => findDelivery(path, branches[i]?.[0], destination));
-  const delivery = DELIVERIES.find((one) => deliveries.includes(one));
+  const delivery = DELIVERIES.find((candidate) => deliveries.includes(candidate));
   // A reply to an SNAT address does not need a route to the client's network.
   const repliesToClient = traced.return.destination === traced.forward.source;
   const replies = traced.return.paths
@@ -247,7 +247,7 @@ function avoidShadowedHost(end: PathEnd, address: Address): Address {
   if (listHostsAt(end, address).length === 0) return address;
   const free = end.addresses
     .flatMap(({ first, last }) => [first, last])
-    .find((one) => !end.shadowed?.has(one));
+    .find((candidate) => !end.shadowed?.has(candidate));
   return free === undefined ? address : decodeAddress(address.family, free);
 }
 
@@ -301,7 +301,7 @@ function recordNamedNetwork(
   if (causes.length === 0 || owner === null) return;
   const port = getEdgeNetworks(owner.view, owner.router).get(key)?.port;
   const isNamed = causes.some(({ row }) => port && row && isRowOfPort(owner.view, port, row.uuid));
-  const lookup = isNamed && lookups.find((one) => one.zone.name === zone && one.packet.isArp !== true);
+  const lookup = isNamed && lookups.find((candidate) => candidate.zone.name === zone && candidate.packet.isArp !== true);
   if (lookup) lookups.push({ ...lookup, table: { kind: "network", field, prefix: key } });
 }
 
@@ -332,7 +332,7 @@ function selectCauses(
   requests: readonly (PathCause | null)[],
   replies: readonly (PathCause | null)[],
 ): PathCause[] {
-  const [forward, back] = [requests.filter((one) => one !== null), replies.filter((one) => one !== null)];
+  const [forward, back] = [requests.filter((cause) => cause !== null), replies.filter((cause) => cause !== null)];
   // A fault loses no traffic if the configuration stops the traffic anyway.
   if (
     back.length === replies.length &&
@@ -368,9 +368,9 @@ function findCauses(
     found.verdict === "broken" &&
     !all.some(({ cause }) => cause === "no-route" || cause === "policy-diverts");
   const routes = all.filter(
-    (one) => one !== found && one.verdict === "broken" && one.row?.table === "Logical_Router_Static_Route",
+    (cause) => cause !== found && cause.verdict === "broken" && cause.row?.table === "Logical_Router_Static_Route",
   );
-  return [found, ...(isOnCourse ? routes : [])].map((one) => ({ ...one, trace: getArguments() }));
+  return [found, ...(isOnCourse ? routes : [])].map((cause) => ({ ...cause, trace: getArguments() }));
 }
 
 export function locateAddress(

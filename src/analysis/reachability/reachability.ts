@@ -266,7 +266,7 @@ function comparePaths({
     const [old, now] = [before?.[i] ?? NO_PATH, after?.[i] ?? NO_PATH];
     return { old, now, effect: compareProbe(old, now) };
   });
-  const effect = EFFECTS_BY_SEVERITY.find((one) => probes.some((probe) => probe.effect === one));
+  const effect = EFFECTS_BY_SEVERITY.find((candidate) => probes.some((probe) => probe.effect === candidate));
   if (effect === undefined) return [];
   const affected = probes.filter((probe) => probe.effect === effect);
   const [old, now] = [affected.map((probe) => probe.old), affected.map((probe) => probe.now)];
@@ -313,7 +313,7 @@ function hasExtraBranch(result: ProbeResult, other: ProbeResult): boolean {
   const getPortsKey = ({ transit, from, to }: PathCrossing) =>
     joinKey(transit, from.zone, from.port, to.zone, to.port);
   const moved = new Set(subtractCrossings(other.crossings, result.crossings).map(getPortsKey));
-  return subtractCrossings(result.crossings, other.crossings).some((one) => !moved.has(getPortsKey(one)));
+  return subtractCrossings(result.crossings, other.crossings).some((crossing) => !moved.has(getPortsKey(crossing)));
 }
 
 function hasCertainFailure({ causes }: ProbeResult): boolean {
@@ -330,7 +330,7 @@ function getVerdict(results: readonly ProbeResult[]): PathVerdict {
 function listCauses(results: readonly ProbeResult[]): PathCause[] {
   const all = results.flatMap(({ causes }) => causes);
   return selectDistinct(all, getCauseKey).sort(
-    (a, b) => PATH_VERDICTS.indexOf(a.verdict) - PATH_VERDICTS.indexOf(b.verdict),
+    (left, right) => PATH_VERDICTS.indexOf(left.verdict) - PATH_VERDICTS.indexOf(right.verdict),
   );
 }
 

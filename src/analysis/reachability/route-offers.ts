@@ -58,7 +58,7 @@ export function findOfferedNetwork(
 ): OfferedNetwork | null {
   const { deployment, nesting, listOffers } = indexOffers(target.domain);
   const { key: network, prefix } = target;
-  const parts = addresses.flatMap((one) => nesting[prefix.family].divide(one));
+  const parts = addresses.flatMap((interval) => nesting[prefix.family].divide(interval));
   if (parts.some(({ label }) => label[0] !== network)) return null;
   const covering = parts[0]?.label.slice(1) ?? [];
   const offers = listOffers(network);

@@ -72,7 +72,7 @@ export class StoppedPairs {
     const similar = getOrCreate(this.#results, destination.key, () => []);
     if (similar.push(shared) > MAX_COMPARED_RESULTS) similar.shift();
     const { otherDestinations, networks } = shared;
-    return { ...pair, otherDestinations, paths: paths.map((one) => ({ ...one, destinations: networks })) };
+    return { ...pair, otherDestinations, paths: paths.map((probed) => ({ ...probed, destinations: networks })) };
   }
 
   #createTest(classifier: TrafficClassifier, { from, to, classes }: ProbedPair): (to: EndGroup) => boolean {
@@ -151,8 +151,8 @@ function classifyEnds(group: EndGroup): Destination | null {
     const states = Array.from(end.states, (state) => state && classifyEnd(group, end, state));
     if (states.includes(null)) return null;
     ends.push({
-      key: JSON.stringify(states.map((one) => one?.key)),
-      states: states.map((one) => one?.offered),
+      key: JSON.stringify(states.map((state) => state?.key)),
+      states: states.map((state) => state?.offered),
     });
   }
   const keys = [...new Set(ends.map(({ key }) => key))].sort();

@@ -85,10 +85,10 @@ export function sortPathSets<T extends PathSet>(sets: readonly T[]): T[] {
     .sort(comparePathSets);
 }
 
-function comparePathSets(a: PathSet, b: PathSet): number {
+function comparePathSets(left: PathSet, right: PathSet): number {
   for (const field of ["zone", "router", "prefix"] as const)
     for (const end of ["sources", "destinations"] as const) {
-      const order = compareNatural(a[end][0]?.[field] ?? "", b[end][0]?.[field] ?? "");
+      const order = compareNatural(left[end][0]?.[field] ?? "", right[end][0]?.[field] ?? "");
       if (order !== 0) return order;
     }
   return 0;
@@ -130,7 +130,7 @@ function groupByCause(groups: readonly PathGroup[]): CausePaths[] {
   return [...found.values()]
     .map(({ cause, paths }) => ({ ...cause, pathCount: countAllPaths(paths), paths }))
     .sort(
-      (a, b) =>
-        PATH_VERDICTS.indexOf(a.verdict) - PATH_VERDICTS.indexOf(b.verdict) || b.pathCount - a.pathCount,
+      (left, right) =>
+        PATH_VERDICTS.indexOf(left.verdict) - PATH_VERDICTS.indexOf(right.verdict) || right.pathCount - left.pathCount,
     );
 }

@@ -53,7 +53,7 @@ function isIntendedLackOfRoute({ verdict, cause }: PathCause): boolean {
 
 /** Checks whether a path with the given verdict is stopped because a router has no route. */
 export function lacksRoute({ causes }: PathGroup, verdict: PathCause["verdict"]): boolean {
-  return causes.some((one) => one.verdict === verdict && ROUTE_CAUSES.has(one.cause));
+  return causes.some((cause) => cause.verdict === verdict && ROUTE_CAUSES.has(cause.cause));
 }
 
 const ROUTE_CAUSES: ReadonlySet<PathCause["cause"]> = new Set([

@@ -125,7 +125,7 @@ export class TrafficClassifier {
       const boundary = joinKey(
         key,
         `${outside.source === probe.source}`,
-        ...crossings.map((one) => describeCrossing(one, outside)),
+        ...crossings.map((crossing) => describeCrossing(crossing, outside)),
       );
       const known = space.unite(destinationParts.get(boundary) ?? NO_PACKETS, destination);
       destinationParts.set(boundary, known);
@@ -175,7 +175,7 @@ export class TrafficClassifier {
         const accepted = ends
           .slice(0, 1)
           .flatMap(listAcceptedServices)
-          .map((one) => ({ first: one, last: one }));
+          .map((service) => ({ first: service, last: service }));
         const services = this.#toSet("service", accepted.length === 0 ? ALL_SERVICES : accepted);
         return space.unite(
           sum,
@@ -227,7 +227,7 @@ export class TrafficClassifier {
         if (isPacketIndependent(lookup)) continue;
         // The rule that has translated a field has already fixed its value.
         const translated = listTranslatedFields(packet, probe);
-        for (const one of listPartitions(lookup, domain)) if (!translated.includes(one[0])) narrow(one);
+        for (const partition of listPartitions(lookup, domain)) if (!translated.includes(partition[0])) narrow(partition);
         if (table.kind !== "rules") continue;
         const actual = encodeRequest(packet);
         const same = this.#findRuleClass(table.rules, table.ports, lookup, actual);
@@ -300,7 +300,7 @@ function listTranslatedFields(packet: TracePacket, probe: Probe): PacketField[] 
 /** Returns the address that the client has in the other zones if SNAT always gives it the same one, and else its own. */
 function findOutsideAddress({ source }: Probe, crossings: readonly Lookup[]): Address {
   const [first = source, ...others] = crossings.map(({ packet }) => getConnectionEnds(packet).client);
-  return !isSameAddress(first, source) && others.every((one) => isSameAddress(one, first)) ? first : source;
+  return !isSameAddress(first, source) && others.every((address) => isSameAddress(address, first)) ? first : source;
 }
 
 function describeCrossing({ table, packet }: Lookup, probe: Probe): string {

@@ -62,7 +62,7 @@ export function findDiversions(
   const sourceRoutes = groupSourceRoutes(view, router);
   if (sourceRoutes.length === 0 && policies.every(({ action }) => action === "allow")) return [];
   const listGroups = (field: "src" | "dst") =>
-    policies.flatMap(({ match }) => listAddressComparisons(view, match, field).map((one) => one.prefixes));
+    policies.flatMap(({ match }) => listAddressComparisons(view, match, field).map((comparison) => comparison.prefixes));
   let sources: TrafficSource[] | undefined;
   const found = new Map<string, Omit<Diversion, "routes"> & { readonly routes: Set<TransitRoute> }>();
   for (const { destination, members } of groupDestinations(view, router, routes, listGroups("dst"))) {
@@ -78,8 +78,8 @@ export function findDiversions(
     }
   }
   return [...found.values()]
-    .map((one) => ({ ...one, routes: [...one.routes] }))
-    .sort((a, b) => a.row.name.localeCompare(b.row.name));
+    .map((diversion) => ({ ...diversion, routes: [...diversion.routes] }))
+    .sort((left, right) => left.row.name.localeCompare(right.row.name));
 }
 
 /** Describes a diversion, e.g. `policy 100 (ip4) drops traffic from 10.0.1.2 to DESTINATION`. */

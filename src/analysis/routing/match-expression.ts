@@ -98,13 +98,13 @@ export function listOperands(
 
 /** Lists the prefixes with which a term compares an address. An unknown set or an invalid constant is null. */
 export function listComparedPrefixes(term: MatchTerm, context: MatchContext): (Prefix | null)[] {
-  return listOperands(term, context).flatMap((one) =>
-    one === undefined ? null : parseAddressConstants(one),
+  return listOperands(term, context).flatMap((operand) =>
+    operand === undefined ? null : parseAddressConstants(operand),
   );
 }
 
 const listLiterals = memoizeByIdentity((constants: readonly string[]) =>
-  constants.filter((one) => !isSetName(one)),
+  constants.filter((constant) => !isSetName(constant)),
 );
 
 /** Parses the constants with which an address is compared. A constant that is not a prefix is null. */
@@ -112,7 +112,7 @@ const parseAddressConstants = memoizeByIdentity((constants: readonly string[]) =
 
 function compare(value: FieldValue, relation: string, constants: readonly string[]): Tristate {
   if (typeof value === "number")
-    return anyTrue(constants, (one) => compareNumbers(value, relation, Number(one)));
+    return anyTrue(constants, (constant) => compareNumbers(value, relation, Number(constant)));
   if (typeof value === "object" && "min" in value)
     return anyTrue(constants.map(Number), (number) =>
       number < value.min || number > value.max ? compareNumbers(value.min, relation, number) : null,
@@ -124,7 +124,7 @@ function compare(value: FieldValue, relation: string, constants: readonly string
 
 const parseStringConstants = memoizeByIdentity(
   (constants: readonly string[]) =>
-    new Set(constants.map((one) => one.replace(/^"(.*)"$/, "$1").replace(/\\(.)/g, "$1"))),
+    new Set(constants.map((constant) => constant.replace(/^"(.*)"$/, "$1").replace(/\\(.)/g, "$1"))),
 );
 
 function compareNumbers(value: number, relation: string, constant: number): Tristate {

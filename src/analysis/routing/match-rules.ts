@@ -56,7 +56,7 @@ export function compileRule(match: string, action: string, settings: readonly un
 
 /** Sorts rules into the order of evaluation. */
 export function sortRules<R extends MatchRule>(rules: readonly R[]): readonly R[] {
-  return rules.toSorted((a, b) => a.place - b.place);
+  return rules.toSorted((left, right) => left.place - right.place);
 }
 
 /** @param rules the result of `sortRules` */
@@ -91,6 +91,6 @@ export function evaluateMatchRules<R extends MatchRule>(
 }
 
 function findPossibleBlocker<R extends MatchRule>(uncertain: readonly R[]): BlockingRule<R> | null {
-  const rule = uncertain.find((one) => !isAllowRule(one));
+  const rule = uncertain.find((candidate) => !isAllowRule(candidate));
   return rule === undefined ? null : { rule, certain: false };
 }

@@ -57,7 +57,7 @@ export function lookupRoutes(
 
 /** Indexes the result of `lookupRoutes` by the UUID of the route. */
 export const indexChoices = memoizeByIdentity(
-  (choices: readonly ForwardingChoice[]) => new Map(choices.map((one) => [one.route?.row.uuid, one])),
+  (choices: readonly ForwardingChoice[]) => new Map(choices.map((choice) => [choice.route?.row.uuid, choice])),
 );
 
 /** Returns the prefix length that a src-ip route needs to take precedence over the best route to a destination. */
@@ -87,10 +87,10 @@ function lookupDestination(
 }
 
 /** Orders tied routes by their values. A simulation gives its rows random UUIDs, which must not affect a plan. */
-function compareChoices(a: ForwardingChoice, b: ForwardingChoice): number {
+function compareChoices(left: ForwardingChoice, right: ForwardingChoice): number {
   const getKey = ({ port, nexthop, route }: ForwardingChoice) =>
     `${route?.kind} ${nexthop.words.join()} ${port?.name}`;
-  return compareNatural(getKey(a), getKey(b));
+  return compareNatural(getKey(left), getKey(right));
 }
 
 /** The routes with the longest prefix that contains an address. The length is -1 if no route matches. */
@@ -122,7 +122,7 @@ function listPrefixLengths(view: ZoneView, router: LogicalRouter) {
   if (router.static_routes.length + router.ports.length + dynamic.length > MAX_SCANNED_ROUTES)
     return { source: ALL_LENGTHS, destination: ALL_LENGTHS };
   const toLengths = (prefixes: readonly string[]) =>
-    [...new Set(prefixes.map((text) => parseRoutePrefix(text)?.length ?? 0))].sort((a, b) => b - a);
+    [...new Set(prefixes.map((text) => parseRoutePrefix(text)?.length ?? 0))].sort((left, right) => right - left);
   const routes = listStaticRoutes(view, router);
   return {
     source: toLengths(routes.filter(({ policy }) => policy === "src-ip").map((route) => route.ip_prefix)),
@@ -236,9 +236,9 @@ export function leadsToRouter(
 ): boolean {
   const reached = new Set([router]);
   // The loop also visits the routers that it adds.
-  for (const one of reached) {
-    if (one._uuid === owner._uuid) return true;
-    for (const { port, nexthop } of lookupCoveringRoutes(view, one, network, "")) {
+  for (const current of reached) {
+    if (current._uuid === owner._uuid) return true;
+    for (const { port, nexthop } of lookupCoveringRoutes(view, current, network, "")) {
       const adjacent = port === null ? undefined : findAdjacentRouterPort(view, port, nexthop);
       const next = view.nbIndexes.routerByPort.get(adjacent?._uuid);
       if (next !== undefined) reached.add(next);

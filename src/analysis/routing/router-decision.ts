@@ -122,7 +122,7 @@ export function findMarkingPolicy(
   choices: readonly ForwardingChoice[],
 ): PolicyRule | undefined {
   const isChosen = ({ nexthop }: Pick<ForwardingChoice, "nexthop">) =>
-    choices.some((one) => isSameAddress(one.nexthop, nexthop));
+    choices.some((choice) => isSameAddress(choice.nexthop, nexthop));
   return listMarkingPolicies(view, router).find((policy) => {
     const isReroute = policy.action === "reroute";
     if (isReroute && !resolveRerouteNexthops(view, router, policy).some(isChosen)) return false;

@@ -33,7 +33,7 @@ export function listCandidateRules<R extends ParsedRule>(rules: readonly R[], co
     const value = context.fields.get(field);
     return typeof value === "object" && "words" in value ? find(value) : positions;
   });
-  return [...new Set(found)].sort((a, b) => a - b).flatMap((position) => rules[position] ?? []);
+  return [...new Set(found)].sort((left, right) => left - right).flatMap((position) => rules[position] ?? []);
 }
 
 function buildIndex(rules: readonly ParsedRule[], context: MatchContext): FieldIndex[] {
@@ -41,7 +41,7 @@ function buildIndex(rules: readonly ParsedRule[], context: MatchContext): FieldI
   return [...groupByKeys(required.keys(), (i) => [required[i]?.field ?? ""])].map(([field, positions]) => ({
     field,
     positions,
-    find: indexPrefixGroups(required.map((one) => (one?.field === field ? one.prefixes : []))),
+    find: indexPrefixGroups(required.map((requirement) => (requirement?.field === field ? requirement.prefixes : []))),
   }));
 }
 

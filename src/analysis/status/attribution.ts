@@ -103,7 +103,7 @@ function listProblemTransits(deployment: DeploymentState, { zone, rows, paths }:
   const members = rows.flatMap((row) => listRowMembers(deployment, row));
   const named = new Set([
     ...(paths?.transits ?? []),
-    ...members.flatMap((one) => (one.kind === "router" ? [] : one.name)),
+    ...members.flatMap((member) => (member.kind === "router" ? [] : member.name)),
   ]);
   const implied = members.flatMap((member) => {
     const near = member.kind === "router" ? listNearestTransits(deployment, member) : [];
@@ -121,7 +121,7 @@ function listProblemTenants(
   if (findTagTenants(deployment, transit) === null) return [];
   const ports = rows
     .flatMap((row) => listRowTenantPorts(deployment, row))
-    .filter((one) => one.transit === transit);
+    .filter((port) => port.transit === transit);
   const tags = new Set(ports.map(({ tag }) => tag));
   // A port that has lost its router port has lost its tag too.
   if (tags.size === 0 && rows.some((row) => findRowPortName(deployment, row) !== undefined)) tags.add(null);
@@ -155,8 +155,8 @@ export function omitOtherTenants(
   const isSelected = (transit: string) => tests.some((test) => test(transit));
   const selection = getTenantSelection(deployment);
   const isOfSelectedTag = (transit: string, tenants: readonly TagTenant[]) => {
-    const own = tenants.filter((one) => one.transit === transit);
-    return own.length === 0 || own.some((one) => !selection?.excludesTenant(one));
+    const own = tenants.filter((tenant) => tenant.transit === transit);
+    return own.length === 0 || own.some((tenant) => !selection?.excludesTenant(tenant));
   };
   const isShown = ({ isTenantFault, transits, tenants }: AttributedProblem) =>
     !isTenantFault ||
@@ -165,8 +165,8 @@ export function omitOtherTenants(
   const attributed = attributeProblems(deployment, report.problems);
   const problems = attributed.filter(isShown).map(({ problem }) => problem);
   const gaps = attributed
-    .filter((one) => !isShown(one))
-    .flatMap((one) => listUnknownTagGaps(deployment, one));
+    .filter((finding) => !isShown(finding))
+    .flatMap((finding) => listUnknownTagGaps(deployment, finding));
   const isOfOtherTenant = (end: string) =>
     selection?.excludesRouter(splitEnd(end).zone, splitEnd(end).router);
   const own =

@@ -137,7 +137,7 @@ function* buildGatewayList(deployment: DeploymentState): Steps<GatewayList> {
   const zones = assessed.map(({ zone, all }) => {
     const ports = all
       .map(({ row, failover }) => ({ ...row, ...(failover && judgePaths(failover, losses.get(failover))) }))
-      .sort((a, b) => (a.name < b.name ? -1 : 1));
+      .sort((left, right) => (left.name < right.name ? -1 : 1));
     return { gateways: listZoneGateways(deployment, zone, ports), ports };
   });
   return {
@@ -185,7 +185,7 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
 /** Omits the gateways that OVN cannot reach, because they cannot take over. */
 function omitBypassed(gateways: PortGateways): PortGateways {
   const bypassed = listBypassedGateways(gateways);
-  return { ...gateways, candidates: gateways.candidates.filter((one) => !bypassed.includes(one)) };
+  return { ...gateways, candidates: gateways.candidates.filter((candidate) => !bypassed.includes(candidate)) };
 }
 
 function findFailover(port: ResolvedTransitPort): PortFailover | null {
@@ -277,7 +277,7 @@ function listZoneGateways(
     ...ports.flatMap(({ active, standby }) => [...(active === null ? [] : [active]), ...(standby ?? [])]),
   ]);
   return [...names].sort().map((name) => {
-    const gateway = registered.find((one) => one.name === name);
+    const gateway = registered.find((candidate) => candidate.name === name);
     const chassis = view?.sbIndexes.chassisByName.get(name);
     const encaps =
       (gateway && ic.icSb.Encap.follow(gateway.encaps)) ?? view?.sb.Encap.follow(chassis?.encaps ?? []) ?? [];
@@ -287,10 +287,10 @@ function listZoneGateways(
       hostname: (gateway ?? chassis)?.hostname || null,
       encaps: encaps
         .map(({ type, ip }) => ({ type, ip }))
-        .sort((a, b) => (`${a.type} ${a.ip}` < `${b.type} ${b.ip}` ? -1 : 1)),
+        .sort((left, right) => (`${left.type} ${left.ip}` < `${right.type} ${right.ip}` ? -1 : 1)),
       ipsec: view === undefined ? null : usesIpsec(view),
       problem: view === undefined ? (gateway ? null : NOT_REGISTERED) : describeUnusableGateway(view, name),
-      drain: view === undefined ? "unknown" : (drained.find((one) => one.name === name)?.state ?? "none"),
+      drain: view === undefined ? "unknown" : (drained.find((candidate) => candidate.name === name)?.state ?? "none"),
       liveness: findGatewayLiveness(state, name),
     };
   });
@@ -408,7 +408,7 @@ function listUnboundTransitRouterPorts(deployment: DeploymentState): ListedTrans
   if (!deployment.isAvailable("icSb")) return [];
   return listDeclaredPorts(deployment)
     .filter(({ kind, binding }) => kind === "Transit_Router_Port" && binding === undefined)
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .sort((left, right) => (left.name < right.name ? -1 : 1))
     .map(({ name, transit }) => ({
       zone: null,
       name,

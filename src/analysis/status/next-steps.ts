@@ -76,7 +76,7 @@ export function listRepairSteps(status: DeploymentStatus, maxSteps = MAX_LISTED)
   const fixable = listFaults(status).filter(hasStep);
   const limit = Math.min(MAX_LISTED, Math.max(maxSteps, new Set(fixable.map(getCheckKey)).size));
   const kept = new Set(putDistinctFirst(fixable, getCheckKey).slice(0, limit));
-  return fixable.filter((one) => kept.has(one)).map(toStep);
+  return fixable.filter((problem) => kept.has(problem)).map(toStep);
 }
 
 type NamedHealth = Health & { readonly zone: string };
@@ -86,9 +86,9 @@ function listFaults(status: DeploymentStatus): NamedHealth[] {
     { ...status.ic, zone: "the IC databases" },
     ...status.zones,
     // All transit datapaths of a routing domain have the same findings.
-    ...new Map(listTenantFaults(status).map((one) => [one.text, { ...one, zone: one.name }])).values(),
+    ...new Map(listTenantFaults(status).map((fault) => [fault.text, { ...fault, zone: fault.name }])).values(),
   ];
-  return HEALTH_STATES.flatMap((state) => all.filter((one) => one.state === state));
+  return HEALTH_STATES.flatMap((state) => all.filter((fault) => fault.state === state));
 }
 
 function toStep({ zone, code, fix = [], contact }: NamedHealth): NextStep {

@@ -220,25 +220,25 @@ export function deriveStatus(
     ),
   );
   const byDomain = groupByKeys(attributed, ({ domains }) => domains);
-  const byTransit = groupByKeys(attributed, (one) =>
-    one.transits.filter((name) => !one.tenants.some(({ transit }) => transit === name)),
+  const byTransit = groupByKeys(attributed, (finding) =>
+    finding.transits.filter((name) => !finding.tenants.some(({ transit }) => transit === name)),
   );
-  const byTag = groupByKeys(attributed, (one) => one.tenants.map(formatTenant));
-  const faultyTags = attributed.flatMap((one) => one.tenants);
+  const byTag = groupByKeys(attributed, (finding) => finding.tenants.map(formatTenant));
+  const faultyTags = attributed.flatMap((finding) => finding.tenants);
   const tenants = listRoutingDomains(deployment).flatMap((domain) => {
     const shared = { zones, ic: icHealth, used: listUsedZones(domain) };
     return listTenants(domain).flatMap(({ kind, name }): TenantStatus[] => {
       const findings = (kind === "router" ? byDomain.get(domain) : byTransit.get(name)) ?? [];
       const ownGaps = gaps.get(name) ?? [];
       const tags = kind === "transit-switch" ? listShownTags(deployment, name, faultyTags) : [];
-      const ofTags = tags.map((one): TenantStatus => {
-        const own = [...findings, ...(byTag.get(formatTenant(one)) ?? [])];
-        const used = listTagZones(deployment, one);
-        const health = deriveTenantHealth(own, [...ownGaps, ...(gaps.get(formatTenant(one)) ?? [])], {
+      const ofTags = tags.map((tenant): TenantStatus => {
+        const own = [...findings, ...(byTag.get(formatTenant(tenant)) ?? [])];
+        const used = listTagZones(deployment, tenant);
+        const health = deriveTenantHealth(own, [...ownGaps, ...(gaps.get(formatTenant(tenant)) ?? [])], {
           ...shared,
           used,
         });
-        return { kind: "route-tag", name: formatTenant(one), transit: name, tag: one.tag, ...health };
+        return { kind: "route-tag", name: formatTenant(tenant), transit: name, tag: tenant.tag, ...health };
       });
       return [{ kind, name, ...deriveTenantHealth(findings, ownGaps, shared) }, ...ofTags];
     });
@@ -300,7 +300,7 @@ function deriveZoneStatus(
   findings: readonly DoctorProblem[],
   skipped: DoctorReport["skipped"],
 ): ZoneStatus {
-  const gaps = skipped.filter((one) => one.zone === zone.name || (one.zone === null && one.failed));
+  const gaps = skipped.filter((gap) => gap.zone === zone.name || (gap.zone === null && gap.failed));
   const mode = getZoneMode(deployment, zone);
   const normal = mode === "peer" ? "peer" : "healthy";
   const isProbed = deployment.dumps.liveness?.incremented === true;
@@ -378,8 +378,8 @@ export function listTagZones(deployment: DeploymentState, tenant: TagTenant): st
 /** Lists the tenants of a switch that have a port or a fault, sorted by name. */
 function listShownTags(deployment: DeploymentState, name: string, faulty: readonly TagTenant[]): TagTenant[] {
   const all = [...listTagTenants(deployment, name), ...faulty.filter(({ transit }) => transit === name)];
-  return [...new Map(all.map((one) => [one.tag, one])).values()].sort((a, b) =>
-    compareNatural(formatTenant(a), formatTenant(b)),
+  return [...new Map(all.map((tenant) => [tenant.tag, tenant])).values()].sort((left, right) =>
+    compareNatural(formatTenant(left), formatTenant(right)),
   );
 }
 
@@ -410,7 +410,7 @@ function deriveTenantHealth(
 ): Omit<TenantStatus, "kind" | "name"> {
   const doubts = [
     ...zones
-      .filter((one) => isDoubtful(one) && used.includes(one.zone))
+      .filter((zoneStatus) => isDoubtful(zoneStatus) && used.includes(zoneStatus.zone))
       .map(
         ({ zone, state }) =>
           `zone ${zone} ${state === "failed" ? "has failed" : "could not be fully checked"}`,
@@ -445,8 +445,8 @@ function deriveTenantHealth(
  * number of other findings is appended to the result's text.
  */
 function findWorst(results: readonly Health[]): Health | undefined {
-  const [worst] = HEALTH_STATES.flatMap((state) => results.find((one) => one.state === state) ?? []);
-  const others = results.filter((one) => one !== worst && one.code !== undefined).length;
+  const [worst] = HEALTH_STATES.flatMap((state) => results.find((result) => result.state === state) ?? []);
+  const others = results.filter((result) => result !== worst && result.code !== undefined).length;
   if (worst === undefined || others === 0) return worst;
   return { ...worst, text: `${worst.text} (and ${formatCountedNoun(others, "more problem")})` };
 }

@@ -82,7 +82,7 @@ const MAX_CLAUSES_WITH_FAULT = 2;
 /** Lists the transit datapaths, tenants by tag and detached routers that have a fault of their own, worst first. */
 export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus): TenantStatus[] {
   const own = [...transits, ...detachedRouters].filter(({ cause }) => cause === "tenant");
-  return HEALTH_STATES.flatMap((state) => own.filter((one) => one.state === state));
+  return HEALTH_STATES.flatMap((state) => own.filter((fault) => fault.state === state));
 }
 
 /**
@@ -95,7 +95,7 @@ export function summarizeStatus(status: DeploymentStatus, isSelected = false): D
   const { zones, ic, unreachable } = status;
   const states = [ic, ...zones, ...listTenantFaults(status)].map(({ state }) => state);
   if (zones.length === 0) states.push("unknown");
-  const state = HEALTH_STATES.find((one) => states.includes(one)) ?? "unknown";
+  const state = HEALTH_STATES.find((candidate) => states.includes(candidate)) ?? "unknown";
   if (unreachable.length > 0 && state !== "failed")
     return { state, text: `Status unknown: ${describeUnreadDatabases(status)}` };
   return { state, text: joinClauses(selectClauses(status, isSelected)) };
@@ -121,7 +121,7 @@ function isFault({ topic }: Clause): boolean {
 
 function selectClauses(status: DeploymentStatus, isSelected: boolean): Clause[] {
   const all = listClauses(status, isSelected).sort(
-    (a, b) => TOPICS.indexOf(a.topic) - TOPICS.indexOf(b.topic),
+    (left, right) => TOPICS.indexOf(left.topic) - TOPICS.indexOf(right.topic),
   );
   if (!all.some(isFault)) return all;
   return all.filter(({ topic }) => topic !== "healthy").slice(0, MAX_CLAUSES_WITH_FAULT);
@@ -215,9 +215,9 @@ function describeTenantFaults(status: DeploymentStatus): Clause[] {
   const faults = listTenantFaults(status);
   return HEALTH_STATES.flatMap((state) =>
     Object.entries(TENANT_NOUNS).flatMap(([kind, [noun, nouns]]) => {
-      const own = faults.filter((one) => one.state === state && one.kind === kind);
+      const own = faults.filter((fault) => fault.state === state && fault.kind === kind);
       if (own.length === 0) return [];
-      const total = status.transits.filter((one) => one.kind === kind).length;
+      const total = status.transits.filter((transit) => transit.kind === kind).length;
       const subject =
         total > 1 ? `${own.length} of ${total} ${nouns}` : formatCountedNoun(own.length, noun, nouns);
       const names = formatNameList(own.map(({ name }) => name));
@@ -238,7 +238,7 @@ function describeSelectedTenants({ transits, detachedRouters }: DeploymentStatus
     ({ kind, name }) => kind !== "transit-switch" || !divided.has(name),
   );
   return HEALTH_STATES.flatMap((state) => {
-    const own = shown.filter((one) => one.state === state);
+    const own = shown.filter((tenant) => tenant.state === state);
     if (own.length === 0) return [];
     const phrases =
       state === "peer" ? (["is used only by peers", "are used only by peers"] as const) : PHRASES[state];

@@ -134,21 +134,21 @@ function buildZone(
     state: getShownState(health),
     steps,
     components: zone === undefined ? [] : listZoneComponents(zone),
-    gateways: gateways.sort((a, b) => byName(a, b)),
+    gateways: gateways.sort((left, right) => byName(left, right)),
     problems: problemIndex.forZone(name, row?._uuid, ...rows.map(({ _uuid }) => _uuid)),
   };
 }
 
-function byName(a: { readonly name: string }, b: { readonly name: string }): number {
-  return compareNatural(a.name, b.name);
+function byName(left: { readonly name: string }, right: { readonly name: string }): number {
+  return compareNatural(left.name, right.name);
 }
 
 /** Gives routes a stable order. Rows arrive in UUID order, which differs between databases. */
-function byPrefix(a: TransitRoute, b: TransitRoute): number {
+function byPrefix(left: TransitRoute, right: TransitRoute): number {
   return (
-    compareNatural(a.prefix, b.prefix) ||
-    compareNatural(a.zone, b.zone) ||
-    compareNatural(a.transitSwitch, b.transitSwitch)
+    compareNatural(left.prefix, right.prefix) ||
+    compareNatural(left.zone, right.zone) ||
+    compareNatural(left.transitSwitch, right.transitSwitch)
   );
 }
 
@@ -173,7 +173,7 @@ function arrangeTopology(
   return {
     zones: order.columns.flatMap((position) => columns[position] ?? []),
     transits: order.rows
-      .toSorted((a, b) => getRank(a) - getRank(b))
+      .toSorted((left, right) => getRank(left) - getRank(right))
       .flatMap((position) => {
         const transit = rows[position];
         return transit === undefined
@@ -190,5 +190,5 @@ function sortPortsByZone(
 ): TransitDatapath["ports"] {
   const ranks = new Map(order.map((column, rank) => [column, rank]));
   const rankOf = (zone: string) => ranks.get(positions.get(zone) ?? -1) ?? order.length;
-  return ports.toSorted((a, b) => rankOf(a.zone) - rankOf(b.zone) || byName(a, b));
+  return ports.toSorted((left, right) => rankOf(left.zone) - rankOf(right.zone) || byName(left, right));
 }

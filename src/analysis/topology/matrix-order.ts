@@ -41,7 +41,7 @@ export function orderMatrix(
 
 function buildAdjacency(count: number, pairs: readonly (readonly [number, number])[]): number[][] {
   const found = Array.from({ length: count }, (): number[] => []);
-  for (const [one, other] of pairs) found[one]?.push(other);
+  for (const [index, other] of pairs) found[index]?.push(other);
   return found;
 }
 
@@ -58,8 +58,8 @@ function sortByBarycenter(
   const means = neighborsOf.map((all) =>
     all.length === 0
       ? Number.POSITIVE_INFINITY
-      : all.reduce((sum, one) => sum + (positions.get(one) ?? 0), 0) / all.length,
+      : all.reduce((sum, neighbor) => sum + (positions.get(neighbor) ?? 0), 0) / all.length,
   );
-  const meanOf = (one: number) => means[one] ?? 0;
-  return order.toSorted((a, b) => (meanOf(a) === meanOf(b) ? 0 : meanOf(a) - meanOf(b)));
+  const meanOf = (index: number) => means[index] ?? 0;
+  return order.toSorted((left, right) => (meanOf(left) === meanOf(right) ? 0 : meanOf(left) - meanOf(right)));
 }

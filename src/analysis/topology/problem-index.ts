@@ -30,5 +30,5 @@ export class ProblemIndex {
  * first.
  */
 function sortUnique(indexes: readonly number[]): number[] {
-  return indexes.length < 2 ? [...indexes] : [...new Set(indexes)].sort((a, b) => a - b);
+  return indexes.length < 2 ? [...indexes] : [...new Set(indexes)].sort((left, right) => left - right);
 }

@@ -32,12 +32,12 @@ export function getConnectionTable({ zone }: TraceState, owner: string, kind: "s
 export function findConnection(trace: TraceState, table: string): TrackedConnection | undefined {
   const { connections, packet } = trace;
   return connections.find(
-    (one) =>
-      one.table === table &&
-      [one.original, one.translated].some(
+    (connection) =>
+      connection.table === table &&
+      [connection.original, connection.translated].some(
         (known) => isSameFlow(known, packet) || isSameFlow(reversePacket(known), packet),
       ) &&
-      isColocated(trace, "connection", one.location, trace),
+      isColocated(trace, "connection", connection.location, trace),
   );
 }
 

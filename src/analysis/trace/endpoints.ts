@@ -123,7 +123,7 @@ function findVmPorts(view: ZoneView, key: string): readonly LogicalSwitchPort[] 
 function listRouterAddresses(view: ZoneView, router: LogicalRouter): Address[] {
   const ports = listRouterPorts(view, router);
   const isBetween = (port: LogicalRouterPort) => Number(isOnTransitSwitch(view, port));
-  return ports.toSorted((a, b) => isBetween(a) - isBetween(b)).flatMap(listRouterPortAddresses);
+  return ports.toSorted((left, right) => isBetween(left) - isBetween(right)).flatMap(listRouterPortAddresses);
 }
 
 function listRouterPortAddresses({ networks }: LogicalRouterPort): Address[] {

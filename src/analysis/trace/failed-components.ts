@@ -25,7 +25,7 @@ export function listFailedComponentsOnPath(
     ...steps.flatMap((step) => (step.kind === "transit" ? [step.zone, step.to] : step.zone)),
   ]);
   return failed.filter(
-    (one) => zones.has(one.zone) && (one.chassis === null || findDependentStep(steps, one) >= 0),
+    (component) => zones.has(component.zone) && (component.chassis === null || findDependentStep(steps, component) >= 0),
   );
 }
 
@@ -65,7 +65,7 @@ export function findOutdatedFlows(
   { zone, steps }: TraceState,
 ): TraceObstacle | undefined {
   const northd = getFailedComponents(deployment).find(
-    (one) => one.kind === "northd" && one.zone === zone.name,
+    (component) => component.kind === "northd" && component.zone === zone.name,
   );
   if (northd === undefined) return undefined;
   const text = describeZoneComponent(northd);

@@ -56,7 +56,7 @@ export function selectHostPorts(
   const hosts = classifyHostPorts(view, ls);
   const listed = isTypical && side === "source" ? [text, ...listReturnHops(trace, table.gateway)] : [text];
   const owners = hosts.filter(
-    ({ port }) => port.type === "" && listPortAddresses(port).some((one) => listed.includes(one)),
+    ({ port }) => port.type === "" && listPortAddresses(port).some((portAddress) => listed.includes(portAddress)),
   );
   // A router resolves a listed address without ARP, but only port security limits the addresses of a sender.
   const others =

@@ -39,13 +39,13 @@ export function addMissedRoute(
   const missed =
     trace.deliveredTo === null ? findMissedRoute(deployment, trace, to) : findReturnToPeer(trace, to);
   const obstacles = explainDeadEnds(deployment, trace);
-  return missed === null ? obstacles : [missed, ...obstacles].sort((a, b) => a.after - b.after);
+  return missed === null ? obstacles : [missed, ...obstacles].sort((left, right) => left.after - right.after);
 }
 
 /** Returns the obstacles of a trace. A dead end names the overlap that causes it. */
 function explainDeadEnds(deployment: DeploymentState, { steps, zone, obstacles }: TraceState) {
   return obstacles.map((obstacle): TraceObstacle => {
-    const step = steps.findLast((one) => one.kind === "router");
+    const step = steps.findLast((candidate) => candidate.kind === "router");
     if (step?.zone !== zone.name || !DEAD_END_CAUSES.includes(obstacle.cause)) return obstacle;
     const found = findDivertingOverlap(deployment, zone.view, step, step.route?.kind === "connected");
     return found ? { ...obstacle, text: `${obstacle.text}; ${found.text}`, causedBy: [found.id] } : obstacle;
@@ -59,7 +59,7 @@ function findReturnToPeer(
 ): TraceObstacle | null {
   const [first] = steps;
   if (deliveredTo?.database !== "icSb" || first?.kind !== "transit") return null;
-  const step = steps.findLast((one) => one.kind === "router");
+  const step = steps.findLast((candidate) => candidate.kind === "router");
   if (step === undefined || step.zone !== to.at?.zone) return null;
   if (!to.addresses.some((address) => isSameAddress(address, packet.destination))) return null;
   const text = `router ${step.row.name} sends the packet for ${formatAddress(packet.destination)} back to a peer, via ${step.nexthop}`;

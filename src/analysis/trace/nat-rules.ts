@@ -115,12 +115,12 @@ export function selectNatRule(
       return matched !== null || (blocker === null ? false : null);
     });
   const getResult = ({ external, logical }: NatRule) => formatAddress(side === "source" ? external : logical);
-  for (const flow of flows.sort((a, b) => b.rank - a.rank)) {
+  for (const flow of flows.sort((left, right) => right.rank - left.rank)) {
     const { rule, rank, conditions, isExemption } = flow;
     const results = evaluate(flow);
     if (results.includes(false)) continue;
     const tied = (trace.packet.header === undefined ? [] : flows).find(
-      (one) => one.rank === rank && getResult(one.rule) !== getResult(rule) && !evaluate(one).includes(false),
+      (otherFlow) => otherFlow.rank === rank && getResult(otherFlow.rule) !== getResult(rule) && !evaluate(otherFlow).includes(false),
     );
     if (tied !== undefined) {
       const text = `NAT rules ${rule.row.name} and ${tied.rule.row.name} have the same priority`;

@@ -148,7 +148,7 @@ function findEdgeNetwork(view: ZoneView, router: LogicalRouter, address: Address
 }
 
 const listEdgeLengths = memoizeByIdentity((networks: ReadonlyMap<string, EdgeNetwork>) =>
-  [...new Set([...networks.values()].map(({ prefix }) => prefix.length))].sort((a, b) => b - a),
+  [...new Set([...networks.values()].map(({ prefix }) => prefix.length))].sort((left, right) => right - left),
 );
 
 /** Checks whether a packet that a router has sent through a port has reached the network of the trace's target. */
@@ -189,7 +189,7 @@ export const listHostChassis = memoizePerPass(
         ({ type, name }) => (type === "" && findBoundChassis(view, name)) || [],
       ),
     );
-    const sorted = [...bound].sort((a, b) => (a.name < b.name ? 1 : -1));
+    const sorted = [...bound].sort((left, right) => (left.name < right.name ? 1 : -1));
     const classes = new Map(sorted.map((chassis) => [getChassisClass(view, chassis), chassis]));
     return classes.size === 0 ? [null] : [...classes.values()].reverse();
   },

@@ -204,7 +204,7 @@ function selectByStaticRoute(_: DeploymentState, trace: TraceState, sender: Port
         : { name, length: parsePrefix(best?.route?.network ?? "")?.length ?? 0 };
     });
   return candidates
-    .sort((a, b) => b.length - a.length)
+    .sort((left, right) => right.length - left.length)
     .slice(0, 1)
     .map(({ name }) => name);
 }

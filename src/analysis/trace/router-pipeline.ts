@@ -72,11 +72,11 @@ export function traverseRouter(
   // When a router is pinged at its own address, it replies without first applying NAT to the ICMP echo
   // request.
   const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
-  return (isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin)).flatMap((one) => {
-    if (lacksBackend(one)) return endTrace(one);
-    return isRouterAddress(view, router, one.packet.destination) && isDestinationTranslated(checked, one)
-      ? endTrace(reportTranslationToRouter(one, router))
-      : routePacket(deployment, one, router, port);
+  return (isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin)).flatMap((branch) => {
+    if (lacksBackend(branch)) return endTrace(branch);
+    return isRouterAddress(view, router, branch.packet.destination) && isDestinationTranslated(checked, branch)
+      ? endTrace(reportTranslationToRouter(branch, router))
+      : routePacket(deployment, branch, router, port);
   });
 }
 
@@ -163,8 +163,8 @@ function reportLoop(trace: TraceState, router: LogicalRouter, visitKey: string):
   const [subject = { row: routerRef(router) }] = hops
     .flatMap(({ zone, route }) => (route?.kind === "static" ? { zone, row: route.row } : []))
     .sort(
-      (a, b) =>
-        getLength(b.row) - getLength(a.row) || compareNatural(a.zone + a.row.uuid, b.zone + b.row.uuid),
+      (left, right) =>
+        getLength(right.row) - getLength(left.row) || compareNatural(left.zone + left.row.uuid, right.zone + right.row.uuid),
     );
   const obstacles = trace.obstacles.filter(({ cause }) => cause !== "duplicate-address");
   const text = `routing loop at router ${router.name}`;
@@ -260,8 +260,8 @@ function forwardToNexthop(
   if (isHairpin) return [{ to: "router", trace: translated, port, isHairpin }];
   const isReturnedWithNat = from?._uuid === port._uuid && translated.steps.length > there.steps.length;
   const checked = isReturnedWithNat ? reportNatOnIngressPort(translated, router, port) : translated;
-  return [checked, ...bypassTranslation(there, findTranslatingRow(there, translated))].flatMap((one) =>
-    leaveRouterPort(deployment, one, router, port, nexthop),
+  return [checked, ...bypassTranslation(there, findTranslatingRow(there, translated))].flatMap((branch) =>
+    leaveRouterPort(deployment, branch, router, port, nexthop),
   );
 }
 

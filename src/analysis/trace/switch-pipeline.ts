@@ -97,10 +97,10 @@ export function traverseSwitch(
           getConnectionTable(entered, port._uuid, "dnat"),
           vip,
         );
-  return balanced.flatMap((one) => {
-    if (lacksBackend(one)) return endTrace(one);
+  return balanced.flatMap((branch) => {
+    if (lacksBackend(branch)) return endTrace(branch);
     const checked =
-      vip === null ? one : checkEstablishedRequests(one, ls, one.isAnyHost ? ANY_HOST_PORT : port);
+      vip === null ? branch : checkEstablishedRequests(branch, ls, branch.isAnyHost ? ANY_HOST_PORT : port);
     const allowed = applyPortFilters(checked, ls, "after-lb", port);
     const returned = translateHairpin(allowed, port, vip, entered.packet.destination);
     return returned === null
@@ -226,7 +226,7 @@ function deliverToNetwork(
     updateTrace(trace, { openSegment: null }),
     { kind: "hosts", ls, gateway, side: "destination" },
     nexthop,
-  ).map((one) => applyPortFilters(one.trace, ls, "to-lport", one.port, from));
+  ).map((output) => applyPortFilters(output.trace, ls, "to-lport", output.port, from));
   const bound = host && findBoundChassis(view, host.name);
   const senders = target?.zone === zone ? target.hostChassis : undefined;
   return (bound === undefined ? (senders ?? listHostChassis(view, ls)) : [bound]).flatMap((chassis) =>

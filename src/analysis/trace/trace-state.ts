@@ -353,6 +353,6 @@ export function usesUserspaceDatapath(chassis: Chassis): boolean {
 /** Checks whether an obstacle explains why a packet tries to leave its zone from a chassis that is not a gateway. */
 function hasGatewayObstacle({ obstacles, zone }: TraceState): boolean {
   return obstacles.some(
-    (one) => one.zone === zone.name && GATEWAY_FAULT_KINDS.some((kind) => kind === one.cause),
+    (obstacle) => obstacle.zone === zone.name && GATEWAY_FAULT_KINDS.some((kind) => kind === obstacle.cause),
   );
 }

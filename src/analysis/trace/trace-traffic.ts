@@ -90,8 +90,8 @@ function selectInDomainOf(
   endpoints: readonly TraceEndpoint[],
   other: TraceEndpoint | undefined,
 ): readonly TraceEndpoint[] {
-  const listDomains = (one: TraceEndpoint | undefined) =>
-    one?.at ? listRowDomains(deployment, one.at.row) : [];
+  const listDomains = (endpoint: TraceEndpoint | undefined) =>
+    endpoint?.at ? listRowDomains(deployment, endpoint.at.row) : [];
   const domains = new Set(listDomains(other));
   if (!other?.at || domains.size === 0) return endpoints;
   const tenantDomains = listRowTenantDomains(deployment, other.at.row);
@@ -102,9 +102,9 @@ function selectInDomainOf(
     );
   };
   const own = endpoints.filter(
-    (one) => listDomains(one).some((domain) => domains.has(domain)) && isOfRelatedTenant(one),
+    (endpoint) => listDomains(endpoint).some((domain) => domains.has(domain)) && isOfRelatedTenant(endpoint),
   );
-  return own.length > 0 ? own : endpoints.filter((one) => listDomains(one).length === 0);
+  return own.length > 0 ? own : endpoints.filter((endpoint) => listDomains(endpoint).length === 0);
 }
 
 /** @throws ProblemError unless `text` has exactly one match */

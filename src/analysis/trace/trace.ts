@@ -104,7 +104,7 @@ export function tracePacket(
   const forward = summarizeDirection(packet, buildPacketPaths(deployment, requests, from, to));
   const reply = reversePacket(packet);
   // After SNAT, the real reply has another destination than the hypothetical one.
-  const isGuess = requests.some((one) => one.isGuess || !isSameAddress(one.packet.source, source));
+  const isGuess = requests.some((request) => request.isGuess || !isSameAddress(request.packet.source, source));
   const traceBack = () =>
     deliveries.length === 0
       ? traceHypotheticalReply(deployment, from, to, { packet: reply, lookups, isGuess })
@@ -365,7 +365,7 @@ function buildPacketPaths(
     const failed = listComponentObstacles(deployment, trace.steps);
     const path = toPacketPath(
       trace,
-      failed.length === 0 ? found : [...found, ...failed].sort((a, b) => a.after - b.after),
+      failed.length === 0 ? found : [...found, ...failed].sort((left, right) => left.after - right.after),
     );
     const isExternal =
       to.at === null &&

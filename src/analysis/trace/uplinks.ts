@@ -77,7 +77,7 @@ export function checkTransitUplink(trace: TraceState, ls: LogicalSwitch): TraceS
   const { chassis, zone } = trace;
   const ports = listLocalnetPorts(zone.view, ls);
   if (ports.length > 0) recordChassisSettings(trace, "localnet");
-  const port = ports.find((one) => chassis === null || hasBridgeMapping(chassis, one));
+  const port = ports.find((candidate) => chassis === null || hasBridgeMapping(chassis, candidate));
   if (port === undefined || alwaysTunnels(zone.view)) return trace;
   const text = `transit switch ${ls.name} has localnet port ${port.name}, so a gateway with a bridge mapping for it sends packets to the physical network instead of the tunnel`;
   return reportUnsupported(updateTrace(trace, { openSegment: null }), switchPortRef(port), text);

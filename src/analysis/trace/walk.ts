@@ -64,14 +64,14 @@ export function walkPaths(
 function followStages(deployment: DeploymentState, first: readonly NextStage[]): NextStage[] {
   const ended: NextStage[] = [];
   const open = first.toReversed();
-  for (let one = open.pop(); one !== undefined; one = open.pop()) {
-    if (one.to === "end" || isIsolated(one.trace)) ended.push(one);
+  for (let current = open.pop(); current !== undefined; current = open.pop()) {
+    if (current.to === "end" || isIsolated(current.trace)) ended.push(current);
     else if (ended.length >= MAX_PATHS) {
       const text = `more than ${MAX_PATHS} paths: the rest were not traced`;
-      const cut = updateTrace(one.trace, { openSegment: null });
+      const cut = updateTrace(current.trace, { openSegment: null });
       return [...ended, ...endTrace(addObstacle(cut, { cause: "too-many-paths", text, certain: false }))];
     } else {
-      const stages = one.to === "switch" ? traverseSwitch(deployment, one) : traverseRouter(deployment, one);
+      const stages = current.to === "switch" ? traverseSwitch(deployment, current) : traverseRouter(deployment, current);
       for (const stage of stages.reverse()) open.push(stage);
     }
   }

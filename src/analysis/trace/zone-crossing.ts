@@ -148,7 +148,7 @@ function endInUnreadZone(deployment: DeploymentState, trace: TraceState, port: s
   const [owner, binding] = [findPortOwner(deployment, port), deployment.ic.icSbIndexes.portByName.get(port)];
   if (isPeer(owner) && binding !== undefined) return updateTrace(trace, { deliveredTo: icPortRef(binding) });
   const zone = owner?.name ?? null;
-  const reason = listUnavailableDatabases(deployment).find((one) => one.zone === zone)?.reason ?? "";
+  const reason = listUnavailableDatabases(deployment).find((database) => database.zone === zone)?.reason ?? "";
   const text = `cannot read the databases of zone ${zone}: ${reason}`;
   return addObstacle(trace, { cause: "zone-unavailable", text, certain: false, zone });
 }

@@ -41,6 +41,6 @@ export function mergeBrokenPaths(all: readonly TrackedPaths[]): BrokenPaths | un
   const groups = [...new Set(all.flatMap(listSummarizedPaths))];
   return (
     first &&
-    summarizeBrokenPaths(groups, { trace: first.trace, isTotalLoss: all.some((one) => one.isTotalLoss) })
+    summarizeBrokenPaths(groups, { trace: first.trace, isTotalLoss: all.some((paths) => paths.isTotalLoss) })
   );
 }

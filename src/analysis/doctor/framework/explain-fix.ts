@@ -31,7 +31,7 @@ function findTaggedRouter(
 ): string | undefined {
   const port = problem.rows
     .flatMap((row) => listRowTenantPorts(deployment, row))
-    .find((one) => one.transit === transit);
+    .find((candidate) => candidate.transit === transit);
   const router = port && deployment.loadedZones.get(port.zone)?.view.nb.Logical_Router.get(port.router);
   return port && router && `${port.zone}/${router.name || router._uuid}`;
 }

@@ -24,8 +24,8 @@ export function isUnconfirmed(
   const others = listConnectedZones(deployment, zone);
   if (others.some(({ kind }) => kind === "unread")) return false;
   const members = rows.flatMap((row) => listRowMembers(deployment, row));
-  const transits = members.flatMap((one) => (one.kind === "router" ? [] : one.name));
-  const routers = members.flatMap((one) => (one.kind === "router" ? listLinkedRouters(deployment, one) : []));
+  const transits = members.flatMap((member) => (member.kind === "router" ? [] : member.name));
+  const routers = members.flatMap((member) => (member.kind === "router" ? listLinkedRouters(deployment, member) : []));
   const ends = routers.length === 0 ? [joinKey(zone)] : routers.map(({ name }) => joinKey(zone, name ?? ""));
   const concerned = [...new Set(ends)]
     .flatMap((end) => groupPathsByEnd(deployment).get(end) ?? [])
@@ -51,7 +51,7 @@ function selectFamily(groups: readonly PathGroup[], family: 4 | 6): PathGroup[] 
   return [...byDirection.values()].flatMap((all) => {
     const others = all.filter(({ destinations }) => !destinations.some(isOfFamily));
     const isSeparated =
-      others.length > 0 && others.every((one) => one.verdict === "blocked" && !mayWork(one));
+      others.length > 0 && others.every((group) => group.verdict === "blocked" && !mayWork(group));
     return isSeparated ? [] : all.filter(({ destinations }) => destinations.some(isOfFamily));
   });
 }

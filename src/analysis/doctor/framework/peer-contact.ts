@@ -16,6 +16,6 @@ export function referToPeer(problem: DoctorProblem, peers: readonly string[]): D
   const isInPeer = ({ zone }: { readonly zone: string | null }) => zone !== null && peers.includes(zone);
   const zone = [problem, ...problem.fix].find(isInPeer)?.zone;
   if (zone == null) return problem;
-  const fix = problem.fix.filter((one) => !isInPeer(one));
+  const fix = problem.fix.filter((command) => !isInPeer(command));
   return { ...problem, fix, contact: buildPeerContact(zone, problem) };
 }

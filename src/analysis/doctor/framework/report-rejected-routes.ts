@@ -40,23 +40,23 @@ export function reportRejectedRoutes({
   fix,
 }: RejectionReportSpec): ZoneCheck["findIn"] {
   return function* (zone, { rejections }, deployment) {
-    for (const one of rejections) {
-      const { reason, decidedBy, example, count: all } = one;
+    for (const rejection of rejections) {
+      const { reason, decidedBy, example, count: all } = rejection;
       if (!reasons.includes(reason)) continue;
-      const impact = findImpact?.(one, zone, deployment);
-      if (!impact && shouldReport?.(one, zone, deployment) === false) continue;
+      const impact = findImpact?.(rejection, zone, deployment);
+      if (!impact && shouldReport?.(rejection, zone, deployment) === false) continue;
       const more = all === 1 ? "" : ` (and ${formatCountedNoun(all - 1, "more route", "more routes")})`;
       const row = toRowRef(decidedBy ?? example.subject);
       yield {
         zone: zone.name,
-        text: `${example.text}${more}: ${because(one, zone)}${impact ? `, so ${impact}` : ""}`,
+        text: `${example.text}${more}: ${because(rejection, zone)}${impact ? `, so ${impact}` : ""}`,
         ...(impact === null && { severity: "info" }),
         rows: [row],
         example,
         causedBy: [createFaultId(reason, zone.name, `${row.uuid} ${decidedBy?.option}`)],
-        family: getFamily?.(one),
+        family: getFamily?.(rejection),
         key: [row, decidedBy?.option ?? reason],
-        fix: fix(one, zone),
+        fix: fix(rejection, zone),
       };
     }
   };

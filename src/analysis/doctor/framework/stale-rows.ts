@@ -74,9 +74,9 @@ export function* findStaleRows(
   const names = formatNameList(rows.map(({ name }) => name));
   const several = what.endsWith("switch") ? `${what}es` : what === "chassis" ? what : `${what}s`;
   // Waiting cannot clear the finding if the controller leaves one of the rows behind.
-  const pending = own.some((one) => isOvnLeftover(zone, one))
+  const pending = own.some((change) => isOvnLeftover(zone, change))
     ? []
-    : own.map((one) => getChangeKey(zone.name, one));
+    : own.map((change) => getChangeKey(zone.name, change));
   yield {
     zone: isShared ? null : zone.name,
     text: `${isShared ? "IC-SB" : `zone ${zone.name}`} has ${formatCountedNoun(rows.length, what, several)} ${why}: ${names}`,

@@ -90,11 +90,11 @@ export function findLostProofs(change: SimulatedChange): ChangeFinding[] {
 
 /** Omits an unknown assertion that `findLostProofs` reports. */
 export function excuseLostProof({ text }: ExcusableProblem, change: SimulatedChange): "ignore" | null {
-  return listLostProofs(change).some((one) => describeAssertionResult(one) === text) ? "ignore" : null;
+  return listLostProofs(change).some((result) => describeAssertionResult(result) === text) ? "ignore" : null;
 }
 
 function findResult(deployment: DeploymentState, text: string): AssertionResult | undefined {
-  return evaluateAssertions(deployment).find((one) => describeAssertionResult(one) === text);
+  return evaluateAssertions(deployment).find((result) => describeAssertionResult(result) === text);
 }
 
 /** Excuses a new assertion about a peer: the first zone that applies a shared manifest cannot reach the others yet. */

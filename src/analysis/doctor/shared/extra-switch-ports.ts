@@ -16,7 +16,7 @@ export function listExtraSwitchPorts(view: ZoneView, routerPort: string): Logica
     `${name.endsWith(`-${view.identity.name}`) ? 0 : 1} ${name === peer ? 0 : 1} ${name}`;
   return view.nbIndexes.switchPortByRouterPort
     .find(routerPort)
-    .toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1))
+    .toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1))
     .slice(1);
 }
 

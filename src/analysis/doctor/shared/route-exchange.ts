@@ -90,7 +90,7 @@ export function findPortWithoutRoutes(
     }
   return idle
     .filter((port) => waiting.has(port.transit_switch))
-    .sort((a, b) => compareNatural(a.transit_switch, b.transit_switch))[0];
+    .sort((left, right) => compareNatural(left.transit_switch, right.transit_switch))[0];
 }
 
 /** Lists the routers on the transit switches that have neither static routing nor a learned default route. */

@@ -33,7 +33,7 @@ export function* listDuplicateNamePairs({
     // Skip the pair if both zones use the same NB database through different remotes.
     if (first.view.nb.NB_Global.first()?._uuid === nbGlobal._uuid) continue;
     // Skip the pair if either zone was renamed, because check IC0203 reports the rename.
-    if ([view, first.view].some((one) => findFormerZone(one) !== null)) continue;
+    if ([view, first.view].some((zoneView) => findFormerZone(zoneView) !== null)) continue;
     yield [first, zone];
   }
 }

@@ -38,7 +38,7 @@ export function decodeService(value: bigint): TraceService | null {
 export function divideServices(ports: readonly number[] = []): Interval[] {
   const starts = [...new Set([1, ...ports.flatMap((port) => [port, port + 1])])]
     .filter((port) => Number.isInteger(port) && port >= 1 && port <= MAX_PORT)
-    .sort((a, b) => a - b);
+    .sort((left, right) => left - right);
   const ranges = Object.values(PROTOCOL_OFFSETS).flatMap((offset) =>
     starts.map((start, i) => ({
       first: BigInt(offset + start),

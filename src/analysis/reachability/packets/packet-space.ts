@@ -80,7 +80,7 @@ export class PacketSpace {
   /** Returns the requests whose field is in one of the intervals. */
   fromIntervals(field: PacketField, intervals: readonly Interval[]): PacketSet {
     const { start, end } = this.#fields[field];
-    const sorted = intervals.toSorted((a, b) => Number(a.first - b.first));
+    const sorted = intervals.toSorted((left, right) => Number(left.first - right.first));
     let next = 0;
     const build = (bit: number, first: bigint, last: bigint): PacketSet => {
       while ((sorted[next]?.last ?? first) < first) next++;
@@ -154,7 +154,7 @@ export class PacketSpace {
       );
     };
     const last = (1n << BigInt(end - start)) - 1n;
-    return intervals.reduce((sum, one) => this.unite(sum, visit(set, start, 0n, last, one)), NO_PACKETS);
+    return intervals.reduce((sum, interval) => this.unite(sum, visit(set, start, 0n, last, interval)), NO_PACKETS);
   }
 
   /** Returns a request of a set that is not empty. Each field has its first possible preferred value, or else the lowest. */
@@ -167,7 +167,7 @@ export class PacketSpace {
       for (let node = rest; node.bit < end; node = node.low === NO_PACKETS ? node.high : node.low)
         if (node.low === NO_PACKETS) lowest |= 1n << BigInt(end - 1 - node.bit);
       values[field] =
-        preferred[field].find((one) => this.substitute(rest, field, one) !== NO_PACKETS) ?? lowest;
+        preferred[field].find((candidate) => this.substitute(rest, field, candidate) !== NO_PACKETS) ?? lowest;
       rest = this.substitute(rest, field, values[field]);
     }
     return values;

@@ -34,8 +34,8 @@ export class Partition<L = unknown> {
         open.pop();
       }
     };
-    for (const { first, last, label } of entries.toSorted((a, b) =>
-      Number(a.first - b.first || b.last - a.last),
+    for (const { first, last, label } of entries.toSorted((left, right) =>
+      Number(left.first - right.first || right.last - left.last),
     )) {
       advanceTo(first);
       open.push({ first, last, label: nest(open.at(-1)?.label ?? outside, label) });

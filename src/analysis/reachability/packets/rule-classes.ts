@@ -86,7 +86,7 @@ export class RuleClasses {
   #buildClass(own: ReadonlyMap<string, Outcome>): PacketSet {
     const space = this.#space;
     let members = [...own.values()].reduce(
-      (set, one) => space.intersect(set, this.#collect(one)),
+      (set, outcome) => space.intersect(set, this.#collect(outcome)),
       ALL_PACKETS,
     );
     let undecided = members;
@@ -105,7 +105,7 @@ export class RuleClasses {
   #collect({ effect, isCertain }: Outcome): PacketSet {
     return listPlaces(this.#rulesByEffect.get(effect) ?? []).reduce((sum, place) => {
       const { byEffect, decided } = this.#getLevel(place);
-      const outcome = byEffect.get(effect)?.find((one) => one.isCertain === isCertain);
+      const outcome = byEffect.get(effect)?.find((candidate) => candidate.isCertain === isCertain);
       return this.#space.unite(sum, this.#space.subtract(outcome?.packets ?? NO_PACKETS, decided));
     }, NO_PACKETS);
   }

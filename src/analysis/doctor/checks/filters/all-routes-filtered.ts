@@ -81,7 +81,7 @@ function findFilteredAdvertisements(
   deployment: DeploymentState,
 ): Finding[] {
   const { view } = zone;
-  if (!all.some((one) => isFiltered(view, one))) return [];
+  if (!all.some((rejection) => isFiltered(view, rejection))) return [];
   // Platforms filter the uplink, which is the only network of a new router.
   const internal = all.filter(({ subject }) => {
     const port = view.nb.Logical_Router_Port.get(subject.uuid);
@@ -112,8 +112,8 @@ function reportFilter(
     ROUTE_TAG_KEY.get(view.icSb.Route.get(subject.uuid)) !==
     ROUTE_TAG_OPTION.get(view.nb.Logical_Router_Port.get(decidedBy?.uuid));
   const [first, ...others] = rejections
-    .filter((one) => isFiltered(view, one))
-    .sort((a, b) => Number(hasOtherTag(a)) - Number(hasOtherTag(b)) || compareNatural(a.text, b.text));
+    .filter((rejection) => isFiltered(view, rejection))
+    .sort((left, right) => Number(hasOtherTag(left)) - Number(hasOtherTag(right)) || compareNatural(left.text, right.text));
   if (first?.decidedBy === undefined) return [];
   if (rejections.some(({ reason }) => UNUSABLE_REASONS.has(reason))) return [];
   const { reason, decidedBy, subject } = first;

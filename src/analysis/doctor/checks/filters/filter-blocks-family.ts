@@ -28,7 +28,7 @@ export const filterBlocksFamily = defineCheck({
       const ports = listRouterPorts(view, router);
       const transit = ports.filter((port) => isTransitPort(view, router, port));
       const own = firstPrefixPerFamily(
-        ports.filter((one) => !transit.includes(one)).flatMap(({ networks }) => networks),
+        ports.filter((candidate) => !transit.includes(candidate)).flatMap(({ networks }) => networks),
       );
       for (const port of transit) {
         for (const option of ALLOW_LIST_OPTIONS) {

@@ -24,22 +24,22 @@ export const encapTypeMismatch = defineCheck({
       const [first] = gateways;
       return first === undefined || types.length === 0 ? [] : [{ name, first, gateways, types, switches }];
     });
-    for (const [i, one] of zones.entries()) {
+    for (const [i, current] of zones.entries()) {
       for (const other of zones.slice(i + 1)) {
-        const isJoined = [...one.switches].some((name) => other.switches.has(name));
-        if (!isJoined || selectEncapType(one.types, other.types) !== null) continue;
+        const isJoined = [...current.switches].some((name) => other.switches.has(name));
+        if (!isJoined || selectEncapType(current.types, other.types) !== null) continue;
         // Geneve is preferred. A gateway keeps its types, because its other tunnels use them.
-        const [model, changed] = other.types.includes("geneve") ? [other, one] : [one, other];
+        const [model, changed] = other.types.includes("geneve") ? [other, current] : [current, other];
         const wanted = model.types.includes("geneve") ? "geneve" : model.types[0];
         yield {
           zone: changed.name,
           // One change repairs the tunnels to all zones that have the wanted type.
           key: [wanted ?? ""],
           text:
-            `zones ${one.name} and ${other.name} have no encapsulation type in common: ` +
-            `${one.name} uses ${one.types.join(", ")}; ${other.name} uses ${other.types.join(", ")}`,
+            `zones ${current.name} and ${other.name} have no encapsulation type in common: ` +
+            `${current.name} uses ${current.types.join(", ")}; ${other.name} uses ${other.types.join(", ")}`,
           rows: [changed.first, model.first].map(icGatewayRef),
-          faults: [createFaultId("no-tunnel", null, [one.name, other.name].sort().join(" "))],
+          faults: [createFaultId("no-tunnel", null, [current.name, other.name].sort().join(" "))],
           fix: changed.gateways.map((gateway) =>
             chassisSettingFix(
               changed.name,

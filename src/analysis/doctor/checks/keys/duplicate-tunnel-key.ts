@@ -33,7 +33,7 @@ export const duplicateTunnelKey = defineCheck({
       const duplicates = owners
         .filter((row) => row !== holder)
         .map(toRef)
-        .sort((a, b) => (a.name < b.name ? -1 : 1));
+        .sort((left, right) => (left.name < right.name ? -1 : 1));
       if (holder === undefined) {
         yield {
           zone: null,

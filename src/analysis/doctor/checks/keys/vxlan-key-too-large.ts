@@ -58,12 +58,12 @@ function findVxlanPair(ic: ZoneView, datapath: string): readonly [Gateway, Gatew
     .flatMap((name) => ic.icSbIndexes.gatewayByName.get(name) ?? [])
     .map((row) => ({ row, types: listEncapTypes(ic, [row]) }))
     .filter(({ types }) => types.includes("vxlan"));
-  for (const one of gateways) {
+  for (const gateway of gateways) {
     const other = gateways.find(
       ({ row, types }) =>
-        row.availability_zone !== one.row.availability_zone && selectEncapType(one.types, types) === "vxlan",
+        row.availability_zone !== gateway.row.availability_zone && selectEncapType(gateway.types, types) === "vxlan",
     );
-    if (other !== undefined) return [one.row, other.row];
+    if (other !== undefined) return [gateway.row, other.row];
   }
   return null;
 }

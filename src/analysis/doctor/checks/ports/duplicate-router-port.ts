@@ -32,7 +32,7 @@ export const duplicateRouterPort = defineCheck({
         }
         // The first port is kept, so it must be one that other zones can reach.
         const [first, ...others] = [...distinct.values()].sort(
-          (a, b) => Number(a.binding.gateway === "") - Number(b.binding.gateway === ""),
+          (left, right) => Number(left.binding.gateway === "") - Number(right.binding.gateway === ""),
         );
         if (first === undefined || others.length === 0) continue;
         const all = [first, ...others].map(({ routerPort }) => routerPort);

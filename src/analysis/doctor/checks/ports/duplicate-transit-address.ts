@@ -75,9 +75,9 @@ function findExtraSwitchPort(
   ...ports: readonly PortBinding[]
 ): string | undefined {
   const names = ports.map(({ logical_port: name }) => name);
-  const [one, other] = names.map((name) => view && findConnectedRouterPort(view, name)?.name);
-  if (view === undefined || one === undefined || one !== other) return undefined;
-  return listExtraSwitchPorts(view, one).findLast(({ name }) => names.includes(name))?.name;
+  const [routerPort, other] = names.map((name) => view && findConnectedRouterPort(view, name)?.name);
+  if (view === undefined || routerPort === undefined || routerPort !== other) return undefined;
+  return listExtraSwitchPorts(view, routerPort).findLast(({ name }) => names.includes(name))?.name;
 }
 
 /**
@@ -103,7 +103,7 @@ function sortByReservation(
     const isReserved = records.some(({ address }) => own.includes(hostKey(address) ?? ""));
     return `${isReserved ? 0 : 1} ${zoneOf(port)} ${port.logical_port}`;
   };
-  return ports.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
+  return ports.toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1));
 }
 
 /**

@@ -20,7 +20,7 @@ export const gatewayBypassed = defineCheck({
     const ports = [...view.nb.Logical_Router]
       .flatMap((router) => listInterconnectionPorts(view, router))
       .map((port) => ({ name: port.name, gateways: resolvePortGateways(view, port) }))
-      .sort((a, b) => (a.name < b.name ? -1 : 1));
+      .sort((left, right) => (left.name < right.name ? -1 : 1));
     const byGateway = groupByKeys(ports, ({ gateways }) =>
       listBypassedGateways(gateways).map(({ chassis }) => chassis),
     );

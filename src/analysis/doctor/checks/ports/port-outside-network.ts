@@ -59,7 +59,7 @@ function reassignToAdvertiser(
   const { view } = owner;
   const port = view.nbIndexes.routerPortByAddress
     .find(hostKey(route.nexthop))
-    .find((one) => findTransitSwitchOfRouterPort(view, one) === route.transit_switch);
+    .find((candidate) => findTransitSwitchOfRouterPort(view, candidate) === route.transit_switch);
   if (port === undefined) return null;
   if (findIntendedSwitch(view, port) === undefined && suggestAddress(diagnostic, learner).length > 0)
     return null;
@@ -102,14 +102,14 @@ function suggestAddress(diagnostic: Diagnostic, zone: LoadedZone): Fix[] {
   const own = view.nbIndexes.routerPortByName.get(port)?.networks ?? [];
   // This port may already be in the same subnet as most ports on the transit switch. In that case, another
   // zone's port has the wrong address.
-  if (own.some((one) => networkKey(one) === networkKey(formatPrefix(network)))) return [];
+  if (own.some((ownNetwork) => networkKey(ownNetwork) === networkKey(formatPrefix(network)))) return [];
   // Keep the existing address if another port is in the same subnet, because traffic may still depend on
   // this address.
   const shared = listOtherPorts(view, binding.transit_switch, binding.logical_port)
     .flatMap(({ address }) => address.split(" ").slice(1))
-    .map((one) => networkKey(one));
+    .map((otherNetwork) => networkKey(otherNetwork));
   const unused = own.filter(
-    (one) => one.includes(":") === (family === 6) && !shared.includes(networkKey(one)),
+    (ownNetwork) => ownNetwork.includes(":") === (family === 6) && !shared.includes(networkKey(ownNetwork)),
   );
   const address = suggestFreeAddress(view, binding, network) ?? "ADDRESS";
   return [

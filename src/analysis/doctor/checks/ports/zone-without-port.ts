@@ -45,7 +45,7 @@ export const zoneWithoutPort = defineCheck({
           ? listBindingsInSubnet(view, port)
           : view.icSbIndexes.portBySwitch.find(transitSwitch);
       const stranded = disconnected.filter(
-        (one) => transitSwitch === undefined && sharesSubnet(port, one.port.networks),
+        (candidate) => transitSwitch === undefined && sharesSubnet(port, candidate.port.networks),
       );
       const hasPeer = transitSwitch !== undefined || bindings.length > 0 || stranded.length > 0;
       // A port without a peer in its subnet may be unrelated to the interconnection.
@@ -57,7 +57,7 @@ export const zoneWithoutPort = defineCheck({
         .map(({ transit }) => transit)
         .filter((transit) => wasOnHub || !isHub(deployment, transit));
       const isReached = [
-        ...bindings.filter((one) => !view.isOwnRow(one)).map((one) => listBindingTransits(deployment, one)),
+        ...bindings.filter((otherBinding) => !view.isOwnRow(otherBinding)).map((otherBinding) => listBindingTransits(deployment, otherBinding)),
         ...stranded.map(({ other, port: { _uuid } }) =>
           listRouterTransits(deployment, other, other.view.nbIndexes.routerByPort.get(_uuid)?._uuid),
         ),

@@ -88,7 +88,7 @@ function listSuppressedRoutes({ view, port, aggregate, route }: ActiveAggregate)
       if (prefix === null || routeTable !== route.route_table) return [];
       return [{ prefix, route: { ...route, _uuid: "", ip_prefix: text, origin } }];
     })
-    .sort((a, b) => compareAddresses(a.prefix, b.prefix));
+    .sort((left, right) => compareAddresses(left.prefix, right.prefix));
 }
 
 /**

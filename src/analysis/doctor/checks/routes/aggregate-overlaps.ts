@@ -35,8 +35,8 @@ export const aggregateOverlaps = defineCheck({
 function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {
   const aggregates = [...getAdvertisedNetworks(domain).values()]
     .flatMap(listAggregateRoutes)
-    .map((one) => ({ ...one, zone: getZoneName(deployment, one.route) }))
-    .sort((a, b) => a.prefix.length - b.prefix.length || a.zone.localeCompare(b.zone));
+    .map((aggregate) => ({ ...aggregate, zone: getZoneName(deployment, aggregate.route) }))
+    .sort((left, right) => left.prefix.length - right.prefix.length || left.zone.localeCompare(right.zone));
   let found = 0;
   for (const [i, outer] of aggregates.entries())
     for (const inner of aggregates.slice(i + 1)) {
@@ -69,7 +69,7 @@ function reportForeignNetworks(
   for (const [network, inner] of getAdvertisedNetworks(domain)) {
     if (inner.prefix.length <= prefix.length || !prefixContains(prefix, inner.prefix)) continue;
     const other = inner.routes.find(
-      (one) => one.availability_zone !== route.availability_zone && !isAggregateRoute(one),
+      (candidate) => candidate.availability_zone !== route.availability_zone && !isAggregateRoute(candidate),
     );
     if (other === undefined) continue;
     return [
@@ -103,7 +103,7 @@ function listAggregateRoutes({ prefix, routes }: AdvertisedNetwork) {
 function mayBeIntended(deployment: DeploymentState, a: Route, b: Route): boolean {
   if (a.transit_switch !== b.transit_switch || a.route_table !== b.route_table) return true;
   const [first, second] = [a, b].map((route) => {
-    const active = listActiveAggregates(deployment).find((one) => one.route._uuid === route._uuid);
+    const active = listActiveAggregates(deployment).find((candidate) => candidate.route._uuid === route._uuid);
     const contributors = active && listContributors(active.view, active.port, active.aggregate);
     return contributors && [...new Set(contributors.map(({ text }) => networkKey(text)))].sort().join();
   });

@@ -46,7 +46,7 @@ function* findConflicts(domain: DomainRows): Generator<Finding> {
       if (!pair.addresses.includes(address)) pair.addresses.push(address);
     }
   for (const { claims: answers, addresses } of pairs.values()) {
-    const [one, other] = answers;
+    const [answer, other] = answers;
     const more =
       addresses.length === 1
         ? ""
@@ -54,7 +54,7 @@ function* findConflicts(domain: DomainRows): Generator<Finding> {
     yield {
       zone: null,
       text:
-        `zones ${one.zone} (${one.by}) and ${other.zone} (${other.by}) both use ${addresses[0]?.replace(/\/(32|128)$/, "")}${more}: ` +
+        `zones ${answer.zone} (${answer.by}) and ${other.zone} (${other.by}) both use ${addresses[0]?.replace(/\/(32|128)$/, "")}${more}: ` +
         "on a shared network, traffic may reach either zone",
       rows: answers.map(({ row }) => row),
       key: [...answers.flatMap(({ zone, router }) => [zone, router]), ...addresses.toSorted()],

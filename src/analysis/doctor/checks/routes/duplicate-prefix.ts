@@ -47,7 +47,7 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
     if (isSeparatedByTags(deployment, domain, network, routes)) continue;
     const [first, ...others] = routes
       .filter((route) => !leadsToAdvertiser(deployment, route, routes))
-      .sort((a, b) => (getZoneName(deployment, a) < getZoneName(deployment, b) ? -1 : 1));
+      .sort((left, right) => (getZoneName(deployment, left) < getZoneName(deployment, right) ? -1 : 1));
     if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
     // If the routes have different origins, include the origins in the message. A static route to another
     // zone's connected network is usually obsolete.

@@ -30,7 +30,7 @@ export const loadBalancerOnOnePort = defineCheck({
       if (ports.length < 2 || listInterconnectionPorts(view, router).length === 0) continue;
       const [first, ...others] = listLoadBalancers(view, router)
         .filter(({ vips }) => vips.size > 0)
-        .sort((a, b) => (a.name < b.name ? -1 : 1));
+        .sort((left, right) => (left.name < right.name ? -1 : 1));
       if (first === undefined) continue;
       const names = ports.map(({ name }) => name).sort();
       yield {

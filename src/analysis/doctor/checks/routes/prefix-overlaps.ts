@@ -29,26 +29,26 @@ export const prefixOverlaps = defineCheck({
 function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {
   // In this order, a network precedes its subnets.
   const sorted = [...getAdvertisedNetworks(domain).values()].sort(
-    (a, b) => compareAddresses(a.prefix, b.prefix) || a.prefix.length - b.prefix.length,
+    (left, right) => compareAddresses(left.prefix, right.prefix) || left.prefix.length - right.prefix.length,
   );
   // A stack of the networks that contain the current prefix, with the largest network at the bottom.
   const open: AdvertisedNetwork[] = [];
   let found = 0;
-  for (const one of sorted) {
+  for (const inner of sorted) {
     for (let last = open.at(-1); last !== undefined; last = open.at(-1)) {
-      if (prefixContains(last.prefix, one.prefix)) break;
+      if (prefixContains(last.prefix, inner.prefix)) break;
       open.pop();
     }
     const outer = open.at(-1);
-    open.push(one);
+    open.push(inner);
     if (outer === undefined) continue;
-    const [large, small] = [outer.routes[0], one.routes[0]];
+    const [large, small] = [outer.routes[0], inner.routes[0]];
     if (large === undefined || small === undefined) continue;
     // The check `aggregate-overlaps` reports the networks within an aggregate.
     if (outer.routes.some(isAggregateRoute)) continue;
-    const hasSameZones = one.routes.every((route) => hasRouteFromZone(outer.routes, route.availability_zone));
+    const hasSameZones = inner.routes.every((route) => hasRouteFromZone(outer.routes, route.availability_zone));
     if (hasSameZones || ++found > MAX_FINDINGS) continue;
-    const [network, outerNetwork] = [formatPrefix(one.prefix), formatPrefix(outer.prefix)];
+    const [network, outerNetwork] = [formatPrefix(inner.prefix), formatPrefix(outer.prefix)];
     yield {
       zone: null,
       text: `zone ${getZoneName(deployment, small)} advertises ${network}, a subnet of ${outerNetwork} from zone ${getZoneName(deployment, large)}, on ${formatRouteTenants(deployment, [small, large])}`,

@@ -29,8 +29,8 @@ export const routeOverridden: DoctorCheck = defineCheck({
   *findIn(zone) {
     for (const router of zone.view.nb.Logical_Router) {
       const diversions = findDiversions(zone.view, router, listTransitRoutes(zone.view, router));
-      const similar = groupByKeys(diversions, (one) => [
-        [one.effect, one.policy?.action, one.policy?.priority, lacksKubeOvnPolicy(router, one)].join(),
+      const similar = groupByKeys(diversions, (diversion) => [
+        [diversion.effect, diversion.policy?.action, diversion.policy?.priority, lacksKubeOvnPolicy(router, diversion)].join(),
       ]);
       for (const [first, ...others] of similar.values())
         if (first !== undefined) yield describeSimilar(zone, router, first, others);
@@ -51,7 +51,7 @@ function describeSimilar(
   first: Diversion,
   others: readonly Diversion[],
 ): Finding {
-  const routes = [first, ...others].flatMap((one) => one.routes);
+  const routes = [first, ...others].flatMap((diversion) => diversion.routes);
   const networks = (list: readonly TransitRoute[]) => list.map(({ prefix }) => formatPrefix(prefix));
   // biome-ignore lint/complexity/useMathMinMax: the operands are strings
   const example = networks(first.routes).reduce((a, b) => (a < b ? a : b));
@@ -104,7 +104,7 @@ function suggestExemptions(
   { policy, nexthops }: Diversion,
   routes: readonly TransitRoute[],
 ): Fix[] {
-  const byNetwork = new Map(routes.map((one) => [formatPrefix(one.prefix), one]));
+  const byNetwork = new Map(routes.map((route) => [formatPrefix(route.prefix), route]));
   const priority = Number(policy?.priority ?? 0) + 1;
   const isConflicting = ({ priority: other, action }: PolicyRule) =>
     Number(other) <= priority && action !== "allow" && (action !== "reroute" || Number(other) === priority);
@@ -116,7 +116,7 @@ function suggestExemptions(
   if (byNetwork.size > MAX_ROUTES_PER_FIX || priority > MAX_POLICY_PRIORITY) return [];
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   return [...byNetwork]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .sort(([left], [right]) => (left < right ? -1 : 1))
     .map(([network, { prefix, route }]) => ({
       ...nbctlFix(zone, [
         nbCommand("lr-policy-add", [

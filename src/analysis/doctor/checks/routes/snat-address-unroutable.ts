@@ -125,7 +125,7 @@ function useTransitAddressFixes(
   port: LogicalRouterPort,
   { family }: Address,
 ): Fix[] {
-  const address = getPortNetworks(port).find((one) => one.family === family);
+  const address = getPortNetworks(port).find((network) => network.family === family);
   if (rule.type !== "snat" || address === undefined) return [];
   const write = setColumn("NAT", rule._uuid, "external_ip", formatAddress(address));
   return [{ ...nbctlFix(zone, [write]), condition: "the rule is meant only for traffic to other zones" }];

@@ -42,7 +42,7 @@ export const conversionBlocked = defineCheck({
             text: `${description.name}: ${text}: conversion to a newer schema (ovsdb-client convert) will fail`,
             rows: [],
             key: [description.name, table.name, ...key],
-            fix: fix.map((one) => ({ ...one, zone: one.zone ?? zone })),
+            fix: fix.map((command) => ({ ...command, zone: command.zone ?? zone })),
           };
       }
     }
@@ -85,7 +85,7 @@ function* findIndexViolations(
   table: TableSchema,
 ): Generator<ConversionBlocker> {
   for (const index of table.indexes) {
-    if (old.indexes.some((one) => [...one].sort().join() === [...index].sort().join())) continue;
+    if (old.indexes.some((oldIndex) => [...oldIndex].sort().join() === [...index].sort().join())) continue;
     const seen = new Set<string>();
     const again = [...found].filter((row) => {
       const key = JSON.stringify(index.map((column) => String(row[column])));

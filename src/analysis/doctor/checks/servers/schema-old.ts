@@ -26,7 +26,7 @@ export const schemaOld = defineCheck({
     const lacking = findMissingFeatures(view.schemas, RECONCILERS);
     const requested = findMissingFeatures(view.schemas, [{ features: listRequestedFeatures(view) }]);
     for (const database of DATABASE_NAMES) {
-      const features = lacking.filter((one) => one.database === database);
+      const features = lacking.filter((feature) => feature.database === database);
       if (features.length === 0) continue;
       const isIc = database === "icNb" || database === "icSb";
       const dumpResult = isIc ? deployment.dumps[database] : dumps[database];

@@ -33,7 +33,7 @@ export const staleReportedSchema = defineCheck({
       if (!isDatabaseDump(reading)) continue;
       const { schema, remote } = reading;
       const reported =
-        listServerStates(reading).find((one) => one.remote === remote)?.state.schemaVersion ?? null;
+        listServerStates(reading).find((server) => server.remote === remote)?.state.schemaVersion ?? null;
       if (reported === null || reported === schema["version"]) continue;
       // Without the option, ovn-ctl converts the database to the stock schema, which removes RBAC.
       const hasRbac = needsRbacSchema(reading);

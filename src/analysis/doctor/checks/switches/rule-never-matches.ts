@@ -36,7 +36,7 @@ export const ruleNeverMatches = defineCheck({
       const ports = listSwitchPorts(view, ls);
       for (const rule of [
         ...listSwitchRules(view, ls),
-        ...ports.flatMap((one) => listPortRules(view, one)),
+        ...ports.flatMap((port) => listPortRules(view, port)),
       ]) {
         const reason = explainNoMatch(rule, ports);
         if (reason === null) continue;

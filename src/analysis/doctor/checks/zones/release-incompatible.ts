@@ -75,13 +75,13 @@ function findReleaseConflicts(change: SimulatedChange): ChangeFinding[] {
   );
   return added
     .filter(({ harm }) => harm !== "none")
-    .map((one) => ({
-      zone: one.zone,
+    .map((incompatibility) => ({
+      zone: incompatibility.zone,
       // A change that proceeds without a zone's controller, such as a repair, also proceeds with an incompatible one.
-      severity: isHarmful(one) && !isControllerOptional(one.zone) ? "error" : "warning",
-      key: [one.name],
-      text: one.text,
+      severity: isHarmful(incompatibility) && !isControllerOptional(incompatibility.zone) ? "error" : "warning",
+      key: [incompatibility.name],
+      text: incompatibility.text,
       rows: [],
-      hints: [one.hint],
+      hints: [incompatibility.hint],
     }));
 }

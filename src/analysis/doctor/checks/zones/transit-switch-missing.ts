@@ -37,6 +37,6 @@ function reattachFixes(zone: LoadedZone, binding: PortBinding): Fix[] {
   const { view } = zone;
   const router = view.nb.Logical_Router.get(PORT_ROUTER_KEY.get(binding));
   if (router === undefined) return [];
-  const port = listRouterPorts(view, router).find((one) => isBindingOfPort(view, binding, one));
+  const port = listRouterPorts(view, router).find((candidate) => isBindingOfPort(view, binding, candidate));
   return [attachFix(zone, router, port, binding.transit_switch)];
 }

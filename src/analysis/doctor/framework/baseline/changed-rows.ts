@@ -78,7 +78,7 @@ export function findChangedRow(
         rank: rankForMissingPath(candidate, change),
       })),
     );
-  if (cause.cause === "no-path") changes.sort((a, b) => a.rank - b.rank);
+  if (cause.cause === "no-path") changes.sort((left, right) => left.rank - right.rank);
   return changes[0]?.change ?? own;
 }
 

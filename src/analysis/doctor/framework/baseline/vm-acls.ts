@@ -48,7 +48,7 @@ export function listVmAclChanges(states: ComparedStates, zone: string) {
       const change = old === undefined ? "added" : now === undefined ? "deleted" : "changed";
       return { owner, change, matches, vm };
     })
-    .sort((a, b) => compareNatural(a.owner.name, b.owner.name));
+    .sort((left, right) => compareNatural(left.owner.name, right.owner.name));
 }
 
 function findGroup({ nb }: ZoneView, name: string): AclOwner | undefined {
