@@ -10,7 +10,6 @@ import { groupByKeys } from "#core/util/group-by";
 import type { PortOutage } from "#deployment/gateways/port-outages";
 import { findPortOutages } from "#deployment/gateways/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { pathLost } from "./checks/routes/path-lost.ts";
 import { mergeBrokenPaths } from "./framework/broken-paths.ts";
 import { buildPeerContact } from "./framework/peer-contact.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
@@ -45,14 +44,16 @@ export function createCauseFinder(
   const reporters = groupByKeys(ranked, ({ faults = [] }) => faults);
   // A filter or a path that has disappeared is not a fault, so such a loss is matched with an error by its rows.
   const errors = groupByKeys(ranked, ({ code, severity, rows }) =>
-    severity === "error" && code !== pathLost.code && getCheck(code).assertionKind === undefined
+    severity === "error" && !getCheck(code).reportsLosses && getCheck(code).assertionKind === undefined
       ? rows.slice(0, 1).map(({ uuid }) => uuid)
       : [],
   );
-  const listErrorsOfRows = ({ code, rows }: DoctorProblem) =>
-    rows
-      .filter(({ table }, i) => code === pathLost.code && (i === 0 || table !== "Logical_Router"))
+  const listErrorsOfRows = ({ code, rows }: DoctorProblem): DoctorProblem[] => {
+    if (!getCheck(code).reportsLosses) return [];
+    return rows
+      .filter(({ table }, i) => i === 0 || table !== "Logical_Router")
       .flatMap(({ uuid }) => errors.get(uuid) ?? []);
+  };
   const findRoot = (problem: DoctorProblem, visited: readonly DoctorProblem[] = []): DoctorProblem => {
     const next =
       problem.causedBy?.map((id) => reporters.get(id)?.[0]).find((reporter) => reporter !== undefined) ??
@@ -135,7 +136,7 @@ function mergeProblems(members: CauseGroup, findCause: CauseFinder): DoctorProbl
   // A lost path that is broken is also among the paths of its cause.
   const listPaths = (own: readonly DoctorProblem[]) => own.flatMap((member) => member.paths ?? []);
   const paths =
-    mergeBrokenPaths(listPaths(members.filter(({ code }) => code !== pathLost.code))) ??
+    mergeBrokenPaths(listPaths(members.filter(({ code }) => !getCheck(code).reportsLosses))) ??
     mergeBrokenPaths(listPaths(members));
   const rows = [head, ...members].flatMap((member) => member.rows);
   const examples = members

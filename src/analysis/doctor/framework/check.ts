@@ -63,6 +63,11 @@ export interface CheckMetadata {
   readonly severity: Severity;
   /** The kind of assertion whose violations the check reports. An assertion states the intent, so it is proof enough. */
   readonly assertionKind?: Assertion["expect"];
+  /**
+   * Whether the check reports the paths that were lost since a baseline. Such a finding is an effect: if another
+   * check reports an error for one of its rows, `groupByCause` shows the loss as part of that error.
+   */
+  readonly reportsLosses?: true;
   /** Why the check's warnings degrade the state. Without a reason they are advice, and leave it healthy. */
   readonly degrades?: Degradation;
   /**
