@@ -16,7 +16,8 @@ export type {
   Occurrences,
   PeerContact,
 } from "#analysis/doctor/framework/problem";
-export type { BaselineOptions, DoctorReport, SkippedChecks } from "#analysis/doctor/run-checks";
+export type { BaselineOptions, DoctorReport } from "#analysis/doctor/run-checks";
+export type { SkippedChecks } from "#analysis/doctor/skipped-checks";
 export type { AdvertiseResult } from "#analysis/explain/advertise-results";
 export type { RelatedAggregate } from "#analysis/explain/aggregates";
 export type {

@@ -21,5 +21,6 @@ export { findInconsistentZones } from "./inconsistent-zones.ts";
 export type { Mute, MuteState } from "./mutes.ts";
 export { applyMutes, isObsoleteMute, omitExpiredMutes } from "./mutes.ts";
 export { ProblemTracker } from "./problem-tracker.ts";
-export type { BaselineOptions, DoctorReport, SkippedChecks } from "./run-checks.ts";
+export type { BaselineOptions, DoctorReport } from "./run-checks.ts";
 export { DOCTOR_CHECKS, getCheck, runChecks } from "./run-checks.ts";
+export type { SkippedChecks } from "./skipped-checks.ts";

@@ -25,7 +25,8 @@ import { countAssertions, evaluateAssertions } from "../assertions/assertions.ts
 import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import { getProblemState } from "../doctor/index.ts";
-import type { DoctorReport, SkippedChecks } from "../doctor/run-checks.ts";
+import type { DoctorReport } from "../doctor/run-checks.ts";
+import type { SkippedChecks } from "../doctor/skipped-checks.ts";
 import { findIntendedSwitch } from "../fixes/former-switches.ts";
 import type { PathGroup } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
