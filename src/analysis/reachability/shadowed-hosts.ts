@@ -1,13 +1,6 @@
 /** Finds the VMs whose addresses are within a more specific network that lacks them. */
 
-import {
-  groupByKeys,
-  isLearnedRoute,
-  listRouterPorts,
-  networkKey,
-  STATIC_ROUTES_BY_NETWORK,
-  staticRouteRef,
-} from "#core/model/index";
+import { groupByKeys, listRouterPorts, networkKey, staticRouteRef } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
@@ -15,7 +8,7 @@ import { formatAddress, formatSupernet, parseAddress, parseNetwork, prefixContai
 import { resolveNeighbor } from "#deployment/ports/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PacketPath } from "../trace/index.ts";
-import { getEdgeNetworks } from "../trace/network-endpoints.ts";
+import { getEdgeNetworks, listDefiningRoutes } from "../trace/network-endpoints.ts";
 import type { AddressSpace } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
 import type { PathCause } from "./paths.ts";
@@ -89,9 +82,11 @@ function listNewRoutes({ zone, view, router }: DomainRouter, earlier: Deployment
   return [...getEdgeNetworks(view, router)]
     .filter(([key, { kind }]) => kind === "routed" && !getEdgeNetworks(before, old).has(key))
     .flatMap(([key, network]) =>
-      STATIC_ROUTES_BY_NETWORK.find(view, router, key)
-        .filter((route) => !isLearnedRoute(route))
-        .map((route) => ({ ...network, key, diversion: { zone, row: staticRouteRef(route) } })),
+      listDefiningRoutes(view, router, key).map((route) => ({
+        ...network,
+        key,
+        diversion: { zone, row: staticRouteRef(route) },
+      })),
     );
 }
 

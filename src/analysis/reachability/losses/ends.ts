@@ -1,10 +1,9 @@
 /** Decides what has become of the network, VIP or VM at one end of a path. */
 
-import { getEdgeNetworks } from "#analysis/trace/network-endpoints";
+import { getEdgeNetworks, listDefiningRoutes } from "#analysis/trace/network-endpoints";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   isDrained,
-  isLearnedRoute,
   joinKey,
   listLoadBalancers,
   listRouterPorts,
@@ -12,7 +11,6 @@ import {
   memoizeByIdentity,
   memoizePerPass,
   routerPortRef,
-  STATIC_ROUTES_BY_NETWORK,
   staticRouteRef,
 } from "#core/model/index";
 import { findAttachedSwitch, isOnRouterLink } from "#core/model/routing/next-hops";
@@ -131,9 +129,10 @@ function assessNetwork(
   if (port !== undefined && isInterfaceRemoved(owner.view, port, later))
     return hasVm ? { zone, row: routerPortRef(port) } : "retired";
   if (kind !== "routed") return hasVm ? "present" : "retired";
-  const [route] = listDefiningRoutes(owner, key);
+  const [route] = listDefiningRoutes(owner.view, owner.router, key);
   if (route === undefined) return "present";
-  if (listDefiningRoutes(later, key).length === 0) return { zone, row: staticRouteRef(route) };
+  if (router === undefined || listDefiningRoutes(view, router, key).length === 0)
+    return { zone, row: staticRouteRef(route) };
   return hasMoved(after, end) ? "retired" : "present";
 }
 
@@ -175,11 +174,6 @@ function isInterfaceRemoved(
     .find(port.name)
     .flatMap(({ name }) => view.nbIndexes.switchPortByName.get(name) ?? [])
     .every((link) => findPeerRouterPort(view, link) !== undefined);
-}
-
-function listDefiningRoutes({ view, router }: LaterOwner, key: string) {
-  const routes = router ? STATIC_ROUTES_BY_NETWORK.find(view, router, key) : [];
-  return routes.filter((route) => !isLearnedRoute(route));
 }
 
 function assessService(
