@@ -36,13 +36,6 @@ export class EndGroup {
   readonly #byEnd: Partition<PathEnd | null>;
 
   constructor(first: PathEnd, ends: readonly PathEnd[]) {
-    const partition = <L>(getLabel: (end: PathEnd) => L, nested: (Interval & { label: L })[] = []) =>
-      new Partition<L | null>(
-        ends
-          .flatMap((end) => end.addresses.map(({ first, last }) => ({ first, last, label: getLabel(end) })))
-          .concat(nested),
-        null,
-      );
     this.ends = ends;
     this.networks = ends.map(({ network }) => network);
     this.states = first.states;
@@ -50,31 +43,51 @@ export class EndGroup {
     this.router = findRouter(first.states.findLast((state) => state !== undefined));
     this.family = first.network.prefix.includes(":") ? 6 : 4;
     this.addresses = ends.flatMap(({ addresses }) => addresses);
-    this.bounds = this.addresses.reduce((a, b) => ({
-      // biome-ignore lint/complexity/useMathMinMax: the operands are bigints
-      first: a.first < b.first ? a.first : b.first,
-      // biome-ignore lint/complexity/useMathMinMax: the operands are bigints
-      last: a.last > b.last ? a.last : b.last,
-    }));
-    // No lookup separates these addresses if the two networks have equal traits.
-    const shadowed = ends.flatMap(({ shadowed = [] }) =>
-      Array.from(shadowed, ([address, hosts]) => ({
-        first: address,
-        last: address,
-        label: hosts.map(({ index, network, shadow }) => `${index} ${network} ${shadow}`).join(),
-      })),
-    );
-    this.byTraits =
-      shadowed.length === 0 && ends.every(({ traits }) => traits === first.traits)
-        ? null
-        : partition(({ traits }) => traits, shadowed);
-    this.#byEnd = partition((end) => end);
+    this.bounds = computeBounds(this.addresses);
+    this.byTraits = partitionByTraits(first, ends);
+    this.#byEnd = partitionAddresses(ends, (end) => end);
   }
 
   /** Returns the end that has an address, or null. */
   findEnd(address: bigint): PathEnd | null {
     return this.#byEnd.find(address).label;
   }
+}
+
+/** Returns the smallest interval that contains all of `intervals`, which must not be empty. */
+function computeBounds(intervals: readonly Interval[]): Interval {
+  return intervals.reduce((bounds, interval) => ({
+    // biome-ignore lint/complexity/useMathMinMax: the operands are bigints
+    first: bounds.first < interval.first ? bounds.first : interval.first,
+    // biome-ignore lint/complexity/useMathMinMax: the operands are bigints
+    last: bounds.last > interval.last ? bounds.last : interval.last,
+  }));
+}
+
+/** Labels the addresses of each end. The labels of `nested` take precedence; other addresses get null. */
+function partitionAddresses<L>(
+  ends: readonly PathEnd[],
+  getLabel: (end: PathEnd) => L,
+  nested: (Interval & { label: L })[] = [],
+): Partition<L | null> {
+  const intervals = ends.flatMap((end) =>
+    end.addresses.map(({ first, last }) => ({ first, last, label: getLabel(end) })),
+  );
+  return new Partition<L | null>(intervals.concat(nested), null);
+}
+
+function partitionByTraits(first: PathEnd, ends: readonly PathEnd[]): Partition | null {
+  // A shadowed VM needs a class of its own. If its network and the more specific network have equal traits,
+  // no lookup separates the VM's address from the other addresses.
+  const shadowed = ends.flatMap(({ shadowed = [] }) =>
+    Array.from(shadowed, ([address, hosts]) => ({
+      first: address,
+      last: address,
+      label: hosts.map(({ index, network, shadow }) => `${index} ${network} ${shadow}`).join(),
+    })),
+  );
+  if (shadowed.length === 0 && ends.every(({ traits }) => traits === first.traits)) return null;
+  return partitionAddresses(ends, ({ traits }) => traits, shadowed);
 }
 
 function findRouter(network: LocatedNetwork | undefined): PathRouter | null {

@@ -35,15 +35,8 @@ export class GatewayMove {
   readonly #tunnelTypes = new Map<string, string | null>();
 
   constructor(deployment: DeploymentState, rebindings: readonly Rebinding[]) {
-    const failed = new Set(
-      [...deployment.zones.values()].flatMap(listFailedComponents).map(({ chassis }) => chassis),
-    );
     this.#targets = new Map(rebindings.map(({ binding, chassis }) => [binding, chassis]));
-    this.#isBetweenWorkingGateways = rebindings.every(({ zone: { view }, binding, chassis }) =>
-      [view.sb.Chassis.follow(binding.chassis), view.sbIndexes.chassisByName.get(chassis)].every(
-        (chassisRow) => chassisRow && !failed.has(chassisRow.name) && (binding.type === "remote" || isIcGateway(chassisRow)),
-      ),
-    );
+    this.#isBetweenWorkingGateways = isBetweenWorkingGateways(deployment, rebindings);
   }
 
   /** Checks whether traces with these dependencies take the same logical path afterwards, and have the same result. */
@@ -149,4 +142,16 @@ export function dependsOnMovedPort({ routers }: DomainState, after: DeploymentSt
 /** An external network can lead to the routers of other domains. */
 function hasExternalPort(view: ZoneView, router: LogicalRouter): boolean {
   return listRouterPorts(view, router).some((port) => isExternalPort(view, port));
+}
+
+/** Checks whether the old and the new chassis of each port are gateways that have not failed. */
+function isBetweenWorkingGateways(deployment: DeploymentState, rebindings: readonly Rebinding[]): boolean {
+  const failed = new Set(
+    [...deployment.zones.values()].flatMap(listFailedComponents).map(({ chassis }) => chassis),
+  );
+  return rebindings.every(({ zone: { view }, binding, chassis }) =>
+    [view.sb.Chassis.follow(binding.chassis), view.sbIndexes.chassisByName.get(chassis)].every(
+      (chassisRow) => chassisRow && !failed.has(chassisRow.name) && (binding.type === "remote" || isIcGateway(chassisRow)),
+    ),
+  );
 }

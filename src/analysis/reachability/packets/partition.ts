@@ -14,7 +14,7 @@ interface LabeledInterval<L> extends Interval {
 
 /** A division of all values from 0 up. Values are in one class if their labels are identical. */
 export class Partition<L = unknown> {
-  readonly #intervals: LabeledInterval<L>[] = [];
+  readonly #intervals: readonly LabeledInterval<L>[];
   #classes: ReadonlyMap<L, readonly Interval[]> | undefined;
 
   /**
@@ -23,24 +23,7 @@ export class Partition<L = unknown> {
    * @param nest combines the label of an interval with that of the enclosing one; by default, the inner label applies
    */
   constructor(entries: readonly LabeledInterval<L>[], outside: L, nest = (_outer: L, inner: L) => inner) {
-    const open: LabeledInterval<L>[] = [{ first: 0n, last: MAX_VALUE, label: outside }];
-    let next = 0n;
-    const advanceTo = (position: bigint) => {
-      for (let top = open.at(-1); top !== undefined; top = open.at(-1)) {
-        const end = top.last < position ? top.last + 1n : position;
-        if (next < end) this.#intervals.push({ first: next, last: end - 1n, label: top.label });
-        next = end;
-        if (top.last >= position) return;
-        open.pop();
-      }
-    };
-    for (const { first, last, label } of entries.toSorted((left, right) =>
-      Number(left.first - right.first || right.last - left.last),
-    )) {
-      advanceTo(first);
-      open.push({ first, last, label: nest(open.at(-1)?.label ?? outside, label) });
-    }
-    advanceTo(MAX_VALUE + 1n);
+    this.#intervals = flattenIntervals(entries, outside, nest);
   }
 
   /** Returns the interval that contains a value. */
@@ -74,6 +57,35 @@ export class Partition<L = unknown> {
 }
 
 const MAX_VALUE = (1n << 128n) - 1n;
+
+/** Converts nested intervals to disjoint intervals that cover all values, in ascending order. */
+function flattenIntervals<L>(
+  entries: readonly LabeledInterval<L>[],
+  outside: L,
+  nest: (outer: L, inner: L) => L,
+): LabeledInterval<L>[] {
+  const intervals: LabeledInterval<L>[] = [];
+  // A stack of the intervals that contain the value `next`, with the innermost interval on top.
+  const open: LabeledInterval<L>[] = [{ first: 0n, last: MAX_VALUE, label: outside }];
+  let next = 0n;
+  const advanceTo = (position: bigint) => {
+    for (let top = open.at(-1); top !== undefined; top = open.at(-1)) {
+      const end = top.last < position ? top.last + 1n : position;
+      if (next < end) intervals.push({ first: next, last: end - 1n, label: top.label });
+      next = end;
+      if (top.last >= position) return;
+      open.pop();
+    }
+  };
+  for (const { first, last, label } of entries.toSorted((left, right) =>
+    Number(left.first - right.first || right.last - left.last),
+  )) {
+    advanceTo(first);
+    open.push({ first, last, label: nest(open.at(-1)?.label ?? outside, label) });
+  }
+  advanceTo(MAX_VALUE + 1n);
+  return intervals;
+}
 
 /** The classes of addresses of a table whose rules each apply to a prefix. */
 export type AddressTable = (family: 4 | 6) => Partition;
