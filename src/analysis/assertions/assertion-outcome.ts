@@ -40,5 +40,9 @@ export function createUnknownOutcome(
 
 /** Returns the first of the worst outcomes, or undefined for an empty list. */
 export function selectWorstOutcome(outcomes: readonly AssertionOutcome[]): AssertionOutcome | undefined {
-  return ASSERTION_STATES.flatMap((state) => outcomes.find((outcome) => outcome.state === state) ?? [])[0];
+  for (const state of ASSERTION_STATES) {
+    const worst = outcomes.find((outcome) => outcome.state === state);
+    if (worst !== undefined) return worst;
+  }
+  return undefined;
 }

@@ -332,8 +332,8 @@ export function compareProblems(left: DoctorProblem, right: DoctorProblem): numb
   const [first, second] = [getSortPosition(left.code), getSortPosition(right.code)];
   if (first.at !== second.at) return first.at < second.at ? -1 : 1;
   if (first.steps !== second.steps) return second.steps - first.steps;
-  const [leftKey, other] = [left, right].map(({ code, zone, text }) => `${code} ${zone ?? ""} ${text}`);
-  return (leftKey ?? "") < (other ?? "") ? -1 : 1;
+  const getSortKey = ({ code, zone, text }: DoctorProblem) => `${code} ${zone ?? ""} ${text}`;
+  return getSortKey(left) < getSortKey(right) ? -1 : 1;
 }
 
 function getSortPosition(code: CheckCode, steps = 0): { readonly at: CheckCode; readonly steps: number } {

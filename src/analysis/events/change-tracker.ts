@@ -76,7 +76,8 @@ export class ChangeTracker {
    * @param all whether to compare all rows instead of only the changed rows
    */
   #diffKind(kind: ResourceKind, deployment: DeploymentState, all: boolean): ResourceDiff[] {
-    const [before, now]: [Resource[], Resource[]] = [[], []];
+    const before: Resource[] = [];
+    const now: Resource[] = [];
     for (const { rows, zone, index } of findResourceTables(kind, deployment)) {
       const key = tableKey(kind, index);
       const known = getOrCreate(this.#resourcesByRow, key, () => new Map<Uuid, readonly Resource[]>());

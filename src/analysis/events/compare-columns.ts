@@ -17,7 +17,8 @@ interface ColumnComparison {
 
 /** Compares the undeclared columns, the listeners and the TLS settings. Rows are identified by name, not by UUID. */
 export function compareOtherColumns(before: DeploymentDumps, now: DeploymentDumps): ColumnComparison {
-  const [changed, unknown]: [string[], string[]] = [[], []];
+  const changed: string[] = [];
+  const unknown: string[] = [];
   for (const database of IC_DATABASES) {
     const dumps = [before[database], now[database]];
     if (!dumps.every(isDatabaseDump)) continue;

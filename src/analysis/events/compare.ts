@@ -83,10 +83,10 @@ export function diffResources(
   );
   return zones.flatMap((zone) => {
     const unequal = pairResources(old.get(zone) ?? [], current.get(zone) ?? [], byNameAndValue);
-    const { gone, come, pairs } = pairResources(unequal.gone, unequal.come, byName);
+    const { removed, added, pairs } = pairResources(unequal.removed, unequal.added, byName);
     const all = {
-      added: come.map((resource) => toResourceChange(resource, null, resource)),
-      removed: gone.map((resource) => toResourceChange(resource, resource, null)),
+      added: added.map((resource) => toResourceChange(resource, null, resource)),
+      removed: removed.map((resource) => toResourceChange(resource, resource, null)),
       changed: pairs.map(([former, resource]) => toResourceChange(resource, former, resource)),
     };
     return (["added", "removed", "changed"] as const).flatMap((change): ResourceDiff[] =>
@@ -104,19 +104,25 @@ const byNameAndValue = (left: Resource, right: Resource) => byName(left, right) 
  * matched pairs and the unmatched resources, all in sorted order.
  */
 function pairResources(before: readonly Resource[], now: readonly Resource[], by: typeof byName) {
-  const [gone, come, pairs]: [Resource[], Resource[], [Resource, Resource][]] = [[], [], []];
+  const removed: Resource[] = [];
+  const added: Resource[] = [];
+  const pairs: [Resource, Resource][] = [];
   const formers = before.toSorted(by);
   let at = 0;
   for (const resource of now.toSorted(by)) {
     let former = formers[at];
-    for (; former !== undefined && by(former, resource) < 0; former = formers[++at]) gone.push(former);
-    if (former === undefined || by(former, resource) > 0) come.push(resource);
+    while (former !== undefined && by(former, resource) < 0) {
+      removed.push(former);
+      at++;
+      former = formers[at];
+    }
+    if (former === undefined || by(former, resource) > 0) added.push(resource);
     else {
       pairs.push([former, resource]);
       at++;
     }
   }
-  return { gone: gone.concat(formers.slice(at)), come, pairs };
+  return { removed: removed.concat(formers.slice(at)), added, pairs };
 }
 
 function toResourceChange(

@@ -41,7 +41,8 @@ export class FlapDampener<T> {
     const penalty = known.at === at ? Math.max(known.penalty, 1) : this.#penaltyAt(known, at) + 1;
     const isFlapping = known.isFlapping || penalty > SUPPRESS_THRESHOLD;
     this.#histories.set(resource, { last, penalty, at, isFlapping });
-    return !isFlapping ? "steady" : known.isFlapping ? "flapping" : "started-flapping";
+    if (!isFlapping) return "steady";
+    return known.isFlapping ? "flapping" : "started-flapping";
   }
 
   /** Returns the last change of each resource that has stopped flapping since the previous call. */

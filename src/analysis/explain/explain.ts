@@ -264,11 +264,15 @@ function explainInDomains(
     const isDiscarded = aggregate?.relation === "unused" && verdict !== "unknown";
     const isMissing = verdict !== "learned" && verdict !== "unknown" && !isStatic && !isDiscarded;
     const unattached = isMissing && query.to ? findUnattachedLearner(deployment, query.to, paths) : null;
+    let finalVerdict: RouteVerdict = verdict;
+    if (isDiscarded) finalVerdict = "not-found";
+    else if (isStatic) finalVerdict = "static";
+    else if (unattached !== null) finalVerdict = "rejected";
     const involved = new Set([...paths, ...routers, ...staticPaths].map(({ zone }) => zone));
     return {
       query: text,
       prefix: network,
-      verdict: isDiscarded ? "not-found" : isStatic ? "static" : unattached === null ? verdict : "rejected",
+      verdict: finalVerdict,
       paths: omitUnrelatedFixes(deployment, paths, query.owner ?? null),
       aggregate,
       // The overrides apply to other parts of the aggregate, not to the unused addresses.

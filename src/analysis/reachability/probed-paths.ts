@@ -107,7 +107,9 @@ export function probePairs(
       if (isSelected(domains)) pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
     return pairs.flat();
   }
-  return deployments.reduce((inner, deployment) => withMemoizationInSteps(deployment, inner), probeAll());
+  let steps = probeAll();
+  for (const deployment of deployments) steps = withMemoizationInSteps(deployment, steps);
+  return steps;
 }
 
 function* probeDomains(

@@ -272,12 +272,9 @@ function comparePaths({
   const [old, now] = [affected.map((probe) => probe.old), affected.map((probe) => probe.now)];
   const [oldCrossings, newCrossings] = [collectCrossings(old), collectCrossings(now)];
   const unknown = [...now, ...old].filter(isUnknown);
-  const causes =
-    effect === "unknown"
-      ? listCauses(unknown.length > 0 ? unknown : now)
-      : effect === "lost"
-        ? listCauses(now)
-        : [];
+  let causes: readonly PathCause[] = [];
+  if (effect === "unknown") causes = listCauses(unknown.length > 0 ? unknown : now);
+  else if (effect === "lost") causes = listCauses(now);
   return [
     {
       sources,
@@ -305,7 +302,8 @@ function compareProbe(old: ProbeResult, now: ProbeResult): ReachabilityEffect | 
     return "gained";
   // Other routes can move a flow to a branch that has been failing all along.
   if (old.routes !== undefined && now.routes !== undefined && old.routes !== now.routes) return "unknown";
-  return added ? "moved" : removed ? "redundancy-lost" : null;
+  if (added) return "moved";
+  return removed ? "redundancy-lost" : null;
 }
 
 /** Checks whether a result has a working crossing that another lacks, and that has not only moved to another gateway. */

@@ -73,7 +73,10 @@ export function listRoutedPairs(probed: readonly ProbedPair[]): RouterPair[] {
         },
         isDelivered: routed.some(({ now }) => isDelivered(now)),
         wasDelivered: all.some(({ old }) => isDelivered(old)),
-        findBarrier: () => (routed.some(hadFault) ? "fault" : all.some(wasFiltered) ? "filter" : "other"),
+        findBarrier: () => {
+          if (routed.some(hadFault)) return "fault";
+          return all.some(wasFiltered) ? "filter" : "other";
+        },
       },
     ];
   });

@@ -169,27 +169,24 @@ export class TrafficClassifier {
   }
 
   #getTraffic(from: EndGroup, to: EndGroup): PacketSet {
+    const served = getOrCreate(this.#sets.server, to, () => this.#buildAcceptedTraffic(to));
+    return this.space.intersect(this.#toSet("client", from.addresses), served);
+  }
+
+  /** Returns the requests, from any client, to the addresses and services that the ends of a group accept. */
+  #buildAcceptedTraffic(to: EndGroup): PacketSet {
     const { space } = this;
-    const served = getOrCreate(this.#sets.server, to, () =>
-      [...groupByKeys(to.ends, (end) => [listAcceptedServices(end).join()]).values()].reduce((sum, ends) => {
-        const accepted = ends
-          .slice(0, 1)
-          .flatMap(listAcceptedServices)
-          .map((service) => ({ first: service, last: service }));
-        const services = this.#toSet("service", accepted.length === 0 ? ALL_SERVICES : accepted);
-        return space.unite(
-          sum,
-          space.intersect(
-            space.fromIntervals(
-              "server",
-              ends.flatMap((end) => end.addresses),
-            ),
-            services,
-          ),
-        );
-      }, NO_PACKETS),
-    );
-    return space.intersect(this.#toSet("client", from.addresses), served);
+    const endsByServices = groupByKeys(to.ends, (end) => [listAcceptedServices(end).join()]);
+    let traffic: PacketSet = NO_PACKETS;
+    for (const ends of endsByServices.values()) {
+      const [example] = ends;
+      if (example === undefined) continue;
+      const accepted = listAcceptedServices(example).map((service) => ({ first: service, last: service }));
+      const services = this.#toSet("service", accepted.length === 0 ? ALL_SERVICES : accepted);
+      const addresses = ends.flatMap((end) => end.addresses);
+      traffic = space.unite(traffic, space.intersect(space.fromIntervals("server", addresses), services));
+    }
+    return traffic;
   }
 
   /**

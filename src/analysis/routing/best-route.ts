@@ -78,9 +78,10 @@ export function selectBestRoute(
     competing.reduce((top, { rank }) => Math.max(top, rank), 0),
   );
   const best = new Set(installed.filter(({ rank, routeTable }) => rank === topRanks.get(routeTable)));
-  const ties = summarizeByTable([...best], (tied): CompetingRoute["tie"] =>
-    tied.length < 2 ? null : tied.every(({ supportsEcmp }) => supportsEcmp) ? "ecmp" : "unspecified",
-  );
+  const ties = summarizeByTable([...best], (tied): CompetingRoute["tie"] => {
+    if (tied.length < 2) return null;
+    return tied.every(({ supportsEcmp }) => supportsEcmp) ? "ecmp" : "unspecified";
+  });
   const candidates = all.map((route): CompetingRoute => {
     const { kind, row, nexthop, port, routeTable } = route;
     const tie = best.has(route) ? (ties.get(routeTable) ?? null) : null;
@@ -118,9 +119,9 @@ function rankConnectedRoutes(view: ZoneView, router: LogicalRouter, network: str
   }));
 }
 
-/** The rank of each kind of route; a higher rank wins. Releases before 25.03 have no dynamic routes. */
+// The rank of each kind of route; a higher rank wins. Releases before 25.03 have no dynamic routes.
 const [RANK_CONNECTED, RANK_STATIC, RANK_DYNAMIC] = [6, 4, 2];
-/** The ranks of routes that have options:override-connected. */
+// The ranks of routes that have options:override-connected.
 const [RANK_OVERRIDING_STATIC, RANK_OVERRIDING_CONNECTED] = [10, 8];
 
 function rankStaticRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {

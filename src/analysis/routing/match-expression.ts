@@ -129,5 +129,6 @@ const parseStringConstants = memoizeByIdentity(
 
 function compareNumbers(value: number, relation: string, constant: number): Tristate {
   if (Number.isNaN(constant)) return null;
-  return relation.includes(value === constant ? "=" : value < constant ? "<" : ">");
+  if (value === constant) return relation.includes("=");
+  return relation.includes(value < constant ? "<" : ">");
 }

@@ -60,7 +60,12 @@ export function locateInPeer(
   const locate = (domains: readonly RoutingDomain[]) => {
     const networks = groupByKeys(
       domains.flatMap((domain) => listPeerNetworks(deployment, domain)),
-      ({ key, zone }) => ((endpoint.unreadZone ?? (key.endsWith("/0") ? null : zone)) === zone ? [key] : []),
+      ({ key, zone }) => {
+        // A default route locates the address only if the endpoint names the route's zone.
+        const namedZone = endpoint.unreadZone ?? null;
+        const isCandidate = namedZone === null ? !key.endsWith("/0") : namedZone === zone;
+        return isCandidate ? [key] : [];
+      },
     );
     return findLongestMatch(address, (key) => networks.get(key) ?? [])[0];
   };

@@ -242,12 +242,12 @@ function traceReplies(
   const first = send(packet.service?.protocol === "udp");
   if (packet.service?.protocol !== "tcp") return first;
   const data = send(true);
-  const countDropped = (trails: readonly TraceState[]) =>
-    trails.filter(({ obstacles }) => obstacles.some(({ certain }) => certain)).length;
-  const countDoubtful = (trails: readonly TraceState[]) =>
-    trails.filter(({ obstacles }) => obstacles.length > 0).length;
-  const isDataWorse =
-    (countDropped(data) - countDropped(first) || countDoubtful(data) - countDoubtful(first)) > 0;
+  const countDropped = (branches: readonly TraceState[]) =>
+    branches.filter(({ obstacles }) => obstacles.some(({ certain }) => certain)).length;
+  const countDoubtful = (branches: readonly TraceState[]) =>
+    branches.filter(({ obstacles }) => obstacles.length > 0).length;
+  const extraDrops = countDropped(data) - countDropped(first);
+  const isDataWorse = extraDrops === 0 ? countDoubtful(data) > countDoubtful(first) : extraDrops > 0;
   return isDataWorse ? data : first;
 }
 
@@ -309,9 +309,9 @@ function traceFrom(
 }
 
 /** Groups the delivered branches of a request that produce the same reply. The key is the first branch of a group. */
-function groupDeliveries(trails: readonly TraceState[]): Map<TraceState, TraceState[]> {
+function groupDeliveries(branches: readonly TraceState[]): Map<TraceState, TraceState[]> {
   const found = new Map<string, TraceState[]>();
-  return groupByKeys(trails, (trace) => {
+  return groupByKeys(branches, (trace) => {
     const { deliveredTo, packet, connections, isGuess } = trace;
     if (deliveredTo === null) return [];
     const key = [
@@ -341,7 +341,7 @@ function groupDeliveries(trails: readonly TraceState[]): Map<TraceState, TraceSt
  */
 function buildPacketPaths(
   deployment: DeploymentState,
-  trails: readonly TraceState[],
+  branches: readonly TraceState[],
   from: TraceEndpoint | null,
   to: TraceEndpoint,
 ): PacketPath[] {
@@ -377,7 +377,7 @@ function buildPacketPaths(
     if (usesPeer && path.verdict === "reachable") return { ...path, verdict: "peer" as const };
     return isExternal ? { ...path, verdict: "external" as const } : path;
   };
-  return trails.map((trace) => {
+  return branches.map((trace) => {
     const { steps, obstacles, deliveredTo } = trace;
     const isMismatch = obstacles.some(({ cause }) => cause === "reply-mismatch");
     if (deliveredTo === null || isMismatch || isDeliveredTo(deployment, trace, to))
@@ -431,14 +431,15 @@ function summarizeDirection(
   paths: readonly PacketPath[],
 ): TraceDirection {
   const verdicts = new Set(paths.map(({ verdict }) => verdict));
-  const isForwarded = verdicts.has("reachable") || verdicts.has("external") || verdicts.has("peer");
-  const verdict =
-    verdicts.has("unreachable") && verdicts.size > 1
-      ? isForwarded
-        ? "ambiguous"
-        : "unknown"
-      : worstVerdict(...verdicts);
+  const verdict = combineVerdicts(verdicts);
   return { verdict, source: formatAddress(source), destination: formatAddress(destination), paths };
+}
+
+/** Combines the verdicts of alternative paths. The result is `unreachable` only if every path is. */
+function combineVerdicts(verdicts: ReadonlySet<TraceVerdict>): TraceVerdict {
+  if (!verdicts.has("unreachable") || verdicts.size === 1) return worstVerdict(...verdicts);
+  const isForwarded = verdicts.has("reachable") || verdicts.has("external") || verdicts.has("peer");
+  return isForwarded ? "ambiguous" : "unknown";
 }
 
 const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = [

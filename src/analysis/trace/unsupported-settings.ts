@@ -76,13 +76,15 @@ export function checkSettings(
   scope: SettingScope = "row",
 ): TraceState {
   if (contents === undefined) return trace;
-  return listSettings(trace.zone.view, row.table, contents).reduce((now, setting) => {
-    if (setting.scope !== scope) return now;
+  let checked = trace;
+  for (const setting of listSettings(trace.zone.view, row.table, contents)) {
+    if (setting.scope !== scope) continue;
     const text = `trace does not simulate ${setting.text} of ${row.table} ${row.name}`;
-    return setting.preservesRequest && !now.packet.isReply
-      ? addObstacle(now, { cause: "unsupported", text, row, certain: false })
-      : reportUnsupported(now, row, text);
-  }, trace);
+    if (setting.preservesRequest && !checked.packet.isReply)
+      checked = addObstacle(checked, { cause: "unsupported", text, row, certain: false });
+    else checked = reportUnsupported(checked, row, text);
+  }
+  return checked;
 }
 
 /** Checks the settings of a router or switch, and those of its zone. */
@@ -99,12 +101,10 @@ export function checkDatapathSettings(
 
 /** Checks the settings with which a switch can resolve an address that none of its ports has. */
 export function checkProxySettings(trace: TraceState, ls: LogicalSwitch): TraceState {
-  return listSwitchPorts(trace.zone.view, ls)
-    .filter(({ type }) => type === "router")
-    .reduce(
-      (now, port) => checkSettings(now, switchPortRef(port), port, "unresolved-nexthop"),
-      checkSettings(trace, switchRef(ls), ls, "unresolved-nexthop"),
-    );
+  let checked = checkSettings(trace, switchRef(ls), ls, "unresolved-nexthop");
+  for (const port of listSwitchPorts(trace.zone.view, ls))
+    if (port.type === "router") checked = checkSettings(checked, switchPortRef(port), port, "unresolved-nexthop");
+  return checked;
 }
 
 /**

@@ -40,7 +40,8 @@ export function assessPaths(
   const detectionById = new Map(found.map((detection) => [detection.problem.id, detection]));
   const findDetection = (fault: Fault & Pick<PathCause, "fix">) => {
     const id = getFaultId(fault);
-    const [known = added.get(id)] = [id, ...(fault.causedBy ?? [])].flatMap((faultId) => reported.get(faultId) ?? []);
+    const reporters = [id, ...(fault.causedBy ?? [])].flatMap((faultId) => reported.get(faultId) ?? []);
+    const known = reporters[0] ?? added.get(id);
     if (known !== undefined) return known;
     const check = getCheck(getFaultCode(fault.cause));
     const finding = { ...toFinding(deployment, fault), ...(fault.fix && { fix: [fault.fix] }) };

@@ -166,12 +166,11 @@ function reportLostRoutes(
   const { option, value, table, name = "" } = stop?.decidedBy ?? {};
   const setting = option === undefined ? `${table} ${normalizeRouteName(name)}` : `${option}=${value ?? ""}`;
   const isOtherTable = peer.table !== active.route.route_table;
-  const cause =
-    stop === undefined && isOtherTable
-      ? `the aggregate does not apply to route table ${peer.table}`
-      : stop === undefined
-        ? `its ${first.winner?.kind} route ${first.winner?.network} takes precedence over the aggregate`
-        : `it rejects the aggregate (${stop.reason}${table === undefined ? "" : `: ${setting}`})`;
+  let cause: string;
+  if (stop !== undefined)
+    cause = `it rejects the aggregate (${stop.reason}${table === undefined ? "" : `: ${setting}`})`;
+  else if (isOtherTable) cause = `the aggregate does not apply to route table ${peer.table}`;
+  else cause = `its ${first.winner?.kind} route ${first.winner?.network} takes precedence over the aggregate`;
   const others = new Set(lost.map(({ network }) => network)).size - 1;
   const more = others === 0 ? "" : ` (and ${formatCountedNoun(others, "more network")})`;
   const row = stop === undefined ? first.winner?.row : stop.decidedBy;

@@ -41,7 +41,8 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
   for (const [i, outer] of aggregates.entries())
     for (const inner of aggregates.slice(i + 1)) {
       if (inner.zone === outer.zone || !prefixContains(outer.prefix, inner.prefix)) continue;
-      if (++found > MAX_FINDINGS) return;
+      found++;
+      if (found > MAX_FINDINGS) return;
       const [large, small] = [outer.route.ip_prefix, inner.route.ip_prefix];
       const isIdentical = outer.prefix.length === inner.prefix.length;
       const tenants = formatRouteTenants(deployment, [inner.route, outer.route]);

@@ -48,7 +48,9 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
     const [first, ...others] = routes
       .filter((route) => !leadsToAdvertiser(deployment, route, routes))
       .sort((left, right) => (getZoneName(deployment, left) < getZoneName(deployment, right) ? -1 : 1));
-    if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
+    if (first === undefined || others.length === 0) continue;
+    found++;
+    if (found > MAX_FINDINGS) continue;
     // If the routes have different origins, include the origins in the message. A static route to another
     // zone's connected network is usually obsolete.
     const differ = others.some(({ origin }) => origin !== first.origin);

@@ -49,9 +49,7 @@ export const natRuleIgnored = defineCheck({
         if (hasColumn && listNatPorts(router, ports, rule).length > 0) continue;
         const reason = !hasColumn
           ? "OVN before 22.06 does not support NAT on a router with several gateway ports"
-          : rule.gateway_port === null
-            ? "the router has several gateway ports, and the rule has no gateway_port"
-            : "the rule's gateway_port is not a gateway port of the router";
+          : describeGatewayPortFault(rule.gateway_port);
         const row = { database: "nb", table: "NAT", uuid: rule._uuid, name: rule.external_ip } as const;
         yield {
           zone,
@@ -63,3 +61,9 @@ export const natRuleIgnored = defineCheck({
     }
   },
 });
+
+function describeGatewayPortFault(gatewayPort: string | null): string {
+  return gatewayPort === null
+    ? "the router has several gateway ports, and the rule has no gateway_port"
+    : "the rule's gateway_port is not a gateway port of the router";
+}

@@ -47,7 +47,9 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
     // The check `aggregate-overlaps` reports the networks within an aggregate.
     if (outer.routes.some(isAggregateRoute)) continue;
     const hasSameZones = inner.routes.every((route) => hasRouteFromZone(outer.routes, route.availability_zone));
-    if (hasSameZones || ++found > MAX_FINDINGS) continue;
+    if (hasSameZones) continue;
+    found++;
+    if (found > MAX_FINDINGS) continue;
     const [network, outerNetwork] = [formatPrefix(inner.prefix), formatPrefix(outer.prefix)];
     yield {
       zone: null,
