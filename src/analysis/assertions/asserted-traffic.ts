@@ -72,7 +72,8 @@ export function traceRequiredTraffic(
   from: AssertedEnd,
   to: AssertedEnd,
 ): AssertionOutcome[] {
-  const [clientRouters, serverRouters] = [listRouterUuids(from), listRouterUuids(to)];
+  const clientRouters = listRouterUuids(from);
+  const serverRouters = listRouterUuids(to);
   // A VIP counts with the ports that it accepts, unless the assertion names both the VIP and a port.
   const isNamed = assertion.port !== undefined && assertion.to_prefix !== undefined && to.blocks.length === 1;
   return classifyRequests(
@@ -129,7 +130,8 @@ function findMissingHost(
   { domain: { deployment } }: AssertedEnd,
   { to_prefix }: Assertion,
 ): Omit<PathCause, "trace"> | null {
-  const [host, hop] = [parsePrefix(to_prefix ?? ""), steps.findLast((step) => step.kind === "router")];
+  const host = parsePrefix(to_prefix ?? "");
+  const hop = steps.findLast((step) => step.kind === "router");
   if (host === null || !isHostPrefix(host) || hop?.nexthop !== formatAddress(host)) return null;
   const { zone, row } = steps.at(-1) ?? hop;
   const view = deployment.loadedZones.get(zone)?.view;
@@ -297,7 +299,8 @@ function classifyRequests(
 ): AssertionOutcome[] {
   const trace = (probe: Probe) => {
     reportProgress();
-    const [[source], [destination]] = [probe.from.states, probe.to.states];
+    const [source] = probe.from.states;
+    const [destination] = probe.to.states;
     if (source === undefined || destination === undefined) throw new RangeError("a request has no network");
     const lookups: Lookup[] = [];
     const outcome = judge(source, destination, probe, lookups);

@@ -101,10 +101,8 @@ function evaluateAssertion(
   assertion: Assertion,
 ): AssertionOutcome {
   const domain = findRoutingDomain(deployment, { kind: "transit-switch", name });
-  const [from, to] = [
-    locateEnd(deployment, domain, assertion.from),
-    locateEnd(deployment, domain, assertion.to),
-  ];
+  const from = locateEnd(deployment, domain, assertion.from);
+  const to = locateEnd(deployment, domain, assertion.to);
   if ("state" in from) return from;
   if ("state" in to) return to;
   const peers = [from, to].filter(({ zone }) => isPeer(deployment.zones.get(zone)));
@@ -136,7 +134,8 @@ function evaluateAssertion(
 /** Finds a mirror whose sink can be at or behind an end. Its copies need no route, and no trace shows them. */
 function findMirror(deployment: DeploymentState, end: string): AssertionOutcome | undefined {
   const { zone } = splitEnd(end);
-  const [view, [router]] = [deployment.loadedZones.get(zone)?.view, findAssertedRouters(deployment, end)];
+  const view = deployment.loadedZones.get(zone)?.view;
+  const [router] = findAssertedRouters(deployment, end);
   if (view === undefined || router === undefined) return undefined;
   const getDomain = ({ _uuid: uuid }: LogicalRouter) =>
     findRoutingDomain(deployment, { kind: "router", zone, uuid }) ?? uuid;
@@ -246,7 +245,8 @@ function hasNetwork({ blocks }: AssertedEnd): boolean {
 /** Lists the reasons why the traces do not prove an assertion, whatever their results are. */
 function listGaps(assertion: Assertion, ends: AssertedEnds): AssertionOutcome[] {
   return (["to", "from"] as const).flatMap((side) => {
-    const [end, text] = [ends[side], assertion[`${side}_prefix`]];
+    const end = ends[side];
+    const text = assertion[`${side}_prefix`];
     const prefix = parsePrefix(text ?? "");
     if (prefix === null) return [];
     // An isolation assertion whose prefix selects no network is probably mistyped, and protects nothing.

@@ -172,7 +172,8 @@ export function listInnerRoutes(domain: DomainState, { zone, view, router }: Dom
   const ports = listRouterPorts(view, router);
   const routes = new Map<string, { prefix: Prefix; routers: DomainRouter[] }>();
   for (const route of listOwnStaticRoutes(view, router)) {
-    const [prefix, nexthop] = [parseRoutePrefix(route.ip_prefix), parseNexthop(route.nexthop)];
+    const prefix = parseRoutePrefix(route.ip_prefix);
+    const nexthop = parseNexthop(route.nexthop);
     const port = findIntendedPort(view, ports, route);
     if (route.policy === "src-ip" || !prefix || !nexthop || isOnTransitSwitch(view, port)) continue;
     const next = view.nbIndexes.routerByPort.get(port && findAdjacentRouterPort(view, port, nexthop)?._uuid);

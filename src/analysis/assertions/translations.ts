@@ -84,7 +84,9 @@ function parseRule(
   protocol: string | null,
   owner: DomainRouter | null,
 ): TranslationRule[] {
-  const [address, host, port] = [parseVip(from), parseVip(to), parseVipPort(from)];
+  const address = parseVip(from);
+  const host = parseVip(to);
+  const port = parseVipPort(from);
   if (`${from}${to}`.includes("^"))
     return (address ? [address] : ALL_ADDRESSES).map((prefix) => ({ address: prefix, host, owner }));
   if (address === null || host?.family !== address.family) return [];

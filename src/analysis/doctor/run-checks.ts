@@ -329,7 +329,8 @@ const DUPLICATE_NAME_REASON = `another deployment has the same zone name (${regi
 export function compareProblems(left: DoctorProblem, right: DoctorProblem): number {
   const bySeverity = SEVERITIES.indexOf(right.severity) - SEVERITIES.indexOf(left.severity);
   if (bySeverity !== 0) return bySeverity;
-  const [first, second] = [getSortPosition(left.code), getSortPosition(right.code)];
+  const first = getSortPosition(left.code);
+  const second = getSortPosition(right.code);
   if (first.at !== second.at) return first.at < second.at ? -1 : 1;
   if (first.steps !== second.steps) return second.steps - first.steps;
   const getSortKey = ({ code, zone, text }: DoctorProblem) => `${code} ${zone ?? ""} ${text}`;

@@ -133,7 +133,8 @@ export function listUnknownAssertions(
   selected: ReadonlySet<CheckCode>,
 ): SkippedChecks[] {
   const gaps = results.flatMap((result) => {
-    const [{ state, zone, transitSwitch }, { code }] = [result, getAssertionCheck(result)];
+    const { state, zone, transitSwitch } = result;
+    const { code } = getAssertionCheck(result);
     if (state !== "unknown" || !selected.has(code)) return [];
     const createGap = (name: string): SkippedChecks => {
       const reason = `an assertion on ${name} is unknown (${registry.assertionUnknown.code})`;

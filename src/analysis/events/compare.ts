@@ -33,7 +33,8 @@ export interface DeploymentComparison {
 
 /** @example compareDeployments(new DeploymentState(before), new DeploymentState(now)).differences.length === 0 */
 export function compareDeployments(earlier: DeploymentState, later: DeploymentState): DeploymentComparison {
-  const [before, now] = [earlier.withOptionalIc(), later.withOptionalIc()];
+  const before = earlier.withOptionalIc();
+  const now = later.withOptionalIc();
   const known = (deployment: DeploymentState, { database }: ResourceKind) =>
     database === "nb" || database === "sb" || deployment.isAvailable(database);
   const zones = [...new Set([...before.zones.keys(), ...now.zones.keys()])];

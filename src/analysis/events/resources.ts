@@ -216,7 +216,8 @@ function defineDefaultKind(table: ZoneOwnedTable): ResourceKind {
       : [column],
   );
   const isKey = (column: string) => indexes?.[0]?.includes(column) ?? true;
-  const [keyColumns, valueColumns] = [shown.filter(isKey), shown.filter((column) => !isKey(column))];
+  const keyColumns = shown.filter(isKey);
+  const valueColumns = shown.filter((column) => !isKey(column));
   const name = table.toLowerCase().replaceAll("_", " ") as ResourceKindName;
   return defineOwnedKind(name, table, (row: Readonly<Record<string, unknown>>) => ({
     name: keyColumns.flatMap((column) => row[column] ?? []).join(" "),

@@ -31,7 +31,8 @@ interface StoredPrefixes {
 
 /** Collects the prefixes of all routes. */
 export function collectStoredPrefixes(dumps: DeploymentDumps): StoredPrefixes {
-  const [destinations, sources] = [new Set<string>(), new Set<string>()];
+  const destinations = new Set<string>();
+  const sources = new Set<string>();
   for (const [, { tables }] of iterateDumps(dumps))
     for (const row of tables.Route ?? tables.Logical_Router_Static_Route ?? []) {
       const { ip_prefix: text, policy } = isJsonObject(row) ? row : {};

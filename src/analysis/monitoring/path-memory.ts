@@ -97,7 +97,8 @@ export class PathMemory {
     const all = this.baselines
       .flatMap((baseline) => baseline.result?.losses.map((loss) => ({ ...loss, baseline })) ?? [])
       .sort((left, right) => LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade));
-    const [earlier, assigned] = [new PathDivider(this.#tracked), new PathDivider<PathLoss>([])];
+    const earlier = new PathDivider(this.#tracked);
+    const assigned = new PathDivider<PathLoss>([]);
     const fresh = { since: new Date().toISOString(), startedAt: now, wasStopped: false };
     const tracked: TrackedLoss[] = [];
     for (const loss of all) {

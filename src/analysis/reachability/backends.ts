@@ -139,7 +139,8 @@ function* findProbeLosses(domain: DomainState, zone: string, row: LoadBalancer):
       const networks = getDomainHosts(domain).findNetworks(address);
       const backendZone = networks[0]?.zone;
       if (backendZone === undefined || networks.some((network) => network.zone === zone)) continue;
-      const [loadBalancer, backend] = [loadBalancerRef(row), formatAddress(address)];
+      const loadBalancer = loadBalancerRef(row);
+      const backend = formatAddress(address);
       const text = `it has no service monitor and gets no traffic; ip_port_mappings must map it to PORT:SOURCE_IP:${backendZone}`;
       const obstacle: Fault = { cause: "no-backend", zone, text };
       yield { zone, loadBalancer, vip, backend, backendZone, direction: "probes", obstacle };
@@ -210,7 +211,8 @@ function selectVips(
   if (protocol === "sctp") return [];
   const byNetworks = new Map<string, Vip>();
   for (const [text, backends] of vips) {
-    const [address, port] = [parseVip(text), parseVipPort(text)];
+    const address = parseVip(text);
+    const port = parseVipPort(text);
     const remote = splitBackends(backends)
       .flatMap((backend) => parseVip(backend) ?? [])
       .filter(isRemote);

@@ -131,8 +131,10 @@ function describeMove({ removedCrossings, addedCrossings }: ReachabilityChange):
         [from, to].map((end) => `${describeEnd(end)} on ${transit}`),
       ),
     );
-  const [old, now] = [listEnds(removedCrossings), listEnds(addedCrossings)];
-  const [removed, added] = [old.filter((end) => !now.includes(end)), now.filter((end) => !old.includes(end))];
+  const old = listEnds(removedCrossings);
+  const now = listEnds(addedCrossings);
+  const removed = old.filter((end) => !now.includes(end));
+  const added = now.filter((end) => !old.includes(end));
   if (old.length === 0)
     return `moved: traffic also uses ${formatNameList(listDistinct(addedCrossings.map(describeLink)))}`;
   if (removed.length === 0 && added.length === 0) return "moved to other ports of the same gateways";

@@ -101,7 +101,8 @@ function findRouter(network: LocatedNetwork | undefined): PathRouter | null {
 
 /** Checks whether two groups are in tenants between which a router can send packets. */
 export function areTenantsLinked(a: EndGroup, b: EndGroup): boolean {
-  const [first, second] = [a.ends[0]?.tenantGroup, b.ends[0]?.tenantGroup];
+  const first = a.ends[0]?.tenantGroup;
+  const second = b.ends[0]?.tenantGroup;
   return first === undefined || second === undefined || first === second;
 }
 

@@ -84,7 +84,8 @@ export class GatewayMove {
     if (dependency.on === "settings") return false;
     const { from, to } = dependency;
     if (!this.#targets.has(from.binding) && !this.#targets.has(to.binding)) return true;
-    const [sender, receiver] = [this.#locate(from), this.#locate(to)];
+    const sender = this.#locate(from);
+    const receiver = this.#locate(to);
     if (dependency.on === "colocation")
       return (from.chassis?.name === to.chassis?.name) === (sender === receiver);
     if (from.chassis === null || to.chassis === null || sender === null || receiver === null) return false;

@@ -36,7 +36,8 @@ export function selectChangedLocalPairs(before: DeploymentState): PairFilter {
     };
   });
   return (from, to) => {
-    const [source, target] = [from.states[1], to.states[1]];
+    const source = from.states[1];
+    const target = to.states[1];
     if (!source?.owner || !target?.owner || source.owner === target.owner) return false;
     const { hasChangedRules, reconnected, rerouted } = getChanges(source.domain);
     const isAffected =

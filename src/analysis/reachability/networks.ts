@@ -292,7 +292,8 @@ function listNetworks(
 function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean {
   const { deployment, domain } = network.domain;
   if (!hasTagTenants(deployment, domain)) return true;
-  const [own, others] = [listTenantPorts(network), listTenantPorts(other)];
+  const own = listTenantPorts(network);
+  const others = listTenantPorts(other);
   if (own.length === 0 || others.length === 0) return true;
   return own.some((port) => others.some((otherDomain) => includesTenant(findPortDomain(deployment, port), otherDomain)));
 }

@@ -153,7 +153,8 @@ export function listPathTransits(from: EndGroup, to: EndGroup): readonly string[
     if (lost !== undefined) return [lost.transit];
     return router === null ? all : getNearestTransits(state.deployment)(router);
   };
-  const [near, far] = [listOwn(from), listOwn(to)];
+  const near = listOwn(from);
+  const far = listOwn(to);
   const common = near.filter((name) => far.includes(name));
   return common.length > 0 ? preferPrivate(state.deployment, common) : [...near, ...far];
 }
@@ -206,7 +207,8 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
   const evaluate = ([i, deployment, move]: IndexedState) => {
     const ends = findPathEnds(probe.from.states[i], probe.to.states[i]);
     if (ends === null) return findUnreadDatabase(deployment, probe);
-    const [earlier, recorded] = [result[0], lookups[0]?.lookups];
+    const earlier = result[0];
+    const recorded = lookups[0]?.lookups;
     const moved = earlier && recorded && move?.relocate(earlier, listChassisDependencies(recorded));
     if (moved) return moved;
     const own = { domain: ends[0].domain, lookups: [] };

@@ -141,7 +141,8 @@ export function runProbe(
     if (separation !== null) return createFailure(separation);
     return createFailure(...faults.map((fault): PathCause => ({ ...fault, verdict: "broken", trace: null })));
   }
-  const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
+  const from = locateAddress(source, probe.source);
+  const to = locateAddress(destination, probe.destination);
   const getArguments = () => formatTraceArguments(source, destination, probe);
   const assessRequest = memoizeByIdentity((path: PacketPath) => {
     const isTranslated = path.steps.some(isDestinationTranslation);
@@ -332,7 +333,8 @@ function selectCauses(
   requests: readonly (PathCause | null)[],
   replies: readonly (PathCause | null)[],
 ): PathCause[] {
-  const [forward, back] = [requests.filter((cause) => cause !== null), replies.filter((cause) => cause !== null)];
+  const forward = requests.filter((cause) => cause !== null);
+  const back = replies.filter((cause) => cause !== null);
   // A fault loses no traffic if the configuration stops the traffic anyway.
   if (
     back.length === replies.length &&

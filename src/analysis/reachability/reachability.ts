@@ -263,14 +263,17 @@ function comparePaths({
   results: [before = null, after = null],
 }: ProbedPaths): ReachabilityChange[] {
   const probes = (before ?? after ?? []).map((_, i) => {
-    const [old, now] = [before?.[i] ?? NO_PATH, after?.[i] ?? NO_PATH];
+    const old = before?.[i] ?? NO_PATH;
+    const now = after?.[i] ?? NO_PATH;
     return { old, now, effect: compareProbe(old, now) };
   });
   const effect = EFFECTS_BY_SEVERITY.find((candidate) => probes.some((probe) => probe.effect === candidate));
   if (effect === undefined) return [];
   const affected = probes.filter((probe) => probe.effect === effect);
-  const [old, now] = [affected.map((probe) => probe.old), affected.map((probe) => probe.now)];
-  const [oldCrossings, newCrossings] = [collectCrossings(old), collectCrossings(now)];
+  const old = affected.map((probe) => probe.old);
+  const now = affected.map((probe) => probe.now);
+  const oldCrossings = collectCrossings(old);
+  const newCrossings = collectCrossings(now);
   const unknown = [...now, ...old].filter(isUnknown);
   let causes: readonly PathCause[] = [];
   if (effect === "unknown") causes = listCauses(unknown.length > 0 ? unknown : now);

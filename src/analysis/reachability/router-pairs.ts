@@ -45,7 +45,8 @@ export function listRoutedPairs(probed: readonly ProbedPair[]): RouterPair[] {
     for (const to of pair.otherDestinations ?? [])
       for (const key of listKeys(pair.from, to)) byPair.get(key)?.push({ ...pair, to });
   return [...byPair.values()].flatMap((own): RouterPair[] => {
-    const [from, to] = [own[0]?.from.router, own[0]?.to.router];
+    const from = own[0]?.from.router;
+    const to = own[0]?.to.router;
     // The filters of a peer are not visible. Only a reply shows that the configured zones expect its requests.
     const startsAtPeer = own.some((pair) => pair.from.states.some((state) => state?.peer));
     const getDelivery = (result: ComparedRequests["now"]) =>
@@ -99,7 +100,8 @@ function isFiltered({ from, to }: Probe, state: number): boolean {
 
 /** Checks whether a request follows a less specific route, such as a hub's default route, that a fault had withdrawn. */
 function usesRepairedRoute({ from, to }: Probe): boolean {
-  const [before, target] = [from.states[0]?.domain.deployment, to.states[1]];
+  const before = from.states[0]?.domain.deployment;
+  const target = to.states[1];
   if (before === undefined || target === undefined) return false;
   return listLearners(from.states[1]).some(({ zone, view, router }) => {
     const route = lookupCoveringRoutes(view, router, target.prefix, "")[0]?.route;

@@ -272,7 +272,8 @@ function createProbe(
   destinations: EndGroup,
   { client, server, service }: PacketValues,
 ): Probe {
-  const [from, to] = [sources.findEnd(client), destinations.findEnd(server)];
+  const from = sources.findEnd(client);
+  const to = destinations.findEnd(server);
   if (from === null || to === null) throw new RangeError("a request is outside of its networks");
   const { family } = sources;
   return {

@@ -120,9 +120,12 @@ function rankConnectedRoutes(view: ZoneView, router: LogicalRouter, network: str
 }
 
 // The rank of each kind of route; a higher rank wins. Releases before 25.03 have no dynamic routes.
-const [RANK_CONNECTED, RANK_STATIC, RANK_DYNAMIC] = [6, 4, 2];
+const RANK_CONNECTED = 6;
+const RANK_STATIC = 4;
+const RANK_DYNAMIC = 2;
 // The ranks of routes that have options:override-connected.
-const [RANK_OVERRIDING_STATIC, RANK_OVERRIDING_CONNECTED] = [10, 8];
+const RANK_OVERRIDING_STATIC = 10;
+const RANK_OVERRIDING_CONNECTED = 8;
 
 function rankStaticRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {
   const routes = STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(

@@ -53,7 +53,8 @@ export function describeStage(deployment: DeploymentState, zone: ZoneState, stag
     case "routes": {
       const learned = listSelectedStaticRoutes(deployment, zone).filter(isLearnedRoute).length;
       const routes = routeByZone.find(uuid).filter((route) => !selection?.excludesRoute(route));
-      const [advertised, manual] = [routes.length, countStaticTransitRoutes(deployment, zone)];
+      const advertised = routes.length;
+      const manual = countStaticTransitRoutes(deployment, zone);
       if (manual > 0 && advertised + learned === 0) return formatCountedNoun(manual, "static route");
       const aggregates = routes.filter(isAggregateRoute).length;
       const including = aggregates === 0 ? "" : ` (${formatCountedNoun(aggregates, "aggregate")})`;

@@ -27,7 +27,8 @@ export function buildDestinations(paths: readonly PathGroup[]): TopologyDestinat
 
 /** Divides a sorted group by router. Its cause can have an address of the first router, so later parts name that router. */
 function splitWithCause(group: PathGroup): DescribedPaths[] {
-  const [[cause], [traced]] = [group.causes, group.destinations];
+  const [cause] = group.causes;
+  const [traced] = group.destinations;
   const reference = `same cause as for the paths to ${traced?.zone}/${traced?.router}: `;
   return splitByRouter(group).map((part, i) => ({
     ...part,

@@ -28,7 +28,8 @@ function diffObjects(before: JsonRecord, now: JsonRecord, path: string, found: P
   const isThere = (all: JsonRecord, name: string) => Object.hasOwn(all, name) && all[name] !== undefined;
   for (const name of new Set([...Object.keys(before), ...Object.keys(now)])) {
     const at = `${path}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
-    const [was, is] = [isThere(before, name), isThere(now, name)];
+    const was = isThere(before, name);
+    const is = isThere(now, name);
     if (was && is) diffValues(before[name], now[name], at, found);
     else if (is) found.push({ op: "add", path: at, value: now[name] });
     else if (was) found.push({ op: "remove", path: at });
@@ -41,7 +42,8 @@ function diffArrays(
   path: string,
   found: PatchOperation[],
 ): void {
-  const [old, current] = [indexByIdentity(before), indexByIdentity(now)];
+  const old = indexByIdentity(before);
+  const current = indexByIdentity(now);
   const left = [...old.keys()].filter((identity) => current.has(identity));
   const stayed = [...current.keys()].filter((identity) => old.has(identity));
   // If the order of the elements changed, replace the whole array. This is rare, so a larger patch is

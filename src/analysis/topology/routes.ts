@@ -63,7 +63,8 @@ function groupLearnOutcomes(
   for (const learnResult of learnResults) {
     const port = portOf(learnResult);
     if (port === undefined) continue;
-    const [state, ruleChain] = [getRouteState(learnResult), ruleChains.intern(learnResult.checks)];
+    const state = getRouteState(learnResult);
+    const ruleChain = ruleChains.intern(learnResult.checks);
     const key = `${state} ${ruleChain}`;
     getOrCreate(outcomes, key, () => ({ state, ruleChain, ports: [] })).ports.push(port);
   }

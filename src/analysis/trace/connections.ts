@@ -97,7 +97,8 @@ export function translatePacket(trace: TraceState, { row, packet }: Translation)
   const steps = (["source", "destination"] as const)
     .filter((side) => !isSameAddress(trace.packet[side], packet[side]))
     .map((side) => {
-      const [from, to] = [formatAddress(trace.packet[side]), formatAddress(packet[side])];
+      const from = formatAddress(trace.packet[side]);
+      const to = formatAddress(packet[side]);
       const step = { zone: trace.zone.name, row, from, to };
       const isVipSide = side === (packet.isReply ? "source" : "destination");
       return row.table === "Load_Balancer" && isVipSide

@@ -73,7 +73,8 @@ export const listNatRules = memoizePerPass(
       const nat = view.nb.NAT.get(uuid);
       if (nat === undefined || !listNatPorts(router, ports, nat).some(({ _uuid }) => _uuid === port._uuid))
         return [];
-      const [external, logical] = [parseAddress(nat.external_ip), parsePrefix(nat.logical_ip)];
+      const external = parseAddress(nat.external_ip);
+      const logical = parsePrefix(nat.logical_ip);
       const hasBothSets = nat.allowed_ext_ips !== null && nat.exempted_ext_ips !== null;
       if (external === null || logical?.family !== external.family || hasBothSets) return [];
       const name = `${nat.type} ${nat.logical_ip} ${nat.external_ip}`;

@@ -75,7 +75,8 @@ export const getEdgeNetworks = memoizePerPass(
       ...listOwnStaticRoutes(view, router).filter(({ policy }) => policy !== "src-ip"),
     ];
     const routed = routes.flatMap((route): EdgeNetwork[] => {
-      const [prefix, port] = [parseRoutePrefix(route.ip_prefix), findIntendedPort(view, ports, route)];
+      const prefix = parseRoutePrefix(route.ip_prefix);
+      const port = findIntendedPort(view, ports, route);
       if (prefix === null || port === undefined || !isEdge(view, port, parseNexthop(route.nexthop)))
         return [];
       return [{ kind: "routed", prefix: clearHostBits(prefix), port }];

@@ -51,7 +51,8 @@ export function traceTraffic(state: DeploymentState, query: TraceQuery): TraceRe
   requireArguments(arguments, { deployment: DEPLOYMENT, query: is.required(TRACE_QUERY) });
   const { source, target, service = null } = query;
   const deployment = state.withOptionalIc();
-  const [sources, targets] = [findTraceEndpoints(deployment, source), findTraceEndpoints(deployment, target)];
+  const sources = findTraceEndpoints(deployment, source);
+  const targets = findTraceEndpoints(deployment, target);
   // Several tenants can have the source address, in which case a unique target determines the domain.
   const near =
     sources.length > 1 && targets.length === 1 ? selectInDomainOf(deployment, sources, targets[0]) : [];

@@ -145,7 +145,8 @@ export function crossTransitSwitch(
 
 /** Ends a trace at a port of a zone that was not read. For a peer, this completes the visible part of the path. */
 function endInUnreadZone(deployment: DeploymentState, trace: TraceState, port: string): TraceState {
-  const [owner, binding] = [findPortOwner(deployment, port), deployment.ic.icSbIndexes.portByName.get(port)];
+  const owner = findPortOwner(deployment, port);
+  const binding = deployment.ic.icSbIndexes.portByName.get(port);
   if (isPeer(owner) && binding !== undefined) return updateTrace(trace, { deliveredTo: icPortRef(binding) });
   const zone = owner?.name ?? null;
   const reason = listUnavailableDatabases(deployment).find((database) => database.zone === zone)?.reason ?? "";

@@ -212,7 +212,8 @@ function isBlockedByIpv6DenyList({ action, columns }: Change, { view }: LoadedZo
  */
 function isSecondAdvertisement({ table, action, columns }: Change, { view }: LoadedZone): boolean {
   if (table !== "Route" || action !== "insert") return false;
-  const [prefix, transitSwitch] = [String(columns.ip_prefix?.new), String(columns.transit_switch?.new)];
+  const prefix = String(columns.ip_prefix?.new);
+  const transitSwitch = String(columns.transit_switch?.new);
   const router = view.nb.Logical_Router.get(getExternalId(columns, ROUTE_ROUTER_KEY.name));
   if (router === undefined || listTransitPorts(view, router, transitSwitch).length < 2) return false;
   return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).some((route) => view.isOwnRow(route));

@@ -57,7 +57,8 @@ export function assessEnd(after: DeploymentState, end: NetworkState, hasLostOnly
   if (zone.kind === "peer")
     return getPeerNetworks(after).has(joinKey(zone.name, end.key)) ? "present" : "unknown";
   if (!isLoaded(zone)) return "unknown";
-  const [{ view }, { host, owner }] = [zone, end];
+  const { view } = zone;
+  const { host, owner } = end;
   if (isDrained(view)) return "retired";
   if (host !== undefined) {
     const ls = findCounterpart(view.nb.Logical_Switch, host.ls);
@@ -120,7 +121,8 @@ function assessNetwork(
   owner: ZoneRouter,
   later: LaterOwner,
 ): EndState {
-  const [{ zone, key, kind }, { view, router }] = [end, later];
+  const { zone, key, kind } = end;
+  const { view, router } = later;
   const { port, ls: earlierSwitch } = findInterface(end);
   const ls = earlierSwitch && findCounterpart(view.nb.Logical_Switch, earlierSwitch);
   if (earlierSwitch !== undefined && ls === undefined) return "retired";
@@ -217,7 +219,8 @@ export function findInterface({ owner, key }: NetworkState) {
 
 /** Lists the addresses of the VMs on the switch of a network. */
 export function listNetworkHosts(network: NetworkState): readonly Address[] {
-  const [{ owner, prefix }, { ls }] = [network, findInterface(network)];
+  const { owner, prefix } = network;
+  const { ls } = findInterface(network);
   return owner && ls ? listSwitchHosts(owner.view, ls).filter((vm) => prefixContains(prefix, vm)) : [];
 }
 

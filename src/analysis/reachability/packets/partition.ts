@@ -28,7 +28,8 @@ export class Partition<L = unknown> {
 
   /** Returns the interval that contains a value. */
   find(value: bigint): LabeledInterval<L> {
-    let [low, high] = [0, this.#intervals.length - 1];
+    let low = 0;
+    let high = this.#intervals.length - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.#intervals[middle]?.last ?? 0n) < value) low = middle + 1;

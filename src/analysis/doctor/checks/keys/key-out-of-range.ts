@@ -42,7 +42,8 @@ export const keyOutOfRange = defineCheck({
 
 function* listKeyRequests({ nb, schemas }: ZoneView): Generator<KeyRequest> {
   const getMaxKey = (table: string) => Number(schemas.columnOf("sb", table, "tunnel_key")?.key.max);
-  const [ofDatapaths, ofPorts] = [getMaxKey("Datapath_Binding"), getMaxKey("Port_Binding")];
+  const ofDatapaths = getMaxKey("Datapath_Binding");
+  const ofPorts = getMaxKey("Port_Binding");
   for (const row of nb.Logical_Switch)
     yield { subject: switchRef(row), key: SWITCH_TUNNEL_KEY.get(row), max: ofDatapaths };
   for (const row of nb.Logical_Router)

@@ -43,7 +43,8 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
       if (inner.zone === outer.zone || !prefixContains(outer.prefix, inner.prefix)) continue;
       found++;
       if (found > MAX_FINDINGS) return;
-      const [large, small] = [outer.route.ip_prefix, inner.route.ip_prefix];
+      const large = outer.route.ip_prefix;
+      const small = inner.route.ip_prefix;
       const isIdentical = outer.prefix.length === inner.prefix.length;
       const tenants = formatRouteTenants(deployment, [inner.route, outer.route]);
       const isLost = isIdentical && !mayBeIntended(deployment, outer.route, inner.route);

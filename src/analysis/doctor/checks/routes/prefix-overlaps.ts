@@ -42,7 +42,8 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
     const outer = open.at(-1);
     open.push(inner);
     if (outer === undefined) continue;
-    const [large, small] = [outer.routes[0], inner.routes[0]];
+    const large = outer.routes[0];
+    const small = inner.routes[0];
     if (large === undefined || small === undefined) continue;
     // The check `aggregate-overlaps` reports the networks within an aggregate.
     if (outer.routes.some(isAggregateRoute)) continue;
@@ -50,7 +51,8 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
     if (hasSameZones) continue;
     found++;
     if (found > MAX_FINDINGS) continue;
-    const [network, outerNetwork] = [formatPrefix(inner.prefix), formatPrefix(outer.prefix)];
+    const network = formatPrefix(inner.prefix);
+    const outerNetwork = formatPrefix(outer.prefix);
     yield {
       zone: null,
       text: `zone ${getZoneName(deployment, small)} advertises ${network}, a subnet of ${outerNetwork} from zone ${getZoneName(deployment, large)}, on ${formatRouteTenants(deployment, [small, large])}`,

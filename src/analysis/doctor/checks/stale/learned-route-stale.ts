@@ -60,10 +60,8 @@ const LEARNED_ROUTES: StaleRowKind = {
  * work.
  */
 function hasNexthopPort(view: ZoneView, router: LogicalRouter, route: LogicalRouterStaticRoute): boolean {
-  const [port, address] = [
-    selectOutputPort(listRouterPorts(view, router), route),
-    parseNexthop(route.nexthop),
-  ];
+  const port = selectOutputPort(listRouterPorts(view, router), route);
+  const address = parseNexthop(route.nexthop);
   if (port === undefined || address === null) return false;
   const { kind } = resolveNexthop(view, port, address);
   return (kind !== "absent" && kind !== "local") || hasAdjacentPort(view, port, address);

@@ -46,7 +46,8 @@ function* findUninstalledRules(deployment: DeploymentState): Generator<Finding> 
 
 function wasInstalled({ loadedZones }: DeploymentState, { zone, rows: [row] }: Finding): boolean {
   const view = loadedZones.get(zone)?.view;
-  const [acl, policy] = [view?.nb.ACL.get(row?.uuid), view?.nb.Logical_Router_Policy.get(row?.uuid)];
+  const acl = view?.nb.ACL.get(row?.uuid);
+  const policy = view?.nb.Logical_Router_Policy.get(row?.uuid);
   const rule = acl ? toAclRule(acl) : policy && toPolicyRule(policy);
   return view !== undefined && rule !== undefined && explainUninstalledMatch(view, rule.parsed) === null;
 }

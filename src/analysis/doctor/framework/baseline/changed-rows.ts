@@ -112,7 +112,8 @@ function findRemovedPort(after: DeploymentState, { attachments }: AttachedPaths)
     if (ports[0]?.table === "Logical_Switch_Port" && isDeleted(transit))
       return { zone: null, key: [transit], text: `Transit_Switch ${transit} was removed` };
   for (const attachment of attachments) {
-    const [{ zone }, [port]] = [attachment, listMissingPorts(after, attachment)];
+    const { zone } = attachment;
+    const [port] = listMissingPorts(after, attachment);
     if (port)
       return { zone, key: [zone, `port=${port.name}`], text: `${port.table} ${port.name} was removed` };
   }

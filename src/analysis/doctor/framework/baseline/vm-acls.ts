@@ -38,7 +38,8 @@ export function listVmAclChanges(states: ComparedStates, zone: string) {
   return pairs
     .flatMap(([old, now]) => {
       const owner = now ?? old;
-      const [earlier, later] = [indexAcls(before, old, members), indexAcls(after, now, members)];
+      const earlier = indexAcls(before, old, members);
+      const later = indexAcls(after, now, members);
       const matches = [...earlier, ...later]
         .flatMap(([key, match]) => (earlier.has(key) && later.has(key) ? [] : match))
         .sort();
