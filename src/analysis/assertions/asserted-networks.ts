@@ -48,7 +48,8 @@ export function isDefaultRouteBlock({ role, network }: AddressBlock): boolean {
 }
 
 /**
- * A next hop that has a transit port itself is in front of the router, unless the router advertises the route.
+ * Divides the prefixes of an end into address blocks, following its routes to the routers behind it. A next
+ * hop that has a transit port itself counts as behind the end's router only if the route is advertised.
  * @param minLength the shortest prefix of a route that is followed to another router
  */
 function listBlocks(
@@ -67,7 +68,10 @@ function listBlocks(
   return prefixes.flatMap((prefix) => divideAddresses(end, prefix, isBehind));
 }
 
-/** A default route does not lead to the networks of the other end, or to addresses that no router forwards to. */
+/**
+ * Removes the networks of the other end and the unroutable addresses from a block. A default route does not
+ * lead to them.
+ */
 function omitForeignAddresses(block: AddressBlock, end: RouterLocation, other: RouterLocation): AddressBlock {
   const { family } = block.network.prefix;
   const ports = other.owner === null ? [] : listRouterPorts(other.owner.view, other.owner.router);

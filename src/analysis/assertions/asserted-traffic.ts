@@ -124,7 +124,10 @@ function findOtherRouter(
   };
 }
 
-/** A trace assumes a host at every address of a network, but an assertion about one address needs that host. */
+/**
+ * Returns a cause if an assertion names one destination address, and no port on the last switch lists it. The
+ * trace does not detect this, because it assumes a host at every address of a network.
+ */
 function findMissingHost(
   { steps }: PacketPath,
   { domain: { deployment } }: AssertedEnd,
@@ -290,7 +293,10 @@ function groupBlocks(blocks: readonly AddressBlock[], describe = (_: AddressBloc
   });
 }
 
-/** The classes of each pair of groups contain all of its selected requests. */
+/**
+ * Divides the selected requests between each pair of groups into classes, and returns the outcomes that
+ * `judge` gives them. Every selected request is in a class.
+ */
 function classifyRequests(
   sources: readonly EndGroup[],
   destinations: readonly EndGroup[],

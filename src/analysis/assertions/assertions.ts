@@ -195,7 +195,10 @@ const groupRoutersByName = memoizeByIdentity(({ nb }: ZoneView) =>
   groupByKeys([...nb.Logical_Router], (router) => [...new Set([router.name, getNeutronRouterName(router)])]),
 );
 
-/** No packet leaves a routing domain, unless a zone that was not read links it with another one. */
+/**
+ * Decides whether two ends in different routing domains are isolated. No packet leaves a routing domain,
+ * unless a zone that was not read links it with another one.
+ */
 function decideSeparateDomains({ zones }: DeploymentState, domain: RoutingDomain | null): AssertionOutcome {
   const unread = domain?.unreadZones.find((zone) => !isPeer(zones.get(zone)));
   if (unread !== undefined) return { state: "unknown", reason: `zone ${unread} was not read` };

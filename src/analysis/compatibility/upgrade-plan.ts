@@ -83,7 +83,11 @@ export function planUpgrade(rawDeployment: DeploymentState, target: string): Upg
   return { target, verdict: blocked.length > 0 ? "unsafe" : verdict, steps, blocked, unknown, precautions };
 }
 
-/** A server does not report its version, and a relay does not report the service model of its source. */
+/**
+ * Returns the precaution for clustered databases if the upgrade may need it. Every database that is not known
+ * to be standalone counts. A server does not report its version, and a relay does not report the service
+ * model of its source.
+ */
 function listPrecautions({ dumps }: DeploymentState, target: string): string[] {
   const mayHaveCluster = [dumps.icNb, dumps.icSb, ...dumps.zones.flatMap(({ nb, sb }) => [nb, sb])].some(
     (dump) => !isDatabaseDump(dump) || dump.server?.model !== "standalone",
@@ -130,7 +134,10 @@ function listUnknowns(deployment: DeploymentState, { zones }: ReleaseMix, target
   ];
 }
 
-/** An option that is ignored now, such as a filter, can remove routes as soon as the controller supports it. */
+/**
+ * Describes the options that a controller ignores now, but applies after the upgrade. Such an option, for
+ * example a filter, can remove routes.
+ */
 function describeActivatedOptions({ loadedZones }: DeploymentState, target: string): string[] {
   return [...loadedZones.values()].flatMap((zone) => {
     const { name } = zone;

@@ -36,13 +36,15 @@ export function createCauseFinder(
   deployment: DeploymentState,
   problems: readonly DoctorProblem[],
 ): (problem: DoctorProblem) => ProblemCause {
-  // Several checks can report a fault. Those that only observe its effects name it as their cause too.
+  // Several checks can report a fault. A finding that only observes its effects has `causedBy`, and is
+  // sorted last, so that the first reporter of a fault is the finding that describes the fault itself.
   const ranked = problems.toSorted(
     (left, right) =>
       Number(left.causedBy !== undefined) - Number(right.causedBy !== undefined) || left.code.localeCompare(right.code),
   );
   const reporters = groupByKeys(ranked, ({ faults = [] }) => faults);
-  // A filter or a path that has disappeared is not a fault, so such a loss is matched with an error by its rows.
+  // A loss names no fault if a filter causes it, or if its path no longer exists. Its cause is then an error
+  // whose first row is among the rows of the loss.
   const errors = groupByKeys(ranked, ({ code, severity, rows }) =>
     severity === "error" && !getCheck(code).reportsLosses && getCheck(code).assertionKind === undefined
       ? rows.slice(0, 1).map(({ uuid }) => uuid)
@@ -97,7 +99,10 @@ export function selectWithEffects(
   });
 }
 
-/** The ID of such a finding also matches later changes, so a mute of a stopped component must not include it. */
+/**
+ * Checks whether a finding reports a change that a component has not applied yet. The ID of such a finding
+ * also matches later changes, so a mute of a stopped component must not include it.
+ */
 function isPendingChange({ causedBy = [] }: DoctorProblem): boolean {
   return causedBy.some((id) => isFaultOfKind(id, "behind"));
 }

@@ -138,7 +138,10 @@ export class ProblemTracker {
   }
 }
 
-/** The rows of a finding can change with the routes, so a problem is recognized by its check and zone. */
+/**
+ * Returns a key that identifies a problem by its check and zone. The key omits the rows, because they can
+ * change with the routes.
+ */
 function getFaultKey({ code, zone }: DoctorProblem): string {
   return joinKey(code, zone ?? "");
 }

@@ -88,7 +88,10 @@ export function listUnknownDomains(deployment: DeploymentState, groups: readonly
   });
 }
 
-/** A network that the baseline does not show could have been removed without a sign. */
+/**
+ * Returns an entry for each zone whose databases the baseline lacks. The comparison cannot detect that a
+ * network of such a zone was removed.
+ */
 export function listUncomparedZones({ zones }: DeploymentState, { baseline }: BaselineComparison): SkippedChecks[] {
   return [...zones.values()].flatMap((zone) => {
     const missing = findMissingDatabases(baseline, zone);
@@ -104,7 +107,10 @@ function findMissingDatabases(baseline: DeploymentState, { name, kind }: ZoneSta
   return kind !== "loaded" || isNew || baseline.loadedZones.has(name) ? null : "its NB or SB";
 }
 
-/** A zone or a tenant with a path that may have been lost is not known to be healthy. */
+/**
+ * Returns an entry for each zone and transit datapath with a path that may have been lost since the baseline.
+ * Such a zone or tenant is not known to be healthy.
+ */
 export function listUnknownLosses({ zones }: DeploymentState, { losses }: BaselineComparison): SkippedChecks[] {
   const unknown = losses.filter(({ grade }) => grade === "unknown");
   const gaps = unknown.flatMap(({ transits, causes: [cause], ...paths }) => {
@@ -126,7 +132,10 @@ function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
   return assertion.expect === "reachable" ? registry.requiredPathMissing : registry.forbiddenPathOpen;
 }
 
-/** A switch or a tenant by tag with an unknown assertion is not known to be healthy. */
+/**
+ * Returns an entry for each transit switch, or tenant by tag, that has an assertion with an unknown result.
+ * Such a switch or tenant is not known to be healthy.
+ */
 export function listUnknownAssertions(
   deployment: DeploymentState,
   results: readonly AssertionResult[],

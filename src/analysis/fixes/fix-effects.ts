@@ -126,7 +126,10 @@ function classifyWrite(view: ZoneView | undefined, write: NbWrite): WriteEffect 
   return onlyDeniesMore(view, write) ? "changes-forwarding" : "widens-filter";
 }
 
-/** The learned routes and the discard routes of aggregates belong to the controller. */
+/**
+ * Checks whether a deletion may remove ACLs, policies, NAT rules or routes that the operator created. The
+ * learned routes and the discard routes of aggregates belong to the controller.
+ */
 function removesOperatorRows(view: ZoneView, { verb, record, key }: NbWrite): boolean {
   const { nb } = view;
   if (verb === "ls-del") return nb.Logical_Switch.get(record)?.acls.length !== 0;

@@ -58,7 +58,10 @@ export function nbctlFix(zone: string, writes: readonly NbWrite[], options: FixO
   return writes.some(changesAttachment) ? addCondition(fix, ATTACHMENT_CONDITION) : fix;
 }
 
-/** A wrong address or link may be all that separates a misplaced port from another tenant. */
+/**
+ * Checks whether a write changes the addresses, the type or the router port of a port. A wrong address or
+ * link may be all that separates a misplaced port from another tenant.
+ */
 function changesAttachment({ verb, column, key }: NbWrite): boolean {
   return (
     ["lsp-set-addresses", "lsp-set-type"].includes(verb) ||

@@ -125,7 +125,10 @@ export class PathMemory {
   }
 }
 
-/** An outage continues while its paths are unknown, and while they change between closed and removed. */
+/**
+ * Checks whether a loss continues an earlier loss instead of starting a new one. An outage continues while
+ * its paths are unknown, and while they change between closed and removed.
+ */
 function continuesLoss(earlier: TrackedLoss, { grade }: PathLoss): boolean {
   return grade === earlier.grade || (earlier.wasStopped && (grade === "unknown" || isStopped({ grade })));
 }

@@ -12,7 +12,10 @@ export function mayHaveLostTraffic(before: readonly PathGroup[], after: readonly
   return before.filter(deliversAny).some(mayBeLost) || hasNewSubnet(before, after);
 }
 
-/** A network stays reachable if a more specific one takes the addresses of its VMs. */
+/**
+ * Checks whether a new destination is within an earlier source network. The subnet can take the addresses of
+ * that network's VMs, although the network's verdict stays `reachable`.
+ */
 function hasNewSubnet(before: readonly PathGroup[], after: readonly PathGroup[]): boolean {
   const collect = (groups: readonly PathGroup[], end: "sources" | "destinations") =>
     new Set([...new Set(groups.map((group) => group[end]))].flat().map(({ prefix }) => prefix));
@@ -29,7 +32,10 @@ function deliversAll({ verdict }: PathGroup): boolean {
   return verdict === "reachable" || verdict === "peer";
 }
 
-/** A VIP stays reachable if it loses some of its ports, so its verdict proves nothing. */
+/**
+ * Checks whether a destination is a single address, and so may be a VIP. The verdict does not show every loss
+ * of a VIP, which stays reachable if it loses only some of its ports.
+ */
 function mayEndAtVip({ destinations }: PathGroup): boolean {
   return destinations.some(({ router, prefix: text }) => {
     const prefix = router === null ? null : parsePrefix(text);

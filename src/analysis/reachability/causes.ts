@@ -116,7 +116,11 @@ export function assessReplyObstacle(
   return { verdict: "broken", cause: "no-route", zone, row, text, fix: showRowFix(zone, row) };
 }
 
-/** Checks whether the client's VMs have lost their router, so that no setting on the path can change the result. */
+/**
+ * Checks whether the client's VMs have lost their router, so that no setting on the path can change the
+ * result. The obstacle of a reply is then certain even after a setting that is not simulated. For requests,
+ * see `isolatesRouter`.
+ */
 function cutsOffHosts({ cause, row }: TraceObstacle, { owner, key }: LocatedNetwork): boolean {
   if (cause !== "no-switch-port" || owner === null) return false;
   const port = getEdgeNetworks(owner.view, owner.router).get(key)?.port;
@@ -194,7 +198,11 @@ function isOnNoNetwork({ explanation }: TraceObstacle): boolean {
   return getVerdict(selectClassification(listRouteRejections(explanation.paths))) === "not-connected";
 }
 
-/** The discard route of an aggregate matches only because a more specific route is missing. */
+/**
+ * Classifies a drop by a discard route. An ordinary discard route blocks the traffic by intent. That of an
+ * aggregate matches only because a more specific route is missing, so the missing route is classified
+ * instead.
+ */
 function classifyDiscard({ zone, row }: TraceObstacle, target: LocatedNetwork): Classification {
   const { deployment, routers } = target.domain;
   const holder = routers.find(

@@ -130,7 +130,10 @@ export function findNewCause(
   return causes.find(({ verdict }) => verdict === "broken") ?? causes[0];
 }
 
-/** Other zones bind a transit router port to its own chassis, whichever gateway its peer uses. */
+/**
+ * Checks whether other zones follow the failover of a port. They bind a transit router port to its own
+ * chassis, whichever gateway its peer uses.
+ */
 function isPublished({ port }: PortFailover): boolean {
   return port.kind !== "Transit_Router_Port";
 }

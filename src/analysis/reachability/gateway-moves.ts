@@ -140,7 +140,9 @@ export function dependsOnMovedPort({ routers }: DomainState, after: DeploymentSt
   });
 }
 
-/** An external network can lead to the routers of other domains. */
+/**
+ * Checks whether a router has a port on an external network, which can lead to the routers of other domains.
+ */
 function hasExternalPort(view: ZoneView, router: LogicalRouter): boolean {
   return listRouterPorts(view, router).some((port) => isExternalPort(view, port));
 }

@@ -89,7 +89,10 @@ export function listVmAddresses({ zone, view, ls }: ZoneSwitch) {
   });
 }
 
-/** The routers of a broadcast domain define its subnets. All other addresses of one family are on-link, as in `trace`. */
+/**
+ * Returns a function that finds the subnet and the gateway port of an address in a broadcast domain. The
+ * router ports define the subnets. As in `trace`, all other addresses of one family share one link.
+ */
 function createLinkLookup(
   switches: readonly ZoneSwitch[],
 ): (address: Address) => Pick<Host, "link" | "gateway"> {

@@ -77,7 +77,10 @@ function listWithoutSwitchPort(deployment: DeploymentState, zone: LoadedZone): L
   });
 }
 
-/** The controller deletes such a port of a transit router, and makes such a port of a transit switch remote. */
+/**
+ * Lists the attachments that are lost because a declared port has no usable chassis. The controller deletes
+ * such a port of a transit router, and makes such a port of a transit switch remote.
+ */
 function listWithoutChassis(deployment: DeploymentState, port: ResolvedTransitPort): LostAttachment[] {
   const { name, transit, zone, declaration } = port;
   const fault = findDeclaredChassisFault(deployment, port);

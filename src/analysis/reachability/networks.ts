@@ -121,7 +121,10 @@ export function listNetworkEnds(domains: readonly DomainState[]): PathEnd[] {
   return groupLinkedTenants(domains).flatMap(listTenantEnds);
 }
 
-/** Each group has its own address space, so that equal or nested prefixes of other tenants hide no addresses. */
+/**
+ * Lists the ends of paths in one group of tenants. Each group has its own address space, so that equal or
+ * nested prefixes of other tenants hide no addresses.
+ */
 function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): PathEnd[] {
   const own = domains.map((domain) => [
     ...domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)),
@@ -326,7 +329,11 @@ export function listOwnNetworks(domain: DomainState, owner: DomainRouter): Netwo
   }));
 }
 
-/** An ignored route that overlaps a known network is a diversion or a summary. A zone that was not read may have one. */
+/**
+ * Lists the networks behind the routes that ovn-northd ignores. A route that overlaps a known network is a
+ * diversion or a summary, and defines no network. The list is empty if a zone was not read, because that zone
+ * may have an overlapping network.
+ */
 function listIgnoredNetworks(domain: DomainState, known: readonly NetworkState[]): NetworkState[] {
   if (domain.domain.unreadZones.length > 0) return [];
   return domain.routers.flatMap((owner) =>

@@ -108,7 +108,10 @@ export function* compareReachabilityInSteps(
   return listChanges(states, yield* probePairs(states));
 }
 
-/** A zone that is a peer now must be a peer in both states, or else its networks could not be matched. */
+/**
+ * Returns the baseline without the NB and SB of the zones that are peers now. The networks of such a zone can
+ * be matched only if it is a peer in both states.
+ */
 function omitRowsOfPeers(baseline: DeploymentState, { zones }: DeploymentState): DeploymentState {
   const peers = [...zones.values()].filter(isPeer).map(({ name }) => baseline.getConfigIndex(name));
   if (peers.every((index) => index === -1)) return baseline;

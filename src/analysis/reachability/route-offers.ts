@@ -113,7 +113,10 @@ export function createRejectionKeyGetter(
   };
 }
 
-/** An explanation considers an offer only if the tenants of its query include the router or the route. */
+/**
+ * Returns a key that shows whether `domains` include an offer's router, and whether they include its tenant.
+ * An explanation considers an offer only if the tenants of its query include the router or the route.
+ */
 function getVisibilityKey(domains: readonly RoutingDomain[], { advertiser, tenant }: RouteOffer): string {
   const hasRouter = domains.some((domain) => getRouterNames(domain).has(advertiser));
   return `${hasRouter} ${tenant === null || domains.some((domain) => includesTenant(domain, tenant))}`;

@@ -83,7 +83,10 @@ export function listRoutedPairs(probed: readonly ProbedPair[]): RouterPair[] {
   });
 }
 
-/** A trace does not name the filter if a default route takes the request to an uplink, so the routes are explained too. */
+/**
+ * Checks whether a route filter stopped the requests in the earlier state. A trace does not name the filter
+ * if a default route takes the request to an uplink, so the routes are explained too.
+ */
 function wasFiltered({ old, probes }: ComparedRequests): boolean {
   if (old?.causes.some(({ verdict, cause }) => verdict === "blocked" && cause === "no-route")) return true;
   return probes.some((probe) => isFiltered(probe, 0));

@@ -33,7 +33,10 @@ export function getDirectionKey(from: PathNetwork | undefined, to: PathNetwork |
   return joinKey(from?.zone ?? "", from?.router ?? "", to?.zone ?? "", to?.router ?? "");
 }
 
-/** A verdict describes the worst traffic of a path, so a blocked or broken path can carry other traffic. */
+/**
+ * Checks whether a group of paths delivers any traffic. A verdict describes the worst traffic of a path, so a
+ * blocked or broken path can carry other traffic.
+ */
 export function deliversAny({ verdict, crossings }: PathGroup): boolean {
   return verdict === "reachable" || verdict === "peer" || verdict === "partly-broken" || crossings.length > 0;
 }

@@ -226,7 +226,10 @@ export function listSelectedPaths(deployment: DeploymentState): readonly PathGro
   return analyzeReachability(deployment).groups.filter((paths) => !selection?.excludesPaths(paths));
 }
 
-/** A router without a transit datapath counts only if no row belongs to a domain that has one. */
+/**
+ * Lists the routing domains of a problem's rows. If some of them have a transit datapath, the others are
+ * omitted.
+ */
 function listProblemDomains(deployment: DeploymentState, { rows }: DoctorProblem): RoutingDomain[] {
   const domains = [...new Set(rows.flatMap((row) => listRowDomains(deployment, row)))];
   return domains.some(hasTransit) ? domains.filter(hasTransit) : domains;

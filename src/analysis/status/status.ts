@@ -267,7 +267,10 @@ export function deriveStatus(
   };
 }
 
-/** The ports of some routing domains do not show whether a gateway has failed for all tenants, or only for those. */
+/**
+ * Returns a skipped check for each gateway fault of a tenant, if only some routing domains were read. Their
+ * ports do not show whether the gateway has failed for the other tenants too.
+ */
 function listUndecidedOutages(
   { scope }: DeploymentState,
   attributed: readonly AttributedProblem[],
@@ -349,7 +352,10 @@ function deriveZoneStatus(
   };
 }
 
-/** A silent peer is unknown if it is known to be able to respond. Otherwise, its silence is normal. */
+/**
+ * Returns the state `unknown` for a peer whose controller is able to respond, but has not responded. For
+ * other controllers, a missing response is normal.
+ */
 function assessSilentPeer({ name, liveness: { controller } }: ZoneState): Health[] {
   if (controller.state !== "unknown" || controller.cause === undefined) return [];
   const text = `the controller ${controller.text}`;

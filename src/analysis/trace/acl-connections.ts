@@ -89,7 +89,10 @@ export function checkStatelessDirection(
   return replyRule === null && port.type === "" ? checkStatelessRequest(trace, ls, requestRule) : trace;
 }
 
-/** Without a tracked request, a SYN-ACK or an ICMP echo reply is invalid (observed in 26.03.1). */
+/**
+ * Reports a reply that may be dropped because only its request matched an allow-stateless ACL. Without a
+ * tracked request, a SYN-ACK or an ICMP echo reply is invalid (observed in 26.03.1).
+ */
 function checkStatelessRequest(trace: TraceState, ls: LogicalSwitch, rule: MatchRule): TraceState {
   recordLookup(trace, { kind: "protocol" });
   if (trace.canCreateConnection) return trace;
@@ -99,7 +102,10 @@ function checkStatelessRequest(trace: TraceState, ls: LogicalSwitch, rule: Match
   return reportUntrackedReply(trace, { text, row: rule.row, certain });
 }
 
-/** Without a tracked SYN-ACK, the rest of a TCP connection may be invalid. */
+/**
+ * Reports a TCP connection of which only the reply matches an allow-stateless ACL. Without a tracked SYN-ACK,
+ * the rest of a TCP connection may be invalid.
+ */
 function checkStatelessReply(trace: TraceState, ls: LogicalSwitch, rule: MatchRule): TraceState {
   recordLookup(trace, { kind: "protocol" });
   if (trace.packet.service?.protocol !== "tcp") return trace;

@@ -198,7 +198,10 @@ function reverseDnat(
   return applyConnection(requireBehavior(trace, "load-balancer-on-all-gateway-ports", row, text), table);
 }
 
-/** The DNAT rules of one logical address have flows with equal matches and priorities, so either can take a reply. */
+/**
+ * Makes the result unknown if a stateless and a stateful NAT rule have the same logical address. Their flows
+ * have equal matches and priorities, so either rule can translate a reply.
+ */
 function checkStatelessConflict(trace: TraceState, rules: readonly NatRule[]): TraceState {
   const row = rules.find(({ isStateless }) => isStateless)?.row;
   if (row === undefined) return trace;

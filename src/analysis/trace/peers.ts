@@ -129,7 +129,10 @@ function findLongestMatch<T>(address: Address, find: (key: string) => readonly T
   return [];
 }
 
-/** A peer cannot use a route whose next hop is outside the networks of its port, so it takes another transit switch. */
+/**
+ * Like `selectByAdvertisement`, but considers only the routes whose next hop the peer can reach. A peer
+ * cannot use a route whose next hop is outside the networks of its port, so it takes another transit switch.
+ */
 function selectByUsableAdvertisement(
   deployment: DeploymentState,
   trace: TraceState,
@@ -187,7 +190,10 @@ function isIntendedPort({ zone: { view }, target, packet, requestSteps }: TraceS
   return leadsToRouter(view, router, target.router, toHostPrefix(packet.destination));
 }
 
-/** A reply returns through the port of its request. A request goes to the router that has the best route for it. */
+/**
+ * Selects the transit port to which a peer with static routes sends a packet. A reply returns through the
+ * port of its request. A request goes to the router that has the best route for it.
+ */
 function selectByStaticRoute(_: DeploymentState, trace: TraceState, sender: PortBinding): string[] {
   const { zone, packet, requestSteps } = trace;
   const crossing = requestSteps.findLast((step) => step.kind === "transit");

@@ -157,7 +157,10 @@ function listMovedPairs({ locations }: Pick<DomainZone, "locations">, isMoved: M
   return pairs;
 }
 
-/** A switch behind a port of type `switch` belongs to no domain if it has a localnet port. */
+/**
+ * Checks whether a domain may be connected to a physical network in a zone. A port of type `switch` counts,
+ * because the switch behind it belongs to no domain if it has a localnet port.
+ */
 function mayReachPhysicalNetwork({ zone, routerPorts, switchPorts }: DomainZone): boolean {
   return (
     switchPorts.some(({ type }) => type === "localnet" || type === "switch") ||

@@ -143,7 +143,10 @@ export function routePacket(
   );
 }
 
-/** A packet that returns to a port is in a loop only if nothing has changed on which a rule can depend. */
+/**
+ * Returns the key by which a routing loop is detected. A packet that returns to a port is in a loop only if
+ * nothing has changed on which a rule can depend.
+ */
 function getVisitKey(
   { packet, chassis, mark }: TraceState,
   router: LogicalRouter,
@@ -388,7 +391,10 @@ function isDestinationTranslated(before: TraceState, { packet }: TraceState): bo
   return !packet.isReply && !isSameAddress(before.packet.destination, packet.destination);
 }
 
-/** A router answers requests in lr_in_ip_input, which precedes DNAT and load balancing. */
+/**
+ * Reports a request that a router translates to its own address. It gets no reply, because a router answers
+ * requests in lr_in_ip_input, which precedes DNAT and load balancing.
+ */
 function reportTranslationToRouter(trace: TraceState, router: LogicalRouter): TraceState {
   const text = `router ${router.name} translates the request to its own address ${formatAddress(trace.packet.destination)}, and does not answer it`;
   return addObstacle(trace, { cause: "no-service", text, row: trace.steps.at(-1)?.row ?? routerRef(router) });

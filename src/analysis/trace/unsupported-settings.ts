@@ -155,7 +155,11 @@ const UNUSABLE_PORT_KINDS: readonly FaultKind[] = [
   "router-port-disabled",
 ];
 
-/** Checks whether a fault stops a router's only port to other zones, so that no setting can bypass it. */
+/**
+ * Checks whether a fault stops a router's only port to other zones, so that no setting can bypass it. The
+ * obstacle of a request is then certain even after a setting that is not simulated. For replies, see
+ * `cutsOffHosts`.
+ */
 export function isolatesRouter({ loadedZones }: DeploymentState, { cause, zone, row }: Fault): boolean {
   const view = loadedZones.get(zone)?.view;
   if (!view || row === undefined || !UNUSABLE_PORT_KINDS.includes(cause)) return false;

@@ -91,7 +91,10 @@ const listLocalnetPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
   hasLocalnetPort(view, ls) ? listSwitchPorts(view, ls).filter(({ type }) => type === "localnet") : [],
 );
 
-/** A chassis that does not publish its mappings is assumed to have the mapping. */
+/**
+ * Checks whether a chassis has a bridge mapping for the network of a localnet port. A chassis that does not
+ * publish its mappings is assumed to have the mapping.
+ */
 function hasBridgeMapping(chassis: Chassis, port: LogicalSwitchPort): boolean {
   const prefix = `${NETWORK_NAME_OPTION.get(port) ?? ""}:`;
   return (

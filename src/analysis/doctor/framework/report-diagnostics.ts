@@ -69,7 +69,10 @@ export function reportDiagnostics({
   };
 }
 
-/** A rejection is a fault of its deciding row. It also explains a missing gateway, or a zone that is not updated. */
+/**
+ * Lists the faults that a diagnostic of the controller explains: the fault of the row that decides the
+ * rejection, and any missing gateway or outdated zone that results from it.
+ */
 function listFaults(zone: string, { reason, subject, decidedBy = subject }: Diagnostic): FaultId[] {
   const faults = [createFaultId(reason, zone, decidedBy.uuid)];
   if (subject.table === "Gateway" || subject.table === "Chassis")

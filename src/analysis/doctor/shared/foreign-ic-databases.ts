@@ -14,7 +14,10 @@ import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
-/** A restore also recovers the subnets and address reservations, which the zones do not have. */
+/**
+ * Suggests restoring a lost IC database from a snapshot. A restore also recovers the subnets and address
+ * reservations, which the zones do not have.
+ */
 function restoreSnapshotFix(): Fix {
   return {
     zone: null,

@@ -74,7 +74,10 @@ export function assessEnd(after: DeploymentState, end: NetworkState, hasLostOnly
   return state === "present" ? (findRemovedLink(after, end, owner, view) ?? state) : state;
 }
 
-/** A zone is also missing from an IC-SB that was not read, or that was replaced. */
+/**
+ * Checks whether two states have a zone's row in IC-SB in common. If not, IC-SB may be unread or replaced, so
+ * a missing zone does not show that the zone was removed.
+ */
 function hasSameIcSb(before: DeploymentState, after: DeploymentState): boolean {
   return [...before.ic.icSb.Availability_Zone].some(({ _uuid }) =>
     after.ic.icSb.Availability_Zone.get(_uuid),
@@ -153,7 +156,10 @@ function hasMoved(after: DeploymentState, { domain, key }: NetworkState): boolea
   return domain.domain.unreadZones.some(isNewInPeer) || domain.routers.some(isNewOnRouter);
 }
 
-/** A VM that was renumbered has left the network. One without an address in NB may use an external DHCP server. */
+/**
+ * Checks whether a port is a VM that still uses a network. A VM that was renumbered has left the network. A
+ * VM without an address in NB counts, because it may use an external DHCP server.
+ */
 function isVmOfNetwork(port: LogicalSwitchPort, { kind, prefix }: NetworkState): boolean {
   if (port.type !== "") return false;
   const addresses = listHostAddresses([port]);

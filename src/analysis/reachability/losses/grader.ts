@@ -93,7 +93,10 @@ export class LossGrader {
 
 const indexEnds = memoizeByIdentity(({ ends }: EndGroup) => new Map(ends.map((end) => [end.network, end])));
 
-/** A rule for a single port is not blamed for a closed path if a broader rule stops traffic too. */
+/**
+ * Selects the causes to report for a closed path. A rule for a single port is omitted if a broader rule stops
+ * traffic too.
+ */
 function selectClosingCauses(
   { narrowResults }: ProbedPair,
   { results: [before, after] }: ProbedPaths,
@@ -121,7 +124,10 @@ function describeRemoval({ zone, row }: Removal): PathCause {
   return { verdict: "not-connected", cause: "no-path", zone, row, text, trace: null };
 }
 
-/** A path that is unknown in both states has not changed, and one that is known to work now is not lost. */
+/**
+ * Checks whether a change loses traffic, or may lose it. A path that is unknown in both states has not
+ * changed, and one that is known to work now is not lost.
+ */
 function mayDeliverLess({ effect, before, after, removedCrossings }: ReachabilityChange): boolean {
   if (effect !== "unknown") return effect === "lost";
   const works = (verdict: PathVerdict | null) => verdict === "reachable" || verdict === "peer";

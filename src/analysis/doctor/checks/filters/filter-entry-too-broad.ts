@@ -61,7 +61,10 @@ function listEntries({ value }: PrefixFilter): string[] {
   return value.split(",").map((entry) => entry.trim());
 }
 
-/** A host address such as `10.0.1.1/24` is not treated as a mistake. */
+/**
+ * Checks whether an entry has a network address that needs a longer prefix length, such as `10.0.1.0/8`. A
+ * host address such as `10.0.1.1/24` is not treated as a mistake.
+ */
 function isLengthTooShort(entry: string): boolean {
   const prefix = parsePrefix(entry);
   if (prefix === null) return false;

@@ -52,7 +52,10 @@ function explainUnreadZone(zone: string): { lack: string; fix: Fix } {
   };
 }
 
-/** The gateway chassis of the transit ports show which chassis are meant to be gateways. Others are hypervisors. */
+/**
+ * Describes what a zone without a gateway lacks, and suggests a fix. If chassis are assigned to the transit
+ * ports, only those are meant to be gateways; the others are hypervisors.
+ */
 function explainZone(zone: string, view: ZoneView): { lack: string; fix: Fix } {
   const assigned = new Set(
     [...view.nb.Logical_Router]

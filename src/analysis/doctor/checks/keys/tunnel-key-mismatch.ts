@@ -82,7 +82,10 @@ interface KeyRequester {
   readonly options: ReadonlyMap<string, string>;
 }
 
-/** The controller writes the request of a transit switch or router, and would revert a manual change. */
+/**
+ * Returns a fix that removes a requested tunnel key. For a transit switch or router, the fix is a sync,
+ * because the controller writes the request and would revert a manual change.
+ */
 function withdrawRequestFix(zone: string, { subject, column, options }: KeyRequester): Fix {
   return options.has(TRANSIT_SWITCH_KEY.name) || options.has(TRANSIT_ROUTER_OPTION.name)
     ? syncOnceFix(zone)

@@ -46,7 +46,10 @@ export const portOutsideNetwork = defineCheck({
   }),
 });
 
-/** A port outside the common subnet also makes every other zone reject the routes of its router. */
+/**
+ * Attributes a rejected route to the port that advertises it, or returns null to leave it with the learning
+ * zone. A port outside the common subnet also makes every other zone reject the routes of its router.
+ */
 function reassignToAdvertiser(
   diagnostic: Diagnostic,
   learner: LoadedZone,

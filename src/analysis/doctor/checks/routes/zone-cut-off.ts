@@ -85,7 +85,10 @@ export const zoneCutOff = defineCheck({
   },
 });
 
-/** A blocked path is no evidence that the zone works. A path that waits for a controller or for ovn-northd is not lost. */
+/**
+ * Checks whether a group of paths counts as lost. A blocked path counts, because it does not show that the
+ * zone works. A path that waits for a controller or for ovn-northd does not count.
+ */
 function isLost(group: PathGroup): boolean {
   const isWaiting = group.causes.some(({ causedBy }) => causedBy?.some((id) => isFaultOfKind(id, "behind")));
   return !mayWork(group) && !isWaiting;

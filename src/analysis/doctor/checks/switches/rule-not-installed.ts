@@ -52,7 +52,10 @@ function wasInstalled({ loadedZones }: DeploymentState, { zone, rows: [row] }: F
   return view !== undefined && rule !== undefined && explainUninstalledMatch(view, rule.parsed) === null;
 }
 
-/** The finding does not name a switch, so that the ACL of a port group is reported once. */
+/**
+ * Reports a rule whose match OVN cannot install. The finding does not name a switch, so that the ACL of a
+ * port group is reported once.
+ */
 function reportRule(
   { name: zone, view }: LoadedZone,
   { parsed, match, action, row }: MatchRule & { readonly row: RowRef },

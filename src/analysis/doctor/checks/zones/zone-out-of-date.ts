@@ -62,7 +62,10 @@ export const zoneOutOfDate = defineCheck({
   },
 });
 
-/** OVN's clients and relays remember the log index of a cluster, and reject a rebuilt one whose index is lower. */
+/**
+ * Suggests restarting the controller after a cluster was rebuilt. OVN's clients and relays remember the log
+ * index of a cluster, and reject a rebuilt one whose index is lower.
+ */
 function restartAfterRebuildFix(zone: string): Fix {
   const condition = 'the controller logs "stale data" after a cluster was rebuilt; restart the relays first';
   return addCondition(restartControllerFix(zone), condition);

@@ -82,7 +82,10 @@ export function findChangedRow(
   return changes[0]?.change ?? own;
 }
 
-/** A path disappears most often with a removed port or VIP at its end, and least often with a route. */
+/**
+ * Ranks a changed row as the explanation for a missing path; 0 is the most likely. A path disappears most
+ * often with a removed port or VIP at its end, and least often with a route.
+ */
 function rankForMissingPath({ table }: RowRef, change: ChangedRow): number {
   if (table === "Logical_Router_Static_Route") return 2;
   return change.row === undefined ? 0 : 1;
