@@ -1,7 +1,6 @@
 /** Describes the parts of a deployment that the checks could not evaluate. */
 
 import { IC_DATABASES, memoizeByIdentity } from "#core/model/index";
-import { is } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
 import { formatTenant } from "#deployment/domains/tag-tenants";
 import { listRouterTenants } from "#deployment/domains/tenant-domains";
@@ -36,7 +35,7 @@ export interface SkippedChecks {
   readonly checks: readonly CheckCode[];
 }
 
-/** Returns the first of the given IC databases that is unavailable. */
+/** @internal Returns the first of the given IC databases that is unavailable. */
 export function findUnreachableIcDatabase(
   { dumps }: DeploymentState,
   names: readonly (typeof IC_DATABASES)[number][],
@@ -44,7 +43,10 @@ export function findUnreachableIcDatabase(
   return names.map((name) => dumps[name]).find((dump): dump is UnreachableDatabase => !isDatabaseDump(dump));
 }
 
-/** Returns an entry for each unreadable database. It makes a report incomplete, even if no selected check requires it. */
+/**
+ * @internal Returns an entry for each unreadable database. It makes a report incomplete, even if no selected
+ * check requires it.
+ */
 export function listUnreadDatabases(deployment: DeploymentState, checks: readonly CheckCode[]): SkippedChecks[] {
   const away = findUnreachableIcDatabase(deployment, IC_DATABASES);
   if (away !== undefined) return [{ zone: null, reason: describeUnreachable(away), failed: true, checks }];
@@ -53,7 +55,10 @@ export function listUnreadDatabases(deployment: DeploymentState, checks: readonl
     .map((zone) => ({ zone: zone.name, reason: describeNotLoaded(zone)[0], failed: true, checks }));
 }
 
-/** Returns an entry for each zone of each transit datapath or tag whose paths between readable zones are all unknown. */
+/**
+ * @internal Returns an entry for each zone of each transit datapath or tag whose paths between readable zones
+ * are all unknown.
+ */
 export function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
   const { zones, loadedZones } = deployment;
   const checks = [registry.brokenPath.code];
@@ -89,8 +94,8 @@ export function listUnknownDomains(deployment: DeploymentState, groups: readonly
 }
 
 /**
- * Returns an entry for each zone whose databases the baseline lacks. The comparison cannot detect that a
- * network of such a zone was removed.
+ * @internal Returns an entry for each zone whose databases the baseline lacks. The comparison cannot detect
+ * that a network of such a zone was removed.
  */
 export function listUncomparedZones({ zones }: DeploymentState, { baseline }: BaselineComparison): SkippedChecks[] {
   return [...zones.values()].flatMap((zone) => {
@@ -108,8 +113,8 @@ function findMissingDatabases(baseline: DeploymentState, { name, kind }: ZoneSta
 }
 
 /**
- * Returns an entry for each zone and transit datapath with a path that may have been lost since the baseline.
- * Such a zone or tenant is not known to be healthy.
+ * @internal Returns an entry for each zone and transit datapath with a path that may have been lost since the
+ * baseline. Such a zone or tenant is not known to be healthy.
  */
 export function listUnknownLosses({ zones }: DeploymentState, { losses }: BaselineComparison): SkippedChecks[] {
   const unknown = losses.filter(({ grade }) => grade === "unknown");
@@ -133,8 +138,8 @@ function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
 }
 
 /**
- * Returns an entry for each transit switch, or tenant by tag, that has an assertion with an unknown result.
- * Such a switch or tenant is not known to be healthy.
+ * @internal Returns an entry for each transit switch, or tenant by tag, that has an assertion with an unknown
+ * result. Such a switch or tenant is not known to be healthy.
  */
 export function listUnknownAssertions(
   deployment: DeploymentState,
@@ -156,7 +161,9 @@ export function listUnknownAssertions(
   return [...new Map(gaps.map((gap) => [JSON.stringify(gap), gap])).values()];
 }
 
-/** Returns the `reason` and `failed` of the checks that are skipped in a zone that is not loaded. */
+/**
+ * @internal Returns the `reason` and `failed` of the checks that are skipped in a zone that is not loaded.
+ */
 export function describeNotLoaded(zone: ZoneState): [reason: string, failed: boolean] {
   if (zone.kind === "peer") return ["its databases are not configured", false];
   if (zone.kind === "ignored") return [IGNORED_ZONE_REASONS[zone.reason], false];
