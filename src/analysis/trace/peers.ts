@@ -62,8 +62,8 @@ export function locateInPeer(
       domains.flatMap((domain) => listPeerNetworks(deployment, domain)),
       ({ key, zone }) => {
         // A default route locates the address only if the endpoint names the route's zone.
-        const namedZone = endpoint.unreadZone ?? null;
-        const isCandidate = namedZone === null ? !key.endsWith("/0") : namedZone === zone;
+        const { unreadZone } = endpoint;
+        const isCandidate = unreadZone === undefined ? !key.endsWith("/0") : unreadZone === zone;
         return isCandidate ? [key] : [];
       },
     );
