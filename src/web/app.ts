@@ -136,7 +136,7 @@ export class WebApp {
         this.#view = view;
       }
       const next = [...section.element.querySelectorAll<HTMLElement>("*")].find(
-        (one) => getFocusKey(one) === focused,
+        (candidate) => getFocusKey(candidate) === focused,
       );
       next?.focus({ preventScroll: true });
       return section;
@@ -239,7 +239,7 @@ export class WebApp {
     );
     const toSection = (element: Element, also?: () => Element): RenderedSection => {
       const all = this.#isLive ? [element, ...(also === undefined ? [] : [also()])] : [];
-      return { element, markup: all.map((one) => new XMLSerializer().serializeToString(one)).join("") };
+      return { element, markup: all.map((node) => new XMLSerializer().serializeToString(node)).join("") };
     };
     return [
       toSection(head),

@@ -201,7 +201,7 @@ export class ConnectionPool {
   /** Extends a short wait, in milliseconds, by the time that a few requests to the most distant server take. */
   allowForDistance(milliseconds: number): number {
     return [...this.#servers.values()].reduce(
-      (max, one) => Math.max(max, one.allowForDistance(milliseconds)),
+      (max, servers) => Math.max(max, servers.allowForDistance(milliseconds)),
       milliseconds,
     );
   }
@@ -210,7 +210,7 @@ export class ConnectionPool {
   async close(): Promise<void> {
     this.#closed.abort(new ProblemError("the session is closed", { code: "closed" }));
     const controls = [...this.#servers.values()].flatMap(({ connections }) => connections);
-    await Promise.all([...this.#sessions, ...controls].map((one) => one.close()));
+    await Promise.all([...this.#sessions, ...controls].map((connection) => connection.close()));
   }
 
   #getSessionOptions({ remotes, tls, commands }: DatabaseEndpoint) {

@@ -15,7 +15,7 @@ type DatabaseFacts = Omit<DatabaseLiveness, "liveness" | "hints">;
 /** Evaluates the result of `probeServers`. */
 export function assessDatabase(servers: readonly ProbedServer[]): DatabaseLiveness {
   const clusters = groupServers(servers);
-  const model = MODELS.find((one) => servers.some(({ state }) => state?.model === one)) ?? null;
+  const model = MODELS.find((candidate) => servers.some(({ state }) => state?.model === candidate)) ?? null;
   const members = servers.map((server) => ({ remote: server.remote, state: getMemberState(server) }));
   const isCluster = model === "clustered" && clusters.length <= 1;
   const hasQuorum = isCluster ? listMembers({ members }, "leader", "follower").length > 0 : null;

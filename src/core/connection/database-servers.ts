@@ -148,7 +148,7 @@ export class DatabaseServers {
   /** Extends a short wait, in milliseconds, by the time that a few requests to the most distant server take. */
   allowForDistance(milliseconds: number): number {
     return (
-      milliseconds + Math.round(4 * this.connections.reduce((max, one) => Math.max(max, one.roundTripMs), 0))
+      milliseconds + Math.round(4 * this.connections.reduce((max, connection) => Math.max(max, connection.roundTripMs), 0))
     );
   }
 

@@ -43,7 +43,7 @@ export async function requestAndRelease(
   const connection = await session.whenUp(limits);
   try {
     const [reply] = await connection.sendBatch(() =>
-      Promise.all([method, "unlock"].map((one) => connection.request(one, [name], limits))),
+      Promise.all([method, "unlock"].map((request) => connection.request(request, [name], limits))),
     );
     if (isJsonObject(reply) && typeof reply.locked === "boolean") return reply.locked;
     throw new ProtocolError(`the reply to ${method} has no valid "locked" member`);

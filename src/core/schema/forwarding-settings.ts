@@ -211,8 +211,8 @@ export function classifySetting(
   name: string,
 ): keyof SettingClasses | undefined {
   return (["unsupported", "modelled", "irrelevant"] as const).find((kind) =>
-    splitNames(classes?.[kind]).some((one) =>
-      one.endsWith("*") ? name.startsWith(one.slice(0, -1)) : name === one,
+    splitNames(classes?.[kind]).some((pattern) =>
+      pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern,
     ),
   );
 }

@@ -92,13 +92,13 @@ function collectRows(deployment: DeploymentState, domains: readonly RoutingDomai
   const { ic } = deployment;
   // Tenant domains can overlap.
   const listed = domains.flatMap((domain) => listDomainRouters(deployment, domain));
-  const routers = [...new Map(listed.map((one) => [one.router, one])).values()];
+  const routers = [...new Map(listed.map((member) => [member.router, member])).values()];
   const listRoutes = (find: (domain: RoutingDomain, transit: string) => readonly Route[]) => [
     ...new Set(domains.flatMap((domain) => domain.transitSwitches.flatMap((name) => find(domain, name)))),
   ];
   const routesByNetwork = new Map<string, readonly Route[]>();
   return {
-    listRouters: (zone) => (zone === undefined ? routers : routers.filter((one) => one.zone === zone)),
+    listRouters: (zone) => (zone === undefined ? routers : routers.filter((member) => member.zone === zone)),
     listRoutes: (network) =>
       network === undefined
         ? listRoutes((domain, name) => listSwitchRoutes(deployment, domain, name))

@@ -150,7 +150,7 @@ export class LogicalLinks {
   #listIcPorts({ kind, name }: TransitNode): PortBinding[] {
     return this.#deployment.ic.icSbIndexes.portBySwitch
       .find(name)
-      .filter((one) => toTransitNode(one).kind === kind);
+      .filter((binding) => toTransitNode(binding).kind === kind);
   }
 
   /** Returns the name of a port's zone, unless that zone was read. */

@@ -61,7 +61,7 @@ export function findDivertingOverlap(
         })
       : [...loadedZones.values()]
           .flatMap((zone) =>
-            [...zone.view.nb.Logical_Router].flatMap((one) => listNetworkOverlaps(zone.view, one)),
+            [...zone.view.nb.Logical_Router].flatMap((zoneRouter) => listNetworkOverlaps(zone.view, zoneRouter)),
           )
           .filter(({ transit, other }) => transit.link === link || other.link === link);
   return candidates.find(({ inner }) => prefixContains(inner.prefix, nexthop));

@@ -88,9 +88,9 @@ export function listTenantDomains(deployment: DeploymentState, domain: RoutingDo
 /** Returns the domain that consists of some tenants of one routing domain, with everything behind their ports. */
 export function uniteTenants(deployment: DeploymentState, tenants: readonly TagTenant[]): RoutingDomain {
   const { findPart, domainByTenants } = getCache(deployment);
-  const distinct = new Map(tenants.map((one) => [formatTenant(one), one]));
+  const distinct = new Map(tenants.map((tenant) => [formatTenant(tenant), tenant]));
   return getOrCreate(domainByTenants, JSON.stringify([...distinct.keys()].sort()), () => {
-    const ports = [...distinct.values()].flatMap((one) => listTenantPorts(deployment, one));
+    const ports = [...distinct.values()].flatMap((tenant) => listTenantPorts(deployment, tenant));
     const parts = new Set(
       ports.flatMap(({ zone, router: uuid }) => (uuid && findPart({ kind: "router", zone, uuid })) || []),
     );
@@ -107,7 +107,7 @@ export function uniteTenants(deployment: DeploymentState, tenants: readonly TagT
       transitRouters: sortNames(unite((part) => part.transitRouters)),
       unreadZones: sortNames(unite((part) => part.unreadZones)),
       complete: [...parts].every((part) => part.complete),
-      tenants: new Map([...byTransit].map(([name, own]) => [name, new Set(own.map((one) => one.tag))])),
+      tenants: new Map([...byTransit].map(([name, own]) => [name, new Set(own.map((tenant) => tenant.tag))])),
     };
   });
 }

@@ -86,7 +86,7 @@ const getTenancy = memoizeByIdentity((deployment: DeploymentState) => {
     hasTenants:
       hasUnreadDomains ||
       domains.length > 1 ||
-      domains.some((one) => hasSeparateRouters(deployment, one) || one.transitSwitches.some(hasSeveralTags)),
+      domains.some((domain) => hasSeparateRouters(deployment, domain) || domain.transitSwitches.some(hasSeveralTags)),
   };
 });
 

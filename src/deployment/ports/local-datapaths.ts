@@ -32,8 +32,8 @@ export function findDatapathLocality(
   let isUsed = false;
   const reached = new Set([datapath]);
   // The loop also visits the datapaths that it adds.
-  for (const one of reached) {
-    const { hosts, peers } = "static_routes" in one ? inspectRouter(view, one) : inspectSwitch(view, one);
+  for (const current of reached) {
+    const { hosts, peers } = "static_routes" in current ? inspectRouter(view, current) : inspectSwitch(view, current);
     if (hosts.includes(chassis)) return "local";
     isUsed ||= hosts.length > 0;
     for (const peer of peers) reached.add(peer);

@@ -69,10 +69,10 @@ export function resolveNeighbor(
   for (const { view: own, ls: linked, via } of walkLinkedSwitches(deployment, view, ls)) {
     const port =
       findConfiguredPort(own, linked, address) ??
-      listLinkPorts(own, linked).find((one) => hasNatOrVipAddress(deployment, own, one, key));
+      listLinkPorts(own, linked).find((linkPort) => hasNatOrVipAddress(deployment, own, linkPort, key));
     if (port !== undefined) return { state: "found", port: via ?? port, owner: { view: own, port } };
     const candidate = listLinkPorts(own, linked).find(
-      (one) => mayHaveOtherAddresses(deployment, own, one) && !(sender && isPeerRouterPort(deployment, one)),
+      (linkPort) => mayHaveOtherAddresses(deployment, own, linkPort) && !(sender && isPeerRouterPort(deployment, linkPort)),
     );
     opaque ??= candidate && (via ?? candidate);
   }

@@ -45,16 +45,16 @@ export function* walkLinkedSwitches(
 ): Generator<LinkedSwitch, void, void> {
   const reached = new Map<LogicalSwitch, LinkedSwitch>([[ls, { view, ls }]]);
   // The loop also visits the switches that it adds.
-  for (const one of reached.values()) {
-    yield one;
-    for (const port of listSwitchPorts(one.view, one.ls)) {
+  for (const current of reached.values()) {
+    yield current;
+    for (const port of listSwitchPorts(current.view, current.ls)) {
       // A switch floods a frame to a remote port only if that port has the address `unknown`.
       const isLink = port.type === "switch" || (port.type === "remote" && port.addresses.includes("unknown"));
-      const own = isLink && port !== one.entry ? findOriginalPort(deployment, one.view, port) : undefined;
+      const own = isLink && port !== current.entry ? findOriginalPort(deployment, current.view, port) : undefined;
       const entry = own && findPeerSwitchPort(own.view, own.port);
       const next = own && entry && findPortSwitch(own.view, entry);
       if (own !== undefined && entry !== undefined && next !== undefined && !reached.has(next))
-        reached.set(next, { view: own.view, ls: next, via: one.via ?? port, entry });
+        reached.set(next, { view: own.view, ls: next, via: current.via ?? port, entry });
     }
   }
 }
@@ -97,7 +97,7 @@ export function findUnregisteredVmPort(
     for (const { name: zone, view: other } of deployment.loadedZones.values()) {
       if (other === linked.view) continue;
       const port = findPortsByAddressKey(other, formatAddress(address)).find(
-        (one) => isUndeclaredVmPort(one) && TRANSIT_SWITCH_KEY.get(findPortSwitch(other, one)) === transit,
+        (candidate) => isUndeclaredVmPort(candidate) && TRANSIT_SWITCH_KEY.get(findPortSwitch(other, candidate)) === transit,
       );
       if (port !== undefined) return { zone, transit, port };
     }

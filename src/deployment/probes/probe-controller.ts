@@ -270,7 +270,7 @@ class ControllerProbe {
     }
     const locks = getIcSbChallengeLocks(zone);
     const moves = await Promise.all(
-      [null, ...awaitedGateways].map((one) => isHeld(getPendingMoveLock(zone, one))),
+      [null, ...awaitedGateways].map((gateway) => isHeld(getPendingMoveLock(zone, gateway))),
     );
     // The first response may have been sent to another challenger before the move. An exit releases all locks.
     if (this.#hasRepeatedChallenge && !moves.includes(true) && (await isHeld(locks.request))) return null;

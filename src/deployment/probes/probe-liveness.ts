@@ -100,14 +100,14 @@ async function probeDeployment(
 ): Promise<DeploymentLiveness> {
   const { increment = false, zones: selected, controllers, gateways, awaitsHypervisors, signal } = options;
   const limits = { timeout: getResponseTimeout(options.timeout), signal, pool };
-  const isSelected = (name: string | null) => selected === undefined || selected.some((one) => one === name);
+  const isSelected = (name: string | null) => selected === undefined || selected.some((selectedName) => selectedName === name);
   const openIc = <D extends IcDatabaseName>(database: D) => {
     const servers = pool.getServers(database, targets[database]);
     const probed = probeDatabase(servers, limits);
     // A split database has several leaders, and one without quorum would be awaited a second time.
     const leader = new LeaderClient(database, targets[database], limits, probed.then(getUnusableReason));
-    const result = (selected === undefined ? probeDatabase(servers, limits, true) : probed).then((one) =>
-      increment ? testDatabaseWrite(database, servers, leader, one, limits) : one,
+    const result = (selected === undefined ? probeDatabase(servers, limits, true) : probed).then((liveness) =>
+      increment ? testDatabaseWrite(database, servers, leader, liveness, limits) : liveness,
     );
     return [leader, result] as const;
   };

@@ -34,11 +34,11 @@ export async function probeServers(group: DatabaseServers, limits: ProbeLimits):
   const index = await group.waitForLog();
   await group.waitForSilentServers(limits);
   const servers = await Promise.all(
-    group.connections.map(async (one) => {
-      const { result } = one;
+    group.connections.map(async (connection) => {
+      const { result } = connection;
       const [state, certificates] = await Promise.all([
-        readReportedState(one, group.database, limits),
-        readServerCertificates(one, tls, limits),
+        readReportedState(connection, group.database, limits),
+        readServerCertificates(connection, tls, limits),
       ]);
       return { ...result, state, certificates };
     }),

@@ -98,7 +98,7 @@ export class DeploymentReplicas {
 
   /** @param zone an index into `zones`; null for an IC database */
   find(database: DatabaseName, zone: number | null): ReplicatedDatabase {
-    const found = this.databases.find((one) => one.database === database && one.zone === zone);
+    const found = this.databases.find((candidate) => candidate.database === database && candidate.zone === zone);
     if (found === undefined) throw new Error(`database ${database} is not replicated`);
     return found;
   }
@@ -139,9 +139,9 @@ export class DeploymentReplicas {
     limits: ProbeLimits,
   ): Promise<void> {
     await Promise.all(
-      this.databases.map((one) => {
-        const endpoint = findEndpoint(endpoints, one);
-        return endpoint && one.refreshProbe(pool.getServers(one.database, endpoint), limits);
+      this.databases.map((replicated) => {
+        const endpoint = findEndpoint(endpoints, replicated);
+        return endpoint && replicated.refreshProbe(pool.getServers(replicated.database, endpoint), limits);
       }),
     );
   }

@@ -54,5 +54,5 @@ function isDecommissioned({ zones }: DeploymentState, zone: ConfiguredZone): boo
 
 /** Only a controller creates remote chassis and transit switches, so they show an earlier registration. */
 export function wasRegistered(view: ZoneView): boolean {
-  return hasRemoteChassis(view) || [...view.nb.Logical_Switch].some((one) => TRANSIT_SWITCH_KEY.has(one));
+  return hasRemoteChassis(view) || [...view.nb.Logical_Switch].some((row) => TRANSIT_SWITCH_KEY.has(row));
 }

@@ -277,7 +277,7 @@ export class RowCollector {
       for (const row of icNb.list("Transit_Switch", "name", name)) {
         this.#selectWithReferences(icNb, "Transit_Switch", row);
         for (const port of icNb.follow("Transit_Switch_Port", row.ports))
-          for (const one of [port.name, port.peer]) this.#addPortName(one);
+          for (const portName of [port.name, port.peer]) this.#addPortName(portName);
         for (const { assertions } of listStoredAssertions(row.external_ids))
           for (const { from, to } of assertions) this.#assertedEnds?.push(from, to);
         // A reservation is the remaining evidence of a router that has lost its port on the switch.
@@ -291,7 +291,7 @@ export class RowCollector {
           // The controllers delete their copies of a port that has no gateway, but its links remain.
           for (const zone of this.zones) this.#addLinksTo(zone, port.name);
         }
-        for (const one of icSb.list("Datapath_Binding", "nb_ic_uuid", row._uuid)) datapaths.push(one);
+        for (const datapath of icSb.list("Datapath_Binding", "nb_ic_uuid", row._uuid)) datapaths.push(datapath);
       }
       for (const row of datapaths)
         if (icSb.select("Datapath_Binding", row)) this.#addTunnelKey(row.tunnel_key);
@@ -436,7 +436,7 @@ export class RowCollector {
       return address !== null && isOnPortNetwork(port, address);
     };
     for (const row of listUnroutedSwitches(zone))
-      if (listPorts(zone, row).some((one) => one.type === "" && listPortAddresses(one).some(isOnNetwork)))
+      if (listPorts(zone, row).some((vmPort) => vmPort.type === "" && listPortAddresses(vmPort).some(isOnNetwork)))
         this.#addSwitch(zone, row);
   }
 

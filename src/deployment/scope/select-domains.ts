@@ -76,7 +76,7 @@ export function listSelectedDomains(deployment: DeploymentState, selector: Domai
 /** @throws ProblemError if a switch or router is unknown */
 export function requireKnownDomains(deployment: DeploymentState, selector: DomainSelector): void {
   const rows = new RowCollector(deployment, {});
-  const error = listUnknownNameErrors(deployment, selector, rows).find((one) => one !== null);
+  const error = listUnknownNameErrors(deployment, selector, rows).find((candidate) => candidate !== null);
   if (error !== undefined) throw error;
 }
 
@@ -110,7 +110,7 @@ export function selectDomainsInBoth(pair: DeploymentPair, selector: DomainSelect
   const listErrors = (deployment: DeploymentState) =>
     listSelectionErrors(deployment, selector, new RowCollector(deployment, selector));
   const earlierErrors = listErrors(pair.before);
-  const error = listErrors(pair.now).find((one, i) => one !== null && earlierErrors[i] !== null);
+  const error = listErrors(pair.now).find((candidate, i) => candidate !== null && earlierErrors[i] !== null);
   if (error) throw error;
   for (let members = selector, known = -1; ; ) {
     const select = (deployment: DeploymentState) =>
@@ -286,7 +286,7 @@ function findExceededLimitError({ loadedZones }: DeploymentState, { icSb }: RowC
       if (limit === null) continue;
       const owners = icSb.listAll(table).map((row) => row.availability_zone);
       const exceeds = (zone: string) =>
-        zone !== view.zone && owners.filter((one) => one === zone).length > limit;
+        zone !== view.zone && owners.filter((owner) => owner === zone).length > limit;
       if ([...new Set(owners)].some(exceeds))
         return new ProblemError(
           `cannot evaluate a routing domain on its own: the ${option.name} limit of zone ${name} is exceeded, and all domains share it`,

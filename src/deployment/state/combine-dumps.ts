@@ -17,10 +17,10 @@ function readFirstRow(dump: DumpResult, table: string, column: string) {
 /** Checks whether two snapshots have an IC database in common. The other one may have been recreated. */
 export function isSameDeployment(a: DeploymentDumps, b: DeploymentDumps): boolean {
   return IC_DATABASES.some((database) => {
-    const [one, other] = [a, b].map((dumps) =>
+    const [uuid, other] = [a, b].map((dumps) =>
       readFirstRow(dumps[database], IC_GLOBAL_TABLES[database], "_uuid"),
     );
-    return one !== undefined && isDeepStrictEqual(one, other);
+    return uuid !== undefined && isDeepStrictEqual(uuid, other);
   });
 }
 
@@ -53,12 +53,12 @@ export function combineDumps(a: DeploymentDumps, b: DeploymentDumps): Deployment
     })),
   );
   const zones: typeof candidates = [];
-  for (const one of candidates.sort((x, y) => y.time - x.time)) {
+  for (const candidate of candidates.sort((x, y) => y.time - x.time)) {
     // Two zones with the same name are a fault, which must remain visible.
     const isKnown = zones.some(({ name, uuid }) =>
-      uuid && one.uuid ? isDeepStrictEqual(uuid, one.uuid) : name === one.name,
+      uuid && candidate.uuid ? isDeepStrictEqual(uuid, candidate.uuid) : name === candidate.name,
     );
-    if (!isKnown) zones.push(one);
+    if (!isKnown) zones.push(candidate);
   }
   const probed = zones.flatMap(({ liveness }, configIndex) => (liveness ? { ...liveness, configIndex } : []));
   const peers = latest.liveness?.zones.filter(({ configIndex }) => configIndex === null) ?? [];

@@ -73,7 +73,7 @@ export function isAbsentDatabase(dump: DumpResult): boolean {
 /** Formats the database name, the remote and the error for display. */
 export function describeUnreachable({ database, remote, reason }: UnreachableDatabase): string {
   const name = DATABASE_LABELS[database];
-  return remote === null || remote.split(",").some((one) => reason.includes(one))
+  return remote === null || remote.split(",").some((address) => reason.includes(address))
     ? `${name}: ${reason}`
     : `${name}: ${remote}: ${reason}`;
 }

@@ -234,7 +234,7 @@ export class DeploymentState {
 
   #findLiveness(zone: string, configIndex: number | null): ZoneLiveness {
     const found = this.dumps.liveness?.zones.find(
-      (one) => one.configIndex === configIndex && (configIndex !== null || one.zone === zone),
+      (candidate) => candidate.configIndex === configIndex && (configIndex !== null || candidate.zone === zone),
     );
     const hint = "run the command against the live databases";
     return found ?? createUnknownZoneLiveness({ zone, configIndex }, "no probe result is available", hint);
@@ -257,7 +257,7 @@ function pickUniqueName(
   names: readonly (string | null | undefined)[],
   taken: ReadonlyMap<string, unknown>,
 ): string {
-  const name = names.find((one) => one && !taken.has(one)) || names.find((one) => one) || UNNAMED_ZONE;
+  const name = names.find((candidate) => candidate && !taken.has(candidate)) || names.find((candidate) => candidate) || UNNAMED_ZONE;
   for (let n = 2; taken.has(name); n++) if (!taken.has(`${name} (${n})`)) return `${name} (${n})`;
   return name;
 }

@@ -45,7 +45,7 @@ export function encodeDumpResult(dumpResult: DumpResult): JsonObject {
 /** Decodes the result of `encodeDumpResult`. @throws SnapshotError if it is invalid. */
 export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
   const name = getJsonMember(json, "database");
-  const database = DATABASE_NAMES.find((one) => one === name);
+  const database = DATABASE_NAMES.find((candidate) => candidate === name);
   if (database === undefined) throw new SnapshotError(`invalid snapshot: unknown database ${String(name)}`);
   const [remote, reason, timestamp] = [
     getJsonMember(json, "remote"),
@@ -117,11 +117,11 @@ function decodeCertificateFile(json: JsonValue): CertificateFile[] {
 }
 
 function decodeCertificates(json: JsonValue): CertificateInfo[] {
-  return getArray(json, "certificates").flatMap((one) => {
+  return getArray(json, "certificates").flatMap((certificate) => {
     const [subject, from, until] = [
-      getString(one, "subject"),
-      getString(one, "from"),
-      getString(one, "until"),
+      getString(certificate, "subject"),
+      getString(certificate, "from"),
+      getString(certificate, "until"),
     ];
     return subject === null || from === null || until === null ? [] : [{ subject, from, until }];
   });

@@ -14,7 +14,7 @@ export class IncrementalLoader {
 
   /** Loads the complete rows of a partly parsed dump, and removes those rows from the dump. */
   readonly takeRows = (dump: JsonObject): void => {
-    const name = DATABASE_NAMES.find((one) => one === dump.database);
+    const name = DATABASE_NAMES.find((known) => known === dump.database);
     const { schema, tables } = dump;
     // Only the last member of the dump can be incomplete.
     if (this.#hasFailed || Object.keys(dump).at(-1) !== "tables") return;

@@ -67,7 +67,7 @@ function getTableKey({ database, zone }: DatabaseId, table: string): string {
 /** A set is indexed by its elements, and a map by its keys. */
 function hasAnyKey(keys: ReadonlySet<unknown>, value: unknown): boolean {
   if (value instanceof Map) return hasAnyKey(keys, [...value.keys()]);
-  return Array.isArray(value) ? value.some((one) => keys.has(one)) : keys.has(value);
+  return Array.isArray(value) ? value.some((element) => keys.has(element)) : keys.has(value);
 }
 
 function readColumn(column: string): KeyFunction {

@@ -260,14 +260,14 @@ export function setPortGateways(
 ): void {
   const port = txn.get("Logical_Router_Port", uuid);
   if (port === undefined) return;
-  const now = port.gateway_chassis.flatMap((one) => txn.get("Gateway_Chassis", one) ?? []);
+  const now = port.gateway_chassis.flatMap((gatewayUuid) => txn.get("Gateway_Chassis", gatewayUuid) ?? []);
   const hasSome = now.length > 0 || (port.ha_chassis_group ?? null) !== null;
   const gateways = spec.gateways ?? (hasSome ? null : spec.suggested);
   if (gateways === null) return;
   if (gateways.length > 0) pinNatRules(txn, router, uuid);
   const { left, kept, missing } = diffGateways(now, gateways);
   if (left.length > 0) txn.mutate("Logical_Router_Port", uuid, "gateway_chassis", "delete", left);
-  for (const [one, priority] of kept) setConfiguredPriority(txn, "Gateway_Chassis", one, priority);
+  for (const [gateway, priority] of kept) setConfiguredPriority(txn, "Gateway_Chassis", gateway, priority);
   for (const { chassis, priority } of missing) {
     const columns = { name: `${port.name}-${chassis}`, chassis_name: chassis, priority };
     const made = txn.insert("Gateway_Chassis", columns);

@@ -66,7 +66,7 @@ export function toLocalNames({ zone, nb }: AttachmentContext, spec: AttachRouter
     nb.table("Logical_Router_Port").index(["name"]).count(name) > 0 ||
     nb.table("Logical_Switch_Port").index(["name"]).count(name) > 0;
   const resolve = (text: string) => (isPort(text) ? text : (listLocalNames(zone, text)[0] ?? text));
-  const gateways = spec.gateways?.map((one) => ({ ...one, chassis: resolve(one.chassis) }));
+  const gateways = spec.gateways?.map((gateway) => ({ ...gateway, chassis: resolve(gateway.chassis) }));
   const [routerPort, switchPort] = [spec.routerPort, spec.switchPort].map((name) => name && resolve(name));
   return { ...spec, routerPort, switchPort, gateways };
 }

@@ -277,7 +277,7 @@ export function describePendingUndrain(
   if (view === undefined) return describeUnreadableZone(name);
   if (hasGatewayDrainRecord(view, chassis)) return `${chassis} is marked as drained in the NB of ${name}`;
   const port = listAssignedTransitPorts(view, chassis).find(
-    (one) => one.router.enabled !== false && outranksActive(one),
+    (assigned) => assigned.router.enabled !== false && outranksActive(assigned),
   );
   if (port === undefined) return describePendingMove(deployment, name, chassis, waivedZones);
   const { active } = port.gateways;

@@ -189,7 +189,7 @@ async function applyUndrain(
   resolveGateway(session, name, false);
   // A lost zone must not prevent an undo.
   const lost = [...session.deployment().zones.values()].filter((zone) => !isLoaded(zone) && !isPeer(zone));
-  const allow = [...(options.allow ?? []), ...lost.map((one) => getZoneWaiver(one.name))];
+  const allow = [...(options.allow ?? []), ...lost.map((lostZone) => getZoneWaiver(lostZone.name))];
   return applyChange(session, () => buildUndrainRequest(session, name, allow), { ...options, allow });
 }
 
@@ -251,7 +251,7 @@ function resolveGateway(
     }));
   });
   const findBy = (key: "chassis" | "hostname") =>
-    gateways.filter((one) => listLocalNames(one.zone.name, name).includes(one[key]));
+    gateways.filter((gateway) => listLocalNames(gateway.zone.name, name).includes(gateway[key]));
   const named = findBy("chassis");
   const matches = named.length > 0 ? named : findBy("hostname");
   const [match] = matches;

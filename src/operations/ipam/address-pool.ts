@@ -41,7 +41,7 @@ export class AddressPool {
     ];
     this.#isIncusManaged = INCUS_MANAGED_KEY.getText(ts) === "true";
     const bound = ports.flatMap(({ address, logical_port: owner }): AddressAllocation[] =>
-      parseAddresses(address).map((one) => ({ address: one, owner, reserved: false })),
+      parseAddresses(address).map((parsed) => ({ address: parsed, owner, reserved: false })),
     );
     this.allocations = [...bound, ...reserved];
     this.#hosts = new Set([
@@ -106,5 +106,5 @@ function parseAddresses(text: string): string[] {
 function findMostUsedNetworks(allocations: readonly AddressAllocation[]): Prefix[] {
   const addresses = allocations.flatMap(({ address }) => parsePrefix(address) ?? []);
   const networks = rankNetworksByUsage(addresses.filter((address) => !isMulticast(address)));
-  return ([4, 6] as const).flatMap((family) => networks.find((one) => one.family === family) ?? []);
+  return ([4, 6] as const).flatMap((family) => networks.find((network) => network.family === family) ?? []);
 }

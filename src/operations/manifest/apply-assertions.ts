@@ -34,22 +34,22 @@ export function applyAssertions(
   const bySwitch = groupByKeys(manifests, ({ transit_switches = {} }) => Object.keys(transit_switches));
   for (const ts of [...txn.rows("Transit_Switch")]) {
     const declared = new Map(
-      (bySwitch.get(ts.name) ?? []).map((one) => [getManifestName(one), readAssertions(one, ts.name)]),
+      (bySwitch.get(ts.name) ?? []).map((manifest) => [getManifestName(manifest), readAssertions(manifest, ts.name)]),
     );
     const stored = listStoredAssertions(ts.external_ids);
     const lists = new Map<string, Assertion[]>();
     for (const { manifest: owner, assertions } of stored) {
       const { name } = parseAssertionOwner(owner);
       const listed = new Set(declared.get(name)?.map(describeAssertion));
-      const isKept = (one: Assertion) =>
-        !names.has(name) || listed.has(describeAssertion(one)) || !canRemoveAssertion(selection, owner, one);
+      const isKept = (assertion: Assertion) =>
+        !names.has(name) || listed.has(describeAssertion(assertion)) || !canRemoveAssertion(selection, owner, assertion);
       lists.set(owner, assertions.filter(isKept));
     }
     for (const [name, assertions] of declared) {
       // The export of a whole deployment has no name, and lists the assertions of all manifests.
       const existing = name === DEFAULT_MANIFEST_NAME ? [...lists.values()].flat() : lists.get(name);
       const known = new Set(existing?.map(describeAssertion));
-      for (const assertion of assertions.filter((one) => !known.has(describeAssertion(one)))) {
+      for (const assertion of assertions.filter((candidate) => !known.has(describeAssertion(candidate)))) {
         const end = listAssertedZones(assertion).find((zone) => selection.zones.includes(zone));
         const owner = formatAssertionOwner(name, end ?? selection.zones[0]);
         lists.set(owner, [...(lists.get(owner) ?? []), assertion]);

@@ -68,7 +68,7 @@ function listTenantRouters(
   const foreign = new Set(
     [...specs].flatMap(([name, { routers = {} }]) => (name === owner ? [] : Object.keys(routers))),
   );
-  const switches = attachments.flatMap((one) => (one.owner === owner ? one.transitSwitch : []));
+  const switches = attachments.flatMap((attachment) => (attachment.owner === owner ? attachment.transitSwitch : []));
   const isOwn = ({ switchPort, transitSwitch }: AttachedPort) => {
     const creator = getCreator("Logical_Switch_Port", switchPort);
     if (creator !== undefined) return creator === owner;
@@ -112,7 +112,7 @@ export function requireSharedTransits(
   };
   for (const { zone, attachments } of requests) {
     const view = loadedZones.get(zone)?.view;
-    for (const attachment of attachments.filter((one) => view && !findExistingPort(view, one)))
+    for (const attachment of attachments.filter((candidate) => view && !findExistingPort(view, candidate)))
       check(locateAttachment(zone, attachment), "attach to", "Transit_Switch", attachment.transitSwitch);
   }
   for (const { table, section, portTable } of TRANSIT_KINDS) {
@@ -125,7 +125,7 @@ export function requireSharedTransits(
       })),
     );
     for (const { owner, name, spec } of entries) {
-      const port = Object.keys(spec?.ports ?? {}).find((one) => !existing.has(one));
+      const port = Object.keys(spec?.ports ?? {}).find((portName) => !existing.has(portName));
       if (port !== undefined) check([owner, section, name, "ports", port], "attach to", table, name);
       if (spec?.shared) check([owner, section, name, "shared"], "share", table, name);
     }

@@ -56,7 +56,7 @@ export async function readRbacStatus(connection: RbacConnection): Promise<RbacSt
 function applyLiveness(status: RbacStatus, deployment: DeploymentLiveness): RbacStatus {
   const problems = [...status.problems];
   const zones = status.zones.map((zone): RbacStatus["zones"][number] => {
-    const found = deployment.zones.find((one) => one.zone === zone.name);
+    const found = deployment.zones.find((candidate) => candidate.zone === zone.name);
     if (found === undefined || found.activeController === "cron") return zone;
     const { controller: liveness, activeController } = found;
     const discard = (reason: string) => ({ ...zone, connection: "unknown", reason }) as const;

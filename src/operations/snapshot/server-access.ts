@@ -99,7 +99,7 @@ export function planAccess(
     return listeners.some(({ role }) => Boolean(role)) ? null : "it has no restricted listener";
   };
   const expected = listSaved("Connection").flatMap(
-    (row) => findLive(row) ?? restored.filter((one) => one === row),
+    (row) => findLive(row) ?? restored.filter((restoredRow) => restoredRow === row),
   );
   const restricted = savedRestricted.find(({ role }) => role === ZONE_ROLE) ?? savedRestricted[0];
   return {

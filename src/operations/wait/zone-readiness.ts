@@ -134,7 +134,7 @@ export class ZoneReadiness implements ZoneResults {
       const { name } = zone;
       const found = findByLabel(name) ?? configured[names.indexOf(name)];
       if (found?.nb != null && found.sb !== null) return [[zone, { ...found, name }]];
-      const error = found === undefined ? names.find((one) => one instanceof Error) : undefined;
+      const error = found === undefined ? names.find((result) => result instanceof Error) : undefined;
       if (found === undefined && error === undefined && configured.length > 0) {
         peers.push(zone);
         return [];
@@ -197,7 +197,7 @@ export class ZoneReadiness implements ZoneResults {
     }
     return zones.flatMap((located, i): [LocatedZone, ZoneLiveness][] => {
       const [zone] = located;
-      const liveness = deployment.zones.find((one) => one.configIndex === i && one.zone === zone.name);
+      const liveness = deployment.zones.find((candidate) => candidate.configIndex === i && candidate.zone === zone.name);
       if (liveness !== undefined) return [[located, liveness]];
       const text = `cannot check zone ${zone.name}: the NB configured for it has another NB_Global.name`;
       this.#publish(zone, { state: "unknown", text });
@@ -283,8 +283,8 @@ function isUntestable(liveness: ComponentLiveness): boolean {
 
 /** Whether the controller and ovn-northd are running, so that they can still acknowledge an increment. */
 function isAwaitingResponses({ controller, northd }: ZoneLiveness): boolean {
-  return [controller, northd].every((one) =>
-    one.state === "not-working" ? one.cause === "unresponsive" : one.state === "working" || isUntestable(one),
+  return [controller, northd].every((liveness) =>
+    liveness.state === "not-working" ? liveness.cause === "unresponsive" : liveness.state === "working" || isUntestable(liveness),
   );
 }
 
@@ -301,9 +301,9 @@ function judgeDatabases(deployment: DeploymentLiveness): WaitResult | null {
 /** Describes the components that keep a zone from being ready. Returns null if all are ready. */
 function judgeComponents(name: string, liveness: ZoneLiveness): WaitResult | null {
   const components = listZoneComponents({ name, liveness });
-  const failed = components.filter((one) => one.liveness.state === "not-working");
+  const failed = components.filter((component) => component.liveness.state === "not-working");
   if (failed.length > 0) return { state: "missing", text: failed.map(describeZoneComponent).join("; ") };
-  const unknown = components.find((one) => one.liveness.state === "unknown" && !isUntestable(one.liveness));
+  const unknown = components.find((component) => component.liveness.state === "unknown" && !isUntestable(component.liveness));
   return unknown === undefined ? null : { state: "unknown", text: describeZoneComponent(unknown) };
 }
 
@@ -313,7 +313,7 @@ function describeReadyZone(name: string, liveness: ZoneLiveness, increment: Zone
   const { controller } = increment;
   const isCron = activeController === "cron";
   const isTested = !isCron && controller.state !== "unknown";
-  const tested = gateways.filter((one) => one.liveness.state === "working").length;
+  const tested = gateways.filter((gateway) => gateway.liveness.state === "working").length;
   const responders = [
     ...(isTested ? ["the controller"] : []),
     "ovn-northd",

@@ -291,7 +291,7 @@ export async function renameZone(
     const isRenamed =
       deployment.getConfigIndex(name) < 0 &&
       deployment.getConfigIndex(next) >= 0 &&
-      ![name, next].every((one) => deployment.ic.icSbIndexes.zoneByName.has(one));
+      ![name, next].every((zoneName) => deployment.ic.icSbIndexes.zoneByName.has(zoneName));
     const zone = isRenamed ? next : name;
     const registered = session.icSb.table("Availability_Zone");
     const edit: DatabaseEdit<"nb"> = {
@@ -324,7 +324,7 @@ export async function renameZone(
       fill: (txn) => renameZoneRow(txn, name, next),
     };
     const renamesRows =
-      deployment.ic.hasRbac && [name, next].some((one) => deployment.ic.icSbIndexes.zoneByName.has(one));
+      deployment.ic.hasRbac && [name, next].some((zoneName) => deployment.ic.icSbIndexes.zoneByName.has(zoneName));
     if (deployment.loadedZones.get(zone)?.view.restricted === true)
       warnings.push({
         zone: name,

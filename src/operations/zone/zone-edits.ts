@@ -62,7 +62,7 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
  * @throws PreconditionError if both names are registered, or neither.
  */
 export function renameZoneRow(txn: IcSbTransaction, former: string, name: string): void {
-  if ([former, name].every((one) => [...txn.find("Availability_Zone", "name", one)].length > 0))
+  if ([former, name].every((zoneName) => [...txn.find("Availability_Zone", "name", zoneName)].length > 0))
     throw new PreconditionError(`zone name ${name} is already in use; see ${suggestCommand("status")}`, {
       code: "already-exists",
     });

@@ -14,7 +14,7 @@ export function describeGatewayRole(
 ): string {
   const ports = index.getPorts(zone.name).flatMap(({ port }) => (isPresent(port) ? [port] : []));
   const active = ports.filter((port) => port.active?.name === name).length;
-  const standby = ports.filter((port) => port.standby?.some((one) => one.name === name)).length;
+  const standby = ports.filter((port) => port.standby?.some((gateway) => gateway.name === name)).length;
   const roles = [
     ...(drained === true ? ["drained"] : []),
     ...(active === 0 ? [] : [`active for ${formatQuantity(active, "port")}`]),

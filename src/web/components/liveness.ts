@@ -41,11 +41,11 @@ export function renderComponentTable({ components }: TopologyZone): HTMLElement 
 /** Renders a table with one row for each zone. Zones with a failed component come first. */
 export function renderComponentOverview(zones: readonly TopologyZone[]): HTMLElement {
   const hasFault = ({ components }: TopologyZone) =>
-    components.some((one) => one.liveness.state === "not-working");
+    components.some((component) => component.liveness.state === "not-working");
   const renderKind = (kind: Component["kind"]) => (zone: TopologyZone) =>
     zone.components
-      .filter((one) => one.kind === kind)
-      .map((one) => renderState(one, one.chassis === null ? "" : `${one.chassis}: `));
+      .filter((component) => component.kind === kind)
+      .map((component) => renderState(component, component.chassis === null ? "" : `${component.chassis}: `));
   const sorted = zones.toSorted((a, b) => Number(hasFault(b)) - Number(hasFault(a)));
   return renderHtmlTable("Components", sorted, [
     { title: "Zone", cell: ({ name }) => renderLink({ view: "zone", zone: name }, name) },

@@ -31,7 +31,7 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
     {
       title: "Unbound",
       kind: "number",
-      cell: ({ ports }) => ports.filter((one) => !isPortBound(one)).length,
+      cell: ({ ports }) => ports.filter((port) => !isPortBound(port)).length,
     },
     { title: "Routes", kind: "number", cell: advertised },
   ]);
@@ -71,7 +71,7 @@ export function renderZoneTable(index: TopologyIndex): HTMLElement {
       cell: (zone) =>
         zone.gateways.length === 0
           ? "none"
-          : zone.gateways.map((one) => h("div", {}, `${one.name}: ${describeGatewayRole(index, zone, one)}`)),
+          : zone.gateways.map((gateway) => h("div", {}, `${gateway.name}: ${describeGatewayRole(index, zone, gateway)}`)),
     },
   ]);
 }

@@ -144,7 +144,7 @@ const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
 function renderLegend({ lines, omitted }: Scene): HTMLElement {
   const palette = readPalette();
   const items = Object.entries(LEGEND_LABELS).flatMap(([state, words]) => {
-    const line = lines.find((one) => one.state === state);
+    const line = lines.find((candidate) => candidate.state === state);
     if (line === undefined) return [];
     const { color, width, dashes } = getLineStyle(line.state, palette);
     const path = s("path", {

@@ -121,23 +121,23 @@ export function layoutScene(
   // there are many routers.
   const top = Math.min((height - middle) / 2, MAX_TRANSIT_OFFSET_PX) + TRANSIT_HEIGHT_PX / 2;
   const nodes = transits.map(
-    (one, i): SceneBox => ({
+    (datapath, i): SceneBox => ({
       id: `t${i}`,
       kind: "transit",
-      label: one.name,
+      label: datapath.name,
       x: card + gap + transit / 2,
       y: top + i * pitch,
       width: transit,
       height: TRANSIT_HEIGHT_PX,
-      target: getTransitLocation(one),
+      target: getTransitLocation(datapath),
     }),
   );
   const far = card + 2 * gap + transit;
   const attached = [columns[0].layout("l", 0, height), columns[1].layout("r", far, height)];
   const lines = attached.flatMap(({ ports }) =>
-    [...ports].flatMap(([one, port]): SceneEdge[] => {
-      const transit = nodes[transits.indexOf(one.transit)];
-      return transit === undefined ? [] : [{ port, transit, ...getLinkStatus(one) }];
+    [...ports].flatMap(([attachedPort, port]): SceneEdge[] => {
+      const transit = nodes[transits.indexOf(attachedPort.transit)];
+      return transit === undefined ? [] : [{ port, transit, ...getLinkStatus(attachedPort) }];
     }),
   );
   return {
@@ -289,7 +289,7 @@ function measureCards(
   const address = findWidest(labels.flatMap(({ addresses }) => addresses));
   const gateway = findWidest(labels.flatMap(({ gateways }) => gateways));
   const headers = ports.map(
-    (one) => measure("zone", one.port.zone) + measure("router", formatRouterName(one)),
+    (attached) => measure("zone", attached.port.zone) + measure("router", formatRouterName(attached)),
   );
   return { address, card: Math.max(isNarrow ? Math.max(address, gateway) : address + gateway, ...headers) };
 }

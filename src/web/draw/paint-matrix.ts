@@ -57,34 +57,34 @@ export function paintMatrix(
   if (column !== null)
     context.fillRect(x(column) - cellWidth / 2, 0, cellWidth, Math.min(viewport.height, grid.height));
 
-  for (const one of visibleRows) {
-    const matrixCells = getRowCells(one);
+  for (const rowIndex of visibleRows) {
+    const matrixCells = getRowCells(rowIndex);
     const [first, last] = [matrixCells[0], matrixCells.at(-1)];
     if (first === undefined || last === undefined) continue;
     context.fillStyle = palette.line;
-    context.fillRect(x(first.column), y(one) - 1, x(last.column) - x(first.column), 2);
+    context.fillRect(x(first.column), y(rowIndex) - 1, x(last.column) - x(first.column), 2);
     for (const matrixCell of matrixCells)
       if (matrixCell.column >= firstColumn && matrixCell.column <= lastColumn)
-        sprites.draw(context, matrixCell, x(matrixCell.column), y(one));
+        sprites.draw(context, matrixCell, x(matrixCell.column), y(rowIndex));
   }
 
   // Paint the headers last, so that they cover any cells that have scrolled underneath.
   const pen = { context, grid, palette };
-  for (const one of visibleRows) {
-    context.fillStyle = one === row ? palette.tint : palette.background;
-    context.fillRect(0, y(one) - rowHeight / 2, rowHeaderWidth - 4, rowHeight);
-    paintLabel(pen, rows[one], 0, y(one), "row", one === row);
+  for (const rowIndex of visibleRows) {
+    context.fillStyle = rowIndex === row ? palette.tint : palette.background;
+    context.fillRect(0, y(rowIndex) - rowHeight / 2, rowHeaderWidth - 4, rowHeight);
+    paintLabel(pen, rows[rowIndex], 0, y(rowIndex), "row", rowIndex === row);
   }
   context.fillStyle = palette.background;
   context.fillRect(0, 0, viewport.width, columnHeaderHeight - 4);
-  for (const one of visibleColumns)
+  for (const columnIndex of visibleColumns)
     paintLabel(
       pen,
-      columns[one],
-      x(one),
+      columns[columnIndex],
+      x(columnIndex),
       columnHeaderHeight,
       grid.rotateColumnLabels ? "upright" : "column",
-      one === column,
+      columnIndex === column,
     );
   context.fillStyle = palette.background;
   context.fillRect(0, 0, rowHeaderWidth - 4, columnHeaderHeight - 4);

@@ -43,7 +43,7 @@ export class TopologyIndex {
     );
     this.topology = topology;
     this.zones = new Map(zones.map((zone) => [zone.name, zone]));
-    this.ports = new Map(attached.map((one) => [one.port.name, one]));
+    this.ports = new Map(attached.map((entry) => [entry.port.name, entry]));
     this.#byZone = groupByKeys(attached, ({ port }) => [port.zone]);
     this.#routesByPort = groupByKeys(routes, ({ port }) => [port ?? ""]);
   }

@@ -65,7 +65,7 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
 function findAggregates(index: TopologyIndex, { suppressedBy, port }: TransitRoute): TransitRoute[] {
   return index
     .getRoutesToNetwork(suppressedBy ?? "")
-    .filter((one) => one.port === port && one.state !== "filtered");
+    .filter((other) => other.port === port && other.state !== "filtered");
 }
 
 function describeNexthops(nexthops: readonly AttachedPort[]): string {

@@ -128,9 +128,9 @@ function readCheckDocumentation(code: string): string {
 
 /** Returns the selected checks, and the mute rules for them. */
 function selectChecks({ check = DOCTOR_CHECKS, skip = [], config, verbose = false }: Options) {
-  const checks = check.filter((one) => !skip.includes(one));
+  const checks = check.filter((selected) => !skip.includes(selected));
   const mutes = readMutes(getMuteFilePath(config, process.env));
-  return { checks, mutes: mutes.filter(({ code }) => checks.some((one) => one.code === code)), verbose };
+  return { checks, mutes: mutes.filter(({ code }) => checks.some((selected) => selected.code === code)), verbose };
 }
 
 async function fix(options: Options): Promise<FixResult> {

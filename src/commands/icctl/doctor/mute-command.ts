@@ -51,7 +51,7 @@ export function muteCommands(): readonly Command[] {
 
 async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Promise<number> {
   const file = getMuteFilePath(options.config, process.env);
-  const others = readMutes(file).filter((one) => one.code !== check.code || one.row !== row);
+  const others = readMutes(file).filter((mute) => mute.code !== check.code || mute.row !== row);
   const { deployment, baseline } = await readWithBaseline(options);
   const { problems } = runChecks(deployment, DOCTOR_CHECKS, { baseline });
   const isSelected = ({ id, code, rows }: DoctorProblem) =>
@@ -74,7 +74,7 @@ function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<DeploymentOp
   loadConfig(config, process.env);
   const file = getMuteFilePath(config, process.env);
   const mutes = readMutes(file);
-  const left = mutes.filter((one) => one.code !== check.code || one.row !== row);
+  const left = mutes.filter((mute) => mute.code !== check.code || mute.row !== row);
   if (left.length === mutes.length)
     throw new CommandError(`no matching mute for ${formatMuteTarget({ check, row })} in ${file}`);
   writeMuteFile(file, left);

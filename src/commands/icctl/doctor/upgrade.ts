@@ -64,6 +64,6 @@ function formatProblems({ problems }: UpgradeStep, palette: TerminalPalette): st
     ...[`${SEVERITY_LABELS[severity]}: ${text}`, ...(severity === "info" ? [] : formatHintLines(hints))].map(
       (line) => `   ${palette.wrap(toPrintable(line), 3)}`,
     ),
-    ...fix.flatMap((one) => formatFixLines(one, palette)).map((line) => `     ${line}`),
+    ...fix.flatMap((suggestion) => formatFixLines(suggestion, palette)).map((line) => `     ${line}`),
   ]);
 }

@@ -105,9 +105,9 @@ function registerInfrastructureMetrics(series: MonitorSeries, read: () => Monito
     listPeerZones(read().deployment).map((az) => [{ az }, 1] as const),
   );
   series.gauge("ovn_ic_component_state", ["az", "component", "chassis", "state"], () =>
-    listComponentStates(read().deployment).flatMap((one) =>
-      countByState({ az: one.zone, component: one.kind, chassis: one.chassis ?? "" }, LIVENESS_STATES, [
-        one.liveness,
+    listComponentStates(read().deployment).flatMap((component) =>
+      countByState({ az: component.zone, component: component.kind, chassis: component.chassis ?? "" }, LIVENESS_STATES, [
+        component.liveness,
       ]),
     ),
   );
@@ -117,12 +117,12 @@ function registerInfrastructureMetrics(series: MonitorSeries, read: () => Monito
     ),
   );
   const listDatabases = () =>
-    listDatabaseStates(read().deployment).map((one) => ({
-      ...one,
-      labels: { az: one.zone ?? "", database: one.name },
+    listDatabaseStates(read().deployment).map((database) => ({
+      ...database,
+      labels: { az: database.zone ?? "", database: database.name },
     }));
   series.gauge("ovn_ic_database_state", ["az", "database", "state"], () =>
-    listDatabases().flatMap((one) => countByState(one.labels, LIVENESS_STATES, [one])),
+    listDatabases().flatMap((database) => countByState(database.labels, LIVENESS_STATES, [database])),
   );
   series.gauge("ovn_ic_database_members", ["az", "database", "state"], () =>
     listDatabases().flatMap(({ labels, members }) => countByState(labels, MEMBER_STATES, members)),
@@ -247,6 +247,6 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
 }
 
 function countByLabels<L>(labels: readonly L[]): (readonly [L, number])[] {
-  const groups = groupByKeys(labels, (one) => [JSON.stringify(one)]);
-  return [...groups.values()].flatMap((all) => all.slice(0, 1).map((one) => [one, all.length] as const));
+  const groups = groupByKeys(labels, (labelSet) => [JSON.stringify(labelSet)]);
+  return [...groups.values()].flatMap((all) => all.slice(0, 1).map((labelSet) => [labelSet, all.length] as const));
 }

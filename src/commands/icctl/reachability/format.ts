@@ -35,7 +35,7 @@ export interface ReachabilityReport extends ReachabilitySummary {
 }
 
 /** The verdicts in the order of the columns. */
-const COLUMNS: readonly PathVerdict[] = ["reachable", ...PATH_VERDICTS.filter((one) => one !== "reachable")];
+const COLUMNS: readonly PathVerdict[] = ["reachable", ...PATH_VERDICTS.filter((verdict) => verdict !== "reachable")];
 
 /** Formats the verdict, one row for each zone, and the causes. */
 export function formatReachability(
@@ -70,8 +70,8 @@ export function formatReachability(
 
 function formatHeadline({ verdict, counts }: ReachabilityReport): string {
   const total = sumCounts(counts, COLUMNS);
-  const details = COLUMNS.filter((one) => counts[one] > 0)
-    .map((one) => `${counts[one]} ${nameVerdict(one)}`)
+  const details = COLUMNS.filter((column) => counts[column] > 0)
+    .map((column) => `${counts[column]} ${nameVerdict(column)}`)
     .join(", ");
   if (verdict === "broken") {
     const broken = sumCounts(counts, ["broken", "partly-broken"]);

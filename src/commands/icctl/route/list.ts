@@ -102,8 +102,8 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
       print(`\n${palette.heading(`Next: ${next}`)}\n`);
     }
   }
-  for (const [reason, databases] of groupByKeys(unavailable, (one) => [
-    splitCommandError(one.reason).error,
+  for (const [reason, databases] of groupByKeys(unavailable, (database) => [
+    splitCommandError(database.reason).error,
   ])) {
     const zoneNames = [...new Set(databases.map(({ zone }) => zone ?? "IC databases"))];
     writeEscaped(2, `ovn-icctl route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);

@@ -49,7 +49,7 @@ export async function readAndDiagnose(
     clock: getCommandClock(),
     baseline,
     readAgain,
-    selectShown: (one) => hideMuted(one).diagnosis.problems,
+    selectShown: (unfiltered) => hideMuted(unfiltered).diagnosis.problems,
   });
   return { deployment, ...hideMuted(omitOtherTenants(deployment, report, baseline)) };
 }

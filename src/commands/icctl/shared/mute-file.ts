@@ -60,7 +60,7 @@ function parseJsonFile(path: string, text: string): unknown {
 function isMute(value: unknown): value is Mute {
   if (typeof value !== "object" || value === null) return false;
   const { code, row, until, ids } = { code: 0, row: 0, until: 0, ids: 0, ...value };
-  const isText = (one: unknown) => one === null || typeof one === "string";
+  const isText = (field: unknown) => field === null || typeof field === "string";
   const isTime = until === null || (typeof until === "string" && !Number.isNaN(Date.parse(until)));
   const hasIds = Array.isArray(ids) && ids.every((id) => typeof id === "string");
   return typeof code === "string" && isText(row) && isTime && hasIds;

@@ -71,7 +71,7 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
     columns: other.changed,
     unknown: [...unknown, ...other.unknown],
     paths: compareReachability(...deployments).filter(
-      (paths) => !isExcluded(selections, (one) => one.excludesPaths(paths)),
+      (paths) => !isExcluded(selections, (selection) => selection.excludesPaths(paths)),
     ),
   };
   if (options.json === true) printJson("snapshot diff", comparison);
@@ -99,10 +99,10 @@ function isExcluded(
 function omitOtherTenants(difference: ResourceDiff, selections: readonly TenantSelection[]): ResourceDiff[] {
   const resources = difference.resources.filter(
     ({ router, transitSwitch: transit = "", tag }) =>
-      !isExcluded(selections, (one) =>
+      !isExcluded(selections, (selection) =>
         tag === undefined
-          ? one.excludesRouter(difference.zone, router)
-          : one.excludesTenant({ transit, tag }),
+          ? selection.excludesRouter(difference.zone, router)
+          : selection.excludesTenant({ transit, tag }),
       ),
   );
   return resources.length === 0 ? [] : [{ ...difference, resources }];

@@ -61,7 +61,7 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
   if (!isIncomplete && summarizeStatus(shown).state === "unknown") severities.push("warning");
   // `doctor` does not list a warning separately if another finding is its cause.
   const advice = groupByCause(deployment, problems).filter(
-    (one) => one.severity === "warning" && getProblemState(one) === "healthy",
+    (problem) => problem.severity === "warning" && getProblemState(problem) === "healthy",
   );
   const zonesAtFault = new Set(problems.flatMap(({ zone }) => zone ?? []));
   const palette = await selectPalette(process.stdout, process.env);

@@ -266,7 +266,7 @@ function suggestCommands(
   const fixes = listRepairSteps(status, maxItems).flatMap(({ text, fix, contact }) => [
     heading(`${next}, ${toPrintable(text)}:`),
     ...(contact === undefined ? [] : formatContactLines(contact, palette).map((line) => `  ${line}`)),
-    ...fix.flatMap((one) => formatCommand(one, palette)),
+    ...fix.flatMap((suggestion) => formatCommand(suggestion, palette)),
   ]);
   if ([ic, ...zones, ...listTenantFaults(status)].some(({ code }) => code !== undefined))
     return [...fixes, heading(`For all findings, run: ${formatFollowUp(["doctor"], selection)}`)];

@@ -109,8 +109,8 @@ export function formatImpact(impact: readonly Impact[], palette: TerminalPalette
     const list = shown.map((item) => toPrintable(item)).join(", ");
     return `  ${palette.wrap(`${styles[effect](toPrintable(text))}: ${list}${suffix}`, 4)}`;
   };
-  if (verbose || impact.length <= IMPACT_LIMITS.maxItems) return impact.map((one) => format(one));
-  const sorted = Object.keys(styles).flatMap((effect) => impact.filter((one) => one.effect === effect));
+  if (verbose || impact.length <= IMPACT_LIMITS.maxItems) return impact.map((item) => format(item));
+  const sorted = Object.keys(styles).flatMap((effect) => impact.filter((item) => item.effect === effect));
   const groups = groupByKeys(sorted, ({ zone, kind, effect }) => [`${zone} ${kind} ${effect}`]);
   return shortenList([...groups.values()], {
     verbose,

@@ -7,7 +7,7 @@ export function createRepeatedErrorFilter(): (text: string) => string {
   return (text) => {
     const { prefix, error } = splitCommandError(text);
     if (prefix === "") return text;
-    const known = shown.find((one) => error === one || error.startsWith(`${one}; `));
+    const known = shown.find((earlier) => error === earlier || error.startsWith(`${earlier}; `));
     if (known !== undefined) return `${prefix}same error as above${error.slice(known.length)}`;
     shown.push(error);
     return text;

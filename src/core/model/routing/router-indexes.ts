@@ -86,7 +86,7 @@ export const LOAD_BALANCERS_BY_VIP = new RouterRowIndex<LoadBalancer>({
   getKeys: listVipPrefixes,
   getRouters: findRoutersByLoadBalancer,
   has: (view, router, { _uuid }) =>
-    listOwnerAndGroups(view, router).some((one) => setHas(one.load_balancer, _uuid)),
+    listOwnerAndGroups(view, router).some((owner) => setHas(owner.load_balancer, _uuid)),
   getRows: listLoadBalancers,
   countKeys: (view, router) => countVips(listLoadBalancers(view, router)),
 });

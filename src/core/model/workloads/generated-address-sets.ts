@@ -8,7 +8,7 @@ const PORT_GROUP_SET_SUFFIXES = ["_ip4", "_ip6"] as const;
  * address set name does not follow northd's naming pattern.
  */
 export function parsePortGroupSetName(set: string): string | undefined {
-  const suffix = PORT_GROUP_SET_SUFFIXES.find((one) => set.endsWith(one));
+  const suffix = PORT_GROUP_SET_SUFFIXES.find((candidate) => set.endsWith(candidate));
   return suffix === undefined ? undefined : set.slice(0, -suffix.length);
 }
 

@@ -50,7 +50,7 @@ export function listOwnerAndGroups(
 
 /** Returns the UUIDs of a router's load balancers, including those in groups. */
 export function listLoadBalancerUuids(view: ZoneView, router: LoadBalancerOwner): Uuid<"Load_Balancer">[] {
-  return [...new Set(listOwnerAndGroups(view, router).flatMap((one) => one.load_balancer))];
+  return [...new Set(listOwnerAndGroups(view, router).flatMap((owner) => owner.load_balancer))];
 }
 
 /** Returns a router's load balancers, including those in groups. */

@@ -95,7 +95,7 @@ export class ConditionManager {
         condition.needsSyncLock === true &&
         where !== false &&
         !this.#acknowledgedWhere.get(condition);
-      const [now, later] = [requested.filter((one) => !needsLock(one)), requested.filter(needsLock)];
+      const [now, later] = [requested.filter((request) => !needsLock(request)), requested.filter(needsLock)];
       if (now.length > 0) void this.#sendRequests(database, now);
       if (later.length > 0) void syncLock?.runExclusive(() => this.#sendRequests(database, later));
     }
@@ -164,11 +164,11 @@ export class ConditionManager {
 
   async #sendRequests(database: DatabaseName, all: readonly ConditionRequest[]): Promise<void> {
     // Skip requests that have been superseded.
-    const current = () => all.filter((one) => this.#requested.get(one.condition) === one);
-    const remaining = () => current().filter((one) => this.#completed.get(one.condition) !== one);
+    const current = () => all.filter((request) => this.#requested.get(request.condition) === request);
+    const remaining = () => current().filter((request) => this.#completed.get(request.condition) !== request);
     try {
       for (let step = 0; remaining().length > 0; step++)
-        await this.#setConditions(database, current(), (one) => one.steps[step] ?? one.where);
+        await this.#setConditions(database, current(), (request) => request.steps[step] ?? request.where);
     } catch {
       // If the replica is closed, stop. Any other error means that the server rejected the conditions, so
       // fall back to monitoring all rows.
@@ -191,18 +191,18 @@ export class ConditionManager {
   async #setConditions(
     database: DatabaseName,
     requested: readonly ConditionRequest[],
-    where: (one: ConditionRequest) => Where,
+    where: (request: ConditionRequest) => Where,
   ): Promise<void> {
-    const wheres = requested.map((one) => [one, where(one)] as const);
+    const wheres = requested.map((sent) => [sent, where(sent)] as const);
     const request = Object.fromEntries(wheres.map(([{ condition }, rows]) => [condition.table, rows]));
     // The cast is safe, because each condition refers to a table of this database and to columns of that
     // table.
     await this.#connections[database].replica.setConditions(request as WhereRequests<never>);
-    for (const [one, rows] of wheres) {
-      one.onAcknowledged?.();
-      if (this.#requested.get(one.condition) !== one) continue;
-      this.#acknowledgedWhere.set(one.condition, rows);
-      if (rows === one.where || rows === true) this.#completed.set(one.condition, one);
+    for (const [sent, rows] of wheres) {
+      sent.onAcknowledged?.();
+      if (this.#requested.get(sent.condition) !== sent) continue;
+      this.#acknowledgedWhere.set(sent.condition, rows);
+      if (rows === sent.where || rows === true) this.#completed.set(sent.condition, sent);
     }
   }
 }
@@ -213,9 +213,9 @@ export class ConditionManager {
  */
 function splitIntoSteps(where: Where, known: Where): Where[] {
   if (typeof where === "boolean" || known === true) return [where];
-  const texts = new Set((known || []).map((one) => JSON.stringify(one)));
-  const isKnown = (one: Condition) => texts.has(JSON.stringify(one));
-  const [kept, fresh] = [where.filter(isKnown), where.filter((one) => !isKnown(one))];
+  const texts = new Set((known || []).map((clause) => JSON.stringify(clause)));
+  const isKnown = (clause: Condition) => texts.has(JSON.stringify(clause));
+  const [kept, fresh] = [where.filter(isKnown), where.filter((clause) => !isKnown(clause))];
   const size = Math.max(MIN_CLAUSES_PER_STEP, Math.ceil(fresh.length / MAX_STEPS));
   const steps: Where[] = [];
   for (let end = size; end < fresh.length; end += size) steps.push([...kept, ...fresh.slice(0, end)]);

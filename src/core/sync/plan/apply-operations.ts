@@ -85,7 +85,7 @@ class TransactionBuilder {
 
   #getReferenceChanges(parent: ParentRef): ReferenceChanges {
     const known = this.#referenceChanges.get(parent.uuid) ?? [];
-    const found = known.find((one) => one.parent.column === parent.column);
+    const found = known.find((candidate) => candidate.parent.column === parent.column);
     if (found !== undefined) return found;
     const references = { parent, added: [], removed: [] };
     this.#referenceChanges.set(parent.uuid, [...known, references]);

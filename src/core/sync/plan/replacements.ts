@@ -42,7 +42,7 @@ export function omitHeldDeletions(
 ): WorkItemOperations[] {
   return view.passCache.run(() =>
     parts.flatMap(({ item, operations }) => {
-      const ready = operations.filter((one) => findMissingReplacement(view, item, one) === null);
+      const ready = operations.filter((operation) => findMissingReplacement(view, item, operation) === null);
       return ready.length === 0 ? [] : [{ item, operations: ready }];
     }),
   );
@@ -64,7 +64,7 @@ export function findAwaitedReplacement(view: ControllerView, item: WorkItem): Re
 
 /** Returns the scopes of the rows that a work item inserts. */
 const listInsertedScopes = memoizePerPass((view: ControllerView, reconciler: Reconciler, key: string) => {
-  const inserts = listOperations(view, { reconciler, key }).filter((one) => one.kind === "insert");
+  const inserts = listOperations(view, { reconciler, key }).filter((operation) => operation.kind === "insert");
   return new Set(inserts.map(({ columns }) => reconciler.replacements?.getScope(columns, view)));
 });
 

@@ -28,8 +28,8 @@ function validateMap(value: object | null, column: ColumnSchema): string | null 
     return `${formatValue(value)} is not a map`;
   const map: ReadonlyMap<Atom, Atom> = value instanceof Map ? value : new Map(Object.entries(value));
   let error = validateCount(map.size, column);
-  map.forEach((one, key) => {
-    error ??= validateAtom(key, column.key) ?? (column.value && validateAtom(one, column.value));
+  map.forEach((atom, key) => {
+    error ??= validateAtom(key, column.key) ?? (column.value && validateAtom(atom, column.value));
   });
   return error;
 }
@@ -98,6 +98,6 @@ const MAX_VALUE_CHARS = 60;
 
 function formatValue(value: DatumInput): string {
   const plain = value instanceof Set ? [...value] : value instanceof Map ? Object.fromEntries(value) : value;
-  const text = JSON.stringify(plain, (_key, one: unknown) => (typeof one === "bigint" ? String(one) : one));
+  const text = JSON.stringify(plain, (_key, element: unknown) => (typeof element === "bigint" ? String(element) : element));
   return text.length > MAX_VALUE_CHARS ? `${text.slice(0, MAX_VALUE_CHARS)}…` : text;
 }

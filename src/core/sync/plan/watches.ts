@@ -32,10 +32,10 @@ export function collectAffectedKeys<S extends OvsSchema>(
       // The cast is safe, because the watch and the change belong to the same table.
       const affected = (watch as Watch<unknown>)(change, view, batch);
       if (affected === ALL_KEYS) return ALL_KEYS;
-      for (const one of affected) {
-        if (typeof one === "string") keys.add(one);
-        else if (!("row" in one)) lists.add(one);
-        else if (listener?.isOwnInsertion(one) !== true) keys.add(one.key);
+      for (const entry of affected) {
+        if (typeof entry === "string") keys.add(entry);
+        else if (!("row" in entry)) lists.add(entry);
+        else if (listener?.isOwnInsertion(entry) !== true) keys.add(entry.key);
       }
     }
   }

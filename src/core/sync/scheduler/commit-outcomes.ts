@@ -65,11 +65,11 @@ function needsLock(database: DatabaseName, operations: readonly PlannedOperation
 
 /** Returns a key that is equal for work items whose writes need the same RBAC permissions. */
 function getPermissionKey({ operations }: TransactionPart): string {
-  const keys = operations.map((one) => [
-    one.kind,
-    one.table,
-    "old" in one ? one.old[OWNER_COLUMN] : "",
-    one.kind === "update" ? Object.keys({ ...one.columns, ...one.keys }) : "",
+  const keys = operations.map((operation) => [
+    operation.kind,
+    operation.table,
+    "old" in operation ? operation.old[OWNER_COLUMN] : "",
+    operation.kind === "update" ? Object.keys({ ...operation.columns, ...operation.keys }) : "",
   ]);
   return [...new Set(keys.map(String))].join(" ");
 }
@@ -229,7 +229,7 @@ export class CommitOutcomeHandler {
       setPersistent(item, times >= PERSISTENT_DENIALS);
     }
     this.#backoff.retryTogether(database, items, now + computeBackoffMs(times));
-    const lacksOwner = parts[0]?.operations.some((one) => "old" in one && one.old[OWNER_COLUMN] === "");
+    const lacksOwner = parts[0]?.operations.some((operation) => "old" in operation && operation.old[OWNER_COLUMN] === "");
     const fix = lacksOwner
       ? `the row has no owner; to assign owners, run: ${suggestCommand("rbac", "enable")}`
       : `to check the role, run: ${suggestCommand("rbac", "status")}`;
@@ -257,7 +257,7 @@ export class CommitOutcomeHandler {
     const [first] = items;
     if (first === undefined || !isRepeated) return;
     const losers = parts
-      .filter(({ operations }) => operations.some((one) => hasTunnelKeyConflict(this.#options.view, one)))
+      .filter(({ operations }) => operations.some((operation) => hasTunnelKeyConflict(this.#options.view, operation)))
       .map(({ item }) => item);
     if (losers.length > 0) {
       this.#backoff.retryAfterKeyConflict(database, losers, now);

@@ -136,7 +136,7 @@ export function markCompleted(item: WorkItemState, transaction: PlannedTransacti
     throw createTransitionError(item, "completed");
   const { from, group, transactions } = phase;
   if (transactions.length > 1)
-    asMutable(item).phase = { ...phase, transactions: transactions.filter((one) => one !== transaction) };
+    asMutable(item).phase = { ...phase, transactions: transactions.filter((other) => other !== transaction) };
   else if (group !== null) asMutable(item).phase = { name: "quarantined", from, group };
   else asMutable(item).phase = from === 0 ? DUE_NOW : { name: "queued", from };
 }

@@ -236,7 +236,7 @@ const EMPTY_HISTORY: WriteHistory = {
 function historyAfterDifferentWrite(last: WriteRecord | null, hash: number, now: number): WriteHistory {
   if (last === null) return EMPTY_HISTORY;
   const { history } = last;
-  const previousHashes = [last.hash, ...history.previousHashes.filter((one) => one !== hash)].slice(
+  const previousHashes = [last.hash, ...history.previousHashes.filter((previous) => previous !== hash)].slice(
     0,
     MAX_TRACKED_FINGERPRINTS,
   );
@@ -315,9 +315,9 @@ function mixValue(hash: number, value: DatumInput | object): number {
   if (typeof value === "string") return isPlaceholder(value) ? hash : mix(hash, value);
   if (typeof value !== "object" || value === null) return mix(hash, String(value));
   let mixed = hash;
-  if (value instanceof Map) for (const [key, one] of value) mixed = mixValue(mix(mixed, String(key)), one);
+  if (value instanceof Map) for (const [key, element] of value) mixed = mixValue(mix(mixed, String(key)), element);
   else if (value instanceof Set || Array.isArray(value))
-    for (const one of value) mixed = mixValue(mixed, one);
-  else for (const [key, one] of Object.entries(value)) mixed = mixValue(mix(mixed, key), one);
+    for (const element of value) mixed = mixValue(mixed, element);
+  else for (const [key, element] of Object.entries(value)) mixed = mixValue(mix(mixed, key), element);
   return mixed;
 }

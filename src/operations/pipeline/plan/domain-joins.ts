@@ -188,7 +188,7 @@ function findOpenTagPorts(
       const text = `lets port ${name} in ${zone} learn the routes of ${named} on ${transit}`;
       const waiver = formatIdentity(JOIN_DOMAINS_WAIVER, [zone, `port=${name}`]);
       const causes = ({ from, to }: RouterPair) =>
-        listAttachedRouters(after, from).some((one) => one.zone === zone && one.router._uuid === router) &&
+        listAttachedRouters(after, from).some((attached) => attached.zone === zone && attached.router._uuid === router) &&
         listNearestTransits(after, to).includes(transit);
       return [{ join: { kind: "tags", domains: [], text, waiver }, causes }];
     });

@@ -54,12 +54,12 @@ function planLearnedRemoval(
     const remaining = (portsByRouter.get(router._uuid) ?? []).filter(({ kind }) => kind === "router");
     // The controller still maintains the routes of a router that has a port with an address.
     if (remaining.some(({ binding }) => binding !== undefined && binding.address !== "")) return [];
-    const isProcessed = (one: Detachment) =>
-      includesRouter(one, router) && !remaining.some(({ transit }) => transit === one.transit);
+    const isProcessed = (detachment: Detachment) =>
+      includesRouter(detachment, router) && !remaining.some(({ transit }) => transit === detachment.transit);
     const routes = listStaticRoutes(view, router).filter(
       (route) =>
         isLearnedRoute(route) &&
-        detachments.some((one) => isProcessed(one) && wasLearnedThrough(view, route, one)),
+        detachments.some((detachment) => isProcessed(detachment) && wasLearnedThrough(view, route, detachment)),
     );
     return routes.length === 0 ? [] : { router: router._uuid, routes: routes.map(({ _uuid }) => _uuid) };
   });

@@ -50,7 +50,7 @@ export function listPortMoves(before: DeploymentState, { added, removed }: Forwa
       if (from === undefined) return [];
       const gateways = isLoaded(zone) && routerPort ? listAssignedGateways(zone.view, routerPort) : [];
       const rows = [router, routerPort, switchPort, declaration, ...gateways.map(({ row }) => row)];
-      const assigned = port.pinnedTo === null ? gateways.map((one) => `${one.chassis}:${one.priority}`) : [];
+      const assigned = port.pinnedTo === null ? gateways.map((gateway) => `${gateway.chassis}:${gateway.priority}`) : [];
       const options = (assigned.length > 0 ? assigned : [from]).flatMap((gateway) => ["--gateway", gateway]);
       return {
         zone: zone.name,
@@ -115,7 +115,7 @@ function restoreGateways(
   all: readonly Change[],
 ): void {
   const deleted = new Map<unknown, Change>(
-    all.filter((one) => one.new === null).map((one) => [one.uuid, one]),
+    all.filter((change) => change.new === null).map((change) => [change.uuid, change]),
   );
   const inserted = new Set<unknown>(all.filter(({ old }) => old === null).map(({ uuid }) => uuid));
   const recreated = new Map<unknown, string>();
@@ -131,9 +131,9 @@ function restoreGateways(
   // An inserted row has another UUID in the simulation than on the server.
   const isAsWritten = (now: Datum, written: Datum) => {
     const [current, expected] = [[now].flat(), [written].flat()];
-    return expected.some((one) => inserted.has(one))
+    return expected.some((uuid) => inserted.has(uuid))
       ? current.length === expected.length &&
-          expected.every((one) => inserted.has(one) || current.includes(one))
+          expected.every((uuid) => inserted.has(uuid) || current.includes(uuid))
       : datumEquals(now, written);
   };
   for (const { table, uuid, old, new: written, changed } of updates) {

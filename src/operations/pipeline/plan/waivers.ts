@@ -47,7 +47,7 @@ export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly 
     const reject = (why: string, hint: string) =>
       new ProblemError(`cannot allow "${reason}": ${why}`, { code: "invalid-argument", hints: [hint] });
     if (reason === JOIN_DOMAINS_WAIVER || isJoinWaiver(reason)) continue;
-    const prefix = [ZONE_PREFIX, getCronWaiver("")].find((one) => reason.startsWith(one));
+    const prefix = [ZONE_PREFIX, getCronWaiver("")].find((candidate) => reason.startsWith(candidate));
     if (prefix !== undefined) {
       if (zones.has(reason.slice(prefix.length))) continue;
       throw reject("unknown reason", `the zones are ${[...zones.keys()].join(", ")}`);

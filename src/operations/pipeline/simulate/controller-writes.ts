@@ -85,7 +85,7 @@ export function findPendingWrites(
     if (loaded === undefined) return [];
     const row = dryRuns
       .get(loaded)
-      .changes.find((one) => listWriteKeys(zone, one).some((key) => keys.has(key)));
+      .changes.find((change) => listWriteKeys(zone, change).some((key) => keys.has(key)));
     if (row === undefined) return [];
     const verb = { insert: "added", update: "updated", delete: "removed" }[row.action];
     return { zone, text: `${row.table} ${row.name} has not been ${verb}` };

@@ -226,7 +226,7 @@ export class MoveGuard {
     const probed = await probeLiveness(endpoints, options);
     return new Map(
       zones.flatMap((zone) => {
-        const controller = probed.zones.find((one) => one.zone === zone)?.controller;
+        const controller = probed.zones.find((liveness) => liveness.zone === zone)?.controller;
         if (controller?.state === "working") return [];
         return [[zone, controller?.text ?? "was not checked: IC-SB cannot be read"] as const];
       }),
@@ -245,7 +245,7 @@ export class MoveGuard {
     // A gateway receives the probe through its zone's ovn-northd.
     const isTestable = ({ zone }: PortMove) =>
       deployment.getConfigIndex(zone) >= 0 &&
-      !faults.some((one) => one.kind === "northd" && one.zone === zone);
+      !faults.some((fault) => fault.kind === "northd" && fault.zone === zone);
     const gateways = [...new Map(moves.filter(isTestable).map((move) => [getKey(move), move])).values()].map(
       ({ zone, from: chassis }) =>
         ({ zone, kind: "gateway", chassis, configIndex: deployment.getConfigIndex(zone) }) as const,
@@ -285,7 +285,7 @@ export class MoveGuard {
       hints: [
         argv === null
           ? "to reverse the move, restore the previous chassis of the port"
-          : { text: "to reverse the move", argv: [...argv, ...waivers.flatMap((one) => ["--allow", one])] },
+          : { text: "to reverse the move", argv: [...argv, ...waivers.flatMap((waiver) => ["--allow", waiver])] },
       ],
     });
     return reversal === undefined

@@ -205,7 +205,7 @@ function carriesExistingTraffic(port: ForwardingEntry, { before, diff, steps }: 
   if (entries.some(({ kind, name }) => kind === "gateway" && name === port.name)) return true;
   const planned = [...diff.added.values()];
   const unclaimed = steps.length === 0 ? planned.filter(({ kind }) => kind === "gateway") : [];
-  const isNew = (entry: ForwardingEntry) => unclaimed.some((one) => usesPort(entry, one));
+  const isNew = (entry: ForwardingEntry) => unclaimed.some((unclaimedPort) => usesPort(entry, unclaimedPort));
   const added = listRoutes(
     steps.length === 0
       ? entries.filter((entry) => usesPort(entry, port))

@@ -12,7 +12,7 @@ import {
 export const waitUntil: CommandHandler = {
   prerequisites: (context) =>
     monitorRecordColumns(context, (table, conditions) =>
-      conditions.map((one) => parseColumnName(one, table)),
+      conditions.map((condition) => parseColumnName(condition, table)),
     ),
   run: (context) => {
     const [name = "", record = "", ...conditions] = context.args;

@@ -267,7 +267,7 @@ export function suggestRouteCommands(found: RouteExplanation, selection: Selecti
   if (held !== undefined) return suggest("route", "explain", held.replacement);
   if (verdict === "not-found" && routers.length > 0) return suggest("doctor");
   if (verdict === "not-found" || prefix === null) return suggest("route", "list");
-  const overrides = [...routers, ...staticPaths].flatMap((one) => one.overrides);
+  const overrides = [...routers, ...staticPaths].flatMap((result) => result.overrides);
   if (verdict !== "rejected" && overrides.some(({ kind }) => kind === "policy" || kind === "source-route"))
     return suggest("doctor");
   if (verdict !== "rejected") return [];

@@ -228,9 +228,9 @@ function filterValidElements(
   if (!isStrict(view)) return addresses;
   const good = addresses.filter(isAddressSetElement);
   if (good.length === addresses.length) return good;
-  const bad = addresses.filter((one) => !isAddressSetElement(one));
+  const bad = addresses.filter((address) => !isAddressSetElement(address));
   const zone = view.icSb.Availability_Zone.follow(availability_zone)?.name ?? "";
-  const shown = formatNameList(bad.map((one) => JSON.stringify(one.slice(0, 40))));
+  const shown = formatNameList(bad.map((address) => JSON.stringify(address.slice(0, 40))));
   plan.reject({
     reason: "invalid-address-set-element",
     text: `address set ${name} of zone ${zone}: ignoring invalid ${bad.length === 1 ? "element" : "elements"} ${shown}`,

@@ -110,7 +110,7 @@ function renameMonitors(view: ZoneView, plan: Plan, before: string, name: string
 function renameOwners(view: ZoneView, plan: Plan, zone: AvailabilityZone, name: string): void {
   const why = `availability-zone: ${zone.name} was renamed to ${name}`;
   // `renameMonitors` updates the owner of a service monitor together with its source zone.
-  for (const table of ZONE_OWNED_TABLES.filter((one) => one !== "Service_Monitor"))
+  for (const table of ZONE_OWNED_TABLES.filter((owned) => owned !== "Service_Monitor"))
     for (const row of view.icSb[table])
       if (row[OWNER_COLUMN] === zone.name) setRowOwner(view, plan, table, row, name, why);
 }

@@ -42,7 +42,7 @@ export const rowOwnerReconciler: Reconciler = {
   },
   plan(key, view, plan) {
     const [name, uuid] = splitKey(key);
-    const table = ZONE_OWNED_TABLES.find((one) => one === name);
+    const table = ZONE_OWNED_TABLES.find((owned) => owned === name);
     const row = table && view.unfilteredIcSb[table].get(uuid as Uuid);
     if (table === undefined || row === undefined) return;
     const action = selectAction(view, row);

@@ -226,8 +226,8 @@ export function* keysForAllOffers(view: ZoneView): Generator<string, void, void>
  */
 export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<string | null, void, void> {
   const switches = new Set(isLearningEnabled(view) ? listAttachedTransitSwitches(view, uuid) : []);
-  for (const one of view.nb.Logical_Router.get(uuid)?.static_routes ?? []) {
-    const route = view.nb.Logical_Router_Static_Route.get(one);
+  for (const routeUuid of view.nb.Logical_Router.get(uuid)?.static_routes ?? []) {
+    const route = view.nb.Logical_Router_Static_Route.get(routeUuid);
     const from = route && getLearnedRouteSource(route);
     if (route === undefined || from === undefined) continue;
     const source = view.icSb.Route.get(from);

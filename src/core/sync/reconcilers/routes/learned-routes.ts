@@ -86,7 +86,7 @@ export const learnedRouteReconciler: Reconciler = {
       // If only the UUID of the IC-SB route changed, update the learned route in place. An in-place update
       // does not disturb the data plane.
       matchKeys: (route) => getLearnedRouteMatchKeys(view, route, accepted),
-      desired: accepted.map((one) => buildDesiredRoute(view, one, learned.length > 0)),
+      desired: accepted.map((route) => buildDesiredRoute(view, route, learned.length > 0)),
       deletionReason: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
       parent: () => ({ table: "Logical_Router", uuid: router._uuid, column: "static_routes" }),
     });
@@ -218,7 +218,7 @@ function getLearnedRouteMatchKeys(
 ): string[] {
   const keys = buildMatchKeys(row, ORIGIN_OPTION.get(row) ?? "", getLearnedRouteSource(row) ?? "");
   if (findRoutersByStaticRoute(view, row).length === 1) return keys;
-  return accepted.some((one) => matchesAcceptedRoute(view, row, one)) ? keys.slice(0, 1) : [];
+  return accepted.some((route) => matchesAcceptedRoute(view, row, route)) ? keys.slice(0, 1) : [];
 }
 
 function matchesAcceptedRoute(

@@ -60,7 +60,7 @@ export function evaluateCandidates(
       icRouteKey: getIcRouteKey(candidate, nexthop),
       rejectionKeys: collectRejectionKeys(evaluations),
     };
-    const winner = earlier.find((one) => takesPrecedence(one, competitor));
+    const winner = earlier.find((other) => takesPrecedence(other, competitor));
     earlier.push(competitor);
     const rejection: RouteRejection | null =
       winner === undefined ? null : { reason: "duplicate-route", decidedBy: winner.candidate.source };

@@ -211,8 +211,8 @@ const indexSwitchAddresses = memoizePerPass((view: ZoneView, transitSwitch: stri
   const keys = new Set<string>();
   for (const port of view.icSbIndexes.portBySwitch.find(transitSwitch)) {
     const addresses = parsePortAddressesStrict(port.address);
-    for (const one of [...(addresses?.ipv4 ?? []), ...(addresses?.ipv6 ?? [])])
-      keys.add(joinKey(port.availability_zone, formatAddress(one)));
+    for (const address of [...(addresses?.ipv4 ?? []), ...(addresses?.ipv6 ?? [])])
+      keys.add(joinKey(port.availability_zone, formatAddress(address)));
   }
   return keys;
 });

@@ -40,7 +40,7 @@ export const sequenceNumberReconciler: Reconciler = {
     }
     const agreed =
       icSbGlobal.nb_ic_cfg === wanted ||
-      [...view.icSb.Availability_Zone].every((one) => one.nb_ic_cfg === wanted);
+      [...view.icSb.Availability_Zone].every((registered) => registered.nb_ic_cfg === wanted);
     if (!agreed) return;
     updateRow(view, plan, "icSb", "IC_SB_Global", icSbGlobal, { columns: { nb_ic_cfg: wanted }, why });
     updateRow(view, plan, "icNb", "IC_NB_Global", icNbGlobal, { columns: { sb_ic_cfg: wanted }, why });

@@ -59,7 +59,7 @@ export const serviceMonitorReconciler: Reconciler = {
           ? hostKeys(oldAndNewRows(change).flatMap((port) => port.networks)).flatMap((address) =>
               getMonitorIndexes(view)
                 .icSbMonitorBySourceAddress.find(address)
-                .flatMap((one) => pullKeysForMonitor(view, one, size)),
+                .flatMap((monitor) => pullKeysForMonitor(view, monitor, size)),
             )
           : [],
     },
@@ -73,7 +73,7 @@ export const serviceMonitorReconciler: Reconciler = {
         ...(isColumnChanged(change, "ic_learned")
           ? oldAndNewRows(change)
               .flatMap((row) => getMonitorIndexes(view).icSbMonitorByKey.find(monitorKey(row)))
-              .flatMap((one) => pullKeysForMonitor(view, one, size))
+              .flatMap((monitor) => pullKeysForMonitor(view, monitor, size))
           : []),
       ],
       Port_Binding: (change, view, batch) =>
@@ -100,9 +100,9 @@ export const serviceMonitorReconciler: Reconciler = {
         // Skip the related monitors if only `status` changed. That column is the only one that changes often.
         ...(isSameMonitor(change)
           ? []
-          : oldAndNewRows(change).flatMap((one) => [
-              ...pullKeysForMonitor(view, one, size),
-              ...pullKeysForBackend(view, one),
+          : oldAndNewRows(change).flatMap((monitor) => [
+              ...pullKeysForMonitor(view, monitor, size),
+              ...pullKeysForBackend(view, monitor),
             ])),
       ],
     },
@@ -129,7 +129,7 @@ export const serviceMonitorReconciler: Reconciler = {
  */
 function isWaitingForPorts(view: ControllerView, port: string): boolean {
   if (view.pendingPorts.size === 0) return false;
-  const isOverLimit = (one: IcServiceMonitor) => exceedsMonitorLimit(view, one.source_availability_zone, 0);
+  const isOverLimit = (monitor: IcServiceMonitor) => exceedsMonitorLimit(view, monitor.source_availability_zone, 0);
   return (
     view.pendingPorts.has(port) || getMonitorIndexes(view).icSbMonitorByPort.find(port).some(isOverLimit)
   );
@@ -177,7 +177,7 @@ function pullKeysForMonitor(
 const pullKeysForZone = memoizePerPass((view: ZoneView, zone: string): readonly string[] =>
   getMonitorIndexes(view)
     .icSbMonitorBySource.find(zone)
-    .map((one) => makeWorkKey(PULL, "", monitorKey(one))),
+    .map((monitor) => makeWorkKey(PULL, "", monitorKey(monitor))),
 );
 
 /**
@@ -187,7 +187,7 @@ const pullKeysForZone = memoizePerPass((view: ZoneView, zone: string): readonly 
 function pullKeysForBackend(view: ZoneView, monitor: Parameters<typeof backendKey>[0]): string[] {
   return getMonitorIndexes(view)
     .icSbMonitorByBackend.find(backendKey(monitor))
-    .map((one) => makeWorkKey(PULL, "", monitorKey(one)));
+    .map((other) => makeWorkKey(PULL, "", monitorKey(other)));
 }
 
 function isSameMonitor({ old, new: now }: RowChange<IcServiceMonitor>): boolean {
@@ -340,12 +340,12 @@ function findSharedBackendMonitor(
     .sbMonitorByBackend.find(backend)
     .filter((row) => !row.remote);
   if (rows.length > 0) {
-    const row = rows.find((one) => monitorKey(one) !== key);
+    const row = rows.find((other) => monitorKey(other) !== key);
     return row === undefined ? null : { row };
   }
-  const isBefore = (one: IcServiceMonitor) => one._uuid < request._uuid && monitorKey(one) !== key;
+  const isBefore = (other: IcServiceMonitor) => other._uuid < request._uuid && monitorKey(other) !== key;
   const others = getMonitorIndexes(view).icSbMonitorByBackend.find(backend);
-  return others.some((one) => isBefore(one) && isMonitorAccepted(view, one)) ? { row: undefined } : null;
+  return others.some((other) => isBefore(other) && isMonitorAccepted(view, other)) ? { row: undefined } : null;
 }
 
 /** Returns the Service_Monitor columns that SB and IC-SB have in common. */
