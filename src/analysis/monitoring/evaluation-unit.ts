@@ -105,7 +105,7 @@ export abstract class EvaluationUnit<Result extends object = object> {
   #select(unscoped: DeploymentState, seeds: DomainSelector, isValid: boolean): DeploymentState | null {
     this.#searchReads = new ReadSet();
     const tracked = new DeploymentState(unscoped.dumps, this.#searchReads.track(unscoped.rows));
-    const collector = new RowCollector(tracked, seeds);
+    const collector = RowCollector.search(tracked, seeds);
     const rows = [...new Set(collector.listDatabases().flatMap(({ source }) => source.listSelected()))];
     // A row is immutable, so a changed row is another object.
     if (isValid && rows.length === this.#rows.size && rows.every((row) => this.#rows.has(row))) return null;

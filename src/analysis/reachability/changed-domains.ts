@@ -22,7 +22,7 @@ export function selectChangedDomains(before: DeploymentState, after: DeploymentS
       for (const row of rows) changed.add(row);
     }
   return ({ deployment, domain: { transitSwitches, transitRouters } }) =>
-    new RowCollector(deployment, { switches: [...transitSwitches, ...transitRouters] })
+    RowCollector.search(deployment, { switches: [...transitSwitches, ...transitRouters] })
       .listDatabases()
       .some(({ source }) => source.listSelected().some((row) => changed.has(row)));
 }

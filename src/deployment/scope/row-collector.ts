@@ -80,8 +80,22 @@ export class RowCollector {
   readonly #bindingSteps: (() => void)[] = [];
   readonly #selector: DomainSelector;
 
-  /** @param partial the rows to search if `deployment` is not complete */
-  constructor(deployment: DeploymentState, selector: DomainSelector, partial?: PartialRows) {
+  /**
+   * Searches for the rows of the routing domains that `selector` names. The databases of the returned
+   * collector list the selected rows, and the lookups whose rows have yet to be read.
+   *
+   * @param partial the rows to search if `deployment` is not complete
+   */
+  static search(deployment: DeploymentState, selector: DomainSelector, partial?: PartialRows): RowCollector {
+    const collector = new RowCollector(deployment, selector, partial);
+    const isIncremental = Boolean(partial?.earlier);
+    collector.#addStartingRows(deployment, isIncremental);
+    collector.#followLinks();
+    if (collector.#isComplete) collector.#selectSbRows(isIncremental);
+    return collector;
+  }
+
+  private constructor(deployment: DeploymentState, selector: DomainSelector, partial?: PartialRows) {
     const { rows } = partial ?? deployment;
     const names = new Map(
       [...deployment.zones.keys()].map((name) => [deployment.getConfigIndex(name), name]),
@@ -94,7 +108,12 @@ export class RowCollector {
       sb: new ScopedDatabase("sb", i, sb, partial),
     }));
     this.#selector = selector;
-    if (partial?.earlier) this.#addChangedRows();
+  }
+
+  /** Adds the rows that the selector names. An incremental search also starts from the changed rows. */
+  #addStartingRows(deployment: DeploymentState, isIncremental: boolean): void {
+    const selector = this.#selector;
+    if (isIncremental) this.#addChangedRows();
     else if (selector.isInterconnection) this.#addIcRows();
     if (selector.isInterconnection) this.#addAttachedRows();
     for (const { zone: name, table, uuid } of selector.rows ?? [])
@@ -111,16 +130,25 @@ export class RowCollector {
     for (const name of selector.names ?? []) this.#addNamesakes(name);
     for (const zone of this.zones)
       for (const name of listExchangedSetNames(this.icSb, zone)) this.#addNamedSet(zone, `$${name}`);
+  }
+
+  /** Runs the queued steps, each of which can queue further steps, until none is left. */
+  #followLinks(): void {
     let finished = 0;
     // Iteration over a Map also visits the entries that are added meanwhile.
     for (const step of this.#steps.values()) {
       step();
-      if (++finished === this.#steps.size) this.#addExternalNeighbors();
+      finished++;
+      // External neighbors can add steps. Assertions are followed only if the queue is still empty afterwards.
+      if (finished === this.#steps.size) this.#addExternalNeighbors();
       if (finished === this.#steps.size) this.#addAssertedRouters();
     }
-    if (!this.#isComplete) return;
+  }
+
+  /** Selects the SB rows of the switches and routers that were found. */
+  #selectSbRows(isIncremental: boolean): void {
     for (const step of this.#bindingSteps) step();
-    if (this.#isComplete && !partial?.earlier) for (const zone of this.zones) addForeignDatapaths(zone);
+    if (this.#isComplete && !isIncremental) for (const zone of this.zones) addForeignDatapaths(zone);
   }
 
   get #isComplete(): boolean {

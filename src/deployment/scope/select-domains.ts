@@ -34,7 +34,7 @@ export function hasSharedLimit({ loadedZones }: DeploymentState): boolean {
 
 /** Checks whether a zone exceeds such a limit, so that no routing domain can be evaluated on its own. */
 export function exceedsSharedLimit(deployment: DeploymentState): boolean {
-  return findExceededLimitError(deployment, new RowCollector(deployment, {})) !== null;
+  return findExceededLimitError(deployment, RowCollector.search(deployment, {})) !== null;
 }
 
 /**
@@ -53,7 +53,7 @@ export function selectDomains(deployment: DeploymentState, selector: DomainSelec
 
 /** Like `selectDomains`, but unknown names select nothing, and the limits are not checked. */
 export function restrictToDomains(deployment: DeploymentState, selector: DomainSelector): DeploymentState {
-  return buildScopedState(deployment, selector, new RowCollector(deployment, selector));
+  return buildScopedState(deployment, selector, RowCollector.search(deployment, selector));
 }
 
 /**
@@ -75,7 +75,7 @@ export function listSelectedDomains(deployment: DeploymentState, selector: Domai
 
 /** @throws ProblemError if a switch or router is unknown */
 export function requireKnownDomains(deployment: DeploymentState, selector: DomainSelector): void {
-  const rows = new RowCollector(deployment, {});
+  const rows = RowCollector.search(deployment, {});
   const error = listUnknownNameErrors(deployment, selector, rows).find((candidate) => candidate !== null);
   if (error !== undefined) throw error;
 }
@@ -85,7 +85,7 @@ export function listSelectedMembers(
   deployment: DeploymentState,
   selector: DomainSelector,
 ): RoutingDomainMember[] {
-  const rows = new RowCollector(deployment, {});
+  const rows = RowCollector.search(deployment, {});
   const { switches = [], routers = [] } = selector;
   return [
     ...switches.flatMap((text) => listNamedTransits(deployment, text)),
@@ -108,13 +108,13 @@ interface DeploymentPair {
 export function selectDomainsInBoth(pair: DeploymentPair, selector: DomainSelector | null): DeploymentPair {
   if (selector === null) return pair;
   const listErrors = (deployment: DeploymentState) =>
-    listSelectionErrors(deployment, selector, new RowCollector(deployment, selector));
+    listSelectionErrors(deployment, selector, RowCollector.search(deployment, selector));
   const earlierErrors = listErrors(pair.before);
   const error = listErrors(pair.now).find((candidate, i) => candidate !== null && earlierErrors[i] !== null);
   if (error) throw error;
   for (let members = selector, known = -1; ; ) {
     const select = (deployment: DeploymentState) =>
-      buildScopedState(deployment, selector, new RowCollector(deployment, members));
+      buildScopedState(deployment, selector, RowCollector.search(deployment, members));
     const [before, now] = [select(pair.before), select(pair.now)];
     const { switches, routers } = listMembers([before, now]);
     if (switches.length + routers.length === known) return { before, now };
@@ -141,7 +141,7 @@ function listMembers(states: readonly DeploymentState[]) {
 
 /** Returns the rows of the domains, the databases that lack some of them, and any reason why they cannot be selected. */
 export function collectRows(deployment: DeploymentState, selector: DomainSelector, partial?: PartialRows) {
-  const rows = new RowCollector(deployment, selector, partial);
+  const rows = RowCollector.search(deployment, selector, partial);
   const findMissing = () => rows.listDatabases().filter(({ source }) => source.missing.length > 0);
   const errors = findMissing().length > 0 ? [] : listSelectionErrors(deployment, selector, rows);
   return { rows, missing: findMissing(), error: errors.find((error) => error !== null) ?? null };

@@ -135,7 +135,7 @@ function selectEditedRows(edited: readonly EditedRow[]): DomainSelector {
  */
 function selectLinkedDomains(states: readonly DeploymentState[], seeds: DomainSelector): DomainSelector {
   const selectors = states.map((state): DomainSelector => {
-    const found = new RowCollector(state, seeds);
+    const found = RowCollector.search(state, seeds);
     const isFound = (end: string) =>
       found.findRouters(end).some(([{ nb }, router]) => nb.isSelected("Logical_Router", router));
     const asserting = [...state.ic.icNb.Transit_Switch].filter(({ external_ids }) =>
