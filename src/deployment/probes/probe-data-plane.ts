@@ -4,6 +4,7 @@ import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import { LeaderError } from "#core/connection/leader-error";
 import { isLockHeld } from "#core/connection/lock-probes";
+import { isLocalGateway } from "#core/model/gateways/chassis";
 import { IS_INTERCONN_KEY, IS_REMOTE_KEY } from "#core/schema/keys/index";
 import type { ZoneLiveness } from "../liveness/liveness.ts";
 import type { LeaderClient } from "./leader-client.ts";
@@ -101,7 +102,7 @@ async function probeChassis(
   const [[global], chassis] = rows;
   const request = { value: Number(global?.nb_cfg ?? 0), isNew };
   const names = chassis
-    .filter((row) => IS_INTERCONN_KEY.get(row) && !IS_REMOTE_KEY.get(row))
+    .filter(isLocalGateway)
     .map(({ name }) => name)
     .filter((name) => options.gateways?.includes(name) !== false);
   const probes = names.sort().map(async (name) => {

@@ -88,6 +88,8 @@ function withSyntheticUuid(row: JsonValue, index: number): JsonValue {
 }
 
 /** Filters a dump so that it contains only the data that the server would have returned for `selection`. */
+export function filterDump(dump: DatabaseDump, selection: DatabaseSelection): DatabaseDump;
+export function filterDump(dump: DumpResult, selection: DatabaseSelection): DumpResult;
 export function filterDump(dump: DumpResult, selection: DatabaseSelection): DumpResult {
   if (!isDatabaseDump(dump)) return dump;
   const kept = Object.entries(dump.tables).flatMap(([table, rows]) => {

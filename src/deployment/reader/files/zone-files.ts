@@ -1,14 +1,15 @@
 /** Pairs NB files with SB files. Only NB has the name of its zone, and file names are the same in every zone. */
 
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { isLocalGateway } from "#core/model/gateways/chassis";
 import { SCHEMAS } from "#core/model/index";
 import { getDatapathNbUuid } from "#core/model/transit/datapaths";
-import { IS_INTERCONN_KEY, IS_REMOTE_KEY, MONITOR_MAC_OPTION } from "#core/schema/keys/index";
+import { MONITOR_MAC_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { listZoneTransitRouterPorts, MAC_BINDING_TABLES } from "#deployment/ports/mac-bindings";
 import type { DatabaseDump } from "#deployment/state/database-dump";
-import { createAbsentDatabase, isDatabaseDump, loadDump } from "#deployment/state/database-dump";
+import { createAbsentDatabase, filterDump, isDatabaseDump, loadDump } from "#deployment/state/database-dump";
 import type { ZoneDumps } from "#deployment/state/deployment-state";
 import { applyRowSelection } from "#deployment/state/table-selection";
 import { selectOnlyFile } from "./candidates.ts";
@@ -48,8 +49,7 @@ export function pairZoneFiles(
 }
 
 function selectTables(dump: DatabaseDump, ...names: string[]): DatabaseDump {
-  const tables = Object.entries(dump.tables).filter(([name]) => names.includes(name));
-  return { ...dump, tables: Object.fromEntries(tables) };
+  return filterDump(dump, Object.fromEntries(names.map((name) => [name, true] as const)));
 }
 
 function identifyNb(dump: DatabaseDump): NbFile {
@@ -100,7 +100,7 @@ export function describeUntestedZone({ name: zone, sb }: ZoneDumps, configIndex:
     ? loadDump(SCHEMAS.sb, selectTables(sb, "Chassis")).table("Chassis")
     : [];
   const gateways = [...chassis]
-    .filter((row) => IS_INTERCONN_KEY.get(row) && !IS_REMOTE_KEY.get(row))
+    .filter(isLocalGateway)
     .map(({ name }) => name)
     .sort()
     .map((name) => ({ name, liveness: NOT_TESTED }));
