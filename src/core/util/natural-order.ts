@@ -7,7 +7,10 @@ export function compareNatural(a: string, b: string): number {
   while (index < a.length && a[index] === b[index]) index++;
   // Go back to the start of the number that contains the first difference.
   while (isDigitAt(a, index - 1)) index--;
-  return parseNumberAt(a, index) - parseNumberAt(b, index) || (a < b ? -1 : Number(a > b));
+  const difference = parseNumberAt(a, index) - parseNumberAt(b, index);
+  if (difference !== 0 && !Number.isNaN(difference)) return difference;
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
 }
 
 /** Returns NaN if there is no digit at `index`. */

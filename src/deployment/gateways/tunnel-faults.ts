@@ -95,13 +95,17 @@ function selectFaultyEnd(
   const isOneSided = reason === "no-common-transport-zone" && from.zone.name !== to.zone.name;
   const isNamed = ["not-gateway", "chassis-missing", "ipsec-mismatch", "address-unusable"].includes(reason);
   if (isOneSided || isNamed) return named === from.chassis.name ? from : to;
-  const rank = ({ chassis }: ChassisEnd) => {
-    const settings = getTunnelSettings(view, chassis);
-    return (
-      2 * (groupGatewaysBySettings(view).get(settings)?.length ?? 0) + Number(settings === DEFAULT_SETTINGS)
-    );
-  };
-  return (rank(from) - rank(to) || compareNatural(from.chassis.name, to.chassis.name)) < 0 ? from : to;
+  // The faulty end is the one whose settings fewer gateways share, or else the one with custom settings.
+  const fromSettings = getTunnelSettings(view, from.chassis);
+  const toSettings = getTunnelSettings(view, to.chassis);
+  const gateways = groupGatewaysBySettings(view);
+  const fromCount = gateways.get(fromSettings)?.length ?? 0;
+  const toCount = gateways.get(toSettings)?.length ?? 0;
+  if (fromCount !== toCount) return fromCount < toCount ? from : to;
+  const isFromDefault = fromSettings === DEFAULT_SETTINGS;
+  const isToDefault = toSettings === DEFAULT_SETTINGS;
+  if (isFromDefault !== isToDefault) return isToDefault ? from : to;
+  return compareNatural(from.chassis.name, to.chassis.name) < 0 ? from : to;
 }
 
 const DEFAULT_SETTINGS = "geneve 4 6081";

@@ -161,7 +161,7 @@ async function probeDeployment(
     );
     const known = new Set((await Promise.all(configured)).map(({ zone }) => zone));
     const names =
-      rows instanceof LeaderError ? [] : rows.flatMap(({ name }) => (known.has(name) ? [] : name));
+      rows instanceof LeaderError ? [] : rows.map(({ name }) => name).filter((name) => !known.has(name));
     return Promise.all(names.sort().map((name) => probeZone(identify({ name, nb: null, sb: null }, null))));
   };
 

@@ -17,10 +17,10 @@ function readFirstRow(dump: DumpResult, table: string, column: string) {
 /** Checks whether two snapshots have an IC database in common. The other one may have been recreated. */
 export function isSameDeployment(a: DeploymentDumps, b: DeploymentDumps): boolean {
   return IC_DATABASES.some((database) => {
-    const [uuid, other] = [a, b].map((dumps) =>
+    const [uuid, otherUuid] = [a, b].map((dumps) =>
       readFirstRow(dumps[database], IC_GLOBAL_TABLES[database], "_uuid"),
     );
-    return uuid !== undefined && isDeepStrictEqual(uuid, other);
+    return uuid !== undefined && isDeepStrictEqual(uuid, otherUuid);
   });
 }
 

@@ -329,17 +329,19 @@ export function* iterateDumps({
  * once. The rows must not change while `work` runs.
  */
 export function withMemoization<R>({ loadedZones }: DeploymentState, work: () => R): R {
-  return [...loadedZones.values()].reduce(
-    (inner, { view }) =>
-      () =>
-        view.passCache.run(inner),
-    work,
-  )();
+  let wrapped = work;
+  for (const { view } of loadedZones.values()) {
+    const inner: () => R = wrapped;
+    wrapped = () => view.passCache.run(inner);
+  }
+  return wrapped();
 }
 
 /** Like `withMemoization`, for a computation in steps. The rows must not change while it is suspended either. */
 export function withMemoizationInSteps<R>({ loadedZones }: DeploymentState, steps: Steps<R>): Steps<R> {
-  return [...loadedZones.values()].reduce((inner, { view }) => view.passCache.runInSteps(inner), steps);
+  let wrapped = steps;
+  for (const { view } of loadedZones.values()) wrapped = view.passCache.runInSteps(wrapped);
+  return wrapped;
 }
 
 /** Returns the liveness of an IC database. It is `unknown` if the servers were not probed. */

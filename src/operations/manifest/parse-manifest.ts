@@ -31,7 +31,8 @@ export function parseManifest(content: unknown, locate: (path: readonly string[]
       .map((part) => part.replaceAll("~1", "/").replaceAll("~0", "~"));
     const unknown = "additionalProperty" in params ? String(params["additionalProperty"]) : null;
     const reason = unknown === null ? describeSchemaError(error) : describeUnknownKey(unknown, error);
-    return `${locate(unknown === null ? path : [...path, unknown])}: ${path.length === 0 ? "" : `${path.join(".")}: `}${reason}`;
+    const location = locate(unknown === null ? path : [...path, unknown]);
+    return path.length === 0 ? `${location}: ${reason}` : `${location}: ${path.join(".")}: ${reason}`;
   });
   throw new ProblemError([...new Set(messages)].join("\n"), { code: "invalid-argument" });
 }

@@ -100,6 +100,9 @@ function buildStatus(states: readonly RbacState[], access: readonly ZoneAccess[]
     })),
   );
   const isLost = assessed.some(({ verdict }) => verdict === "lost");
-  const state = isLost ? "lost" : problems.length > 0 ? "drifted" : isDisabled ? "disabled" : "enabled";
+  let state: RbacVerdict = "enabled";
+  if (isLost) state = "lost";
+  else if (problems.length > 0) state = "drifted";
+  else if (isDisabled) state = "disabled";
   return { state, problems, listeners, zones };
 }

@@ -330,8 +330,11 @@ function mapUuids(
 ): Datum {
   if (datum === undefined || datum === null) return null;
   if (key.type !== "uuid" && value?.type !== "uuid") return datum;
-  const mapAtom = (atom: Atom, type: ColumnSchema["value"]): Atom | null =>
-    type?.type === "uuid" ? (mapUuid(String(atom)) ?? (type.refTable === null ? atom : null)) : atom;
+  const mapAtom = (atom: Atom, type: ColumnSchema["value"]): Atom | null => {
+    if (type?.type !== "uuid") return atom;
+    const isReference = type.refTable !== null;
+    return mapUuid(String(atom)) ?? (isReference ? null : atom);
+  };
   if (typeof datum !== "object") return mapAtom(datum, key);
   if (!(datum instanceof Map))
     return listElements(datum)

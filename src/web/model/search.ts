@@ -80,7 +80,9 @@ export class TopologySearch {
 function rankMatch({ text }: SearchEntry, query: string): number | null {
   const at = text.indexOf(query);
   if (at < 0) return null;
-  return at > 0 ? 2 : text.length === query.length || text[query.length] === " " ? 0 : 1;
+  if (at > 0) return 2;
+  const isExact = text.length === query.length || text[query.length] === " ";
+  return isExact ? 0 : 1;
 }
 
 function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {

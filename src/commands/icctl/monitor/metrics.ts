@@ -247,6 +247,11 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
 }
 
 function countByLabels<L>(labels: readonly L[]): (readonly [L, number])[] {
-  const groups = groupByKeys(labels, (labelSet) => [JSON.stringify(labelSet)]);
-  return [...groups.values()].flatMap((all) => all.slice(0, 1).map((labelSet) => [labelSet, all.length] as const));
+  const counts = new Map<string, readonly [L, number]>();
+  for (const labelSet of labels) {
+    const key = JSON.stringify(labelSet);
+    const [first, count] = counts.get(key) ?? ([labelSet, 0] as const);
+    counts.set(key, [first, count + 1]);
+  }
+  return [...counts.values()];
 }

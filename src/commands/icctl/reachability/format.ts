@@ -75,8 +75,9 @@ function formatHeadline({ verdict, counts }: ReachabilityReport): string {
     .join(", ");
   if (verdict === "broken") {
     const broken = sumCounts(counts, ["broken", "partly-broken"]);
-    const state = counts["partly-broken"] === 0 ? "" : counts.broken === 0 ? "partly " : "broken or partly ";
-    return `${broken} of ${formatCountedNoun(total, "path")} ${broken === 1 ? "is" : "are"} ${state}broken.`;
+    let state = "broken";
+    if (counts["partly-broken"] > 0) state = counts.broken > 0 ? "broken or partly broken" : "partly broken";
+    return `${broken} of ${formatCountedNoun(total, "path")} ${broken === 1 ? "is" : "are"} ${state}.`;
   }
   if (verdict === "unknown") return `Reachability unknown: ${details || "no path could be evaluated"}.`;
   if (total === 0) return `No paths between zones. ${NO_PATHS_REASON}`;

@@ -61,8 +61,10 @@ function selectTransits({ transits, problems }: Topology): readonly TransitDatap
   if (transits.length <= MAX_TREES) return transits;
   const hasFindings = (element: Pick<TransitDatapath, "problems">) =>
     element.problems.some((index) => problems[index]?.severity !== "info");
-  const getRank = (transit: TransitDatapath) =>
-    transit.fault !== undefined ? 0 : [transit, ...transit.ports].some(hasFindings) ? 1 : 2;
+  const getRank = (transit: TransitDatapath) => {
+    if (transit.fault !== undefined) return 0;
+    return [transit, ...transit.ports].some(hasFindings) ? 1 : 2;
+  };
   const sorted = transits.toSorted((a, b) => getRank(a) - getRank(b));
   // Each tree has a heading and an empty line.
   return takeFitting(sorted, MAX_TREE_LINES, ({ ports }) => ports.length + 2);

@@ -300,7 +300,9 @@ function suggestCommands(
       ];
     if (first?.fix === undefined) return [];
     const { zone, host, condition, isInspection } = first.fix;
-    const where = host === undefined ? (zone === null ? "" : `, in ${zone}`) : `, on ${host}`;
+    let where = "";
+    if (host !== undefined) where = `, on ${host}`;
+    else if (zone !== null) where = `, in ${zone}`;
     const caveat = condition === undefined ? "" : `\n  Only if ${toPrintable(condition)}.`;
     return [
       `${isInspection ? "Inspect" : "Next"}${toPrintable(where)}: ${formatCommandLine(first.fix)}${caveat}`,

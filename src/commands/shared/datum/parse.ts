@@ -203,14 +203,12 @@ function describeType(type: DatumParseType): string {
   const { key, value, min, max } = type;
   if (value === null && min === 1 && max === 1) return key.type;
   const collection = value === null ? "set" : "map";
-  const count =
-    max === Number.POSITIVE_INFINITY
-      ? min > 0
-        ? `${min} or more `
-        : ""
-      : min > 0
-        ? `${min} to ${max} `
-        : `up to ${max} `;
   const elements = value === null ? `${key.type}s` : `(${key.type}, ${value.type}) pairs`;
-  return `${collection} of ${count}${elements}`;
+  return `${collection} of ${describeSizeLimits(min, max)}${elements}`;
+}
+
+/** Describes the allowed number of elements, with a trailing space. Returns "" if any number is allowed. */
+function describeSizeLimits(min: number, max: number): string {
+  if (max === Number.POSITIVE_INFINITY) return min > 0 ? `${min} or more ` : "";
+  return min > 0 ? `${min} to ${max} ` : `up to ${max} `;
 }

@@ -45,5 +45,5 @@ export class ReassignedRowTracker {
 }
 
 function getOwnerZone(row: object | null): unknown {
-  return row === null ? null : "availability_zone" in row ? row.availability_zone : null;
+  return row !== null && "availability_zone" in row ? row.availability_zone : null;
 }

@@ -7,24 +7,24 @@ type ChangedResource = ResourceDiff["resources"][number];
 
 /** The words that describe changes to one kind of resource. */
 interface ChangeLabels {
-  readonly one: string;
-  readonly several?: string;
+  readonly singular: string;
+  readonly plural?: string;
   readonly added: string;
   readonly removed: string;
 }
 
 const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> = {
-  zone: { one: "zone", added: "registered", removed: "removed" },
+  zone: { singular: "zone", added: "registered", removed: "removed" },
   "transit switch": {
-    one: "transit switch",
-    several: "transit switches",
+    singular: "transit switch",
+    plural: "transit switches",
     added: "added",
     removed: "removed",
   },
-  "advertised route": { one: "route", added: "advertised", removed: "withdrawn" },
-  option: { one: "option", added: "set", removed: "unset" },
-  "router option": { one: "option", added: "set", removed: "unset" },
-  database: { one: "database", added: "available again", removed: "unavailable" },
+  "advertised route": { singular: "route", added: "advertised", removed: "withdrawn" },
+  option: { singular: "option", added: "set", removed: "unset" },
+  "router option": { singular: "option", added: "set", removed: "unset" },
+  database: { singular: "database", added: "available again", removed: "unavailable" },
 };
 
 /**
@@ -32,13 +32,13 @@ const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> =
  * resources changed, the description includes a count ("14 routes withdrawn").
  */
 export function formatDifference({ kind, zone, change, resources }: ResourceDiff): string {
-  const words = CHANGE_LABELS[kind] ?? { one: kind, added: "added", removed: "removed" };
+  const words = CHANGE_LABELS[kind] ?? { singular: kind, added: "added", removed: "removed" };
   const [first] = resources;
   const zonePrefix = zone === null ? "" : `${toPrintable(zone)}: `;
   if (first === undefined) return zonePrefix;
   if (resources.length === 1)
-    return `${zonePrefix}${words.one} ${formatChangedResource(first, change === "changed" ? "" : words[change])}`;
-  const many = formatCountedNoun(resources.length, words.one, words.several);
+    return `${zonePrefix}${words.singular} ${formatChangedResource(first, change === "changed" ? "" : words[change])}`;
+  const many = formatCountedNoun(resources.length, words.singular, words.plural);
   return `${zonePrefix}${many} ${change === "changed" ? "changed" : words[change]}`;
 }
 
@@ -52,7 +52,8 @@ export function getChangeStyle(
 
 /** Formats a resource's name with its old and new value. */
 export function formatChangedResource({ name, old, new: now }: ChangedResource, predicate = ""): string {
-  const value =
-    old !== undefined && now !== undefined ? `: ${old} -> ${now}` : old || now ? ` (${old || now})` : "";
+  let value = "";
+  if (old !== undefined && now !== undefined) value = `: ${old} -> ${now}`;
+  else if (old || now) value = ` (${old || now})`;
   return toPrintable(`${name}${value}${predicate === "" ? "" : ` ${predicate}`}`);
 }

@@ -162,10 +162,12 @@ function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
   const unused = routers.filter(isUnused);
   const partly = routers.filter((router) => !isUnused(router) && router.overrides.length > 0);
   const isOnly = routers.filter(({ state }) => state === "learned").length === 1;
-  const formatClause = (some: readonly RouterOutcome[], what: string) =>
-    some.length === 0
-      ? ""
-      : `, ${isOnly ? "which" : `but ${formatTruncatedNames(some.map(formatRouterName))}`} ${isOnly || some.length === 1 ? "forwards" : "forward"} ${what} on another path`;
+  const formatClause = (some: readonly RouterOutcome[], what: string) => {
+    if (some.length === 0) return "";
+    const subject = isOnly ? "which" : `but ${formatTruncatedNames(some.map(formatRouterName))}`;
+    const verb = isOnly || some.length === 1 ? "forwards" : "forward";
+    return `, ${subject} ${verb} ${what} on another path`;
+  };
   return formatClause(unused, "the traffic") + formatClause(partly, "some traffic");
 }
 

@@ -41,7 +41,7 @@ export function selectVxlanModeValue(view: ZoneView, transitSwitch: string): "tr
   const release = detectSchemaRelease(view, "nb");
   if (release === undefined || !versionHasBehavior(`${release}.0`, "vxlan-key-limits-datapaths")) return null;
   const { marked, unmarked } = countDatapaths(view);
-  const hasOther = (names: ReadonlySet<string>) => names.size > Number(names.has(transitSwitch));
+  const hasOther = (names: ReadonlySet<string>) => names.size > (names.has(transitSwitch) ? 1 : 0);
   return isNearVxlanKeyLimit(view) || (hasOther(unmarked) && !hasOther(marked)) ? null : "false";
 }
 
