@@ -51,7 +51,9 @@ export class CoverageCounters {
     const values = new Map([...this.#counters].map(([name, counter]) => [name, counter()]));
     this.#samples.unshift(values);
     this.#samples.length = Math.min(this.#samples.length, SAMPLES_PER_MINUTE + 1);
-    if (this.#count++ % SAMPLES_PER_MINUTE !== 0) return;
+    const startsMinute = this.#count % SAMPLES_PER_MINUTE === 0;
+    this.#count++;
+    if (!startsMinute) return;
     this.#minuteSamples.unshift(values);
     this.#minuteSamples.length = Math.min(this.#minuteSamples.length, MINUTES_PER_HOUR + 1);
   }

@@ -104,8 +104,13 @@ export class Pidfile {
  */
 function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): boolean {
   if (tryIgnoringErrno("EEXIST", () => linkSync(tempPath, path))) return true;
-  let old = -1;
-  if (!tryIgnoringErrno("ENOENT", () => (old = openExisting(path)))) return false;
+  let old: number;
+  try {
+    old = openExisting(path);
+  } catch (error) {
+    if (getErrno(error) === "ENOENT") return false;
+    throw error;
+  }
   try {
     if (!fstatSync(old).isFile()) throw notAPidfileError(path);
     // A process must lock a stale pidfile before replacing the file. Otherwise, if two daemons started at the

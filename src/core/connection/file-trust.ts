@@ -26,7 +26,8 @@ export function findUntrustedAccess(path: string): string | null {
       // In a sticky directory such as /tmp, other users cannot replace an entry that they do not own.
       const isSticky = stats.isDirectory() && (stats.mode & STICKY) !== 0;
       if (stats.isSymbolicLink()) {
-        if (++symlinks > MAX_SYMLINKS) return `${path} has too many levels of symbolic links`;
+        symlinks++;
+        if (symlinks > MAX_SYMLINKS) return `${path} has too many levels of symbolic links`;
         const target = readlinkSync(current);
         names.unshift(...target.split("/"));
         current = isAbsolute(target) ? "/" : join(current, "..");

@@ -43,8 +43,12 @@ export async function readTables(session: Session, read: TableRead): Promise<Jso
   let interruption: Error | undefined;
   const detach = session.attach({
     up: () => {},
-    down: (error) => (interruption = error),
-    notification: (_, [monitor, update]) => monitor === id && isJsonObject(update) && updates.push(update),
+    down: (error) => {
+      interruption = error;
+    },
+    notification: (_, [monitor, update]) => {
+      if (monitor === id && isJsonObject(update)) updates.push(update);
+    },
   });
   try {
     const monitored = whole.length > 0 && request("monitor", [id, Object.fromEntries(monitors)]);

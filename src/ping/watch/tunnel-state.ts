@@ -105,8 +105,10 @@ export class WatchedTunnel {
     const selected = new Set([this.#preferred]);
     const share = this.isRetrying ? Math.ceil(MAX_ALTERNATES_PER_ROUND / retryingTunnels) : 1;
     const count = Math.min(this.#targets.length, 1 + Math.min(share, MAX_ALTERNATES_PER_RETRY));
-    while (selected.size < count)
-      selected.add(this.#targets[this.#nextAlternate++ % this.#targets.length] ?? this.#preferred);
+    while (selected.size < count) {
+      selected.add(this.#targets[this.#nextAlternate % this.#targets.length] ?? this.#preferred);
+      this.#nextAlternate++;
+    }
     return [...selected];
   }
 

@@ -60,8 +60,10 @@ export class InitialSyncLock {
     await hold?.acquired;
     const done = (async () => work())().finally(() => this.#users--);
     await waitAtMost(done, MAX_HOLD_MS);
-    if (hold !== null && --hold.users === 0)
-      hold.connection.request("unlock", [INITIAL_SYNC_LOCK]).catch(() => {});
+    if (hold !== null) {
+      hold.users--;
+      if (hold.users === 0) hold.connection.request("unlock", [INITIAL_SYNC_LOCK]).catch(() => {});
+    }
     await done;
   }
 
@@ -91,17 +93,23 @@ export class InitialSyncLock {
       const detach = this.#session.attach({
         up: () => {},
         down: end,
-        notification: (method, [name]) => method === "locked" && name === INITIAL_SYNC_LOCK && end(),
+        notification: (method, [name]) => {
+          if (method === "locked" && name === INITIAL_SYNC_LOCK) end();
+        },
       });
       const poll = (response: Promise<unknown>) => {
         const answered = response.catch(end);
         timer = setTimeout(async () => {
           await answered;
-          if (--pollsLeft > 0) poll(connection.request("echo", []));
+          pollsLeft--;
+          if (pollsLeft > 0) poll(connection.request("echo", []));
           else end();
         }, POLL_INTERVAL_MS);
       };
-      poll(connection.request("lock", [INITIAL_SYNC_LOCK]).then((reply) => isQueued(reply) || end()));
+      const lockResponse = connection.request("lock", [INITIAL_SYNC_LOCK]).then((reply) => {
+        if (!isQueued(reply)) end();
+      });
+      poll(lockResponse);
     });
   }
 }

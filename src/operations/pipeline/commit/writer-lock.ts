@@ -139,7 +139,9 @@ class QueueTurn {
   }
 
   restart(): void {
-    if (this.#restartsLeft-- > 0) this.#start = this.#readTime();
+    if (this.#restartsLeft <= 0) return;
+    this.#restartsLeft--;
+    this.#start = this.#readTime();
   }
 }
 
