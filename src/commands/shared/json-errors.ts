@@ -42,7 +42,7 @@ export function installJsonErrorHandlers(command: string): void {
     recordFailure("interrupted", `interrupted by ${signal}`);
     // A command that catches the signal cleans up first, and may still print a result.
     if (process.listenerCount(signal) > 1) return;
-    // The output removes this handler, so the repeated signal terminates the process.
+    // Printing the error document removes this handler, so sending the signal again terminates the process.
     onExit(128 + getSignalNumber(signal));
     process.kill(process.pid, signal);
   };

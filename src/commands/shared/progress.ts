@@ -56,7 +56,8 @@ let isFirstLine = true;
 export function showProgress(text: string, terminal: WriteStream = process.stderr): void {
   activity = text;
   if (current !== null || terminal.isTTY !== true) return;
-  // The terminal has been blank since the start of the process, which is the origin of the clock.
+  // The first progress line counts from the start of the process (time 0 of `performance.now`), because the
+  // user has been waiting since then.
   const startedAt = isFirstLine ? 0 : performance.now();
   isFirstLine = false;
   const describe = () => `${activity} (${Math.floor((performance.now() - startedAt) / 1000)} s)`;

@@ -125,7 +125,8 @@ export class DatabaseServers {
     const isSettled = ({ pendingSince, isQueued, client }: ServerConnection, now: number) =>
       pendingSince === null ? client?.connected !== false : !isQueued && now >= pendingSince + limits.timeout;
     this.refresh();
-    // The result is kept, because the refresh of another stage can hide the client before this call resumes.
+    // Save the client as soon as it is found. A second search after the wait could miss it, because another
+    // caller may have started a refresh by then.
     let found: OvsdbClient | null = null;
     await this.#waitUntil((now) => {
       found = find();

@@ -191,7 +191,8 @@ class ControllerProbe {
     const acknowledgement = await this.#observeAcknowledgement();
     if (acknowledgement?.liveness.state === "working") return acknowledgement;
     const [request, history] = await Promise.all([this.#context.request, readPeerHistory(this.#context)]);
-    // The mark of a cron job remains if the job stops or OVN's controller replaces it, so it excuses no missed increment.
+    // A peer stays marked as running from cron after its job stops or OVN's controller replaces it. By
+    // default, the mark therefore does not excuse a peer that has failed to acknowledge nb_ic_cfg.
     const isExcused =
       history?.runsFromCron === true && (acknowledgement === null || this.#context.allowsCronPeers === true);
     const canRespond = history?.hasResponded === true && !isExcused;

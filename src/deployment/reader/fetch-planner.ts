@@ -22,7 +22,10 @@ const MAX_SMALL_TABLE_DATAPATHS = 64;
 const MAX_LOOKUPS_PER_ROW = 0.5;
 /** Each change of a condition resends all clauses. Unless all are `==`, the server compares each row with each clause. */
 const MAX_LOOKUPS = { hashed: 10_000, unhashed: 500 };
-/** The new lookups per table and request, so that no reply is large. One by UUID matches one row, and others several. */
+/**
+ * The maximum number of new lookups per table in one request, which keeps each reply small. A lookup by UUID
+ * matches one row, whereas other lookups can match several.
+ */
 const MAX_NEW_LOOKUPS = { byUuid: 2000, other: 250 };
 /** The rows of whole tables in one request. Further tables are loaded in parts. */
 const MAX_ROWS_PER_REQUEST = 5000;
@@ -130,7 +133,8 @@ export class FetchPlanner implements FetchedRows {
       const hasManyLookups = added.size > MAX_NEW_LOOKUPS.other && name !== "Port_Binding";
       const isCounted = size === undefined && !parent && (wanted.has(name) || countsAll || hasManyLookups);
       if (isCounted) counted.push(name);
-      // The lookups wait for a size that is about to be known.
+      // Postpone the new lookups if this request reveals the size of the table, because the size decides
+      // whether reading the whole table is cheaper.
       lookups[name] = addLookups(known, isCounted || wanted.has(parent ?? name) ? new Map() : added);
     }
     const isEmpty = missing.length + wanted.size + counted.length === 0 && !this.#hasNewRestrictions;

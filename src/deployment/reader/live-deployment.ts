@@ -228,7 +228,7 @@ export class LiveDeployment {
         if (plan !== null) plans.set(database, plan);
       }
       await Promise.all(Array.from(plans, ([database, plan]) => database.fetch(plan, this.#options)));
-      // A search would only list the rows of the tables that are about to be replicated in full.
+      // Skip the search while whole tables are still awaited. It would only report their rows as missing.
       isSearchUseful = this.#listAwaitingTables().length === 0;
     }
   }

@@ -146,7 +146,8 @@ async function readServers(source: PooledSource, need: Need, attempt = 1): Promi
       Promise.all(statuses),
       Promise.all(loads).then(() => live.refresh()),
     ]);
-    // A late status can have made a database unreadable.
+    // Update the state again, because a server status that arrived after the rows may have marked a database
+    // as unreadable.
     await live.update();
     rejectSplit(live.getState().dumps, source);
     for (let wider = need.widen?.(live.getState()); wider; wider = wider.widen?.(live.getState())) {

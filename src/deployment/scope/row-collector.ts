@@ -266,7 +266,10 @@ export class RowCollector {
     for (const row of sb.list("Address_Set", "name", name)) sb.select("Address_Set", row);
   }
 
-  /** Gateway ports do not count, because all routers of a zone can have one on the same external network. */
+  /**
+   * Adds the routers that have a port whose network contains an address. Gateway ports do not count, because
+   * all routers of a zone can have one on the same external network.
+   */
   #addNetworkOwners({ address: text, minLength }: NonNullable<DomainSelector["network"]>): void {
     const address = parseAddress(text);
     if (address === null) return;
@@ -282,7 +285,10 @@ export class RowCollector {
     for (const [zone, router] of this.findRouters(text)) this.#addRouter(zone, router);
   }
 
-  /** A router in another domain can still be reached through a physical network or a VM. */
+  /**
+   * Adds the routers that assertions name. Such a router can be in another routing domain, and still be
+   * reachable through a physical network or a VM.
+   */
   #addAssertedRouters(): void {
     for (const end of new Set(this.#assertedEnds)) this.#addNamedRouters(end);
     this.#assertedEnds = null;
@@ -292,7 +298,8 @@ export class RowCollector {
     for (const [zone, name] of this.#splitZone(text)) {
       this.#addPortName(name, [zone]);
       const ports = zone.nb.list("Logical_Switch_Port", "external_ids", name, NEUTRON_PORT_NAME_KEY.name);
-      // A server evaluates that lookup only once, so the ports must also be requested by name.
+      // The lookup by Neutron name is dropped from later monitor conditions. Request the ports by their NB
+      // names too, so that they stay in the replica.
       for (const port of ports) this.#addPortName(port.name, [zone]);
     }
   }

@@ -59,7 +59,8 @@ export class ScopeTracker {
     if (this.#last === null) return true;
     const change = { database, zone, table, uuid, row };
     const key = `${database} ${zone} ${uuid}`;
-    // An extended result can have rows that no lookup matches anymore.
+    // An incremental search keeps the rows of the previous result, even if no lookup matches them anymore.
+    // Therefore, also look for the changed row in the result itself.
     const isSelected =
       this.hasChanges && isDomainTable(database, table) && findRow(this.#last.state, change) !== null;
     const isKnown = isSelected || this.#changes.has(key);

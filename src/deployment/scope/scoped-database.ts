@@ -142,7 +142,10 @@ export class ScopedDatabase<D extends DatabaseName> {
     );
   }
 
-  /** Requests the selected rows that have disappeared, because a row also does so when it stops matching a condition. */
+  /**
+   * Requests the selected rows that have left the replica, to confirm that they were deleted. A row also
+   * leaves the replica when it stops matching the monitor condition.
+   */
   confirmDeletions(): void {
     for (const { table, uuid, row } of this.#changes)
       if (row === null && this.wasSelected(table, uuid))

@@ -245,7 +245,7 @@ function findUnknownSwitchError(deployment: DeploymentState, text: string, rows:
   const { icSb, zones } = rows;
   const { icNb } = deployment.ic;
   const known = [...icNb.Transit_Switch, ...icNb.Transit_Router].map((row) => row.name);
-  // The remains of a deleted switch can be selected too.
+  // Also accept a switch that was deleted from IC-NB, as long as IC-SB or a zone still has rows for it.
   const exists = (name: string) =>
     known.includes(name) ||
     icSb.list("Port_Binding", "transit_switch", name).length > 0 ||

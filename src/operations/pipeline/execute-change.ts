@@ -206,7 +206,7 @@ class ChangeRun<Plan extends PreparedPlan> {
    */
   async #confirm(plan: Plan): Promise<boolean> {
     if (plan.steps.length === 0) return true;
-    // The answer can take any time, and must not keep the change pending after the connections are closed.
+    // The user may never answer the prompt, so stop waiting when the connections are closed.
     const isApproved = await waitFor<boolean | undefined>(
       { signal: this.#driver.closedSignal },
       {

@@ -157,7 +157,8 @@ export async function undrainZone(
     return {
       edits: [edit],
       warnings: willAdvertise ? [] : [{ zone, text, hints: [hint] }],
-      // A zone that does not learn the routes again loses nothing, and must not keep them from the others.
+      // A failed component in another zone must not block the undrain. That zone loses no traffic by not
+      // learning the routes again, and the remaining zones need them.
       isOptional: (component) => component.zone !== zone || component.kind === "northd",
     };
   };
@@ -194,7 +195,8 @@ export function buildZoneRemoval(zone: string): ChangeRequest {
     ],
     retiredZones: [zone],
     requiresPeers: true,
-    // A zone that keeps its copies of the rows loses nothing, and must not keep them in the others.
+    // A failed component must not block the removal. Its zone loses no traffic by keeping its copies of the
+    // rows, and the remaining zones can delete their copies.
     isOptional: () => true,
   };
 }

@@ -71,7 +71,8 @@ export function planRouteWithdrawal(
       ...lost.sort().map((destination) => ({ zone, text: `no other zone advertises ${destination}` })),
     ],
     retiredZones: [zone],
-    // A zone that keeps the routes loses no more traffic, and must not keep them in the others.
+    // A failed component must not block the withdrawal. Its zone keeps the routes and loses no more traffic
+    // than before, and the remaining zones can stop using them.
     isOptional: () => true,
   };
 }

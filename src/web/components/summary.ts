@@ -65,7 +65,7 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
     since && h("time", { datetime: since }, `since ${formatUtcDate(since)}`),
     problem && renderLink({ view: "findings", code: problem.code }, problem.code),
   ];
-  // An unreadable database leaves the state unknown, but pages like a failure.
+  // An unreadable database gets its own style: the state is only unknown, but it is as urgent as a failure.
   const isUnreadable =
     state === "unknown" && topology.unavailable.some(({ reason }) => text.includes(reason));
   return h(

@@ -91,7 +91,8 @@ export function formatDiagnosis(
   const format = (layout: Layout) => formatWithLayout(diagnosis, options, layout, palette);
   if (verbose === true) return format({ maxItems: Number.POSITIVE_INFINITY });
   const layouts: Layout[] = ITEM_LIMITS.map((maxItems) => ({ maxItems }));
-  // Advice must not push a single fault off the screen. With several faults, a longer report is more useful.
+  // If only one check has found a fault, omit the less important findings where that makes the report fit on
+  // the screen. With several faults, a longer report is more useful.
   const faultCodes = new Set(problems.filter((problem) => !isAdvice(problem)).map(({ code }) => code));
   if (faultCodes.size === 1) layouts.push({ maxItems: 1, omitsAdvice: true });
   return (
@@ -319,7 +320,7 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
   // Untested components matter only if they could contradict the verdict.
   const isClean = !hasProblems(diagnosis) && !hasUnreachableDatabase(diagnosis);
   const zones = isClean ? status.zones : [];
-  // Without an IC database, the paths are almost the only evidence.
+  // Also show the path counts if an IC database is unreachable, because little else can be verified then.
   const showsPaths = paths !== null && (isClean || status.unreachable.length > 0);
   const verified = [
     ...(showsPaths ? [describePathCounts(paths, selection)] : []),

@@ -47,7 +47,8 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
 /** Adds a hint to a connection error. The listeners are Connection rows, which are lost with the data. */
 function suggestLocalSockets(error: unknown): never {
   if (!(error instanceof ProblemError) || error.hints.includes(SOCKET_OWNER_HINT)) throw error;
-  // The servers respond if they are split or lack a quorum.
+  // Add the hint only if a database could not be read. The servers of a cluster that is split or lacks a
+  // quorum do respond, so they have listeners.
   if (!error.message.startsWith("cannot read ")) throw error;
   // A firewall can drop the connection attempts to a closed port.
   if (error.code !== "unreachable" && error.code !== "timeout") throw error;

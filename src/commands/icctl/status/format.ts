@@ -106,7 +106,8 @@ function formatWithLimit(
   const probed = isEvaluated ? zones : [];
   const atFault = toPrintable(formatNameList(otherZonesAtFault.toSorted(compareNatural)));
   const icText = toPrintable(Number.isFinite(maxItems) ? shortenText(ic.text) : ic.text);
-  // The databases do not show a broken tunnel, which would contradict only this verdict.
+  // The databases do not show whether tunnels work. Mention that only if the state is healthy, because a
+  // broken tunnel would not contradict any other state.
   const withTunnels = summarizeStatus(status, isSelected).state === "healthy";
   const notes = [
     ...(ic.impact === undefined ? [] : [ic.impact]),

@@ -94,7 +94,8 @@ export function describeForeignInterconnection(view: ZoneView, remotes: IcRemote
   const foreign = isOnForeignInterconnection(view) ? describeForeignIcDatabase(view, remotes) : null;
   if (foreign === null) return null;
   const summary = `${foreign.text}, and ${SCHEMAS.icSb.name} (${remotes.icSb}) does not list the zone: synchronization is suspended`;
-  // The next run passes this test as soon as one switch exists, and would delete the others.
+  // The message asks for one transaction, because synchronization resumes as soon as one of the zone's
+  // transit switches exists in IC-NB. The controller would then delete the zone's other transit switches.
   const text =
     `${summary}. Check the remotes. If they are correct, restore IC-NB before IC-SB, or recreate all missing resources in one transaction. ` +
     `To delete them from this zone instead: ${ACCEPT_IC_NB_COMMAND}`;

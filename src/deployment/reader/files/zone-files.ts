@@ -77,7 +77,10 @@ function findNbOf(dump: DatabaseDump, nbFiles: readonly NbFile[]): DatabaseDump 
   return selectOnlyFile(best, `the NB that belongs to ${dump.remote}`);
 }
 
-/** A read of live databases has only the bindings of transit ports, and both sources must give the same result. */
+/**
+ * Removes the MAC bindings of all ports other than transit ports. A read of live databases omits them too,
+ * and both sources must give the same result.
+ */
 function omitLocalMacBindings(dump: DatabaseDump): DatabaseDump {
   const sb = loadDump(SCHEMAS.sb, selectTables(dump, "Port_Binding"));
   const where = { column: "logical_port", values: listZoneTransitRouterPorts(sb) };

@@ -77,7 +77,8 @@ export function findDomainJoins(
   const isOpened = ({ from, to, wasDelivered }: RouterPair) =>
     !wasDelivered && ![from, to].some(({ zone }) => recovering.includes(zone));
   const opened = routed.filter(isOpened);
-  // A trace takes precedence, because it also recognizes a repair and a path that existed before.
+  // If a pair of routers has been traced, use that result instead of judging the pair by its filters. Only a
+  // trace recognizes a repair, or a path that existed before the change.
   const getKey = ({ from, to }: RouterPair) => joinKey(from.zone, from.uuid, to.zone, to.uuid);
   const routedKeys = new Set(routed.map(getKey));
   const listPermitted = () =>

@@ -207,7 +207,8 @@ async function findJoinsWithoutDrains(
   recovering: readonly string[],
 ): Promise<DomainJoin[]> {
   const [before, after] = [await simulateUndrain(states[0]), await simulateUndrain(states[1])];
-  // The filter compares rows, and each simulation has inserted rows of its own.
+  // Pass the original states to `isAffected`. It compares rows, and would take the rows that the two
+  // simulations have inserted for differences.
   const { routed } = predictReachability(before, after, (domain) =>
     isAffected({ ...domain, deployment: states[domain.index] ?? domain.deployment }),
   );

@@ -99,7 +99,8 @@ export class ComponentProbe {
     const isOutdated =
       performance.now() - this.#probedAt > this.#session.pool.allowForDistance(MAX_PROBE_AGE_MS);
     const outdated = isOutdated ? components.filter((component) => !isNew(component)) : [];
-    // A repair proceeds in any case, and a restore would conflict with a new sequence number.
+    // Increment the sequence numbers only if the change requires a component to work. A repair proceeds
+    // regardless of the probe's result, and a restore would conflict with a new sequence number.
     const increment = this.#options.increment === true && components.some(({ isRequired }) => isRequired);
     const [first, repeated] = await Promise.all([
       probeComponents(this.#session, components.filter(isNew), { ...this.#options, increment }),

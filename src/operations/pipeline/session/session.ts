@@ -114,7 +114,8 @@ export class ChangeSession {
     try {
       await session.#load(settings.waivedZones ?? []);
       pool.splitSignal.throwIfAborted();
-      // A session with its own connections can outlive an outage. A command lends its pool, and ends soon.
+      // Reconnect automatically only if the session owns its connections, because such a session can outlive
+      // an outage. A session that uses a command's connection pool is short-lived.
       if (session.#ownsPool) session.#keepConnected();
       // No change can be validated without both IC databases.
       const required = settings.isIcOptional === true ? [] : IC_DATABASES;

@@ -111,7 +111,8 @@ export function advanceVerification(
         ["verified", "unverified"].includes(selectResult(facts)) ? "wait-for-flows" : "probe-peers",
       );
     case "wait-for-flows":
-      // Without a predicted effect, the first comparison has preceded the reaction of the controllers.
+      // If no effect was predicted, the first verification had nothing to wait for, and ran before the
+      // controllers could react. Verify once more, now that the flows are up to date.
       return progress.isWritten && progress.prediction === "empty" && facts.flows?.pending.length === 0
         ? startVerification({ ...progress, isWritten: false }, now)
         : next("probe-peers");

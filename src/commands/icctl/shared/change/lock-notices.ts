@@ -23,7 +23,8 @@ export class LockNotices {
       process.kill(process.pid, signal);
     };
     this.#signals = signals;
-    // The message comes last, because a signal can follow it at once.
+    // Print the message after installing the signal handler, because a caller may send a signal as soon as it
+    // sees the message.
     this.#print("waiting for another command to release the writer lock in IC-NB");
   }
 

@@ -94,7 +94,8 @@ async function combineSnapshots(
   [first = "", ...others]: readonly string[],
   loader?: IncrementalLoader,
 ): Promise<DeploymentDumps> {
-  // The comparison needs the rows that a loader would take.
+  // A loader removes the rows from the dump. Use it only for a single file, because several files are
+  // compared by their rows.
   const original = await readSnapshotFile(first, others.length === 0 ? loader : undefined);
   let combined = original;
   for (const file of others) {

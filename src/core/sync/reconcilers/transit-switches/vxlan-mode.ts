@@ -14,7 +14,7 @@ export const HIGH_KEY_USAGE = 0.75;
 /** Checks whether a zone's switches and routers would use most of the tunnel keys of VXLAN mode. */
 export function isNearVxlanKeyLimit(view: ZoneView): boolean {
   const threshold = MAX_VXLAN_DATAPATH_KEYS * HIGH_KEY_USAGE;
-  // The sizes of the tables save a scan in a small zone.
+  // Counting the datapaths requires a scan, so first rule out a small zone by the sizes of its tables.
   const upperBound =
     view.nb.Logical_Switch.size + view.nb.Logical_Router.size + (view.sources.omittedDatapaths ?? 0);
   return upperBound >= threshold && countDatapaths(view).localKeys >= threshold;
