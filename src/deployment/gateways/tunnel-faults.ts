@@ -95,7 +95,6 @@ function selectFaultyEnd(
   const isOneSided = reason === "no-common-transport-zone" && from.zone.name !== to.zone.name;
   const isNamed = ["not-gateway", "chassis-missing", "ipsec-mismatch", "address-unusable"].includes(reason);
   if (isOneSided || isNamed) return named === from.chassis.name ? from : to;
-  // The faulty end is the one whose settings fewer gateways share, or else the one with custom settings.
   const fromSettings = getTunnelSettings(view, from.chassis);
   const toSettings = getTunnelSettings(view, to.chassis);
   const gateways = groupGatewaysBySettings(view);
