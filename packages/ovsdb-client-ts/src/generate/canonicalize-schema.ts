@@ -31,7 +31,7 @@ function mapMember(value: JsonValue, name: string, change: (member: JsonValue) =
 
 function mapSortedMembers(value: JsonValue, change: (member: JsonValue) => JsonValue): JsonValue {
   if (!isJsonObject(value)) return value;
-  const members = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  const members = Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1));
   return Object.fromEntries(members.map(([name, member]) => [name, change(member)]));
 }
 
@@ -50,7 +50,7 @@ function canonicalizeBaseType(base: JsonValue): JsonValue {
   if (!isJsonObject(base) || base.type === undefined) return base;
   const { type, refTable, refType, enum: values, ...limits } = base;
   // Sort the limits in reverse alphabetical order, so that each `min*` limit comes before the `max*` limits.
-  const ordered = Object.entries(limits).sort(([a], [b]) => (a < b ? 1 : -1));
+  const ordered = Object.entries(limits).sort(([left], [right]) => (left < right ? 1 : -1));
   const members: JsonObject = {
     type,
     ...(values === undefined ? {} : { enum: canonicalizeEnum(values) }),

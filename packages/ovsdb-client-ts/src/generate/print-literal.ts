@@ -43,8 +43,8 @@ function printValue(value: Literal, context: PrintContext): string {
   const indent = "  ".repeat(depth + 1);
   const end = `\n${"  ".repeat(depth)}`;
   if (Array.isArray(value)) {
-    const parts = value.map((one: Literal) => {
-      return `\n${indent}${printValue(one, { commentAt, path, depth: depth + 1, startColumn: indent.length })},`;
+    const parts = value.map((element: Literal) => {
+      return `\n${indent}${printValue(element, { commentAt, path, depth: depth + 1, startColumn: indent.length })},`;
     });
     return `[${parts.join("")}${end}]`;
   }

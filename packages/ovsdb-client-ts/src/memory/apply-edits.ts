@@ -90,8 +90,8 @@ class EditBatch {
       addCandidates(table, old, this.#currentRow(table, uuid));
       if (old === null && this.#isGarbageCollected(table)) candidates.push([table, uuid]);
     }
-    for (let one = candidates.pop(); one !== undefined; one = candidates.pop()) {
-      const [table, uuid] = [one[0], String(one[1])];
+    for (let candidate = candidates.pop(); candidate !== undefined; candidate = candidates.pop()) {
+      const [table, uuid] = [candidate[0], String(candidate[1])];
       const row = this.#currentRow(table, uuid);
       if (row === null || this.#isStronglyReferenced(table, uuid)) continue;
       this.put(table, uuid, null);

@@ -83,8 +83,8 @@ function datumWithoutReferences(
   gone: ReadonlySet<Atom>,
 ): Datum | undefined {
   if (value instanceof Map) {
-    const isGone = ([key, one]: readonly [Atom, Atom]) =>
-      gone.has((column.value?.refTable ?? null) === null ? key : one);
+    const isGone = ([key, mapValue]: readonly [Atom, Atom]) =>
+      gone.has((column.value?.refTable ?? null) === null ? key : mapValue);
     return makeMap([...value].filter((pair) => !isGone(pair)));
   }
   if (!Array.isArray(value)) return column.min === 0 ? null : undefined;

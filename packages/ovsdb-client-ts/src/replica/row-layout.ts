@@ -202,8 +202,8 @@ export function findMissingFromServer(described: DatabaseSchema, server: Databas
     const serverColumn = server.tables.get(name)?.columns;
     if (serverColumn === undefined) return [name];
     const missing = [...columns.values()].filter((column) => {
-      const one = serverColumn.get(column.name);
-      return one === undefined || !isReadableAs(one, column);
+      const onServer = serverColumn.get(column.name);
+      return onServer === undefined || !isReadableAs(onServer, column);
     });
     return missing.map((column) => `${name}.${column.name}`);
   });

@@ -47,5 +47,5 @@ export function preferSentValue(received: unknown, sent: unknown): unknown {
 
 function isSameValue(a: unknown, b: unknown): boolean {
   if (!Array.isArray(a) || !Array.isArray(b)) return Object.is(a, b);
-  return a.length === b.length && a.every((one, i) => isSameValue(one, b[i]));
+  return a.length === b.length && a.every((element, i) => isSameValue(element, b[i]));
 }

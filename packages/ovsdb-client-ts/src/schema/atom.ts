@@ -132,7 +132,7 @@ export function makeMap(pairs: Iterable<readonly [Atom, Atom]>): ReadonlyMap<Ato
   const map = pairs instanceof Map ? (pairs as ReadonlyMap<Atom, Atom>) : new Map(pairs);
   if (map.size === 0) return EMPTY_MAP;
   if (map.size === 1 || isAscending([...map.keys()])) return map;
-  return new Map([...map].sort((a, b) => compareAtoms(a[0], b[0])));
+  return new Map([...map].sort((left, right) => compareAtoms(left[0], right[0])));
 }
 
 function isAscending(atoms: readonly Atom[]): boolean {

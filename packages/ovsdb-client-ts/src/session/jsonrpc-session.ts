@@ -461,7 +461,7 @@ export class JsonrpcSession {
 
 function shuffled<T>(values: readonly T[]): T[] {
   const keyed = values.map((value) => ({ value, key: Math.random() }));
-  return keyed.sort((a, b) => a.key - b.key).map(({ value }) => value);
+  return keyed.sort((left, right) => left.key - right.key).map(({ value }) => value);
 }
 
 /** Combines the errors from all remotes into a single error. */
@@ -469,7 +469,7 @@ function combineFailures(failures: readonly ConnectionError[]): ConnectionError 
   const last = failures.at(-1) ?? new ConnectionError("not connected");
   if (failures.length < 2) return last;
   const remotes = failures.map((error) => error.remote);
-  const remote = remotes.filter((one) => one !== null).join(",");
+  const remote = remotes.filter((candidate) => candidate !== null).join(",");
   // The standard error of a command can be long, and is often the same for all members of a cluster.
   const isRepeated = failures.every(
     (error) => error.remote?.startsWith("command:") && error.reason === last.reason,

@@ -85,7 +85,7 @@ export function parseProtocols(text: string): { minVersion: ProtocolVersion; max
   const indexes = names.map((name) =>
     TLS_VERSIONS.findIndex((v) => v.toLowerCase() === name.trim().toLowerCase()),
   );
-  indexes.sort((a, b) => a - b);
+  indexes.sort((left, right) => left - right);
   const minVersion = TLS_VERSIONS[indexes[0] ?? -1];
   const maxVersion = TLS_VERSIONS[indexes.at(-1) ?? -1];
   if (minVersion === undefined || maxVersion === undefined) {

@@ -193,7 +193,7 @@ export class ElementChanges {
   #addElement(key: Atom): void {
     if (this.#column.kind === "optional") {
       const present = [...toElementMap(this.#base ?? null).keys(), ...this.#desired.keys()];
-      const other = present.find((one) => one !== key && this.#state(one) === null);
+      const other = present.find((presentKey) => presentKey !== key && this.#state(presentKey) === null);
       if (other !== undefined) {
         throw new SchemaError(
           `column ${this.#column.name}: cannot insert ${key}: the optional column already contains ${other}`,
@@ -224,10 +224,10 @@ export class ElementChanges {
     return isThere ? null : ABSENT;
   }
 
-  #datum(elements: Elements, one: "set" | "single" = "single"): Datum {
+  #datum(elements: Elements, optionalAs: "set" | "single" = "single"): Datum {
     if (this.#column.kind === "map")
       return makeMap([...elements].flatMap(([k, v]): [Atom, Atom][] => (v === null ? [] : [[k, v]])));
-    if (this.#column.kind === "optional" && one === "single") return elements.keys().next().value ?? null;
+    if (this.#column.kind === "optional" && optionalAs === "single") return elements.keys().next().value ?? null;
     return makeSet(elements.keys());
   }
 }

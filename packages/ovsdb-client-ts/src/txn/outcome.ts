@@ -69,7 +69,7 @@ async function checkRowOutcome(
   switch (row.kind) {
     case "insert":
       if (uuids) return found === undefined ? "notApplied" : "proven";
-      return rows.some((one) => !before.has(parseRowUuid(one))) ? "applied" : "notApplied";
+      return rows.some((selectedRow) => !before.has(parseRowUuid(selectedRow))) ? "applied" : "notApplied";
     case "delete":
       return found === undefined ? "applied" : "notApplied";
     case "update":

@@ -448,9 +448,9 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
     uuids: boolean,
   ): JsonValue[] {
     if (this.#isEmptyWith(rows)) return [];
-    const uuid: EncodeUuid = (one) => {
-      const row = uuids ? undefined : this.#rows.get(one);
-      return row?.kind === "insert" && !row.hasExplicitUuid ? ["named-uuid", row.name] : encodeUuid(one);
+    const uuid: EncodeUuid = (rowUuid) => {
+      const row = uuids ? undefined : this.#rows.get(rowUuid);
+      return row?.kind === "insert" && !row.hasExplicitUuid ? ["named-uuid", row.name] : encodeUuid(rowUuid);
     };
     const writes: JsonValue[] = [];
     for (const row of rows) row.appendOperations(writes, uuid, uuids);

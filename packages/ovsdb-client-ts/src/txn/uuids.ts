@@ -8,7 +8,7 @@ export function rewriteUuids(json: JsonValue, uuid: EncodeUuid): JsonValue {
   if (isJsonArray(json)) {
     const [tag, text] = json;
     const isReference = json.length === 2 && tag === "uuid" && typeof text === "string" && isUuid(text);
-    return isReference ? uuid(text) : json.map((one) => rewriteUuids(one, uuid));
+    return isReference ? uuid(text) : json.map((element) => rewriteUuids(element, uuid));
   }
   if (!isJsonObject(json)) return json;
   return Object.fromEntries(

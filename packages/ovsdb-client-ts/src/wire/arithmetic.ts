@@ -24,7 +24,7 @@ export function applyMutator(
     throw new SchemaError(`column ${column.name}: ${mutator} requires a number or a set of numbers`);
   }
   const compute = type === "integer" ? computeInteger : computeReal;
-  const one = (atom: Atom): Atom => {
+  const mutateAtom = (atom: Atom): Atom => {
     if (!isNumber(atom) || !isNumber(operand))
       throw new SchemaError(`column ${column.name}: ${mutator} requires a number`);
     if ((mutator === "/=" || mutator === "%=") && Number(operand) === 0) {
@@ -33,7 +33,7 @@ export function applyMutator(
     return compute(atom, mutator, operand);
   };
   if (value === null) return null;
-  return Array.isArray(value) ? makeSet(value.map(one)) : one(value as Atom);
+  return Array.isArray(value) ? makeSet(value.map(mutateAtom)) : mutateAtom(value as Atom);
 }
 
 function isNumber(value: unknown): value is number | bigint {

@@ -87,10 +87,10 @@ export function jsonEqualsDatum(json: unknown, datum: Datum, { key, value }: Col
   const pairs = unwrapTaggedList(json, "map");
   if (!(datum instanceof Map) || value === null || pairs?.length !== datum.size) return false;
   let at = 0;
-  for (const one of datum.keys()) {
+  for (const mapKey of datum.keys()) {
     const pair = pairs[at++];
     if (!Array.isArray(pair) || pair.length !== 2) return false;
-    if (!jsonEqualsAtom(pair[0], one, key) || !jsonEqualsAtom(pair[1], datum.get(one), value)) return false;
+    if (!jsonEqualsAtom(pair[0], mapKey, key) || !jsonEqualsAtom(pair[1], datum.get(mapKey), value)) return false;
   }
   return true;
 }
@@ -285,7 +285,7 @@ export function encodeInput(input: unknown, column: ColumnSchema): JsonValue {
   if (key.type !== "string" || value?.type !== "string")
     return encodeDatum(normalizeDatum(input, column), column);
   const pairs = checkPairs(input, column);
-  return ["map", pairs.length < 2 ? pairs : pairs.sort((a, b) => compareAtoms(a[0], b[0]))];
+  return ["map", pairs.length < 2 ? pairs : pairs.sort((left, right) => compareAtoms(left[0], right[0]))];
 }
 
 function encodeAtom(atom: Atom, base: BaseType, uuid: EncodeUuid): JsonValue {

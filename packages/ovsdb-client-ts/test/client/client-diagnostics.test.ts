@@ -117,7 +117,7 @@ test("reports tables and columns that the server lacks", async () => {
   const message = { database: "Zoo", remote: server.remote, missing };
   expect(told).toEqual([message]);
   const line = `info ovsdb_cs ${server.remote}: database Zoo (version 1.0.0) is missing ${missing.join(", ")}`;
-  expect(lines.filter((one) => one.includes("is missing"))).toEqual([line]);
+  expect(lines.filter((logged) => logged.includes("is missing"))).toEqual([line]);
   client.session.forceReconnect("test");
   await client.replica({}).synced();
   expect(told).toEqual([message, message]);

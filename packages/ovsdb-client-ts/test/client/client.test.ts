@@ -52,9 +52,9 @@ function createTestDirectory(): string {
 }
 
 async function proxy() {
-  const it = await startProxy({ target: server.remote });
-  onTestFinished(() => it.stop());
-  return it;
+  const started = await startProxy({ target: server.remote });
+  onTestFinished(() => started.stop());
+  return started;
 }
 
 describe("connect", () => {

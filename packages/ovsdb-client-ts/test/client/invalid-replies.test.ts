@@ -168,7 +168,7 @@ async function startFaultyServer(
   const lie = INVALID_REPLIES[answer];
   if (lie === undefined) throw new Error(answer);
   const counts = { connections: 0, lies: 0 };
-  const each = (): MessageRewriters => {
+  const createRewriters = (): MessageRewriters => {
     if (++counts.connections > 1) setProbing(false);
     const asked = new Map<JsonValue | undefined, "lie" | "cancel">();
     let isSilent = false;
@@ -199,7 +199,7 @@ async function startFaultyServer(
       },
     };
   };
-  return { filter: await startRewritingProxy({ target: server.remote, perConnection: each }), counts };
+  return { filter: await startRewritingProxy({ target: server.remote, perConnection: createRewriters }), counts };
 }
 
 describe.concurrent.each(Object.keys(INVALID_REPLIES))("reply %s:", (answer) => {

@@ -53,8 +53,8 @@ const cases: readonly Case[] = [
   {
     promise: "a commit is visible in its own replica immediately and in others eventually",
     async run(setup) {
-      const [mine, theirs] = await openTwoReplicas(setup);
-      const txn = mine.transaction();
+      const [writer, reader] = await openTwoReplicas(setup);
+      const txn = writer.transaction();
       const uuid = txn.insert("Cage", {
         label: setup.label,
         few: ["f"],
@@ -62,32 +62,32 @@ const cases: readonly Case[] = [
         options: { k: "1" },
       });
       const cage = getCommittedUuid(await txn.commit(), uuid);
-      expect(mine.table("Cage").get(cage)?.strings).toEqual(["a"]);
-      expect((await theirs.when((r) => r.table("Cage").get(cage))).options).toEqual(new Map([["k", "1"]]));
-      const change = mine.transaction();
+      expect(writer.table("Cage").get(cage)?.strings).toEqual(["a"]);
+      expect((await reader.when((r) => r.table("Cage").get(cage))).options).toEqual(new Map([["k", "1"]]));
+      const change = writer.transaction();
       change.mutate("Cage", cage, "strings", "insert", ["b"]);
       change.setKey("Cage", cage, "options", "k", "2");
       change.update("Cage", cage, { number: 2n ** 62n });
       expect((await change.commit()).status).toBe("committed");
-      await theirs.when((r) => r.table("Cage").get(cage)?.number === 2n ** 62n);
-      expect(theirs.table("Cage").get(cage)).toEqual(mine.table("Cage").get(cage));
-      const removal = mine.transaction();
+      await reader.when((r) => r.table("Cage").get(cage)?.number === 2n ** 62n);
+      expect(reader.table("Cage").get(cage)).toEqual(writer.table("Cage").get(cage));
+      const removal = writer.transaction();
       removal.delete("Cage", cage);
       await removal.commit();
-      expect(mine.table("Cage").get(cage)).toBeUndefined();
-      await theirs.when((r) => r.table("Cage").get(cage) === undefined);
+      expect(writer.table("Cage").get(cage)).toBeUndefined();
+      await reader.when((r) => r.table("Cage").get(cage) === undefined);
     },
   },
   {
     promise: "one of two transactions that verify the same row gets tryAgain",
     async run(setup) {
-      const [mine, theirs] = await openTwoReplicas(setup);
-      const txn = mine.transaction();
+      const [first, second] = await openTwoReplicas(setup);
+      const txn = first.transaction();
       const uuid = txn.insert("Cage", { label: setup.label, few: ["f"] });
       const cage = getCommittedUuid(await txn.commit(), uuid);
-      await theirs.when((r) => r.table("Cage").get(cage));
+      await second.when((r) => r.table("Cage").get(cage));
       const results = await Promise.all(
-        [mine, theirs].map((replica, number) => {
+        [first, second].map((replica, number) => {
           const racing = replica.transaction();
           racing.verify("Cage", cage, ["number"]);
           racing.update("Cage", cage, { number: number + 1 });
@@ -115,20 +115,20 @@ const cases: readonly Case[] = [
   {
     promise: "concurrent increments are all counted",
     async run(setup) {
-      const [mine, theirs] = await openTwoReplicas(setup);
-      const txn = mine.transaction();
+      const [first, second] = await openTwoReplicas(setup);
+      const txn = first.transaction();
       const uuid = txn.insert("Cage", { label: setup.label, few: ["f"] });
       const cage = getCommittedUuid(await txn.commit(), uuid);
-      await theirs.when((r) => r.table("Cage").get(cage));
+      await second.when((r) => r.table("Cage").get(cage));
       const values = await Promise.all(
         Array.from({ length: 20 }, async (_, i) => {
-          const one = (i % 2 === 0 ? mine : theirs).transaction();
-          one.increment("Cage", cage, "number");
-          const result = await one.commit();
+          const increment = (i % 2 === 0 ? first : second).transaction();
+          increment.increment("Cage", cage, "number");
+          const result = await increment.commit();
           return result.status === "committed" ? Number(result.newValue) : result.status;
         }),
       );
-      expect(values.sort((a, b) => Number(a) - Number(b))).toEqual(
+      expect(values.sort((left, right) => Number(left) - Number(right))).toEqual(
         Array.from({ length: 20 }, (_, i) => i + 1),
       );
     },
@@ -136,8 +136,8 @@ const cases: readonly Case[] = [
   {
     promise: "conditions select rows, or all rows if the method does not support them",
     async run(setup) {
-      const [mine] = await openTwoReplicas(setup);
-      const txn = mine.transaction();
+      const [writer] = await openTwoReplicas(setup);
+      const txn = writer.transaction();
       for (const number of [1, 2, 3]) txn.insert("Cage", { label: setup.label, few: ["f"], number });
       expect((await txn.commit()).status).toBe("committed");
       const client = await setup.connect();
@@ -153,27 +153,27 @@ const cases: readonly Case[] = [
   {
     promise: "after a reconnect, the replica catches up and keeps unchanged rows",
     async run(setup) {
-      const [mine, theirs] = await openTwoReplicas(setup);
-      const txn = mine.transaction();
+      const [writer, reader] = await openTwoReplicas(setup);
+      const txn = writer.transaction();
       const kept = txn.insert("Cage", { label: `${setup.label} kept`, few: ["f"] });
       const gone = txn.insert("Cage", { label: `${setup.label} gone`, few: ["f"] });
       const result = await txn.commit();
-      const before = await theirs.when((r) => r.table("Cage").get(getCommittedUuid(result, kept)));
+      const before = await reader.when((r) => r.table("Cage").get(getCommittedUuid(result, kept)));
       const lost = new Promise<void>((resolve) => {
-        const off = theirs.onStateChange((complete) => {
+        const off = reader.onStateChange((complete) => {
           off();
           if (!complete) resolve();
         });
       });
-      const client = clients.get(theirs);
+      const client = clients.get(reader);
       client?.session.forceReconnect("the test wants it");
       await lost;
-      const removal = mine.transaction();
+      const removal = writer.transaction();
       removal.delete("Cage", getCommittedUuid(result, gone));
       await removal.commit();
-      await theirs.synced({ timeout: 20_000 });
-      await theirs.when((r) => r.table("Cage").get(getCommittedUuid(result, gone)) === undefined);
-      expect(theirs.table("Cage").get(getCommittedUuid(result, kept))).toBe(before);
+      await reader.synced({ timeout: 20_000 });
+      await reader.when((r) => r.table("Cage").get(getCommittedUuid(result, gone)) === undefined);
+      expect(reader.table("Cage").get(getCommittedUuid(result, kept))).toBe(before);
     },
   },
   {
@@ -192,8 +192,8 @@ const cases: readonly Case[] = [
     kinds: ["standalone", "cluster"],
     async run(setup) {
       const lockName = setup.label.replaceAll(" ", "_");
-      const [mine, theirs] = await Promise.all([setup.connect(), setup.connect()]);
-      const [a, b] = [mine.lock(lockName), theirs.lock(lockName)];
+      const [firstClient, secondClient] = await Promise.all([setup.connect(), setup.connect()]);
+      const [a, b] = [firstClient.lock(lockName), secondClient.lock(lockName)];
       const held = (lock: typeof a) =>
         lock.held
           ? Promise.resolve()
@@ -207,11 +207,11 @@ const cases: readonly Case[] = [
         txn.insert("Cage", { label: setup.label, few: ["f"] });
         return txn.commit();
       };
-      expect((await write(mine)).status).toBe("committed");
-      expect((await write(theirs)).status).toBe("notLocked");
+      expect((await write(firstClient)).status).toBe("committed");
+      expect((await write(secondClient)).status).toBe("notLocked");
       await a.release();
       await held(b);
-      expect([(await write(mine)).status, (await write(theirs)).status]).toEqual(["notLocked", "committed"]);
+      expect([(await write(firstClient)).status, (await write(secondClient)).status]).toEqual(["notLocked", "committed"]);
       const lost = new Promise<void>((resolve) => b.onChange((now) => !now && resolve()));
       await a.steal();
       await lost;
@@ -286,8 +286,8 @@ for (const [kind, start] of Object.entries(kinds)) {
     describe.each(ways)(
       "$transport $method",
       ({ transport, method }: { transport: Transport; method: MonitorMethod }) => {
-        const mine = cases.filter(({ kinds: about }) => about?.includes(kind) ?? true);
-        for (const [index, { promise, run }] of mine.entries()) {
+        const applicableCases = cases.filter(({ kinds: about }) => about?.includes(kind) ?? true);
+        for (const [index, { promise, run }] of applicableCases.entries()) {
           test(promise, async () => {
             const options = tls.client;
             await run({

@@ -62,8 +62,8 @@ async function runWorkload(
       unknown += await insertOnce(replica, `${name} ${i}`);
     }
     await replica.synced({ timeout: 20_000 });
-    const mine = [...replica.table("Cage")].filter((cage) => cage.label.startsWith(`${name} `));
-    const labels = mine.map((cage) => cage.label).sort();
+    const ownCages = [...replica.table("Cage")].filter((cage) => cage.label.startsWith(`${name} `));
+    const labels = ownCages.map((cage) => cage.label).sort();
     expect(labels).toEqual(Array.from({ length: WRITES }, (_, i) => `${name} ${i}`));
     const fresh = await client.select("Cage", { where: [["strings", "includes", ["x"]]] });
     const byUuid = (rows: readonly { _uuid: string }[]) => new Map(rows.map((row) => [row._uuid, row]));

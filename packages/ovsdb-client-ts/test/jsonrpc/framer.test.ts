@@ -223,8 +223,8 @@ describe("maxNodes", () => {
   });
 
   test("counts per message and ignores string contents", () => {
-    const [one, text] = [message(40_000), bytesOf(["[,{".repeat(100_000)])];
-    const all = cut(Buffer.concat([one, text, one, one]), [65_536]);
+    const [large, text] = [message(40_000), bytesOf(["[,{".repeat(100_000)])];
+    const all = cut(Buffer.concat([large, text, large, large]), [65_536]);
     expect(frame(all, { maxNodes: nodes(40_000) })).toHaveLength(4);
   });
 

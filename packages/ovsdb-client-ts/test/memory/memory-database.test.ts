@@ -63,7 +63,7 @@ function contents(source: Source) {
   const isThere = (uuid: unknown) => source.table("House").has(String(uuid));
   return TABLES.map((table) =>
     [...source.table(table)]
-      .sort((a, b) => (a._uuid < b._uuid ? -1 : 1))
+      .sort((left, right) => (left._uuid < right._uuid ? -1 : 1))
       .map((row) => (Array.isArray(row.friends) ? { ...row, friends: row.friends.filter(isThere) } : row)),
   );
 }

@@ -124,7 +124,7 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
       );
       const name = `keeper ${++count}`;
       await transact(leader.remote, "Zoo", { op: "insert", table: "Keeper", row: { name } });
-      await replica.when((it) => it.table("Keeper").index(["name"]).get(name), WAIT_OPTIONS);
+      await replica.when((current) => current.table("Keeper").index(["name"]).get(name), WAIT_OPTIONS);
     };
     const [first, second] = relays;
     await feeds(first, true);
@@ -147,7 +147,7 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     const txn = replica.transaction();
     txn.insert("Keeper", { name: "new" });
     expect((await txn.commit()).status).toBe("committed");
-    await replica.when((it) => it.table("Keeper").index(["name"]).get("new"), WAIT_OPTIONS);
+    await replica.when((current) => current.table("Keeper").index(["name"]).get("new"), WAIT_OPTIONS);
     expect(client.replicationSource?.remote).toBe(second?.remote);
   });
 
@@ -304,23 +304,23 @@ describe("a relay", () => {
   );
 
   test("of another database is not used", async () => {
-    const one = { columns: { name: { type: "string" } }, isRoot: true, maxRows: 1 } as const;
-    const schema = { ...zoo, tables: { ...zoo.tables, Owner: one } };
-    const [ours, theirs] = await Promise.all(
+    const singleRowTable = { columns: { name: { type: "string" } }, isRoot: true, maxRows: 1 } as const;
+    const schema = { ...zoo, tables: { ...zoo.tables, Owner: singleRowTable } };
+    const [ownServer, foreignServer] = await Promise.all(
       ["ours", "theirs"].map((name) =>
         startStandalone({ schema, seed: (txn) => void txn.insert("Owner", { name }) }),
       ),
     );
-    if (ours === undefined || theirs === undefined) throw new Error("two servers");
-    onTestFinished(() => ours.stop());
-    onTestFinished(() => theirs.stop());
-    const relay = await startRelay({ of: theirs });
+    if (ownServer === undefined || foreignServer === undefined) throw new Error("two servers");
+    onTestFinished(() => ownServer.stop());
+    onTestFinished(() => foreignServer.stop());
+    const relay = await startRelay({ of: foreignServer });
     onTestFinished(() => relay.stop());
-    const client = await connect(ours.remote, [relay]);
-    await transact(theirs.remote, "Zoo", { op: "insert", table: "Keeper", row: { name: "stranger" } });
+    const client = await connect(ownServer.remote, [relay]);
+    await transact(foreignServer.remote, "Zoo", { op: "insert", table: "Keeper", row: { name: "stranger" } });
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     expect([...replica.table("Keeper")]).toEqual([]);
-    expect(client.replicationSource).toMatchObject({ remote: ours.remote, isRelay: false });
+    expect(client.replicationSource).toMatchObject({ remote: ownServer.remote, isRelay: false });
   });
 
   test("is not replaced by a standalone server with the same schema", async () => {
@@ -359,7 +359,7 @@ describe("a relay", () => {
     const txn = replica.transaction();
     txn.insert("Keeper", { name: "new" });
     expect((await txn.commit()).status).toBe("committed");
-    await replica.when((it) => it.table("Keeper").index(["name"]).get("new"), WAIT_OPTIONS);
+    await replica.when((current) => current.table("Keeper").index(["name"]).get("new"), WAIT_OPTIONS);
     expect(client.replicationSource).toMatchObject({ remote: source.remote, isRelay: false });
     for (const { remote } of relays)
       expect(warnings.join("\n")).toContain(`${remote}: relay is missing writes committed on its source`);

@@ -137,14 +137,14 @@ describe("conditionsAcknowledged", () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const client = await connect(proxy.remote);
-    const [one, two] = await Promise.all([
+    const [first, second] = await Promise.all([
       client.replica({ Cage: {} }).synced(),
       client.replica({ Cage: {} }).synced(),
     ]);
     proxy.stall();
-    const waits = [one, two].map((replica) => replica.setConditions({ Cage: false }));
+    const waits = [first, second].map((replica) => replica.setConditions({ Cage: false }));
     const ends = Promise.all(waits.map((wait) => expect(wait).rejects.toThrow(/closed/)));
-    one.close();
+    first.close();
     await client.close();
     await ends;
   });
@@ -304,12 +304,12 @@ describe("columns used by conditions are monitored", () => {
   test("including _uuid", async () => {
     const { client, asked } = await watched();
     const replica = await client.replica({ Cage: {} }).synced();
-    const [one] = replica.table("Cage");
-    if (one === undefined) throw new Error("no row");
-    await replica.setConditions({ Cage: [["_uuid", "==", one._uuid]] });
+    const [firstCage] = replica.table("Cage");
+    if (firstCage === undefined) throw new Error("no row");
+    await replica.setConditions({ Cage: [["_uuid", "==", firstCage._uuid]] });
     expect(asked.map((columns) => columns.includes("_uuid"))).toEqual([false, true]);
-    expect([...replica.table("Cage")]).toEqual([one]);
-    expect([...replica.table("Cage")][0]).toBe(one);
+    expect([...replica.table("Cage")]).toEqual([firstCage]);
+    expect([...replica.table("Cage")][0]).toBe(firstCage);
   });
 
   test("in advance with conditionColumns", async () => {
@@ -317,9 +317,9 @@ describe("columns used by conditions are monitored", () => {
     const request = { columns: ["label"], where: false, conditionColumns: ["_uuid", "number"] } as const;
     const replica = await client.replica({ Cage: request }).synced();
     await replica.setConditions({ Cage: [["number", "==", 1]] });
-    const [one] = replica.table("Cage");
-    await replica.setConditions({ Cage: [["_uuid", "==", one?._uuid ?? ""]] });
-    expect([...replica.table("Cage")]).toEqual([one]);
+    const [firstCage] = replica.table("Cage");
+    await replica.setConditions({ Cage: [["_uuid", "==", firstCage?._uuid ?? ""]] });
+    expect([...replica.table("Cage")]).toEqual([firstCage]);
     expect(asked).toEqual([["label", "_uuid", "number"]]);
   });
 

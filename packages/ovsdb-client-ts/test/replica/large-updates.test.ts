@@ -11,7 +11,7 @@ const WAIT_OPTIONS = { timeout: 25_000 };
 const NUMBERS = Array.from({ length: 3000 }, (_, number) => number);
 const cage = (number: number) => ({ number, few: ["f"], label: `${"x".repeat(300)} ${number}` });
 const sorted = (rows: Iterable<{ number: number | bigint }>) =>
-  Array.from(rows, ({ number }) => Number(number)).sort((a, b) => a - b);
+  Array.from(rows, ({ number }) => Number(number)).sort((left, right) => left - right);
 
 async function start(options: Pick<ClientOptions<Zoo>, "log"> = {}) {
   const server = await startStandalone({ schema: zoo });

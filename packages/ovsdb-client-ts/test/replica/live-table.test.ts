@@ -155,7 +155,7 @@ describe("ordered", () => {
     await write(...Array.from({ length: 1500 }, (_, number) => cage({ number, small: number % 10 })));
     await replica.when((r) => r.table("Cage").size === 1502);
     const smalls = [...cages].map(({ small }) => small ?? -1);
-    expect(smalls).toEqual([...smalls].sort((a, b) => a - b));
+    expect(smalls).toEqual([...smalls].sort((left, right) => left - right));
     expect(cages.range({ from: [3], to: [4] })).toHaveLength(300);
     expect(cages.range({ to: [null] })).toHaveLength(2);
   });

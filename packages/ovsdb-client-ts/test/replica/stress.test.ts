@@ -46,20 +46,20 @@ class StressRun {
   }
 
   async step(what: string, which: number): Promise<void> {
-    const one = this.#followed[which % Math.max(1, this.#followed.length)];
+    const followed = this.#followed[which % Math.max(1, this.#followed.length)];
     const where = CONDITIONS[which % CONDITIONS.length] ?? true;
     if (what === "write") this.#waits.push(this.#write(which));
     else if (what === "open" && this.#followed.length < 5) this.#open(where);
     else if (what === "cut") this.#proxy.cut();
     else if (what === "force") this.#client.session.forceReconnect("the storm wants it");
     else if (what === "pause") await new Promise((resolve) => setTimeout(resolve, which));
-    else if (one === undefined) return;
+    else if (followed === undefined) return;
     else if (what === "close") {
-      one.replica.close();
-      this.#followed.splice(this.#followed.indexOf(one), 1);
+      followed.replica.close();
+      this.#followed.splice(this.#followed.indexOf(followed), 1);
     } else if (what === "condition") {
-      one.where = where;
-      this.#waits.push(one.replica.setConditions({ Cage: where }).catch((error: Error) => error.message));
+      followed.where = where;
+      this.#waits.push(followed.replica.setConditions({ Cage: where }).catch((error: Error) => error.message));
     }
   }
 
@@ -116,7 +116,7 @@ beforeAll(async () => {
   };
 });
 afterAll(async () => {
-  await Promise.all(Object.values(servers).map((one) => one.stop()));
+  await Promise.all(Object.values(servers).map((server) => server.stop()));
 });
 
 test.each(["standalone", "cluster"])("%s", async (kind) => {

@@ -24,8 +24,8 @@ async function isAcceptedByOvsdbTool(schema: object): Promise<boolean> {
 
 const text = { type: "string" };
 const table = (columns: object, more: object = {}) => ({ tables: { T: { columns, ...more } } });
-const type = (one: unknown) => table({ c: { type: one } });
-const key = (one: object) => type({ key: one });
+const type = (columnType: unknown) => table({ c: { type: columnType } });
+const key = (keyType: object) => type({ key: keyType });
 
 test.each([
   ["a valid schema", table({ c: text, t: { type: { key: { type: "uuid", refTable: "T" } } } }), true],

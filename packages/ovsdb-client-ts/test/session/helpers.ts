@@ -76,9 +76,9 @@ export class RecordingParticipant implements SessionParticipant {
 
 /** Attaches a new `RecordingParticipant` to a session and returns the participant. */
 export function attachRecorder(session: Session): RecordingParticipant {
-  const it = new RecordingParticipant();
-  session.attach(it);
-  return it;
+  const recorder = new RecordingParticipant();
+  session.attach(recorder);
+  return recorder;
 }
 
 /**

@@ -180,16 +180,16 @@ describe("when the connection ends", () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const session = startSession({ remotes: proxy.remote });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     const lock = session.lock("main");
     lock.request();
-    lock.onChange((value) => it.events.push(`held ${value}`));
+    lock.onChange((value) => recorder.events.push(`held ${value}`));
     await waitForHeld(lock);
     proxy.cut();
-    await vi.waitFor(() => expect(it.events).toContain("down"), TIMEOUT_MS);
+    await vi.waitFor(() => expect(recorder.events).toContain("down"), TIMEOUT_MS);
     await session.whenUp({ timeout: TIMEOUT_MS });
     await waitForHeld(lock);
-    expect(it.events).toEqual(["up", "held true", "held false", "down", "up", "held true"]);
+    expect(recorder.events).toEqual(["up", "held true", "held false", "down", "up", "held true"]);
   });
 
   test("release works without a server, and the lock is not requested again", async () => {

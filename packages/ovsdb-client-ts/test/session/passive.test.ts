@@ -7,7 +7,7 @@ describe("passive", () => {
   test("accepts a server's connection and its reconnect", async () => {
     const port = 15_000 + Math.floor(Math.random() * 17_000);
     const session = startSession({ remotes: `ptcp:${port}:127.0.0.1` });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await waitForState(session, "listening");
     const server = await startTestServer({ extraArgs: [`--remote=tcp:127.0.0.1:${port}`] });
     await session.whenUp({ timeout: TIMEOUT_MS });
@@ -17,7 +17,7 @@ describe("passive", () => {
     await waitForState(session, "listening");
     await server.restart();
     await session.whenUp({ timeout: TIMEOUT_MS });
-    expect(it.events).toEqual(["up", "down", "up"]);
+    expect(recorder.events).toEqual(["up", "down", "up"]);
   });
 
   test("must be the only remote", () => {

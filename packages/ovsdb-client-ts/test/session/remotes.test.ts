@@ -13,16 +13,16 @@ import {
 test("switches immediately if the connected remote is removed", async () => {
   const [first, second] = [await startTestServer(), await startTestServer()];
   const session = startSession({ remotes: first.remote, backoff: { min: 60_000, max: 60_000 } });
-  const it = attachRecorder(session);
+  const recorder = attachRecorder(session);
   await session.whenUp({ timeout: TIMEOUT_MS });
   session.setRemotes([second.remote, first.remote]);
   expect(session.remote).toBe(first.remote);
-  expect(it.events).toEqual(["up"]);
+  expect(recorder.events).toEqual(["up"]);
   session.setRemotes(second.remote);
   await session.whenUp({ timeout: TIMEOUT_MS });
   expect(session.remote).toBe(second.remote);
-  expect(it.events).toEqual(["up", "down", "up"]);
-  expect(it.errors[0]?.message).toContain("remotes changed");
+  expect(recorder.events).toEqual(["up", "down", "up"]);
+  expect(recorder.errors[0]?.message).toContain("remotes changed");
 });
 
 test("tries a new remote immediately during backoff", async () => {

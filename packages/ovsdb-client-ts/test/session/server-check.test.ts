@@ -35,14 +35,14 @@ describe("a cluster", () => {
       expect(session.remote).toBe(leader.remote);
     }
     const session = startSession({ remotes: cluster.remotes });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.request("transact", ["Test", insert(1)], { wait: true });
     await leader.kill("SIGKILL");
     await waitForState(session, "backoff", "connecting", "checking");
     await session.whenUp({ timeout: TIMEOUT_MS });
     const next = await cluster.leader();
     expect(session.remote).toBe(next.remote);
-    expect(it.events).toEqual(["up", "down", "up"]);
+    expect(recorder.events).toEqual(["up", "down", "up"]);
     const rows = await session.request("transact", [
       "Test",
       { op: "select", table: "T", where: [], columns: ["n"] },
@@ -55,15 +55,15 @@ describe("a cluster", () => {
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
     const session = startSession({ remotes: cluster.remotes });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.whenUp({ timeout: TIMEOUT_MS });
     expect(session.remote).toBe(leader.remote);
     // A leader transfers leadership when it compacts its log. `cluster/leave` triggers a transfer
     // immediately.
     await leader.appctl("cluster/leave", "Test");
-    await vi.waitFor(() => expect(it.events.slice(0, 3)).toEqual(["up", "down", "up"]), TIMEOUT_MS);
+    await vi.waitFor(() => expect(recorder.events.slice(0, 3)).toEqual(["up", "down", "up"]), TIMEOUT_MS);
     expect(session.remote).not.toBe(leader.remote);
-    expect(it.errors[0]?.message).toMatch(
+    expect(recorder.errors[0]?.message).toMatch(
       /is not cluster leader|disconnected from cluster|has no database|closed by peer/,
     );
   });
@@ -150,7 +150,7 @@ describe("a cluster", () => {
     for (const n of [1, 2, 3]) await transact(member.remote, "Test", insert(n));
     const backup = join(createTestDirectory(), "backup");
     const session = startSession({ remotes: `${member.remote},unix:${backup}`, shuffle: false });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.request("transact", ["Test", insert(4)], { wait: true });
     await member.kill("SIGKILL");
     const copy = await startStandalone({ schema, dbFile: old, extraArgs: [`--remote=punix:${backup}`] });
@@ -162,7 +162,7 @@ describe("a cluster", () => {
         interval: 1,
       },
     );
-    expect(it.events).toEqual(["up", "down"]);
+    expect(recorder.events).toEqual(["up", "down"]);
     // A new session has never received the newer data, so it accepts the outdated server.
     await startSession({ remotes: copy.remote }).whenUp({ timeout: TIMEOUT_MS });
   });
@@ -173,19 +173,19 @@ describe("a cluster", () => {
     const witnesses = [];
     for (const member of cluster.members) {
       const session = startSession({ remotes: member.remote, leaderOnly: false });
-      const it = attachRecorder(session);
+      const recorder = attachRecorder(session);
       await session.request("monitor", ["Test", "m", { T: {} }], { wait: true });
-      witnesses.push({ session, it });
+      witnesses.push({ session, it: recorder });
     }
     const file = join(createTestDirectory(), "new.ovsschema");
     writeFileSync(file, JSON.stringify(newSchema));
     await ovsdbClient("convert", (await cluster.leader()).remote, file);
-    for (const { session, it } of witnesses) {
-      await vi.waitFor(() => expect(it.events.length).toBeGreaterThan(2), TIMEOUT_MS);
+    for (const { session, it: recorder } of witnesses) {
+      await vi.waitFor(() => expect(recorder.events.length).toBeGreaterThan(2), TIMEOUT_MS);
       expect(await session.request("get_schema", ["Test"])).toMatchObject({ version: "2.0.0" });
       await session.request("transact", ["Test", insert(1)]);
-      expect(it.events).toEqual(["up", "down", "up"]);
-      expect(it.connections[0]).toBe(it.connections[1]);
+      expect(recorder.events).toEqual(["up", "down", "up"]);
+      expect(recorder.connections[0]).toBe(recorder.connections[1]);
     }
   });
 
@@ -193,13 +193,13 @@ describe("a cluster", () => {
     const cluster = await startCluster({ schema, size: 1 });
     onTestFinished(() => cluster.stop());
     const session = startSession({ remotes: cluster.remotes });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.whenUp({ timeout: TIMEOUT_MS });
     const file = join(createTestDirectory(), "new.ovsschema");
     writeFileSync(file, JSON.stringify(newSchema));
     await ovsdbClient("convert", cluster.remotes, file);
-    await vi.waitFor(() => expect(it.events).toEqual(["up", "down", "up"]), TIMEOUT_MS);
-    expect(it.errors[0]?.message).toContain("the schema of the database changed");
+    await vi.waitFor(() => expect(recorder.events).toEqual(["up", "down", "up"]), TIMEOUT_MS);
+    expect(recorder.errors[0]?.message).toContain("the schema of the database changed");
   });
 });
 
@@ -237,13 +237,13 @@ describe("a relay", () => {
   test("is accepted without leaderOnly", async () => {
     const { relay } = await aRelay();
     const session = startSession({ remotes: relay.remote, leaderOnly: false });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.request("transact", ["Test", insert(1)], { wait: true });
     expect(session.remote).toBe(relay.remote);
     await relay.restart();
     await ovsdbClient("wait", relay.remote, "Test", "connected");
     await session.request("transact", ["Test", insert(2)], { wait: true, timeout: TIMEOUT_MS });
-    expect(it.events.slice(0, 2)).toEqual(["up", "down"]);
+    expect(recorder.events.slice(0, 2)).toEqual(["up", "down"]);
   });
 });
 

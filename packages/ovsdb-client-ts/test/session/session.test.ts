@@ -52,7 +52,7 @@ describe("up", () => {
     expect(late.connections).toEqual([connection]);
     expect(early.connections).toEqual([connection]);
     await session.close();
-    for (const it of [early, late]) expect(it.events).toEqual(["up", "down"]);
+    for (const recorder of [early, late]) expect(recorder.events).toEqual(["up", "down"]);
     expect(gone.events).toEqual([]);
     expect(early.errors[0]?.message).toBe("session is closed");
   });
@@ -71,7 +71,7 @@ describe("up", () => {
     const server = await startTestServer({ extraSchemas: [{ ...schema, name: "Other" }] });
     await server.appctl("ovsdb-server/disable-monitor-cond");
     const session = startSession({ remotes: server.remote });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.whenUp({ timeout: TIMEOUT_MS });
     // The session still detects when the database is removed and then added again.
     await server.appctl("ovsdb-server/remove-db", "Test");
@@ -79,16 +79,16 @@ describe("up", () => {
     expect(session.lastError?.message).toContain("server has no database Test (available: Other)");
     await server.appctl("ovsdb-server/add-db", join(server.dir, "s.db"));
     await waitForState(session, "up");
-    expect(it.events).toEqual(["up", "down", "up"]);
+    expect(recorder.events).toEqual(["up", "down", "up"]);
   });
 
   test("notifications reach participants", async () => {
     const server = await startTestServer();
     const session = startSession({ remotes: server.remote });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.request("monitor", ["Test", "m", { T: {} }], { wait: true });
     await session.request("transact", ["Test", { op: "insert", table: "T", row: { n: 1 } }]);
-    expect(it.events).toEqual(["up", 'update "m"']);
+    expect(recorder.events).toEqual(["up", 'update "m"']);
   });
 });
 
@@ -168,7 +168,7 @@ describe("reconnecting", () => {
   test("when the server restarts", async () => {
     const server = await startTestServer();
     const session = startSession({ remotes: server.remote });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.whenUp();
     await server.kill("SIGKILL");
     await waitForState(session, "backoff", "connecting");
@@ -176,18 +176,18 @@ describe("reconnecting", () => {
     expect(session.lastError).toBeInstanceOf(ConnectionError);
     await server.restart();
     await waitForState(session, "up");
-    expect(it.events).toEqual(["up", "down", "up"]);
-    expect(it.connections[0]).not.toBe(it.connections[1]);
+    expect(recorder.events).toEqual(["up", "down", "up"]);
+    expect(recorder.connections[0]).not.toBe(recorder.connections[1]);
   });
 
   test("on demand, to the next remote, with the reason", async () => {
     const [a, b] = [await startTestServer(), await startTestServer()];
     const session = startSession({ remotes: `${a.remote},${b.remote}`, shuffle: false });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.whenUp();
     expect(session.remote).toBe(a.remote);
     session.forceReconnect("changed my mind");
-    expect(it.errors[0]).toMatchObject({ reason: "changed my mind" });
+    expect(recorder.errors[0]).toMatchObject({ reason: "changed my mind" });
     await waitForState(session, "up");
     expect(session.remote).toBe(b.remote);
   });
@@ -269,11 +269,11 @@ describe("reconnecting", () => {
       probeInterval: 1000,
       log: (level, module, text) => void lines.push(`${level} ${module} ${text}`),
     });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.whenUp();
     await server.kill("SIGSTOP");
-    await vi.waitFor(() => expect(it.events).toEqual(["up", "down"]), TIMEOUT_MS);
-    expect(it.errors[0]?.message).toContain("no response to inactivity probe after 1 seconds");
+    await vi.waitFor(() => expect(recorder.events).toEqual(["up", "down"]), TIMEOUT_MS);
+    expect(recorder.errors[0]?.message).toContain("no response to inactivity probe after 1 seconds");
     await server.kill("SIGCONT");
     await waitForState(session, "up");
     expect(lines.join("\n")).toMatch(/debug reconnect tcp:[0-9.:]+: idle, sending inactivity probe/);
@@ -285,7 +285,7 @@ describe("reconnecting", () => {
     onTestFinished(() => proxy.stop());
     stopClientClock();
     const session = startSession({ remotes: proxy.remote, probeInterval: 1000 });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     const connection = await session.whenUp();
     await session.request("list_dbs", []);
     const echoes: string[] = [];
@@ -298,20 +298,20 @@ describe("reconnecting", () => {
       while (session.connected && connection.bytesReceived === bytesReceived) await yieldToIo();
     }
     expect(echoes.length).toBeGreaterThanOrEqual(2);
-    expect(it.events).toEqual(["up"]);
+    expect(recorder.events).toEqual(["up"]);
   });
 
   test("when the database is removed and added again", async () => {
     const server = await startTestServer({ extraSchemas: [{ ...schema, name: "Other" }] });
     const session = startSession({ remotes: server.remote });
-    const it = attachRecorder(session);
+    const recorder = attachRecorder(session);
     await session.whenUp();
     await server.appctl("ovsdb-server/remove-db", "Test");
     await waitForState(session, "backoff", "connecting");
     expect(session.lastError?.message).toContain("server has no database Test (available: Other)");
     await server.appctl("ovsdb-server/add-db", join(server.dir, "s.db"));
     await waitForState(session, "up");
-    expect(it.events).toEqual(["up", "down", "up"]);
+    expect(recorder.events).toEqual(["up", "down", "up"]);
   });
 });
 
@@ -384,7 +384,7 @@ describe("logs failed attempts only until the backoff reaches its maximum", () =
 test("a schema conversion causes one resync on the same connection and keeps the locks", async () => {
   const server = await startTestServer();
   const session = startSession({ remotes: server.remote });
-  const it = attachRecorder(session);
+  const recorder = attachRecorder(session);
   const lock = session.lock("mine");
   lock.request();
   await session.request("monitor", ["Test", "m1", { T: {} }], { wait: true });
@@ -393,16 +393,16 @@ test("a schema conversion causes one resync on the same connection and keeps the
   const file = join(createTestDirectory(), "new.ovsschema");
   writeFileSync(file, JSON.stringify(newSchema));
   await ovsdbClient("convert", server.remote, file);
-  await vi.waitFor(() => expect(it.events.length).toBeGreaterThan(2), TIMEOUT_MS);
-  expect(it.events).toEqual(["up", "down", "up"]);
-  expect(it.connections[0]).toBe(it.connections[1]);
-  expect(it.errors[0]?.code).toBe("resync");
+  await vi.waitFor(() => expect(recorder.events.length).toBeGreaterThan(2), TIMEOUT_MS);
+  expect(recorder.events).toEqual(["up", "down", "up"]);
+  expect(recorder.connections[0]).toBe(recorder.connections[1]);
+  expect(recorder.errors[0]?.code).toBe("resync");
   expect(lock.held).toBe(true);
   expect(await session.request("get_schema", ["Test"])).toMatchObject({ version: "2.0.0" });
   // This write must cause no notification, because the monitors from before the schema conversion no longer
   // exist.
   await session.request("transact", ["Test", { op: "insert", table: "T", row: { m: 1 } }]);
-  expect(it.events).toEqual(["up", "down", "up"]);
+  expect(recorder.events).toEqual(["up", "down", "up"]);
 });
 
 test("TLS: a wrong certificate keeps the session down with a clear error, until the files are replaced", async () => {

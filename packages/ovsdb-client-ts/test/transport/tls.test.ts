@@ -287,9 +287,9 @@ test("concurrent bootstraps create one complete file, log once and leave no temp
   const file = join(place, "ca.pem");
   const tls = { ...clientTls, caCert: undefined, bootstrapCaCert: file };
   const notices: string[] = [];
-  const one = () =>
+  const connectWithBootstrap = () =>
     connect(parseActiveRemote(server.remotes.ssl), { tls, notice: (text) => notices.push(text) });
-  for (const stream of await Promise.all(Array.from({ length: 8 }, one))) {
+  for (const stream of await Promise.all(Array.from({ length: 8 }, connectWithBootstrap))) {
     expect(stream instanceof TLSSocket && stream.authorized).toBe(true);
     stream.destroy();
   }

@@ -59,7 +59,7 @@ test(`two replicas of one client lose nothing while the leader moves ${LEADER_CH
   }
   await Promise.all([all.synced(WAIT_OPTIONS), some.synced(WAIT_OPTIONS)]);
   const numbers = (replica: Replica<Zoo>) =>
-    [...replica.table("Cage")].map(({ number }) => Number(number)).sort((a, b) => a - b);
+    [...replica.table("Cage")].map(({ number }) => Number(number)).sort((left, right) => left - right);
   const written = Array.from({ length: LEADER_CHANGES }, (_, move) => move);
   expect(gone).toEqual([]);
   expect(numbers(all)).toEqual([...seed.toReversed(), ...written]);

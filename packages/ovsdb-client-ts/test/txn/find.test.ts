@@ -42,13 +42,13 @@ test("finds replicated rows with the transaction's writes applied", () => {
 test("finds inserted and updated rows, but not deleted ones", () => {
   const txn = replica.transaction();
   const found = (label: string) => [...txn.find("Cage", "label", label)].map(({ _uuid }) => _uuid);
-  const one = txn.insert("Cage", { few: ["f"], label: "n" });
-  const two = txn.insert("Cage", { few: ["f"], label: "n" });
-  expect(found("n")).toEqual([one, two]);
-  txn.update("Cage", one, { label: "m" });
-  expect([found("n"), found("m")]).toEqual([[two], [one]]);
-  txn.delete("Cage", one);
-  expect([found("n"), found("m")]).toEqual([[two], []]);
+  const first = txn.insert("Cage", { few: ["f"], label: "n" });
+  const second = txn.insert("Cage", { few: ["f"], label: "n" });
+  expect(found("n")).toEqual([first, second]);
+  txn.update("Cage", first, { label: "m" });
+  expect([found("n"), found("m")]).toEqual([[second], [first]]);
+  txn.delete("Cage", first);
+  expect([found("n"), found("m")]).toEqual([[second], []]);
 });
 
 // If each search scanned all inserted rows, this test would take minutes and exceed its timeout.

@@ -181,18 +181,18 @@ describe.each([
     await fc.assert(
       fc.asyncProperty(start, updates, async (row, list) => {
         const insert = { op: "insert", table: "Cage", row: { few: "f", ...row } };
-        const [one, other] = (await raw(insert, insert)) as [Uuid<"Cage">, Uuid<"Cage">];
-        const where = [["_uuid", "==", ["uuid", one]]];
+        const [separateRow, mergedRow] = (await raw(insert, insert)) as [Uuid<"Cage">, Uuid<"Cage">];
+        const where = [["_uuid", "==", ["uuid", separateRow]]];
         for (const { raw: operations } of list) {
           await raw(...operations.map((operation) => ({ ...operation, table: "Cage", where })));
         }
         const txn = begin();
-        for (const { apply } of list) apply(txn, other);
-        const foreseen = txn.get("Cage", other);
+        for (const { apply } of list) apply(txn, mergedRow);
+        const foreseen = txn.get("Cage", mergedRow);
         const result = await txn.commit();
         expect(["committed", "unchanged"]).toContain(result.status);
-        expect(contents(other)).toEqual(contents(one));
-        if (what === "a replicated row") expect(replica.table("Cage").get(other)).toEqual(foreseen);
+        expect(contents(mergedRow)).toEqual(contents(separateRow));
+        if (what === "a replicated row") expect(replica.table("Cage").get(mergedRow)).toEqual(foreseen);
       }),
       { numRuns: 300 },
     );
@@ -201,8 +201,8 @@ describe.each([
   test("operations merged into an insert have the same result as separate ones", async () => {
     await fc.assert(
       fc.asyncProperty(steps, async (list) => {
-        const [one] = (await raw({ op: "insert", table: "Cage", row: { few: "f" } })) as [Uuid<"Cage">];
-        const where = [["_uuid", "==", ["uuid", one]]];
+        const [separateRow] = (await raw({ op: "insert", table: "Cage", row: { few: "f" } })) as [Uuid<"Cage">];
+        const where = [["_uuid", "==", ["uuid", separateRow]]];
         for (const { raw: operations } of list) {
           await raw(...operations.map((operation) => ({ ...operation, table: "Cage", where })));
         }
@@ -211,7 +211,7 @@ describe.each([
         for (const { apply } of list) apply(txn, inserted);
         const result = await txn.commit();
         if (result.status !== "committed") throw new Error(result.status);
-        expect(contents(result.uuids.get(inserted) ?? "")).toEqual(contents(one));
+        expect(contents(result.uuids.get(inserted) ?? "")).toEqual(contents(separateRow));
       }),
       { numRuns: 100 },
     );
@@ -272,9 +272,9 @@ test("adds and removes 10,000 elements in sets and maps", () => {
     uuid,
     "strings",
     "insert",
-    many.map((one) => `${one}'`),
+    many.map((element) => `${element}'`),
   );
   txn.mutate("Cage", uuid, "strings", "delete", many);
-  txn.mutate("Cage", uuid, "options", "insert", Object.fromEntries(many.map((one) => [one, one])));
+  txn.mutate("Cage", uuid, "options", "insert", Object.fromEntries(many.map((key) => [key, key])));
   expect(txn.get("Cage", uuid)?.strings).toHaveLength(10_000);
 });

@@ -137,11 +137,11 @@ describe("a concurrently written map key", () => {
     const [row] = await client.select("Cage");
     return row?.options;
   }
-  const [none, one] = [new Map<string, string>(), new Map([["k", "1"]])];
+  const [none, withKey] = [new Map<string, string>(), new Map([["k", "1"]])];
 
   test.each([
     ["that was not there", none],
-    ["that had another value", one],
+    ["that had another value", withKey],
   ])("is overwritten by setKey: %s", async (_, before) => {
     expect(await after(before, (txn, uuid) => txn.setKey("Cage", uuid, "options", "k", "ours"))).toEqual(
       new Map([["k", "ours"]]),
@@ -154,16 +154,16 @@ describe("a concurrently written map key", () => {
   });
 
   test("survives an insert mutation or an exact-pair delete", async () => {
-    const theirs = new Map([["k", "theirs"]]);
+    const concurrentValue = new Map([["k", "theirs"]]);
     expect(
       await after(none, (txn, uuid) =>
         txn.mutate("Cage", uuid, "options", "insert", new Map([["k", "ours"]])),
       ),
-    ).toEqual(theirs);
+    ).toEqual(concurrentValue);
     expect(
-      await after(one, (txn, uuid) => txn.mutate("Cage", uuid, "options", "delete", new Map([["k", "1"]]))),
-    ).toEqual(theirs);
-    expect(await after(one, (txn, uuid) => txn.removeKey("Cage", uuid, "options", "k"))).toEqual(none);
+      await after(withKey, (txn, uuid) => txn.mutate("Cage", uuid, "options", "delete", new Map([["k", "1"]]))),
+    ).toEqual(concurrentValue);
+    expect(await after(withKey, (txn, uuid) => txn.removeKey("Cage", uuid, "options", "k"))).toEqual(none);
   });
 });
 

@@ -367,8 +367,8 @@ describe("results", () => {
       "database Zoo: cannot commit: the replica of database Zoo is closed",
     );
     await client.close();
-    for (const one of [client, replica])
-      await expect(tryAgain(() => one.transaction())).rejects.toThrow(
+    for (const source of [client, replica])
+      await expect(tryAgain(() => source.transaction())).rejects.toThrow(
         new ConnectionError("database Zoo: cannot commit: session is closed"),
       );
   });

@@ -98,8 +98,8 @@ test("updated values round-trip with every monitor method", async () => {
       const txn = replica.transaction();
       txn.update("Cage", row, second as Cage);
       expect((await txn.commit()).status).toMatch(/committed|unchanged/);
-      for (const one of [replica, ...others])
-        expect(one.table("Cage").get(row)).toEqual({ _uuid: row, ...second });
+      for (const reader of [replica, ...others])
+        expect(reader.table("Cage").get(row)).toEqual({ _uuid: row, ...second });
     }),
     { numRuns: 100 },
   );
@@ -148,9 +148,9 @@ test("sets have the server's sort order", async () => {
     "strings",
   );
   const table: { data: [string, ["set", string[]]][] } = JSON.parse(dump);
-  const theirs = table.data.find(([label]) => label === "order")?.[1][1];
-  expect(replica.table("Cage").get(row)?.strings).toEqual(theirs);
-  expect([...strings].sort(compareAtoms)).toEqual(theirs);
+  const serverOrder = table.data.find(([label]) => label === "order")?.[1][1];
+  expect(replica.table("Cage").get(row)?.strings).toEqual(serverOrder);
+  expect([...strings].sort(compareAtoms)).toEqual(serverOrder);
 });
 
 test("values that would make the server disconnect are rejected before sending", async () => {
