@@ -69,7 +69,7 @@ function logProgress(text: string): void {
 }
 
 function printTable(title: string, series: readonly Series[]): void {
-  const rows = summarize(series.map((one) => [one]));
+  const rows = summarize(series.map((variantSeries) => [variantSeries]));
   const names = series.map(({ name }) => name);
   console.log(`\n### ${title}\n\n${formatTable(names, rows)}`);
 }
@@ -86,14 +86,14 @@ async function compare(upstream: ControllerVariant, northd: Program, routes: num
   const createContender = (variant: ControllerVariant): Contender => {
     return { ...plain, name: variant.name, variant, changes, samples: [] };
   };
-  const mine = createContender(own);
-  const theirs = createContender(upstream);
+  const ownContender = createContender(own);
+  const upstreamContender = createContender(upstream);
   const others = baselines.map(createContender);
   const aggregated =
     steps.includes("aggregates") && routes === Math.max(...sizes)
       ? [{ ...createContender(own), ...(await prepare(true)), name: "with aggregates", changes: [] }]
       : [];
-  const contenders = [mine, ...(values.alone ? [] : [theirs]), ...others, ...aggregated];
+  const contenders = [ownContender, ...(values.alone ? [] : [upstreamContender]), ...others, ...aggregated];
   try {
     for (let run = 1; run <= runs; run++) {
       for (const contender of contenders) {
@@ -110,16 +110,16 @@ async function compare(upstream: ControllerVariant, northd: Program, routes: num
   }
   printTable(scenario, contenders);
   const target = (metric: string, reference: Series | undefined, maxRatio: number): Target[] =>
-    reference === undefined ? [] : [{ scenario, metric, own: mine, reference, maxRatio }];
+    reference === undefined ? [] : [{ scenario, metric, own: ownContender, reference, maxRatio }];
   const [baseline] = others;
   const hasTargetRelease = upstream.name.includes(COLD_START_TARGET_RELEASE);
   return [
-    ...(hasTargetRelease ? target("cold start, time to flows", theirs, 0.8) : []),
+    ...(hasTargetRelease ? target("cold start, time to flows", upstreamContender, 0.8) : []),
     ...target("cold start, controller CPU", baseline, 0.5),
     ...(routes === MEMORY_TARGET_ROUTES ? target("cold start, peak memory", baseline, 0.8) : []),
     ...target(`${CHANGES.route}, time to flows`, baseline, 1),
     ...target(`${CHANGES.withdraw}, time to flows`, baseline, 1),
-    ...target(`${CHANGES.withdraw}, northd CPU`, theirs, 1.2),
+    ...target(`${CHANGES.withdraw}, northd CPU`, upstreamContender, 1.2),
   ];
 }
 

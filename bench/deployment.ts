@@ -78,7 +78,7 @@ function selectVariant(path: string): ControllerVariant {
  * variant uses the native executable if it has been built.
  */
 function withRelayVariants(relays: number): ControllerVariant[] {
-  return relays > 0 ? ownControllers.slice(-1).map((one) => withRelays(one, relays)) : [];
+  return relays > 0 ? ownControllers.slice(-1).map((controller) => withRelays(controller, relays)) : [];
 }
 
 async function measure(zones: number, variants: readonly ControllerVariant[]): Promise<void> {
@@ -89,15 +89,15 @@ async function measure(zones: number, variants: readonly ControllerVariant[]): P
     for (const [i, variant] of variants.entries()) {
       process.stderr.write(`${zones} zones, run ${run}: ${variant.name}\n`);
       const limit = Number(values.limit) * 1000;
-      const one = await runDeployment(variant, {
+      const runResult = await runDeployment(variant, {
         zones,
         routes,
         limit,
         nice: values.nice,
         coldStartOnly: values.quick,
       });
-      runs[i]?.push(one);
-      if (one.failure !== null) faults.push(`${variant.name}: ${one.failure}`);
+      runs[i]?.push(runResult);
+      if (runResult.failure !== null) faults.push(`${variant.name}: ${runResult.failure}`);
     }
   if (faults.length > 0) process.exitCode = 1;
   const result = { zones, routes, names: variants.map(({ name }) => name), rows: summarize(runs), faults };

@@ -115,7 +115,7 @@ async function measureCells(scenario: Scenario, directory: string): Promise<stri
     return COLUMNS.map(() => "failed");
   }
   return COLUMNS.map((column) => {
-    const sorted = results.map((result) => result[column]).sort((a, b) => a - b);
+    const sorted = results.map((result) => result[column]).sort((left, right) => left - right);
     return sorted[Math.floor(sorted.length / 2)]?.toFixed(column === "s" ? 1 : 0) ?? "";
   });
 }

@@ -105,7 +105,7 @@ async function measureFaults(count: number): Promise<void> {
       await delay(SETTLE_MS);
     }
   const cost = ((await readCpuSeconds()) - before) / (2 * count);
-  times.sort((a, b) => a - b);
+  times.sort((left, right) => left - right);
   console.log(
     `broken tenant visible: median ${times[count >> 1]?.toFixed(2)} s, maximum ${times.at(-1)?.toFixed(2)} s`,
   );

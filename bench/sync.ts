@@ -57,10 +57,10 @@ interface ScenarioResult {
 
 function selectScenarios(): SyncScenario[] {
   const named = scenarioNames.map((name) => {
-    const found = SCENARIOS.find((one) => one.name === name);
+    const found = SCENARIOS.find((scenario) => scenario.name === name);
     if (found !== undefined) return found;
     throw new Error(
-      `unknown scenario "${name}": expected one of ${SCENARIOS.map((one) => one.name).join(", ")}`,
+      `unknown scenario "${name}": expected one of ${SCENARIOS.map((scenario) => scenario.name).join(", ")}`,
     );
   });
   const counted = values.routes
@@ -152,7 +152,7 @@ for (const scenario of selectScenarios()) {
   console.log(formatTable(names, result.rows));
   for (const fault of result.faults) console.log(`\nError: ${fault}`);
 }
-const versions = variants.map((one) => one.version());
+const versions = variants.map((variant) => variant.version());
 const machine = describeMachine();
 const server = execFileSync("ovsdb-server", ["--version"], { encoding: "utf8" }).split("\n")[0];
 if (values.json) console.log(JSON.stringify({ machine, names, versions, server, results }));

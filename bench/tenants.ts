@@ -60,7 +60,7 @@ async function moveVmsToGateways(zone: string, remotes: string): Promise<void> {
     const replica = await client.replica({ Chassis: {}, Port_Binding: {} }).synced();
     const gateways = [...replica.table("Chassis")].filter(({ name }) => name.startsWith(`${zone}-gw`));
     const vms = [...replica.table("Port_Binding")].filter(({ type }) => type === "");
-    vms.sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1));
+    vms.sort((left, right) => (left.logical_port < right.logical_port ? -1 : 1));
     await replica.transact((transaction) => {
       for (const [i, { _uuid }] of vms.entries())
         transaction.update("Port_Binding", _uuid, { chassis: gateways[i % gateways.length]?._uuid ?? null });

@@ -36,7 +36,7 @@ try {
     console.log(`${"".padEnd(34)}elapsed        CPU  (ms, median of ${RUNS})`);
     for (const name of Object.keys(visits[0] ?? {})) {
       const median = (which: keyof Timing) => {
-        const times = visits.map((one) => one[name]?.[which] ?? Number.NaN).sort((a, b) => a - b);
+        const times = visits.map((timings) => timings[name]?.[which] ?? Number.NaN).sort((left, right) => left - right);
         return times[times.length >> 1]?.toFixed(0) ?? "";
       };
       console.log(`${name.padEnd(34)}${median("elapsed").padStart(7)}${median("cpu").padStart(11)}`);
@@ -176,8 +176,8 @@ async function traceTasks(browser: Browser, page: Page, work: () => Promise<unkn
     if (name === "RunTask")
       threads.get(`${pid} ${tid}`)?.push({ start: ts / 1000, elapsed: dur / 1000, cpu: tdur / 1000 });
   // The busiest renderer thread belongs to the page. Chromium's other renderer processes are idle spares.
-  const busiest = [...threads.values()].sort((a, b) => sum(b) - sum(a))[0] ?? [];
-  return busiest.sort((a, b) => a.start - b.start);
+  const busiest = [...threads.values()].sort((left, right) => sum(right) - sum(left))[0] ?? [];
+  return busiest.sort((left, right) => left.start - right.start);
 }
 
 function sum(tasks: readonly Task[]): number {

@@ -21,10 +21,10 @@ export interface Target {
 /** Formats one row per target. A target is omitted if its metric was not measured. */
 export function formatTargets(targets: readonly Target[]): string {
   const rows = targets.flatMap(({ scenario, metric, own, reference, maxRatio }) => {
-    const [mine, theirs] = [own, reference].map(({ samples }) => findMedian(samples, metric));
-    if (mine === undefined || theirs === undefined) return [];
-    const ratio = mine.value / theirs.value;
-    const cells = [scenario, metric, formatSample(mine), `${formatSample(theirs)} (${reference.name})`];
+    const [ownMedian, referenceMedian] = [own, reference].map(({ samples }) => findMedian(samples, metric));
+    if (ownMedian === undefined || referenceMedian === undefined) return [];
+    const ratio = ownMedian.value / referenceMedian.value;
+    const cells = [scenario, metric, formatSample(ownMedian), `${formatSample(referenceMedian)} (${reference.name})`];
     return [
       [...cells, formatRatio(ratio), `≤ ${formatRatio(maxRatio)}`, ratio <= maxRatio ? "met" : "missed"],
     ];

@@ -72,7 +72,7 @@ export function measureCommands(
 
 /** @param values must not be empty */
 export function summarize(values: readonly number[]): SampleSummary {
-  const sorted = values.toSorted((a, b) => a - b);
+  const sorted = values.toSorted((left, right) => left - right);
   const at = (part: number) => sorted[Math.floor(sorted.length * part)] ?? Number.NaN;
   return { median: at(0.5), from: at(0.25), to: at(0.75) };
 }

@@ -143,7 +143,7 @@ export function benchManyCommands(remote: string): CtlBenchResult[] {
     const [file = "", ...words] = upstream;
     execFileSync(file, [...words, db, "--all", "destroy", "Transit_Switch"]);
   };
-  const one = "--single-transaction";
+  const singleTransaction = "--single-transaction";
   const calls = loop(CALLS, `${upstream.join(" ")} ${db}`);
   const inOneLine = line(10_000);
   return runScenario(
@@ -152,8 +152,8 @@ export function benchManyCommands(remote: string): CtlBenchResult[] {
       inOneLine,
       line(10_000, "--oneline"),
       {
-        what: `10000 ts-add, --batch ${one} / OVN: one line`,
-        ...batch(10_000, one),
+        what: `10000 ts-add, --batch ${singleTransaction} / OVN: one line`,
+        ...batch(10_000, singleTransaction),
         upstream: inOneLine.upstream,
       },
       { what: "10000 ts-add, --batch / OVN: one line", ...batch(10_000), upstream: inOneLine.upstream },
@@ -218,7 +218,7 @@ export async function benchLargeDatabase(remote: string): Promise<CtlBenchResult
 async function benchPeakMemory({
   what,
   nodejs: own,
-  native: one,
+  native: executable,
   upstream,
 }: CtlScenario): Promise<CtlBenchResult> {
   const of = async (variant: Omit<CommandUnderTest, "name">) =>
@@ -228,7 +228,7 @@ async function benchPeakMemory({
     unit: "MiB",
     emptyNode: null,
     nodejs: await of(own),
-    native: one === null ? null : await of(one),
+    native: executable === null ? null : await of(executable),
     upstream: await of(upstream),
   };
 }

@@ -113,7 +113,7 @@ class DeploymentSession {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...this.#running.values()].map((one) => one.stop()));
+    await Promise.all([...this.#running.values()].map((controller) => controller.stop()));
   }
 
   /**
@@ -206,13 +206,13 @@ class DeploymentSession {
     const ofServer = readCpuTimeMs(server.pid);
     const begin = performance.now();
     await change();
-    const ended = [...this.#running.values()].map((one) => one.ended);
+    const ended = [...this.#running.values()].map((controller) => controller.ended);
     try {
       this.#sample(metric, (await Promise.race([reached(), ...ended])) - begin);
     } finally {
       this.#sample(`${metric}: longest IC-SB latency`, await questions.end());
     }
-    await Promise.all([...this.#running.values()].map((one) => one.waitUntilIdle()));
+    await Promise.all([...this.#running.values()].map((controller) => controller.waitUntilIdle()));
     this.#sample(`${metric}: total controller CPU`, this.#cpu - before);
     this.#sample(`${metric}: IC-SB server CPU`, readCpuTimeMs(server.pid) - ofServer);
   }

@@ -59,7 +59,7 @@ export async function measureAlarms(release: OvnRelease, cleanUp: CleanUp): Prom
       times.push(Math.round(performance.now() - start));
       await underlay.run("nft", "flush chain bridge cut forward");
     }
-    times.sort((a, b) => a - b);
+    times.sort((left, right) => left - right);
     slowest = Math.max(slowest, times.at(-1) ?? 0);
     console.log(`${direction} dropped: down in /metrics after ${times.join(", ")} ms`);
   }

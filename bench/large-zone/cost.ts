@@ -68,10 +68,10 @@ export function formatHead(columns: readonly string[] = COLUMNS): string {
 export function formatCostRows(program: string, series: readonly CostSeries[]): string {
   const getMedian = ({ costs }: CostSeries, column: keyof Cost) =>
     summarizeValues(costs.map((cost) => cost[column]))?.median ?? Number.NaN;
-  const rows = series.map((one, i) => [
+  const rows = series.map((buildSeries, i) => [
     i === 0 ? program : "",
-    one.build,
-    ...COLUMNS.map((column) => getMedian(one, column).toFixed(column === "MiB" ? 0 : 2)),
+    buildSeries.build,
+    ...COLUMNS.map((column) => getMedian(buildSeries, column).toFixed(column === "MiB" ? 0 : 2)),
   ]);
   const [first, last] = [series[0], series.slice(1).at(-1)];
   if (first !== undefined && last !== undefined) {

@@ -120,7 +120,7 @@ export class NbCluster {
       const terms = read("Term").map(Number);
       term = Math.max(...terms);
       return (
-        terms.every((one) => one === term) &&
+        terms.every((memberTerm) => memberTerm === term) &&
         read("Role").includes("leader") &&
         read("Election timer").every((timer) => Number(timer) === DEFAULT_ELECTION_TIMER_MS)
       );

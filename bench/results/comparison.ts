@@ -36,7 +36,7 @@ export async function measureInTurn<T>(
   const series = programs.map((program) => ({ program, samples: [] as Sample[] }));
   for (let run = 0; run < runs; run++)
     for (const { program, samples } of series) samples.push(...(await measure(program)));
-  return summarize(series.map((one) => [one]));
+  return summarize(series.map((programSeries) => [programSeries]));
 }
 
 export function formatComparison(rows: readonly MetricRow[]): string {

@@ -84,7 +84,7 @@ function describeZone({ routes, attached }: Dataset): string {
 /** Formats one row for each entry of `labels`, which is keyed by metric. */
 function formatMetrics(rows: readonly MetricRow[], labels: Readonly<Record<string, string>>): string {
   const selected = Object.entries(labels).map(([metric, label]) => {
-    const row = rows.find((one) => one.metric === metric);
+    const row = rows.find((candidate) => candidate.metric === metric);
     if (row === undefined) throw new Error(`"${metric}" was not measured`);
     return { ...row, metric: label };
   });

@@ -220,15 +220,15 @@ function* routerRows(dataset: Dataset, n: number): Generator<RowInsert> {
   const local = { name: `lr${n}-local`, mac: mac(0x2000000 + n), networks };
   yield { database, table: "Logical_Router_Port", uuid: makeUuid("localLrp", n), row: local };
   const ports = [makeUuid("lrp", n), makeUuid("localLrp", n)];
-  const own = range(dataset.ownRoutes).map((one) => n * dataset.ownRoutes + one);
-  for (const one of own) {
+  const own = range(dataset.ownRoutes).map((offset) => n * dataset.ownRoutes + offset);
+  for (const routeNumber of own) {
     const row = {
-      ip_prefix: `100.${64 + (one >> 16)}.${(one >> 8) & 255}.${one & 255}/32`,
+      ip_prefix: `100.${64 + (routeNumber >> 16)}.${(routeNumber >> 8) & 255}.${routeNumber & 255}/32`,
       nexthop: OWN_NEXTHOP,
     };
-    yield { database, table: "Logical_Router_Static_Route", uuid: makeUuid("ownRoute", one), row };
+    yield { database, table: "Logical_Router_Static_Route", uuid: makeUuid("ownRoute", routeNumber), row };
   }
-  const router = { name: `lr${n}`, ports, static_routes: own.map((one) => makeUuid("ownRoute", one)) };
+  const router = { name: `lr${n}`, ports, static_routes: own.map((routeNumber) => makeUuid("ownRoute", routeNumber)) };
   yield { database, table: "Logical_Router", uuid: makeUuid("lr", n), row: router };
 }
 
@@ -286,25 +286,25 @@ function* bindingRows(dataset: Dataset, n: number): Generator<RowInsert> {
 function* unrelatedRows(dataset: Dataset): Generator<RowInsert> {
   for (let first = 0; first < dataset.unrelated; first += PORTS_PER_SWITCH) {
     const n = first / PORTS_PER_SWITCH;
-    const own = range(Math.min(PORTS_PER_SWITCH, dataset.unrelated - first)).map((one) => first + one);
-    const ports = own.map((one) => makeUuid("unrelatedLsp", one));
+    const own = range(Math.min(PORTS_PER_SWITCH, dataset.unrelated - first)).map((offset) => first + offset);
+    const ports = own.map((portNumber) => makeUuid("unrelatedLsp", portNumber));
     const ls = { name: `net${n}`, ports };
     yield { database: "nb", table: "Logical_Switch", uuid: makeUuid("unrelatedLs", n), row: ls };
     const external_ids = { "logical-switch": makeUuid("unrelatedLs", n), name: `net${n}` };
     const dp = { tunnel_key: 1_000_000 + n, external_ids };
     yield { database: "sb", table: "Datapath_Binding", uuid: makeUuid("unrelatedDp", n), row: dp };
-    for (const one of own) {
-      const name = `vm${one}`;
-      const addresses = [`${mac(0x3000000 + one)} 10.0.${(one >> 8) & 255}.${one & 255}`];
+    for (const portNumber of own) {
+      const name = `vm${portNumber}`;
+      const addresses = [`${mac(0x3000000 + portNumber)} 10.0.${(portNumber >> 8) & 255}.${portNumber & 255}`];
       yield {
         database: "nb",
         table: "Logical_Switch_Port",
-        uuid: makeUuid("unrelatedLsp", one),
+        uuid: makeUuid("unrelatedLsp", portNumber),
         row: { name, addresses, port_security: addresses },
       };
       const binding = { logical_port: name, mac: addresses, port_security: addresses };
-      const row = { ...binding, tunnel_key: one - first + 1, datapath: makeUuid("unrelatedDp", n) };
-      yield { database: "sb", table: "Port_Binding", uuid: makeUuid("unrelatedPb", one), row };
+      const row = { ...binding, tunnel_key: portNumber - first + 1, datapath: makeUuid("unrelatedDp", n) };
+      yield { database: "sb", table: "Port_Binding", uuid: makeUuid("unrelatedPb", portNumber), row };
     }
   }
 }

@@ -36,7 +36,7 @@ function summarizeMetric(samples: readonly Sample[], metric: string): MetricSumm
 /** Returns the median and the range of `values`, or null for an empty list. */
 export function summarizeValues(values: readonly number[]): MetricSummary | null {
   if (values.length === 0) return null;
-  const sorted = [...values].sort((a, b) => a - b);
+  const sorted = [...values].sort((left, right) => left - right);
   const middle = sorted.length / 2;
   const low = sorted[Math.ceil(middle) - 1] ?? Number.NaN;
   const high = sorted[Math.floor(middle)] ?? Number.NaN;
@@ -49,9 +49,9 @@ export function summarizeValues(values: readonly number[]): MetricSummary | null
 }
 
 /** Returns the ratio between the medians of two controller variants. The variants are specified by index. */
-function ratio({ cells }: MetricRow, one: number, other: number): number | null {
-  const [mine, theirs] = [cells[one], cells[other]];
-  return mine == null || theirs == null ? null : mine.median / theirs.median;
+function ratio({ cells }: MetricRow, variantIndex: number, referenceIndex: number): number | null {
+  const [measured, reference] = [cells[variantIndex], cells[referenceIndex]];
+  return measured == null || reference == null ? null : measured.median / reference.median;
 }
 
 /**
