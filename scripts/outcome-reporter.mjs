@@ -37,13 +37,13 @@ export default class OutcomeReporter {
     const failures = unhandled.map((error) => describe("outside of any test", [error]));
     for (const module of modules) {
       const { relativeModuleId: file, children } = module;
-      const errors = [module, ...children.allSuites()].flatMap((one) => one.errors());
+      const errors = [module, ...children.allSuites()].flatMap((suite) => suite.errors());
       if (errors.length > 0) failures.push(describe(file, errors));
       for (const test of children.allTests("failed")) {
         failures.push(describe(`${file}: ${test.fullName}`, test.result().errors));
       }
     }
-    const seconds = Object.fromEntries(modules.map((one) => [one.relativeModuleId, measureSeconds(one)]));
+    const seconds = Object.fromEntries(modules.map((module) => [module.relativeModuleId, measureSeconds(module)]));
     writeFileSync(
       this.path,
       JSON.stringify({ passed: count("passed"), skipped: count("skipped"), failures, seconds }, null, 2),

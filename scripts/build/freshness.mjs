@@ -9,8 +9,8 @@ const list = join(root, "dist/built-of.json");
 /** Lists the build inputs that are not imported by any module. */
 function others() {
   const directories = ["scripts/build", ...(IS_CORE_ONLY ? [] : ["src/analysis/doctor/checks"])];
-  const files = directories.flatMap((one) =>
-    readdirSync(join(root, one), { recursive: true }).map((name) => join(one, name)),
+  const files = directories.flatMap((directory) =>
+    readdirSync(join(root, directory), { recursive: true }).map((name) => join(directory, name)),
   );
   return [...directories, ...files, "package.json", "package-lock.json"];
 }

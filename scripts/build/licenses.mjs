@@ -36,9 +36,9 @@ export function formatLicenses(inputs) {
       const file = readdirSync(join(root, path)).find((entry) => /^licen[cs]e/i.test(entry));
       if (file === undefined) throw new Error(`${path} is bundled, but has no license file`);
       const own = `${name} ${version} (${license})\n\n${readFileSync(join(root, path, file), "utf8").trim()}\n`;
-      const inner = parts.map((one) => {
-        const text = readFileSync(join(import.meta.dirname, "licenses", one.file), "utf8").trim();
-        return `${one.name}, in ${name} (${one.license})\n\n${text}\n`;
+      const inner = parts.map((part) => {
+        const text = readFileSync(join(import.meta.dirname, "licenses", part.file), "utf8").trim();
+        return `${part.name}, in ${name} (${part.license})\n\n${text}\n`;
       });
       return [own, ...inner];
     })

@@ -38,7 +38,7 @@ function listControlCommands(): { readonly name: string; readonly usage: string 
     () => undefined,
   );
   close();
-  return [...commands, ...BUILT_IN_COMMANDS].sort((a, b) => (a.name < b.name ? -1 : 1));
+  return [...commands, ...BUILT_IN_COMMANDS].sort((left, right) => (left.name < right.name ? -1 : 1));
 }
 
 function formatCommands(blocks: MdocTemplate): string[] {
