@@ -69,7 +69,7 @@ export async function startDataplaneZones(
       );
     }),
   );
-  return { sandbox, underlay, chassis: new Map(chassis.map((one) => [one.name, one])) };
+  return { sandbox, underlay, chassis: new Map(chassis.map((node) => [node.name, node])) };
 }
 
 /** Returns the `ovn-nbctl` commands that create transit switch tsK in zone azN and attach router lrN to it. */
@@ -167,5 +167,5 @@ export async function waitForFlows(sandbox: Sandbox, chassis: Iterable<Chassis>)
   await Promise.all(ZONES.map((zone) => sandbox.run("ovn-nbctl", sync, zone)));
   // Force a recompute, because OVN 23.03 keeps using the old tunnel key of a port after the key changes
   // (findings/peer-keeps-old-key.sh).
-  await Promise.all([...chassis].map((one) => one.recompute()));
+  await Promise.all([...chassis].map((node) => node.recompute()));
 }

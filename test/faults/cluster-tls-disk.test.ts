@@ -45,7 +45,7 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
 
   const follower = async (): Promise<Server> => {
     const leader = await cluster.leader();
-    return testbed.pick(cluster.members.filter((one) => one !== leader));
+    return testbed.pick(cluster.members.filter((member) => member !== leader));
   };
 
   /**
@@ -69,20 +69,20 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
 
   it("converges after a follower lags", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`RAFT follower stopped: ${database}`, scaleRounds(1, 20), async () => {
-      const one = await follower();
-      await one.kill("SIGSTOP");
+      const member = await follower();
+      await member.kill("SIGSTOP");
       await testbed.sleepRandom(IS_FULL_RUN ? 5000 : 1000);
-      await one.kill("SIGCONT");
+      await member.kill("SIGCONT");
     });
   });
 
   it("converges after a temporary loss of quorum", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`RAFT without quorum: ${database}`, scaleRounds(1, 20), async () => {
       const leader = await cluster.leader();
-      const one = await follower();
-      await Promise.all([one.kill("SIGKILL"), leader.kill("SIGKILL")]);
+      const member = await follower();
+      await Promise.all([member.kill("SIGKILL"), leader.kill("SIGKILL")]);
       await testbed.sleepRandom(IS_FULL_RUN ? 10_000 : 1500);
-      await Promise.all([one.restart(), leader.restart()]);
+      await Promise.all([member.restart(), leader.restart()]);
       await testbed.deployment.restartNorthd(database);
     });
   });
@@ -91,7 +91,7 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
     await testbed.injectFault(`RAFT member replaced: ${database}`, scaleRounds(1, 20), async () => {
       const member = testbed.pick(cluster.members);
       const number = cluster.members.indexOf(member);
-      const others = cluster.members.filter((one) => one !== member);
+      const others = cluster.members.filter((candidate) => candidate !== member);
       const id = await member.appctl("cluster/sid", cluster.database);
       await member.kill("SIGKILL");
       await kick(id.trim().slice(0, 4));

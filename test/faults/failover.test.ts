@@ -83,9 +83,9 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await cms?.close();
-  for (const one of [active, standby]) {
-    await one?.process.stop();
-    await one?.zoneProxies.stop();
+  for (const instance of [active, standby]) {
+    await instance?.process.stop();
+    await instance?.zoneProxies.stop();
   }
   await deployment?.stop();
 });
@@ -272,7 +272,7 @@ testIf(!IS_UPSTREAM)(
   { timeout: HOUR_MS },
   async () => {
     await standby.process.stop();
-    const ours = active;
+    const ownInstance = active;
     const c = new FailoverInstance(standby.serverAddress, standby.zoneProxies, ["ovn-ic"]);
     await c.process.waitForState("standby");
     standby = c;
@@ -280,7 +280,7 @@ testIf(!IS_UPSTREAM)(
     for (let round = 0; round < scaleRounds(2, 20); round++) {
       await active.process.kill();
       const took = await measureTimeToServe();
-      if (standby === ours) durations.push(took);
+      if (standby === ownInstance) durations.push(took);
       await active.restart();
       await active.process.waitForState("standby");
       swapRoles();

@@ -9,7 +9,7 @@ import { RECONCILERS } from "#core/sync/reconcilers/registry";
 export function describePlan(plan: readonly PlannedTransaction[]): string[] {
   return plan.flatMap(({ database, parts }) =>
     parts.flatMap(({ operations }) =>
-      operations.map((one) => `${database} ${one.kind} ${one.table}: ${one.why}`),
+      operations.map((operation) => `${database} ${operation.kind} ${operation.table}: ${operation.why}`),
     ),
   );
 }

@@ -42,7 +42,7 @@ export function traceEveryPair(
             .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
             .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
             .flatMap((to) =>
-              splitGroup(from).flatMap((one) => splitGroup(to).map((other) => tracePair(one, other))),
+              splitGroup(from).flatMap((source) => splitGroup(to).map((destination) => tracePair(source, destination))),
             ),
         );
     });
@@ -94,10 +94,10 @@ export function expectPredictionOfEveryPair(
 ): void {
   const [old, now] = [copyState(before), copyState(after)];
   const actual = describePrediction(predictReachability(old, now, undefined, onlyMovesPorts));
-  const states = [before, after].map((one) => copyState(one).withOptionalIc());
+  const states = [before, after].map((deployment) => copyState(deployment).withOptionalIc());
   const pairs = traceEveryPair(states, selectChangedLocalPairs(before));
   expect(actual).toEqual(describePrediction(buildPrediction([before, after], pairs)));
-  expect([old, now].map((one) => describeGroups(analyzeReachability(one).groups))).toEqual(
+  expect([old, now].map((deployment) => describeGroups(analyzeReachability(deployment).groups))).toEqual(
     states.map((state, i) => describeGroups(buildReachability(state, pairs, i).groups)),
   );
 }
@@ -118,7 +118,7 @@ function describePaths<T extends PathSet>(sets: readonly T[], describe: (set: T)
 
 const listCauseKeys = (causes: readonly PathCause[]) => causes.map(getCauseKey).sort();
 const listCrossings = (crossings: readonly PathCrossing[]) =>
-  crossings.map((one) => JSON.stringify(one)).sort();
+  crossings.map((crossing) => JSON.stringify(crossing)).sort();
 
 function describeGroup({ verdict, causes, crossings, transits }: PathGroup): unknown[] {
   return [verdict, listCauseKeys(causes), listCrossings(crossings), transits];
@@ -130,18 +130,18 @@ function describeGroups(groups: readonly PathGroup[]): string[] {
 
 function describePrediction({ changes, broken, routed }: PathPrediction) {
   return {
-    changes: describePaths(changes, (one) => [
-      one.effect,
-      one.before,
-      one.after,
-      listCauseKeys(one.causes),
-      listCrossings(one.removedCrossings),
-      listCrossings(one.addedCrossings),
+    changes: describePaths(changes, (change) => [
+      change.effect,
+      change.before,
+      change.after,
+      listCauseKeys(change.causes),
+      listCrossings(change.removedCrossings),
+      listCrossings(change.addedCrossings),
     ]),
-    broken: describePaths(broken, (one) => [...describeGroup(one), one.wasUsed]),
+    broken: describePaths(broken, (group) => [...describeGroup(group), group.wasUsed]),
     routed: routed
-      .map((one) =>
-        [one.from.label, one.to.label, one.isDelivered, one.wasDelivered, one.findBarrier()].join(),
+      .map((pair) =>
+        [pair.from.label, pair.to.label, pair.isDelivered, pair.wasDelivered, pair.findBarrier()].join(),
       )
       .sort(),
   };

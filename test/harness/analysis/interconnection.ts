@@ -40,7 +40,7 @@ export function addUnattachedTenants({ dumps, rows, loadedZones }: DeploymentSta
     const [nb, sb] = [copyRows("nb", zone.nb), copyRows("sb", zone.sb)];
     // The cast is safe because the tenants consist of inserts.
     const inserts = buildUnattachedTenants({ tenants: 2, vms: 2 }) as unknown as Insert[];
-    const uuids = new Map(inserts.map((one) => [one["uuid-name"], randomUUID()]));
+    const uuids = new Map(inserts.map((insert) => [insert["uuid-name"], randomUUID()]));
     const maxKeys = Number([...zone.nb.table("NB_Global")][0]?.options.get("max_tunid"));
     const resolve = (_: string, value: unknown) =>
       Array.isArray(value) && value[0] === "named-uuid" ? ["uuid", uuids.get(value[1])] : value;
@@ -84,8 +84,8 @@ export function describeDiagnosis(deployment: DeploymentState) {
 /** Adds tenants to a deployment that has no unattached ones, and expects that its interconnection is unchanged. */
 export function expectSameInterconnection(deployment: DeploymentState, message: string): void {
   const [actual, expected] = [selectInterconnection(addUnattachedTenants(deployment)), deployment].map(
-    (one) => {
-      const { findings, ...rest } = describeDiagnosis(one);
+    (state) => {
+      const { findings, ...rest } = describeDiagnosis(state);
       // The added tenants use tunnel keys.
       return { findings: findings.map((text) => text.replace(/\(\d+ in use\)/, "")), ...rest };
     },

@@ -105,7 +105,7 @@ export class CronTestbed {
 
   async removeRoute(zone: Zone, prefix: string): Promise<void> {
     await this.#configure(zone, `lr-route-del lr1 ${prefix}`);
-    this.routes[zone] = this.routes[zone].filter((one) => one !== prefix);
+    this.routes[zone] = this.routes[zone].filter((route) => route !== prefix);
     this.#removed.add(prefix);
   }
 
@@ -126,7 +126,7 @@ export class CronTestbed {
 
   async removePort(zone: Zone, name: string): Promise<void> {
     await this.#configure(zone, `lsp-del ${name}`, `lr-del lr-${name}`);
-    this.ports[zone] = this.ports[zone].filter((one) => one !== name);
+    this.ports[zone] = this.ports[zone].filter((port) => port !== name);
     this.#removed.add(name);
   }
 
@@ -154,7 +154,7 @@ export class CronTestbed {
         ports: ports.flatMap(([name, type]) => (type === "remote" ? [name] : [])).sort(),
       };
       expect(actual, message).toEqual({
-        routes: [`10.0.${n}.1/24`, ...this.routes[peer]].map((one) => `${one} 169.254.100.${n}`).sort(),
+        routes: [`10.0.${n}.1/24`, ...this.routes[peer]].map((prefix) => `${prefix} 169.254.100.${n}`).sort(),
         ports: [`ts1-${peer}`, ...this.ports[peer]].sort(),
       });
     }

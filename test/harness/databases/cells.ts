@@ -10,7 +10,7 @@ export type Cell = string | number | boolean | null | Cell[] | { [key: string]: 
 /** Returns the given columns of each row, in a stable order. */
 export function toSortedCells(rows: readonly JsonRow[], columns: readonly string[]): Cell[][] {
   const list = rows.map((row) => columns.map((column) => toCell(row[column] ?? null)));
-  return list.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
+  return list.sort((left, right) => (JSON.stringify(left) < JSON.stringify(right) ? -1 : 1));
 }
 
 function toCell(value: JsonValue): Cell {
@@ -23,5 +23,5 @@ function toCell(value: JsonValue): Cell {
   const elements = Array.isArray(content) ? content : [];
   if (kind === "set") return elements.map(toCell).sort();
   const pairs = elements.map((pair) => (Array.isArray(pair) ? pair : []));
-  return Object.fromEntries(pairs.map(([key = "", one = ""]) => [String(toCell(key)), toCell(one)]));
+  return Object.fromEntries(pairs.map(([key = "", mapValue = ""]) => [String(toCell(key)), toCell(mapValue)]));
 }

@@ -85,7 +85,7 @@ const IDENTIFYING_COLUMNS = [
 function getTransitSwitchName(row: JsonRow): JsonValue | undefined {
   const config = Array.isArray(row.other_config) ? row.other_config[1] : undefined;
   const pairs = Array.isArray(config) ? config : [];
-  const pair = pairs.find((one) => Array.isArray(one) && one[0] === "interconn-ts");
+  const pair = pairs.find((entry) => Array.isArray(entry) && entry[0] === "interconn-ts");
   return Array.isArray(pair) ? pair[1] : undefined;
 }
 
@@ -122,7 +122,7 @@ export function normalizeContents(contents: DatabaseContents, newer = true): str
         ([column, value]) => [column, column === "tunnel_key" ? "KEY" : normalizeValue(value, name)] as const,
       )
       .filter(([, value]) => !isEmpty(value));
-    return Object.fromEntries(columns.sort(([a], [b]) => (a < b ? -1 : 1)));
+    return Object.fromEntries(columns.sort(([left], [right]) => (left < right ? -1 : 1)));
   }
 
   function normalizeValue(value: JsonValue, name: string): JsonValue {
@@ -135,19 +135,19 @@ export function normalizeContents(contents: DatabaseContents, newer = true): str
     if (!Array.isArray(content)) return value;
     if (kind === "set") {
       const elements = content
-        .map((one) => normalizeValue(one, name))
-        .filter((one) => one !== "")
+        .map((element) => normalizeValue(element, name))
+        .filter((element) => element !== "")
         .sort();
       return elements.length === 1 ? (elements[0] ?? "") : elements;
     }
     const pairs = content.flatMap((pair) => {
-      const [key = "", one = ""] = Array.isArray(pair) ? pair : [];
+      const [key = "", mapValue = ""] = Array.isArray(pair) ? pair : [];
       if (IGNORED_MAP_KEYS.has(String(key)) || (!newer && NEWER_KEYS.has(String(key)))) return [];
       if (key === "requested-tnl-key")
-        return [[key, keys.get(name) === one ? "KEY" : `not ${keys.get(name)}: ${one}`]];
-      return [[String(key), normalizeValue(one, name)] as const];
+        return [[key, keys.get(name) === mapValue ? "KEY" : `not ${keys.get(name)}: ${mapValue}`]];
+      return [[String(key), normalizeValue(mapValue, name)] as const];
     });
-    return Object.fromEntries(pairs.sort(([a], [b]) => (String(a) < String(b) ? -1 : 1)));
+    return Object.fromEntries(pairs.sort(([left], [right]) => (String(left) < String(right) ? -1 : 1)));
   }
 }
 
@@ -168,14 +168,14 @@ export function getComparedTables(database: DatabaseId): { readonly [table: stri
  * from.
  */
 export function diffRows(
-  one: readonly string[],
-  other: readonly string[],
+  left: readonly string[],
+  right: readonly string[],
   [first, second]: readonly [string, string],
 ): string[] {
-  const [firstRows, secondRows] = [new Set(one), new Set(other)];
+  const [firstRows, secondRows] = [new Set(left), new Set(right)];
   return [
-    ...one.filter((row) => !secondRows.has(row)).map((row) => `${first}: ${row}`),
-    ...other.filter((row) => !firstRows.has(row)).map((row) => `${second}: ${row}`),
+    ...left.filter((row) => !secondRows.has(row)).map((row) => `${first}: ${row}`),
+    ...right.filter((row) => !firstRows.has(row)).map((row) => `${second}: ${row}`),
   ];
 }
 

@@ -150,7 +150,7 @@ function reconcileSwitchPorts(
   for (const row of replica.table("Logical_Switch")) {
     const k = Number(row.other_config.get("interconn-ts")?.slice(2));
     const name = `ts${k}-lr${zone.n}`;
-    const port = replica.deref("Logical_Switch", row, "ports").find((one) => one.name === name);
+    const port = replica.deref("Logical_Switch", row, "ports").find((candidate) => candidate.name === name);
     const wanted = zone.attachedSwitches.has(k);
     if (wanted === (port !== undefined)) continue;
     if (port !== undefined) {

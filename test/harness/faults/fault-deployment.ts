@@ -149,7 +149,7 @@ export class FaultDeployment {
       }
       throw new Error(`not converged after ${timeoutMs} ms:\n${this.#lastMissing.slice(0, 20).join("\n")}`);
     } finally {
-      await Promise.all(observers.map((one) => one.close()));
+      await Promise.all(observers.map((observer) => observer.close()));
     }
   }
 
@@ -165,11 +165,11 @@ export class FaultDeployment {
 
   async #listPendingWrites(observers: readonly Controller[]): Promise<string[]> {
     await Promise.all(
-      observers.map((one) =>
-        one.waitUntil(() => one.state !== "connecting", AbortSignal.timeout(CONVERGENCE_TIMEOUT_MS)),
+      observers.map((observer) =>
+        observer.waitUntil(() => observer.state !== "connecting", AbortSignal.timeout(CONVERGENCE_TIMEOUT_MS)),
       ),
     );
-    return observers.flatMap((one) => listPendingWrites(one, { leader: true }));
+    return observers.flatMap((observer) => listPendingWrites(observer, { leader: true }));
   }
 }
 

@@ -82,7 +82,7 @@ export class FaultTestbed {
     this.zoneProxies = zoneProxies;
     this.#options = options;
     this.#invariants = new InvariantChecker((database) => deployment.remote(database));
-    for (const one of zoneProxies.values()) this.#invariants.watch(one);
+    for (const proxies of zoneProxies.values()) this.#invariants.watch(proxies);
     this.#cms = new FakeCms(this.model, (database) => deployment.remote(database));
     reference.follow(this.model);
     for (const zone of ZONES) this.start(zone);
@@ -113,9 +113,9 @@ export class FaultTestbed {
 
   async close(): Promise<void> {
     await this.#cms.close();
-    await Promise.all([...this.instances.values()].map((one) => one.stop()));
+    await Promise.all([...this.instances.values()].map((instance) => instance.stop()));
     await this.#invariants.close();
-    await Promise.all([...this.zoneProxies.values(), ...this.relays].map((one) => one.stop()));
+    await Promise.all([...this.zoneProxies.values(), ...this.relays].map((service) => service.stop()));
     await this.#reference.stop();
     await this.deployment.stop();
   }
@@ -174,10 +174,10 @@ export class FaultTestbed {
         churn.stop();
       }
       if (IS_UPSTREAM)
-        failures.push(...(await this.#recoverUpstream(durations)).map((one) => `round ${round}: ${one}`));
+        failures.push(...(await this.#recoverUpstream(durations)).map((failure) => `round ${round}: ${failure}`));
       else durations.push(await this.waitForConvergence());
       const violations = this.#invariants.takeViolations();
-      if (IS_UPSTREAM) failures.push(...violations.map((one) => `round ${round}: ${one}`));
+      if (IS_UPSTREAM) failures.push(...violations.map((violation) => `round ${round}: ${violation}`));
       else expect(violations, `${name}, round ${round}`).toEqual([]);
     }
     reportRecoveryTimes(name, durations, failures);
@@ -199,7 +199,7 @@ export class FaultTestbed {
       }
     };
     const restartAll = async (start: (zone: FaultZoneName) => ControllerInstance) => {
-      await Promise.all([...this.instances.values()].map((one) => one.stop()));
+      await Promise.all([...this.instances.values()].map((instance) => instance.stop()));
       for (const zone of ZONES) this.instances.set(zone, start(zone));
     };
     if (await tryConverge("did not converge")) return failures;

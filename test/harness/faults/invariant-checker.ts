@@ -180,7 +180,7 @@ function isAllowedZoneWrite(
       const routes = [...words.matchAll(/"static_routes","delete",(.*?\]\]?\]?)/g)].flatMap(([, set = ""]) =>
         [...set.matchAll(/[0-9a-f]{8}-[-0-9a-f]{27}/g)].map(([uuid]) => findRow(uuid)),
       );
-      return op === "mutate" && routes.every((one) => one === undefined || isLearned(one));
+      return op === "mutate" && routes.every((route) => route === undefined || isLearned(route));
     }
     case "Logical_Router_Static_Route":
       return isLearned(row);
@@ -196,19 +196,19 @@ function isLearned(row: AnyRow): boolean {
 }
 
 function toJson(value: unknown): string {
-  return JSON.stringify(value, (_key, one) => (one instanceof Map ? [...one] : one));
+  return JSON.stringify(value, (_key, member) => (member instanceof Map ? [...member] : member));
 }
 
 function parseOperations(message: string): Operation[] {
   const { params }: { params: unknown[] } = JSON.parse(message);
-  return params.slice(1).map((one) => {
-    const operation: { op?: unknown; table?: unknown; where?: unknown } = Object(one);
+  return params.slice(1).map((json) => {
+    const operation: { op?: unknown; table?: unknown; where?: unknown } = Object(json);
     const uuid = /\["_uuid","==",\["uuid","([^"]+)"\]\]/.exec(JSON.stringify(operation.where ?? ""))?.[1];
     return {
       op: String(operation.op),
       table: String(operation.table ?? ""),
       uuid: uuid ?? "",
-      text: JSON.stringify(one),
+      text: JSON.stringify(json),
     };
   });
 }

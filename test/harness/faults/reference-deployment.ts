@@ -39,13 +39,13 @@ export class ReferenceDeployment {
 
   /** Stops the controllers, runs `work`, and starts new controllers. */
   async restartAfter(work: (deployment: FaultDeployment) => Promise<void>): Promise<void> {
-    await Promise.all(this.#instances.map((one) => one.stop()));
+    await Promise.all(this.#instances.map((instance) => instance.stop()));
     await work(this.#deployment);
     this.#startInstances();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...this.#cms.map((one) => one.close()), ...this.#instances.map((one) => one.stop())]);
+    await Promise.all([...this.#cms.map((cms) => cms.close()), ...this.#instances.map((instance) => instance.stop())]);
     await this.#deployment.stop();
   }
 

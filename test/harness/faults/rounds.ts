@@ -31,7 +31,7 @@ export function reportRecoveryTimes(
   durations: readonly number[],
   failures: readonly string[] = [],
 ): void {
-  const sorted = [...durations].sort((a, b) => a - b);
+  const sorted = [...durations].sort((left, right) => left - right);
   const [median = 0, worst = 0] = [sorted[Math.floor((sorted.length - 1) / 2)], sorted.at(-1)];
   if (!IS_FULL_RUN && process.env.OVSDB_TEST_REPORT !== "1") return;
   const kinds = new Map<string, number>();

@@ -90,13 +90,13 @@ export class Lab {
   private constructor(sandboxes: readonly [Sandbox, ...Sandbox[]], newer: boolean) {
     [this.sandbox] = sandboxes;
     this.#sandboxes = sandboxes;
-    this.#shells = new Map(sandboxes.map((one) => [one, createShell(one)]));
+    this.#shells = new Map(sandboxes.map((sandbox) => [sandbox, createShell(sandbox)]));
     this.#zones = sandboxes.flatMap(({ azs }) => [...azs.keys()]);
     this.newer = newer;
     this.#active = this.#zones;
     // All zones use the IC databases of the first sandbox.
     this.#databases = new DatabaseClients(
-      new Map(sandboxes.toReversed().flatMap((one) => [...getSandboxRemotes(one)])),
+      new Map(sandboxes.toReversed().flatMap((sandbox) => [...getSandboxRemotes(sandbox)])),
     );
   }
 
@@ -113,7 +113,7 @@ export class Lab {
     await Promise.all([...this.#readers.values()].map((reader) => reader.close()));
     await Promise.all([...this.#shells.values()].map((shell) => shell.stop()));
     await this.#databases.close();
-    await Promise.all(this.#sandboxes.map((one) => one.stop()));
+    await Promise.all(this.#sandboxes.map((sandbox) => sandbox.stop()));
   }
 
   /** Starts a controller in every zone for which `getImplementation` does not return null. */
@@ -199,8 +199,8 @@ export class Lab {
 
   async stopControllers(): Promise<void> {
     await Promise.all([
-      ...this.#controllers.splice(0).map((one) => one.close()),
-      ...this.#upstreamDaemons.splice(0).map((one) => one.stop()),
+      ...this.#controllers.splice(0).map((controller) => controller.close()),
+      ...this.#upstreamDaemons.splice(0).map((daemon) => daemon.stop()),
     ]);
   }
 
@@ -309,12 +309,12 @@ export class Lab {
   async #drainControllers(barriers: number, signal: AbortSignal): Promise<void> {
     for (let i = 0; this.#upstreamDaemons.length > 0 && i < barriers; i++) {
       await this.#databases.ping(this.#listActiveDatabases());
-      await Promise.all(this.#upstreamDaemons.map((one) => one.runMainLoop(MAIN_LOOP_ITERATIONS)));
+      await Promise.all(this.#upstreamDaemons.map((daemon) => daemon.runMainLoop(MAIN_LOOP_ITERATIONS)));
     }
     await Promise.all(
-      this.#controllers.map(async (one) => {
-        await waitForReplicas(one);
-        await one.waitUntil(() => one.settled, signal);
+      this.#controllers.map(async (controller) => {
+        await waitForReplicas(controller);
+        await controller.waitUntil(() => controller.settled, signal);
       }),
     );
   }
@@ -340,7 +340,7 @@ export class Lab {
 
   /** Returns the writes that a full reconciliation would plan. */
   listPendingWrites(): string[] {
-    return this.#controllers.flatMap((one) => listPendingWrites(one));
+    return this.#controllers.flatMap((controller) => listPendingWrites(controller));
   }
 
   /**
@@ -440,7 +440,7 @@ interface ActivitySample {
 }
 
 /** Returns whether two samples have the same commits and the same rows, apart from their counters. */
-function isSameSample(one: ActivitySample, other: ActivitySample): boolean {
+function isSameSample(left: ActivitySample, right: ActivitySample): boolean {
   const summarize = ({ commits, contents }: ActivitySample) => ({
     commits,
     rows: contents && normalizeContents(contents),
@@ -448,7 +448,7 @@ function isSameSample(one: ActivitySample, other: ActivitySample): boolean {
       [...(contents?.values() ?? [])].flatMap((tables) => [...tables.values()].flat()).map(getRowUuid),
     ),
   });
-  return isDeepStrictEqual(summarize(one), summarize(other));
+  return isDeepStrictEqual(summarize(left), summarize(right));
 }
 
 /** Parses a command's database prefix. A zone name without a suffix selects that zone's NB database. */

@@ -222,8 +222,8 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
         if (referring.to === "Logical_Router_Static_Route") continue;
         const countReferrers = (uuid: Atom) =>
           (this.#references.byTarget.get(referring.to) ?? []).reduce(
-            (sum, one) =>
-              sum + (one.strong ? getReferrerIndex(getUntypedTable(trial, one.table), one).count(uuid) : 0),
+            (sum, reference) =>
+              sum + (reference.strong ? getReferrerIndex(getUntypedTable(trial, reference.table), reference).count(uuid) : 0),
             0,
           );
         const twice = getReferencedUuids(row, referring).find((uuid) => countReferrers(uuid) > 1);

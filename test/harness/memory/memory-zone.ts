@@ -158,13 +158,13 @@ function buildServerSchema(
 ): OvsSchema {
   const described: OvsSchema = database === "icSb" && !rbac ? STOCK_IC_SB : SCHEMAS[database];
   if (without.length === 0 && Object.keys(enums).length === 0) return described;
-  const lacks = (key: string) => without.some((one) => one === key);
+  const lacks = (key: string) => without.some((omitted) => omitted === key);
   const tables = Object.entries(described.tables).flatMap(([table, { columns, ...rest }]) => {
     if (lacks(`${database}.${table}`)) return [];
     const left = Object.entries(columns).flatMap(([name, column]) => {
       const key = `${database}.${table}.${name}`;
       if (lacks(key)) return [];
-      const [, allowed] = Object.entries(enums).find(([one]) => one === key) ?? [];
+      const [, allowed] = Object.entries(enums).find(([enumKey]) => enumKey === key) ?? [];
       if (allowed === undefined || typeof column.type === "string" || typeof column.type.key === "string")
         return [[name, column] as const];
       const narrowed = { ...column.type, key: { ...column.type.key, enum: ["set", allowed] as const } };

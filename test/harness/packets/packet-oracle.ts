@@ -142,7 +142,7 @@ export class PacketOracle {
   ): Promise<PacketOracle> {
     const installation = findInstallation(ensureOvnRoot(release));
     const oracle = new PacketOracle(await startLab(release, zones, options));
-    const started = await Promise.allSettled(oracle.#allChassis.map((one) => one.start(installation)));
+    const started = await Promise.allSettled(oracle.#allChassis.map((chassis) => chassis.start(installation)));
     const failure = started.find((result) => result.status === "rejected");
     if (failure === undefined) return oracle;
     await oracle.stop();
@@ -150,13 +150,13 @@ export class PacketOracle {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#databases.close(), ...this.#allChassis.map((one) => one.stop())]);
+    await Promise.all([this.#databases.close(), ...this.#allChassis.map((chassis) => chassis.stop())]);
     await this.lab.stop();
   }
 
   /** @throws Error if the chassis does not exist. */
   getChassis(name: string): DummyChassis {
-    const chassis = this.#allChassis.find((one) => one.name === name);
+    const chassis = this.#allChassis.find((candidate) => candidate.name === name);
     if (chassis === undefined) throw new Error(`no chassis ${name}`);
     return chassis;
   }
@@ -184,10 +184,10 @@ export class PacketOracle {
   /** Applies the chassis settings and the VM ports of a deployment. Call `change` to wait for the effect. */
   async configureChassis({ encapsulations, chassisSettings, hosts }: PacketDeployment): Promise<void> {
     await Promise.all(
-      this.#chassis.map((one) =>
-        one.configure(
-          { "ovn-encap-type": encapsulations?.[one.zone.name] ?? "geneve", ...chassisSettings?.[one.name] },
-          hosts.filter(({ chassis }) => chassis === one.name).map(({ name }) => name),
+      this.#chassis.map((node) =>
+        node.configure(
+          { "ovn-encap-type": encapsulations?.[node.zone.name] ?? "geneve", ...chassisSettings?.[node.name] },
+          hosts.filter(({ chassis }) => chassis === node.name).map(({ name }) => name),
         ),
       ),
     );
@@ -266,7 +266,7 @@ export class PacketOracle {
 
   /** Discards the tracked connections, so that no later packet counts as a reply to an earlier one. */
   async resetConnections(): Promise<void> {
-    await Promise.all(this.#chassis.map((one) => one.resetDatapath()));
+    await Promise.all(this.#chassis.map((chassis) => chassis.resetDatapath()));
   }
 
   /**
@@ -298,7 +298,7 @@ export class PacketOracle {
       frameCount += queue.length;
       if (frameCount > MAX_FRAMES * packets.length)
         throw new EndlessForwardingError(`a packet from ${packets[0]?.sender.name} is forwarded endlessly`);
-      for (const [chassis, frames] of groupByKeys(queue.splice(0), (one) => [one.chassis])) {
+      for (const [chassis, frames] of groupByKeys(queue.splice(0), (queued) => [queued.chassis])) {
         for (const { port, frame } of await chassis.receive(frames)) {
           if (port === UNDERLAY_PORT) enqueue(port, frame, ({ mac }) => mac === getDestinationMac(frame));
           else if (port === UPLINK_PORT) floodUplink(frame, chassis.zone.name, chassis);
@@ -311,7 +311,7 @@ export class PacketOracle {
     const senders = new Set(packets.map(({ sender }) => sender));
     const hairpins = new Set(deliveries.flatMap(({ host }) => (senders.has(host) ? [host.chassis] : [])));
     await Promise.all(
-      this.#chassis.filter(({ name }) => hairpins.has(name)).map((one) => one.purgeDatapathFlows()),
+      this.#chassis.filter(({ name }) => hairpins.has(name)).map((chassis) => chassis.purgeDatapathFlows()),
     );
     return deliveries;
   }
@@ -322,7 +322,7 @@ export class PacketOracle {
    */
   async waitForFlows(zones: readonly string[]): Promise<void> {
     await this.#settle(
-      this.#chassis.filter((one) => zones.includes(one.zone.name) && !one.isControllerKilled),
+      this.#chassis.filter((chassis) => zones.includes(chassis.zone.name) && !chassis.isControllerKilled),
       async () => {},
     );
   }
@@ -333,13 +333,13 @@ export class PacketOracle {
    */
   async #settle(chassis = this.#chassis, waitForControllers = () => this.lab.settle()): Promise<void> {
     let before: ReadonlySet<string>[] = [];
-    await Promise.all(this.#chassis.map((one) => one.setNeighbors(this.#chassis)));
+    await Promise.all(this.#chassis.map((node) => node.setNeighbors(this.#chassis)));
     await waitUntil(async () => {
       await waitForControllers();
-      await Promise.all(chassis.map((one) => one.waitForSwitch().then(() => one.recompute())));
+      await Promise.all(chassis.map((node) => node.waitForSwitch().then(() => node.recompute())));
       await this.#waitForChassis(chassis);
       await waitUntil(() => this.#exchangeBfdPackets(), "the BFD sessions are up");
-      const flows = await Promise.all(chassis.map((one) => one.dumpFlows()));
+      const flows = await Promise.all(chassis.map((node) => node.dumpFlows()));
       const isStable = isDeepStrictEqual(flows, before);
       before = flows;
       return isStable;
@@ -352,11 +352,11 @@ export class PacketOracle {
     for (const sender of this.#chassis) {
       const frames = sender.takeUnderlayFrames();
       for (const receiver of this.#chassis) {
-        const frame = frames.findLast((one) => getDestinationMac(one) === receiver.mac);
+        const frame = frames.findLast((candidate) => getDestinationMac(candidate) === receiver.mac);
         if (frame !== undefined) await receiver.inject(UNDERLAY_PORT, frame);
       }
     }
-    return (await Promise.all(this.#chassis.map((one) => one.areBfdSessionsUp()))).every(Boolean);
+    return (await Promise.all(this.#chassis.map((chassis) => chassis.areBfdSessionsUp()))).every(Boolean);
   }
 
   /** Waits until each chassis is registered and has installed the flows for the current NB contents. */

@@ -28,7 +28,7 @@ export class ProbeUnderlay {
         return true;
       };
     this.#timer = setInterval(() => {
-      for (const one of chassis) one.pollUnderlay();
+      for (const node of chassis) node.pollUnderlay();
     }, POLL_INTERVAL_MS);
   }
 

@@ -83,7 +83,7 @@ function startHost(): CommandHost {
 function releaseHost(host: CommandHost): void {
   host.commandCount++;
   idleHosts.push(host);
-  idleHosts.sort((a, b) => a.commandCount - b.commandCount);
+  idleHosts.sort((left, right) => left.commandCount - right.commandCount);
   if (idleHosts.length > MAX_IDLE_HOSTS) idleHosts.shift()?.child.kill();
 }
 

@@ -60,7 +60,7 @@ class Sequence {
     await this.#apply(history);
     for (let left = 1 + pickBelow(random, 6); left > 0; left--) {
       const port = pickRandom(random, ports);
-      const configs = history.filter(([one]) => one === port).map(([, config]) => config);
+      const configs = history.filter(([changedPort]) => changedPort === port).map(([, config]) => config);
       // Returning to an earlier configuration makes routes flap.
       const next =
         random() < 0.25 ? pickRandom(random, configs) : changeConfig(random, configs.at(-1) ?? port.config);

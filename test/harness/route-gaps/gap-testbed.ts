@@ -126,7 +126,7 @@ export class GapTestbed {
         .filter((port) => port.zone === zone)
         .flatMap(({ name, routerNumber, switchNumber, routeTable }) => [
           `--may-exist lr-add lr${routerNumber}`,
-          ...attachCommands(zone, routerNumber, switchNumber).map((one) => one.slice(zone.length + 1)),
+          ...attachCommands(zone, routerNumber, switchNumber).map((command) => command.slice(zone.length + 1)),
           ...(routeTable === "" ? [] : [`set Logical_Router_Port ${name} options:route_table=${routeTable}`]),
         ]);
       await this.sandbox.run("ovn-nbctl", joinCtlCommands("--wait=sb lr-add unused", ...commands), zone);
@@ -257,7 +257,7 @@ export class GapTestbed {
   /** Like `expectNoGap`, but also checks the final routes. All their addresses are required from now on. */
   async settle(): Promise<void> {
     await this.expectNoGap();
-    const sort = (nodes: Iterable<PrefixNode>) => [...nodes].sort((a, b) => a - b);
+    const sort = (nodes: Iterable<PrefixNode>) => [...nodes].sort((left, right) => left - right);
     for (const port of this.ports) {
       const [expected, covered] = [sort(listAdvertised(port.config)), computeCoverage(port.config)];
       for (const side of ["advertised", "learned"] as const) {

@@ -44,10 +44,10 @@ export function formatNode(zoneNumber: number, node: PrefixNode): string {
 
 /** Returns the prefixes that a port advertises: each route, or the shortest aggregate that covers it. */
 export function listAdvertised({ routes, aggregates }: PortConfig): Set<PrefixNode> {
-  const shortestFirst = aggregates.toSorted((a, b) => a - b);
+  const shortestFirst = aggregates.toSorted((left, right) => left - right);
   const covers = (outer: PrefixNode, inner: PrefixNode) =>
     outer <= inner && inner >> (getHeight(outer) - getHeight(inner)) === outer;
-  return new Set([...routes].map((route) => shortestFirst.find((one) => covers(one, route)) ?? route));
+  return new Set([...routes].map((route) => shortestFirst.find((aggregate) => covers(aggregate, route)) ?? route));
 }
 
 /** Returns 1 for each slot that the advertised prefixes cover, and 0 for the other slots. */
@@ -97,7 +97,7 @@ export function changeConfig(random: () => number, { routes, aggregates }: PortC
     () => ({ routes, aggregates: aggregates.length === 0 ? pickAggregates(random, routes) : [] }),
     () => ({ routes, aggregates: pickAggregates(random, routes) }),
     () => ({ routes, aggregates: aggregates.flatMap(split) }),
-    () => ({ routes, aggregates: aggregates.map((one) => shorten(one, 1)) }),
+    () => ({ routes, aggregates: aggregates.map((aggregate) => shorten(aggregate, 1)) }),
     () => ({ routes: changeSome(split), aggregates }),
     () => ({ routes: changeSome((route) => [shorten(route, 2)]), aggregates }),
     () => ({ routes: changeSome(() => []), aggregates: pickAggregates(random, routes) }),

@@ -36,8 +36,8 @@ export async function startGatewayElection(sandbox: Sandbox, zone: string): Prom
         .flatMap((uuid) => replica.table("HA_Chassis").get(uuid) ?? [])
         .filter(({ chassis }) => chassis !== null)
         .sort(
-          (a, b) =>
-            Number(b.priority) - Number(a.priority) || (getName(a.chassis) < getName(b.chassis) ? 1 : -1),
+          (left, right) =>
+            Number(right.priority) - Number(left.priority) || (getName(left.chassis) < getName(right.chassis) ? 1 : -1),
         );
       if (best !== undefined) transaction.update("Port_Binding", _uuid, { chassis: best.chassis });
     }

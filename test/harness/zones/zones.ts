@@ -139,16 +139,16 @@ export async function syncOnce(sandbox: Sandbox, zone: string): Promise<PlannedT
  */
 export async function settle(sandbox: Sandbox, ...controllers: TestController[]): Promise<void> {
   const signal = AbortSignal.timeout(WAIT_TIMEOUT_MS);
-  const writes = () => controllers.reduce((sum, one) => sum + one.written.length, 0);
+  const writes = () => controllers.reduce((sum, controller) => sum + controller.written.length, 0);
   for (;;) {
     const before = writes();
     const answering = [...sandbox.azs.keys()].filter((zone) => sandbox.processes.get(`${zone}/northd`)?.up);
     await getDatabaseClients(sandbox).waitForNorthd(answering);
     await Promise.all(controllers.map(waitForReplicas));
-    for (const one of controllers) await one.waitUntil(() => one.settled, signal);
-    if (writes() === before && controllers.every((one) => one.settled)) break;
+    for (const controller of controllers) await controller.waitUntil(() => controller.settled, signal);
+    if (writes() === before && controllers.every((controller) => controller.settled)) break;
   }
-  for (const one of controllers) expect(listPendingWrites(one)).toEqual([]);
+  for (const controller of controllers) expect(listPendingWrites(controller)).toEqual([]);
 }
 
 const clientsBySandbox = new WeakMap<Sandbox, DatabaseClients>();

@@ -86,7 +86,7 @@ describe.sequential("3 tenants and 5,250 ports on provider networks", () => {
     );
     const deployment = await readDeployment({ endpoints: { ...all, zones }, timeout }, need);
     const ports = listNames(deployment, "Logical_Switch_Port").filter((name) => name.startsWith("provider"));
-    expect([ports.length, replySizes.reduce((a, b) => a + b)]).toEqual([count, count]);
+    expect([ports.length, replySizes.reduce((sum, value) => sum + value)]).toEqual([count, count]);
     expect(replySizes.filter((size) => size > 50)).toEqual([]);
   });
 

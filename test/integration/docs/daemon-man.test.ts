@@ -81,13 +81,13 @@ test("ovn-ic(8) lists the commands of the control socket and the metrics", async
   for (const line of stdout.trimEnd().split("\n").slice(1)) {
     const name = line.trim().split(" ")[0] ?? "";
     expect(
-      lines.some((one) => one === name || one.startsWith(`${name} `)),
+      lines.some((pageLine) => pageLine === name || pageLine.startsWith(`${name} `)),
       name,
     ).toBe(true);
   }
   for (const name of Object.keys(METRICS))
     expect(
-      lines.some((one) => one.startsWith(name)),
+      lines.some((pageLine) => pageLine.startsWith(name)),
       name,
     ).toBe(true);
 });

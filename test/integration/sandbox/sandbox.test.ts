@@ -66,11 +66,11 @@ test("defaults to no route options or controllers, uses the given zone names and
 });
 
 test("concurrent sandboxes are isolated", async () => {
-  const [one, two] = await Promise.all([start(), start()]);
-  await one.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-  expect(await two.run("ovn-ic-nbctl", ["ts-list"])).toBe("");
-  await one.stop();
-  expect(await two.run("ovn-nbctl", ["get", "NB_Global", ".", "name"], "az2")).toBe("az2\n");
+  const [first, second] = await Promise.all([start(), start()]);
+  await first.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  expect(await second.run("ovn-ic-nbctl", ["ts-list"])).toBe("");
+  await first.stop();
+  expect(await second.run("ovn-nbctl", ["get", "NB_Global", ".", "name"], "az2")).toBe("az2\n");
 });
 
 test("a stopped sandbox's directory can be reused and keeps user files", async () => {
@@ -232,14 +232,14 @@ test("takes the schemas from the prefix of the ovn-northd in PATH", () => {
 
 test("finds OVN's ovn-ic when this project's script or executable shadows it", () => {
   const ovnRoot = createTestDirectory();
-  const theirs = join(ovnRoot, "bin/ovn-ic.distrib");
-  const ours = join(ovnRoot, "bin/ovn-ic");
+  const upstreamProgram = join(ovnRoot, "bin/ovn-ic.distrib");
+  const ownProgram = join(ovnRoot, "bin/ovn-ic");
   mkdirSync(join(ovnRoot, "bin"));
   const found = () => findInstallation(ovnRoot).programs.get("ovn-ic");
-  symlinkSync(join(BIN_DIRECTORY, "ovn-ic"), ours);
+  symlinkSync(join(BIN_DIRECTORY, "ovn-ic"), ownProgram);
   expect(found()).toBeUndefined();
-  symlinkSync(findOvnProgram("ovn-ic"), theirs);
-  expect(found()).toBe(theirs);
+  symlinkSync(findOvnProgram("ovn-ic"), upstreamProgram);
+  expect(found()).toBe(upstreamProgram);
 });
 
 test("runs programs from another system root with its loader and their original names", async () => {

@@ -65,7 +65,7 @@ function listOnScreen(elements: Locator): Promise<string[]> {
         const { left, right, bottom } = element.getBoundingClientRect();
         return element.contains(document.elementFromPoint((left + right) / 2, bottom - 2));
       })
-      .sort((a, b) => a.getBoundingClientRect().top - b.getBoundingClientRect().top)
+      .sort((left, right) => left.getBoundingClientRect().top - right.getBoundingClientRect().top)
       .map((element) => element.textContent ?? ""),
   );
 }

@@ -205,17 +205,17 @@ test.each(["", "#/switch/backbone", "#/route/10.6.16.0%2F24"])(
       }),
     );
     expect(boxes.map(({ text }) => text)).toEqual(expect.arrayContaining(["ams1", "backbone"]));
-    const overlaps = boxes.flatMap((one, i) =>
+    const overlaps = boxes.flatMap((box, i) =>
       boxes
         .slice(i + 1)
         .filter(
           (other) =>
-            one.left < other.right &&
-            other.left < one.right &&
-            one.top < other.bottom &&
-            other.top < one.bottom,
+            box.left < other.right &&
+            other.left < box.right &&
+            box.top < other.bottom &&
+            other.top < box.bottom,
         )
-        .map((other) => `${one.text} ${other.text}`),
+        .map((other) => `${box.text} ${other.text}`),
     );
     expect(overlaps).toEqual([]);
   },

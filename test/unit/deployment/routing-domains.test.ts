@@ -152,7 +152,7 @@ const CASES: readonly Case[] = [
   },
 ];
 
-test.each(CASES.map((one) => [one.title, one] as const))("%s", (_, { change, unread = [], domains }) => {
+test.each(CASES.map((testCase) => [testCase.title, testCase] as const))("%s", (_, { change, unread = [], domains }) => {
   const rows = new TenantDeployment().connect("az1", "a", "ts-a").connect("az1", "b", "ts-b");
   change(rows);
   const listed = listRoutingDomains(rows.load(...unread));

@@ -8,7 +8,7 @@ it("each guarantee in SECURITY.md cites existing tests", () => {
   const tables = readFileSync(join(ROOT, "SECURITY.md"), "utf8").match(/^\|.*\| Tests \|(\n\|.*)+/gm) ?? [];
   const rows = tables.flatMap((table) => table.split("\n"));
   expect(rows.length).toBeGreaterThan(20);
-  for (const row of rows.filter((one) => !/^[|-]+$|\| Tests \|$/.test(one))) {
+  for (const row of rows.filter((line) => !/^[|-]+$|\| Tests \|$/.test(line))) {
     const cells = row.split(" | ");
     const [cannot = "", tests = ""] = cells.slice(-2);
     if (cannot === "") continue;

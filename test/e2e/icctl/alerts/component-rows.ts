@@ -73,7 +73,7 @@ const OVERDUE_CHANGE: ComponentRow = {
 /** Lists the faults that plain `status` detects in the liveness table, and the other rows for this setup. */
 function listRows(setup: LivenessSetup): ComponentRow[] {
   const faults = listComponentFaults(setup).filter(
-    (one) => one.icSb === setup.icSb && one.getEvidence(setup) === "read",
+    (fault) => fault.icSb === setup.icSb && fault.getEvidence(setup) === "read",
   );
   const rows = faults.map(toAlertRow);
   if (setup.icSb === "clustered") return [...rows, LOST_MEMBER];

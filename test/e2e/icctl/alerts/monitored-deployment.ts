@@ -62,7 +62,7 @@ export async function startMonitoredDeployment(cleanUp: CleanUp): Promise<Monito
   );
   prometheus.setTargets("ovn-ic-gateway-ping", await Promise.all(probers));
   const processes = new Map<string, ChildDaemon | Chassis>(chassis);
-  for (const one of [...controllers, ...monitors]) processes.set(one.labels.instance, one.process);
+  for (const target of [...controllers, ...monitors]) processes.set(target.labels.instance, target.process);
   return { sandbox, underlay, prometheus, processes };
 }
 

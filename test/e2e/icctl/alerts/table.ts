@@ -47,7 +47,7 @@ export async function checkRow<Deployment>(
 ): Promise<void> {
   const alerts = [alert].flat();
   const listOthers = async (expression: string) =>
-    (await prometheus.listAlerts(expression)).filter((one) => !alerts.includes(one));
+    (await prometheus.listAlerts(expression)).filter((activeAlert) => !alerts.includes(activeAlert));
   await waitForRecovery(prometheus);
   const startedAt = Date.now();
   const repair = await inject(deployment);
@@ -64,8 +64,8 @@ export async function checkRow<Deployment>(
     await repair();
   }
   await waitForRecovery(prometheus);
-  for (const one of alerts)
-    await waitForValue(() => prometheus.listAlerts("ALERTS"), expect.not.arrayContaining([one]));
+  for (const expectedAlert of alerts)
+    await waitForValue(() => prometheus.listAlerts("ALERTS"), expect.not.arrayContaining([expectedAlert]));
   const history = `ALERTS{severity="critical", alertstate="firing"}[${Date.now() - startedAt}ms]`;
   expect(await listOthers(`max_over_time(${history})`)).toEqual([]);
 }

@@ -41,7 +41,7 @@ const blockWrongTenant: TrafficRow["inject"] = async (deployment) => {
   const store = (tenant: number, ...assertions: object[]) => {
     const { router, transitSwitch } = getTenant(tenant, 1);
     const ssh = { from: `az1/${router}`, to: `az2/${router}`, protocol: "tcp", port: 22 };
-    const value = JSON.stringify(assertions.map((one) => ({ ...ssh, ...one })));
+    const value = JSON.stringify(assertions.map((assertion) => ({ ...ssh, ...assertion })));
     const column = `external_ids:${ASSERTIONS_KEY_PREFIX}tenant=${JSON.stringify(value)}`;
     return deployment.sandbox.run("ovn-ic-nbctl", ["set", "Transit_Switch", transitSwitch, column]);
   };

@@ -94,9 +94,9 @@ export function runStatus(testbed: LivenessTestbed, ...args: string[]): Promise<
     const components = unhealthy.flatMap(({ zone, liveness }): [Component, ComponentLiveness][] => [
       [`controller ${zone}`, liveness.controller],
       [`northd ${zone}`, liveness.northd],
-      ...liveness.gateways.map((one): [Component, ComponentLiveness] => [
-        `gateway ${one.name}`,
-        one.liveness,
+      ...liveness.gateways.map((gateway): [Component, ComponentLiveness] => [
+        `gateway ${gateway.name}`,
+        gateway.liveness,
       ]),
     ]);
     return {

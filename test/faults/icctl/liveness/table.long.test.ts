@@ -23,7 +23,7 @@ function formatTable(): string {
   const lines = FAULTS.flatMap((fault) => {
     const platformsByOutcome = new Map<string, Platform[]>();
     for (const platform of PLATFORMS) {
-      const row = passed.find((one) => one.fault === fault && one.platform === platform);
+      const row = passed.find((candidate) => candidate.fault === fault && candidate.platform === platform);
       const outcome = (row?.cells ?? HEADINGS.map(() => "")).join(" | ");
       platformsByOutcome.set(outcome, [...(platformsByOutcome.get(outcome) ?? []), platform]);
     }

@@ -253,7 +253,7 @@ export function listComponentFaults({ controller }: Pick<LivenessSetup, "control
 
 /** @throws Error if `COMPONENT_FAULTS` has no fault of this name. */
 export function getComponentFault(name: string): ComponentFault {
-  const fault = COMPONENT_FAULTS.find((one) => one.name === name);
+  const fault = COMPONENT_FAULTS.find((candidate) => candidate.name === name);
   if (fault === undefined) throw new Error(`unknown fault "${name}"`);
   return fault;
 }

@@ -98,7 +98,7 @@ export class LivenessTestbed {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...this.#controllers.values(), ...this.icSbServers].map((one) => one.kill()));
+    await Promise.all([...this.#controllers.values(), ...this.icSbServers].map((daemon) => daemon.kill()));
     await Promise.all([this.#databases.close(), this.proxies.icNb.stop(), this.proxies.icSb.stop()]);
     await this.oracle.stop();
   }

@@ -184,7 +184,7 @@ export class FixTestbed {
 /** Returns the views of the first and the second zone, regardless of their names. */
 export function listZoneViews({ dumps, loadedZones }: DeploymentState): ZoneView[] {
   return dumps.zones.flatMap(
-    (one) => [...loadedZones.values()].find((zone) => zone.dumps === one)?.view ?? [],
+    (zoneDumps) => [...loadedZones.values()].find((zone) => zone.dumps === zoneDumps)?.view ?? [],
   );
 }
 

@@ -29,10 +29,10 @@ function isRunnable(command: string): boolean {
 }
 
 /** The cases with a runnable command. The title is the code, and the position among the cases of that code. */
-const RUNNABLE_CASES = CASES.map((one) => {
-  const { code, mutate, fix: commands } = one;
+const RUNNABLE_CASES = CASES.map((checkCase) => {
+  const { code, mutate, fix: commands } = checkCase;
   return {
-    title: `${code}/${CASES.filter((other) => other.code === code).indexOf(one) + 1}`,
+    title: `${code}/${CASES.filter((other) => other.code === code).indexOf(checkCase) + 1}`,
     code,
     mutate,
     commands,
@@ -107,7 +107,7 @@ test.each(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES)))(
     const before = await (isPending ? testbed.read() : testbed.converge());
     await testbed.expectSameDiagnosisFromDump();
     const commands = diagnose(before).flatMap(({ fix }) =>
-      fix.filter((one) => !one.placeholders && (!one.host || one.argv[0] === "ovn-appctl")),
+      fix.filter((command) => !command.placeholders && (!command.host || command.argv[0] === "ovn-appctl")),
     );
     expect(commands, "the suggested commands").not.toEqual([]);
 

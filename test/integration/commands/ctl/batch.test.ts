@@ -198,7 +198,7 @@ test("a batch reads more tables on demand, and sees the writes of another client
 });
 
 test("a 2,000-line batch gives the same state and output as unbatched commands", async () => {
-  const [one, other] = [await startServer(), await startServer()];
+  const [batchServer, referenceServer] = [await startServer(), await startServer()];
   const commands = (i: number) => [
     `ts-add t${i}`,
     `set Transit_Switch t${i} external_ids:i=${i} other_config:x='a b'`,
@@ -207,7 +207,7 @@ test("a 2,000-line batch gives the same state and output as unbatched commands",
   ];
   const all = Array.from({ length: 500 }, (_, i) => commands(i)).flat();
   expect(all).toHaveLength(2000);
-  const batch = await nbctl(one.remote, "--batch", writeTempFile(all.join("\n")));
+  const batch = await nbctl(batchServer.remote, "--batch", writeTempFile(all.join("\n")));
   expect(batch).toMatchObject({ stderr: "", status: 0 });
   // Join the commands into long command lines, because 2,000 processes would take minutes.
   let stdout = "";
@@ -215,14 +215,14 @@ test("a 2,000-line batch gives the same state and output as unbatched commands",
     const words = all
       .slice(at, at + 200)
       .flatMap((line) => ["--", ...line.replace("'a b'", "a\0b").split(" ")]);
-    const ended = await nbctlInHost(other.remote, ...words.map((word) => word.replace("\0", " ")));
+    const ended = await nbctlInHost(referenceServer.remote, ...words.map((word) => word.replace("\0", " ")));
     expect(ended).toMatchObject({ stderr: "", status: 0 });
     stdout += ended.stdout;
   }
   expect(batch.stdout).toBe(stdout);
   const state = ["-f", "csv", "--columns=name,external_ids,other_config", "list", "Transit_Switch"];
   const sorted = async (remote: string) => (await nbctlInHost(remote, ...state)).stdout.split("\n").sort();
-  expect(await sorted(one.remote)).toEqual(await sorted(other.remote));
+  expect(await sorted(batchServer.remote)).toEqual(await sorted(referenceServer.remote));
 }, 120_000);
 
 test("a batch accepts a 1 MB line and a line with 5,000 commands", async () => {

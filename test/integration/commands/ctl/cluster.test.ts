@@ -191,13 +191,13 @@ test(
     await Promise.all(shells);
 
     const { names, keys } = await readContents(cluster);
-    const there = (one: ReportedOutcome) =>
-      (one.kind === "add" ? keys : names).filter((id) => id === one.id).length;
+    const there = (reported: ReportedOutcome) =>
+      (reported.kind === "add" ? keys : names).filter((id) => id === reported.id).length;
     const counts = { done: 0, "there, uuid unknown": 0, unknown: 0 };
-    for (const one of progress.told) {
-      counts[one.outcome] += 1;
-      if (one.outcome === "unknown") expect(there(one), one.id).toBeLessThanOrEqual(1);
-      else expect({ ...one, there: there(one) }).toEqual({ ...one, there: 1 });
+    for (const reported of progress.told) {
+      counts[reported.outcome] += 1;
+      if (reported.outcome === "unknown") expect(there(reported), reported.id).toBeLessThanOrEqual(1);
+      else expect({ ...reported, there: there(reported) }).toEqual({ ...reported, there: 1 });
     }
     expect(new Set(names).size, "no name is there twice").toBe(names.length);
     console.log(`${KILLS} leaders killed: ${JSON.stringify(counts)}, ${progress.failures} failures`);

@@ -61,7 +61,7 @@ function create(model: Model, name: string): true {
 
 const noRow = (name: string) => `no row "${name}" in table Transit_Switch`;
 
-type LineFactory = (id: string, name: string, mine: string[]) => Omit<Line, "id">;
+type LineFactory = (id: string, name: string, ownKeys: string[]) => Omit<Line, "id">;
 
 const LINE_FACTORIES: readonly LineFactory[] = [
   (_, name) => ({
@@ -97,8 +97,8 @@ const LINE_FACTORIES: readonly LineFactory[] = [
       return true;
     },
   }),
-  (id, _, mine) => {
-    mine.push(id);
+  (id, _, ownKeys) => {
+    ownKeys.push(id);
     return {
       words: ["add", "Transit_Switch", "common", "external_ids", `${id}=1`],
       run: (model) => {
@@ -107,8 +107,8 @@ const LINE_FACTORIES: readonly LineFactory[] = [
       },
     };
   },
-  (_, __, mine) => {
-    const key = mine.shift() ?? "nothing";
+  (_, __, ownKeys) => {
+    const key = ownKeys.shift() ?? "nothing";
     return {
       words: ["remove", "Transit_Switch", "common", "external_ids", key],
       run: (model) => find(model, "common", noRow("common")).external_ids.delete(key),
@@ -129,11 +129,11 @@ const LINE_FACTORIES: readonly LineFactory[] = [
 
 async function runCommandLoop(number: number, remote: string, outcomes: ReportedOutcome[]): Promise<void> {
   const next = createRandom(SEED * 1000 + number);
-  const mine: string[] = [];
+  const ownKeys: string[] = [];
   for (let count = 0; count < LINES; count++) {
     const id = `shell${number}-${count}`;
     const kind = pickRandom(next, LINE_FACTORIES);
-    const line = { id, ...kind(id, pickRandom(next, SHARED), mine) };
+    const line = { id, ...kind(id, pickRandom(next, SHARED), ownKeys) };
     const started = Date.now();
     const { status, stderr } = await runCtlInHost("ovn-ic-nbctl", [
       `--db=${remote}`,
@@ -250,8 +250,8 @@ test(
     create(begin, "common");
     const snapshots = replay(history, begin);
     const counts = { changes: 0, nothing: 0, refused: 0 };
-    for (const one of outcomes) {
-      const { line, status, stderr } = one;
+    for (const outcome of outcomes) {
+      const { line, status, stderr } = outcome;
       if (status === 0 && committed.has(line.id)) {
         expect({ line: line.id, stderr }).toEqual({ line: line.id, stderr: "" });
         counts.changes += 1;
@@ -262,7 +262,7 @@ test(
       );
       counts[status === 0 ? "nothing" : "refused"] += 1;
       const output = status === 0 ? "nothing to do" : stderr;
-      expect([...listPossibleOutcomes(one, snapshots)], `${line.id} ${line.words.join(" ")}`).toContain(
+      expect([...listPossibleOutcomes(outcome, snapshots)], `${line.id} ${line.words.join(" ")}`).toContain(
         output,
       );
     }

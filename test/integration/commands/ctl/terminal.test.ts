@@ -80,12 +80,12 @@ test("no command writes control sequences to a terminal", async () => {
 test("output to a pipe is identical to OVN's", async () => {
   const { remote } = await startServer();
   for (const words of commands) {
-    const [ours, c] = await Promise.all(
+    const [actual, c] = await Promise.all(
       [NBCTL_COMMAND, UPSTREAM_NBCTL_COMMAND].map((program) =>
         runProgram([...program, `--db=${remote}`, ...words]),
       ),
     );
-    expect(ours, words.join(" ")).toEqual(c);
+    expect(actual, words.join(" ")).toEqual(c);
   }
 });
 

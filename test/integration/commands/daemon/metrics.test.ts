@@ -45,7 +45,7 @@ async function get(address: string, path: string): Promise<readonly [status: num
 /** Returns the value of one metric series. */
 async function readMetric(address: string, series: string): Promise<number> {
   const [, body] = await get(address, "/metrics");
-  const line = body.split("\n").find((one) => one.startsWith(`${series} `));
+  const line = body.split("\n").find((candidate) => candidate.startsWith(`${series} `));
   return line === undefined ? Number.NaN : Number(line.slice(series.length));
 }
 

@@ -46,7 +46,7 @@ test("the daemon sends ready, watchdog and stopping notifications to systemd", a
   const { socket, messages } = await listenForNotifications(directory);
   const child = start(OVN_IC_COMMAND, directory, { NOTIFY_SOCKET: socket, WATCHDOG_USEC: "100000" });
   await waitUntil(
-    () => messages().filter((one) => one === "WATCHDOG=1").length > 2,
+    () => messages().filter((message) => message === "WATCHDOG=1").length > 2,
     "watchdog notifications arrive",
   );
   expect(messages()).toContain("READY=1 STATUS=standby");
@@ -61,7 +61,7 @@ test("the daemon falls back to systemd-notify without koffi", async () => {
   const { socket, messages } = await listenForNotifications(directory);
   start(installProgram("ovn-ic", directory), directory, { NOTIFY_SOCKET: socket });
   await waitUntil(
-    () => messages().some((one) => one.includes("READY=1 STATUS=standby")),
+    () => messages().some((message) => message.includes("READY=1 STATUS=standby")),
     "the daemon is ready",
   );
 });

@@ -37,14 +37,14 @@ const NOBODY_UID = 65_534;
 function makeDirectories() {
   const whole = createTempDirectory();
   chmodSync(whole, 0o755);
-  const theirs = join(whole, "theirs");
-  mkdirSync(theirs);
-  chownSync(theirs, NOBODY_UID, NOBODY_UID);
+  const userDirectory = join(whole, "theirs");
+  mkdirSync(userDirectory);
+  chownSync(userDirectory, NOBODY_UID, NOBODY_UID);
   const roots = join(whole, "roots");
   mkdirSync(roots);
   const file = join(roots, "file");
   writeFileSync(file, "root's\n", { mode: 0o600 });
-  return { theirs, roots, file };
+  return { theirs: userDirectory, roots, file };
 }
 
 const UNSAFE_FILE_CASES: readonly [
@@ -93,13 +93,13 @@ test.each(UNSAFE_FILE_CASES)(
 );
 
 test("--log-file follows a directory symlink only if root owns it", async () => {
-  const { theirs, roots } = makeDirectories();
-  const link = join(theirs, "logs");
+  const { theirs: userDirectory, roots } = makeDirectories();
+  const link = join(userDirectory, "logs");
   symlinkSync(roots, link);
   lchownSync(link, NOBODY_UID, NOBODY_UID);
   const log = join(link, "x.log");
   const words = [...OVN_IC_COMMAND, "--detach", "--user=nobody", `--log-file=${log}`];
-  expect(await runProgram(words, buildDaemonEnv(theirs))).toMatchObject({
+  expect(await runProgram(words, buildDaemonEnv(userDirectory))).toMatchObject({
     status: 1,
     stderr: expect.stringContaining(
       `failed to open ${log} for logging: path component logs is a symbolic link owned by another user, which is not allowed with --user`,
@@ -110,21 +110,21 @@ test("--log-file follows a directory symlink only if root owns it", async () => 
   // The daemon follows symlinks that are owned by root, because /var/log can be such a symlink.
   lchownSync(link, 0, 0);
   const under = [...OVN_IC_COMMAND, "--user=nobody", `--log-file=${log}`, "--unixctl=/nix/x.ctl"];
-  expect(await runProgram(under, buildDaemonEnv(theirs))).toMatchObject({ status: 1 });
+  expect(await runProgram(under, buildDaemonEnv(userDirectory))).toMatchObject({ status: 1 });
   expect(statSync(join(roots, "x.log"))).toMatchObject({ uid: NOBODY_UID, nlink: 1 });
 });
 
 test("the monitor process drops its privileges, restarts the daemon, and does not follow a symlink that replaces the log file", async () => {
-  const { theirs, roots, file } = makeDirectories();
+  const { theirs: userDirectory, roots, file } = makeDirectories();
   const args = ["-vconsole:off", "--user=nobody", "--monitor"];
   // The user must be able to read the program, which may not be true of the checkout.
-  const daemon = await DetachedDaemon.start(installProgram("ovn-ic", roots), { args, directory: theirs });
+  const daemon = await DetachedDaemon.start(installProgram("ovn-ic", roots), { args, directory: userDirectory });
   const { pid } = daemon;
   const monitor = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
   expect(readFileSync(`/proc/${monitor}/status`, "utf8")).toMatch(
     /^Uid:(\t65534){4}\nGid:(\t65534){4}\n.*\nGroups:\t(65534 )+$/m,
   );
-  const log = join(theirs, "ovn-ic.log");
+  const log = join(userDirectory, "ovn-ic.log");
   execFileSync("ln", ["-sfn", file, log]);
   lchownSync(log, NOBODY_UID, NOBODY_UID);
   process.kill(pid, "SIGSEGV");
@@ -148,10 +148,10 @@ const DISABLE_ID_CHANGES = `
     };`;
 
 testIf(!IS_NATIVE)("--user fails with the alternatives if Node.js cannot change its user", async () => {
-  const { theirs, roots, file } = makeDirectories();
+  const { theirs: userDirectory, roots, file } = makeDirectories();
   const preload = join(roots, "preload.cjs");
   writeFileSync(preload, DISABLE_ID_CHANGES);
-  const env = { ...buildDaemonEnv(theirs), NODE_OPTIONS: `--require=${preload}` };
+  const env = { ...buildDaemonEnv(userDirectory), NODE_OPTIONS: `--require=${preload}` };
   for (const form of [[], ["--monitor"], ["--detach", "--monitor"]]) {
     const words = [...OVN_IC_COMMAND, ...form, "--user=nobody", "-vconsole:off", `--log-file=${file}`];
     expect(await runProgram(words, env)).toMatchObject({
@@ -165,13 +165,13 @@ testIf(!IS_NATIVE)("--user fails with the alternatives if Node.js cannot change 
 });
 
 test("a link or FIFO at the pidfile path is left untouched", async () => {
-  const { theirs, file } = makeDirectories();
-  const pidfile = join(theirs, "x.pid");
+  const { theirs: userDirectory, file } = makeDirectories();
+  const pidfile = join(userDirectory, "x.pid");
   for (const make of [() => symlinkSync(file, pidfile), () => execFileSync("mkfifo", [pidfile])]) {
     make();
     const { ino } = lstatSync(pidfile);
     const words = [...OVN_IC_COMMAND, "--detach", `--pidfile=${pidfile}`, "-vconsole:off"];
-    expect(await runProgram(words, buildDaemonEnv(theirs))).toEqual({
+    expect(await runProgram(words, buildDaemonEnv(userDirectory))).toEqual({
       stdout: "",
       status: 1,
       stderr: `ovn-ic: ${pidfile}: not a regular file; remove it or choose another pidfile\n`,
@@ -183,12 +183,12 @@ test("a link or FIFO at the pidfile path is left untouched", async () => {
 });
 
 test("a non-socket at the control socket path is left untouched", async () => {
-  const { theirs, file } = makeDirectories();
-  const socket = join(theirs, "x.ctl");
-  for (const target of [file, join(theirs, "nothing")]) {
+  const { theirs: userDirectory, file } = makeDirectories();
+  const socket = join(userDirectory, "x.ctl");
+  for (const target of [file, join(userDirectory, "nothing")]) {
     symlinkSync(target, socket);
     const words = [...OVN_IC_COMMAND, "--detach", `--unixctl=${socket}`, "-vconsole:off"];
-    expect(await runProgram(words, buildDaemonEnv(theirs))).toEqual({
+    expect(await runProgram(words, buildDaemonEnv(userDirectory))).toEqual({
       stdout: "",
       status: 1,
       stderr: `ovn-ic: ${socket}: could not initialize control socket (file exists and is not a socket; remove it or choose another path)\n`,

@@ -3,19 +3,19 @@ import { installProgram } from "#test/harness/programs/built-programs";
 import { createTempDirectory, DetachedDaemon, runProgram } from "#test/harness/programs/ic-daemon";
 
 test("without koffi, the daemon runs with a warning and its pidfile still blocks a second instance", async () => {
-  const ours = installProgram("ovn-ic", createTempDirectory());
-  const daemon = await DetachedDaemon.start(ours, { args: ["-vconsole:off"] });
+  const command = installProgram("ovn-ic", createTempDirectory());
+  const daemon = await DetachedDaemon.start(command, { args: ["-vconsole:off"] });
   // On a slow machine, the daemon also warns about the missing databases.
   expect(daemon.log.filter((line) => line.startsWith("daemon_unix|WARN|"))).toEqual([
     `daemon_unix|WARN|${daemon.pidfile} will not be locked, so ovn-appctl -t NAME will treat it as stale: ` +
       "install the koffi package alongside ovn-ic-tools (npm install koffi)",
   ]);
   const words = ["-vconsole:off", "--syslog-method=unix:/nowhere"];
-  const other = await DetachedDaemon.start(ours, { args: words });
+  const other = await DetachedDaemon.start(command, { args: words });
   expect(other.log).toContain(
     "vlog|WARN|cannot log to syslog (unix:/nowhere): install the koffi package alongside ovn-ic-tools (npm install koffi)",
   );
-  const again = [...ours, "--pidfile", "--detach", "-vconsole:off"];
+  const again = [...command, "--pidfile", "--detach", "-vconsole:off"];
   expect(await runProgram(again, daemon.env)).toMatchObject({
     status: 1,
     stderr: `ovn-ic: ${daemon.pidfile}: already running as pid ${daemon.pid}, aborting\n`,

@@ -95,7 +95,7 @@ it.each([
   const cluster = await startCluster({ schema, extraArgs, electionTimer: 300_000 });
   onTestFinished(() => cluster.stop());
   const leader = await cluster.leader();
-  const member = cluster.members.find((one) => (one === leader) === (role === "leader"));
+  const member = cluster.members.find((candidate) => (candidate === leader) === (role === "leader"));
   if (member === undefined) throw new Error(`the cluster has no ${role}`);
   const admin = await connect(member.remote, schema.name);
   const table = GLOBAL_TABLES[name];

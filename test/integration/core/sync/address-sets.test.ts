@@ -140,7 +140,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
     // the port group is deleted.
     const addresses = async (name: string) =>
       (await selectRows(sandbox, "az2.sb", "Address_Set", "name,addresses")).find(
-        ([one]) => one === name,
+        ([setName]) => setName === name,
       )?.[1];
     await nbctl("az2", "--wait=sb", "pg-add", "pg2");
     await settled();

@@ -73,10 +73,10 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await Promise.all(["az1", "az2"].map((zone) => listLearnedRoutes(sandbox, zone)))).toEqual(
       learned,
     );
-    const [ours, other] = before.zones;
+    const [ownZone, otherZone] = before.zones;
     expect(warned.join("\n")).toMatch(
       new RegExp(
-        `zone-name-taken: .*another zone .*${other?.[1]}.*remains az1 \\(Availability_Zone ${ours?.[1]}`,
+        `zone-name-taken: .*another zone .*${otherZone?.[1]}.*remains az1 \\(Availability_Zone ${ownZone?.[1]}`,
       ),
     );
 
@@ -84,8 +84,8 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await nbctl("az2", "set", "NB_Global", ".", "name=oslo");
     await settled();
     const renamed = [
-      ["az2", ours?.[1]],
-      ["oslo", other?.[1]],
+      ["az2", ownZone?.[1]],
+      ["oslo", otherZone?.[1]],
     ];
     expect(await readIcRows(sandbox)).toEqual({ ...before, zones: renamed });
 

@@ -18,7 +18,7 @@ const setGlobal = (sandbox: Sandbox, setting: string) =>
   sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", setting], "az1");
 
 const sumTransactions = (sandbox: Sandbox) =>
-  Object.values(countTransactions(sandbox)).reduce((a, b) => a + b);
+  Object.values(countTransactions(sandbox)).reduce((sum, value) => sum + value);
 
 async function readRecord(sandbox: Sandbox, name: string): Promise<string> {
   const args = ["--if-exists", "get", "NB_Global", ".", `external_ids:interconn-cron-${name}`];

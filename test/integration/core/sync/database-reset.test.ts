@@ -26,18 +26,18 @@ async function readZoneState(sandbox: Sandbox, zone: string) {
 }
 
 /** Records subsequent deletions in a zone. */
-function recordDeletions(one: Controller): string[] {
+function recordDeletions(controller: Controller): string[] {
   const lost: string[] = [];
   for (const name of ["nb", "sb"] as const)
-    one.connections[name].replica.subscribe((changes) => {
+    controller.connections[name].replica.subscribe((changes) => {
       for (const { table, new: now } of changes) if (now === null) lost.push(`${name} ${table}`);
     });
   return lost;
 }
 
 describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
-  const held = (one: Controller) =>
-    one.waitUntil(() => one.scheduler.isBlocked && one.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
+  const held = (controller: Controller) =>
+    controller.waitUntil(() => controller.scheduler.isBlocked && controller.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
 
   it("does not delete transit switches, and sync resumes once they are recreated", async () => {
     const warned: string[] = [];
@@ -99,9 +99,9 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     await resetDatabase(sandbox, "nb");
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     await addRouter();
-    const all = (one: Controller) => one.view.icNb.Transit_Router.size === 1 && (one.settled || one.stuck);
+    const all = (controller: Controller) => controller.view.icNb.Transit_Router.size === 1 && (controller.settled || controller.stuck);
     await Promise.all(
-      [az1, az2].map((one) => one.waitUntil(() => all(one), AbortSignal.timeout(WAIT_TIMEOUT_MS))),
+      [az1, az2].map((controller) => controller.waitUntil(() => all(controller), AbortSignal.timeout(WAIT_TIMEOUT_MS))),
     );
     expect(await ports()).toEqual(before);
     await addPort();

@@ -34,17 +34,17 @@ describe("multiple switches for one transit switch", { timeout: 3 * WAIT_TIMEOUT
         ),
       );
     }
-    const theirs = (await selectRows(sandbox, "az1.nb", "Logical_Switch", "name,_uuid")).filter(([name]) =>
+    const existingSwitches = (await selectRows(sandbox, "az1.nb", "Logical_Switch", "name,_uuid")).filter(([name]) =>
       names.includes(String(name)),
     );
     for (const name of names) await sandbox.run("ovn-ic-nbctl", ["ts-add", name]);
     await settled();
-    for (const [name, uuid] of theirs)
+    for (const [name, uuid] of existingSwitches)
       await nbctl("az1", "set", "Logical_Switch", String(uuid), `other_config:interconn-ts=${name}`);
     await settled();
     const left = await selectRows(sandbox, "az1.nb", "Logical_Switch", "name,_uuid,ports,other_config");
     expect(left.filter(([name]) => names.includes(String(name))).map(([name, uuid]) => [name, uuid])).toEqual(
-      theirs,
+      existingSwitches,
     );
     for (const [name, , , config] of left)
       if (names.includes(String(name))) expect(config).toHaveProperty("requested-tnl-key");
@@ -93,7 +93,7 @@ describe("multiple switches for one transit switch", { timeout: 3 * WAIT_TIMEOUT
     observer.start();
     await observer.waitUntil(() => observer.state === "standby", AbortSignal.timeout(WAIT_TIMEOUT_MS));
     const deletions = planFullPass(observer.view, RECONCILERS).flatMap(({ parts }) =>
-      parts.flatMap(({ operations }) => operations.filter((one) => one.kind === "delete")),
+      parts.flatMap(({ operations }) => operations.filter((operation) => operation.kind === "delete")),
     );
     expect(deletions.map(({ old, verify }) => [old.name, verify])).toEqual([["spare", ["ports"]]]);
     await observer.close();
@@ -139,19 +139,19 @@ describe("multiple routers for one transit router", { timeout: 3 * WAIT_TIMEOUT_
         "aa:aa:aa:aa:cc:01",
         `10.77.${i}.1/24`,
       );
-    const theirs = (await selectRows(sandbox, "az1.nb", "Logical_Router", "name,_uuid")).filter(([name]) =>
+    const existingRouters = (await selectRows(sandbox, "az1.nb", "Logical_Router", "name,_uuid")).filter(([name]) =>
       names.includes(String(name)),
     );
     await writeDatabase(icNb, sandbox.icNb, (transaction) => {
       for (const name of names) transaction.insert("Transit_Router", { name });
     });
     await settle(sandbox, az1);
-    for (const [name, uuid] of theirs)
+    for (const [name, uuid] of existingRouters)
       await nbctl("set", "Logical_Router", String(uuid), `options:interconn-tr=${name}`);
     await settle(sandbox, az1);
     const left = await selectRows(sandbox, "az1.nb", "Logical_Router", "name,_uuid,options");
     expect(left.filter(([name]) => names.includes(String(name))).map(([name, uuid]) => [name, uuid])).toEqual(
-      theirs,
+      existingRouters,
     );
     for (const [name, , options] of left)
       if (names.includes(String(name))) expect(options).toHaveProperty("requested-tnl-key");

@@ -64,16 +64,16 @@ async function startWithClonedZone(): Promise<Sandbox> {
 async function attachZone(
   sandbox: Sandbox,
   zone: (typeof ZONES)[number],
-  one?: TestController,
+  controller?: TestController,
 ): Promise<void> {
-  await one?.waitUntil(() => one.view.nbIndexes.switchByTransitSwitch.has("ts1"), timeoutSignal());
+  await controller?.waitUntil(() => controller.view.nbIndexes.switchByTransitSwitch.has("ts1"), timeoutSignal());
   await attachToSwitch(sandbox, zone, ZONES.indexOf(zone) + 1);
 }
 
 /** Waits until the interval between two consecutive writes by the controller is at least `milliseconds`. */
-async function waitForPause(one: ObservedController, milliseconds: number): Promise<void> {
-  const longest = () => Math.max(...one.times.slice(1).map((time, i) => time - (one.times[i] ?? 0)));
-  await one.waitUntil(() => longest() >= milliseconds, timeoutSignal());
+async function waitForPause(controller: ObservedController, milliseconds: number): Promise<void> {
+  const longest = () => Math.max(...controller.times.slice(1).map((time, i) => time - (controller.times[i] ?? 0)));
+  await controller.waitUntil(() => longest() >= milliseconds, timeoutSignal());
 }
 
 /** Returns the zone rows and the owning zone of each gateway and port. */
@@ -100,14 +100,14 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
       ObservedController,
       ObservedController,
     ];
-    for (const one of [az1, az2, az3]) one.start();
+    for (const controller of [az1, az2, az3]) controller.start();
     await Promise.all([
       attachZone(sandbox, "az1", az1),
       attachZone(sandbox, "az2", az2),
       attachZone(sandbox, "az3", az3),
     ]);
-    for (const one of [az1, az2])
-      await one.waitUntil(() => one.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
+    for (const controller of [az1, az2])
+      await controller.waitUntil(() => controller.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
     const told = az1.messages.find((text) => CONFLICT.test(text))?.match(CONFLICT) ?? [];
     expect(told.slice(1)).toEqual(["gw1", "10.255.0.1", "gw2", "10.255.0.2"]);
     expect(az2.messages.find((text) => CONFLICT.test(text))).toMatch(/this deployment has gateway gw2/);
@@ -120,10 +120,10 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     // The third zone keeps syncing. The two zones with the same name keep syncing the rows that are not in
     // conflict.
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-    for (const one of [az1, az2, az3])
-      await one.waitUntil(
+    for (const controller of [az1, az2, az3])
+      await controller.waitUntil(
         () =>
-          [...one.view.nbIndexes.switchByTransitSwitch.find("ts2")].some((row) =>
+          [...controller.view.nbIndexes.switchByTransitSwitch.find("ts2")].some((row) =>
             row.other_config.has("requested-tnl-key"),
           ),
         timeoutSignal(),

@@ -65,6 +65,6 @@ it("a forged transit port binding does not affect routes", {
   await forge("az1");
   await settled();
   expect(await selectRows(sandbox, "ic.sb", "Port_Binding", "logical_port")).not.toContainEqual(["ls1-lr1"]);
-  expect(log().filter((one) => one["Route"] !== undefined)).toEqual([]);
+  expect(log().filter((transaction) => transaction["Route"] !== undefined)).toEqual([]);
   expect(az1.scheduler.problems).toEqual([]);
 });

@@ -10,11 +10,11 @@ describe("gateways", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       const chassis = await selectRows(sandbox, "az2.sb", "Chassis", "name,hostname,other_config,encaps");
       const encaps = await selectRows(sandbox, "az2.sb", "Encap", "_uuid,type,ip,options,chassis_name");
       const own = chassis.find(([name]) => name === "gw1");
-      const mine = encaps
+      const chassisEncaps = encaps
         .filter(([, , , , name]) => name === "gw1")
         .map(([, type, ip, options]) => [type, ip, options])
         .sort();
-      return own && { hostname: own[1], config: own[2], encaps: mine };
+      return own && { hostname: own[1], config: own[2], encaps: chassisEncaps };
     };
     expect(await remote()).toEqual({
       hostname: "",

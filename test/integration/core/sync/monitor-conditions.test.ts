@@ -140,7 +140,7 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     // must not delete any route while loading them, even temporarily.
     const [nbLog, icSbLog] = [sandbox.azs.get("az1")?.nb ?? "", sandbox.icSb].map(followTransactionLog);
     const rowsOf = (log: typeof nbLog, table: string) =>
-      (log?.() ?? []).flatMap((one) => Object.values(one[table] ?? {}));
+      (log?.() ?? []).flatMap((transaction) => Object.values(transaction[table] ?? {}));
     const deleted = (log: typeof nbLog, table: string) => rowsOf(log, table).filter((row) => row === null);
     await attachToSwitch(sandbox, "az1", 1, "ts2");
     await settled();

@@ -85,28 +85,28 @@ describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("are limited per zone, oldest first", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
-    const theirs = async () => (await listRemotePorts(zones)).filter((name) => name !== "ts1-az2");
+    const listAz9Ports = async () => (await listRemotePorts(zones)).filter((name) => name !== "ts1-az2");
     for (const name of ["q", "m"]) await az9.port(name, name.charCodeAt(0));
     await zones.settled();
     await zones.nbctl("az1", "set", "NB_Global", ".", "options:ic-max-ports=2");
     for (const name of ["a", "z"]) await az9.port(name, name.charCodeAt(0));
     await zones.settled();
-    expect(await theirs()).toEqual(["m", "q"]);
+    expect(await listAz9Ports()).toEqual(["m", "q"]);
     expect(listRejectionReasons(zones.az1)).toEqual(Array(2).fill("too-many-ports ic-max-ports"));
     await zones.az1.close();
     const again = createTestController(zones.sandbox, "az1");
     again.start();
     await settle(zones.sandbox, again, zones.az2);
-    expect(await theirs()).toEqual(["m", "q"]);
+    expect(await listAz9Ports()).toEqual(["m", "q"]);
     await az9.deleteRow("Port_Binding", "logical_port", "m");
     await settle(zones.sandbox, again, zones.az2);
-    expect(await theirs()).toHaveLength(2);
-    expect(await theirs()).toContain("q");
+    expect(await listAz9Ports()).toHaveLength(2);
+    expect(await listAz9Ports()).toContain("q");
     // If a remote port is deleted manually, the controller recreates it or creates the next eligible remote
     // port.
     await zones.nbctl("az1", "lsp-del", "q");
     await settle(zones.sandbox, again, zones.az2);
-    expect(await theirs()).toHaveLength(2);
+    expect(await listAz9Ports()).toHaveLength(2);
   });
 });
 

@@ -59,7 +59,7 @@ describe.each(schemas)("controllers that start at once, with %s", (_, options) =
     await addSwitches(sandbox, SWITCHES);
     await Promise.all(ZONES.map((zone, i) => addRouter(sandbox, zone, i + 1)));
     const controllers = ZONES.map((zone) => createTestController(sandbox, zone));
-    for (const one of controllers) one.start();
+    for (const controller of controllers) controller.start();
     await settle(sandbox, ...controllers);
     await Promise.all(
       ZONES.map(async (zone, i) => {
@@ -74,11 +74,11 @@ describe.each(schemas)("controllers that start at once, with %s", (_, options) =
       for (const row of replica.table("Datapath_Binding")) transaction.delete("Datapath_Binding", row._uuid);
       for (const row of replica.table("Port_Binding")) transaction.delete("Port_Binding", row._uuid);
     });
-    const leader = controllers.find((one) => one.view.leader);
+    const leader = controllers.find((controller) => controller.view.leader);
     await leader?.close();
-    const others = controllers.filter((one) => one !== leader);
+    const others = controllers.filter((controller) => controller !== leader);
     await settle(sandbox, ...others);
-    expect(others.some((one) => one.view.leader)).toBe(true);
+    expect(others.some((controller) => controller.view.leader)).toBe(true);
 
     const written = log();
     const text = (row: Record<string, unknown>, ...columns: string[]) =>
@@ -88,7 +88,7 @@ describe.each(schemas)("controllers that start at once, with %s", (_, options) =
     const ports = checkUnique(written, "Port_Binding", (row) => text(row, "logical_port"));
     checkUnique(written, "Port_Binding", (row) => text(row, "transit_switch", "tunnel_key"));
     expect(ports).toBeGreaterThanOrEqual(12);
-    for (const one of others) expect(one.scheduler.problems).toEqual([]);
+    for (const controller of others) expect(controller.scheduler.problems).toEqual([]);
   });
 });
 

@@ -42,7 +42,7 @@ describe("a relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       az1.start();
       const { session } = az1.connections[name].client;
       await az1.waitUntil(
-        () => listOtherDatabases(name).every((one) => az1.connections[one].replica.complete),
+        () => listOtherDatabases(name).every((database) => az1.connections[database].replica.complete),
         timeoutSignal(),
       );
       await expect
@@ -141,5 +141,5 @@ describe("a read relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 });
 
 function listOtherDatabases(name: DatabaseName): DatabaseName[] {
-  return (["nb", "sb", "icNb", "icSb"] as const).filter((one) => one !== name);
+  return (["nb", "sb", "icNb", "icSb"] as const).filter((database) => database !== name);
 }

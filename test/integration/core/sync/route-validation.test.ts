@@ -263,7 +263,7 @@ describe("the per-zone route limit", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const learned = async () =>
       (await listLearnedRoutes(sandbox, "az1"))
         .filter((route) => route !== ROUTE_FROM_AZ2)
-        .map((one) => one.slice(0, 4));
+        .map((route) => route.slice(0, 4));
     for (const n of [3, 1]) await az9.route(`10.${n}.0.0/16`);
     await settled();
     await nbctl("az1", "set", "NB_Global", ".", "options:ic-max-routes=2");
@@ -287,7 +287,7 @@ describe("the per-zone route limit", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await learned()).toContain("10.3");
     expect(await learned()).toHaveLength(2);
     // A route that is rejected for another reason also stops counting towards the route limit.
-    const other = (await learned()).find((one) => one !== "10.3") ?? "";
+    const other = (await learned()).find((prefix) => prefix !== "10.3") ?? "";
     await nbctl("az1", "lr-route-add", "lr1", `${other}.0.0/16`, "10.0.1.9");
     await settle(sandbox, again, az2);
     await nbctl("az1", "lr-route-del", "lr1", `${other}.0.0/16`);

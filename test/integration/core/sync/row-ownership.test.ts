@@ -100,14 +100,14 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const before = await list();
     await global((transaction, replica) => {
       const zones = [...replica.table("Availability_Zone")];
-      const [ours, theirs] = ["az1", "az2"].map((name) => zones.find((row) => row.name === name)?._uuid);
-      if (ours === undefined || theirs === undefined) throw new Error("a zone is not registered");
+      const [ownZone, otherZone] = ["az1", "az2"].map((name) => zones.find((row) => row.name === name)?._uuid);
+      if (ownZone === undefined || otherZone === undefined) throw new Error("a zone is not registered");
       for (const row of replica.table("Gateway"))
-        if (row.availability_zone === ours)
-          transaction.update("Gateway", row._uuid, { availability_zone: theirs, hostname: "theirs" });
+        if (row.availability_zone === ownZone)
+          transaction.update("Gateway", row._uuid, { availability_zone: otherZone, hostname: "theirs" });
       for (const row of replica.table("Port_Binding"))
-        if (row.availability_zone === ours)
-          transaction.update("Port_Binding", row._uuid, { availability_zone: theirs });
+        if (row.availability_zone === ownZone)
+          transaction.update("Port_Binding", row._uuid, { availability_zone: otherZone });
     });
     await settled();
     // az1 reclaims its rows. At the same time, az2 deletes any gateway that has no chassis, so the two
@@ -130,13 +130,13 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const { az1, settled, nbctl, global, list, problems } = await startObservedZones();
     const before = await list();
     await global((transaction, replica) => {
-      const ours = [...replica.table("Availability_Zone")].find((row) => row.name === "az1")?._uuid;
-      if (ours === undefined) throw new Error("az1 is not registered");
-      transaction.update("Availability_Zone", ours, { name: "az9" });
-      const theirs = transaction.insert("Availability_Zone", { name: "az1" });
+      const ownZone = [...replica.table("Availability_Zone")].find((row) => row.name === "az1")?._uuid;
+      if (ownZone === undefined) throw new Error("az1 is not registered");
+      transaction.update("Availability_Zone", ownZone, { name: "az9" });
+      const otherZone = transaction.insert("Availability_Zone", { name: "az1" });
       for (const row of replica.table("Gateway"))
-        if (row.availability_zone === ours)
-          transaction.update("Gateway", row._uuid, { availability_zone: theirs });
+        if (row.availability_zone === ownZone)
+          transaction.update("Gateway", row._uuid, { availability_zone: otherZone });
     });
     await settled();
     const { zones, ...rest } = await list();
@@ -165,13 +165,13 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const log = followTransactionLog(sandbox.icSb);
     const give = () =>
       global((transaction, replica) => {
-        const theirs = [...replica.table("Availability_Zone")].find((row) => row.name === "az2")?._uuid;
-        if (theirs === undefined) throw new Error("az2 is not registered");
+        const otherZone = [...replica.table("Availability_Zone")].find((row) => row.name === "az2")?._uuid;
+        if (otherZone === undefined) throw new Error("az2 is not registered");
         for (const row of replica.table("Gateway"))
-          if (row.name === "gw1") transaction.update("Gateway", row._uuid, { availability_zone: theirs });
+          if (row.name === "gw1") transaction.update("Gateway", row._uuid, { availability_zone: otherZone });
         for (const row of replica.table("Port_Binding"))
           if (row.logical_port === "ts1-az1")
-            transaction.update("Port_Binding", row._uuid, { availability_zone: theirs });
+            transaction.update("Port_Binding", row._uuid, { availability_zone: otherZone });
       });
     const isOurs = () =>
       az1.settled &&
@@ -189,11 +189,11 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     ]);
     expect(dropped.counts.get("row-reassigned")).toBe(0);
     // No route, gateway or port was withdrawn.
-    const changed = log().flatMap((one) =>
-      ["Route", "Gateway", "Port_Binding"].flatMap((table) => Object.values(one[table] ?? {})),
+    const changed = log().flatMap((record) =>
+      ["Route", "Gateway", "Port_Binding"].flatMap((table) => Object.values(record[table] ?? {})),
     );
     expect(changed.filter((row) => row === null)).toEqual([]);
-    expect(log().filter((one) => one["Route"] !== undefined)).toEqual([]);
+    expect(log().filter((record) => record["Route"] !== undefined)).toEqual([]);
 
     for (let i = 0; i < 4; i++) {
       const written = az1.written.length;

@@ -43,7 +43,7 @@ describe("sequence numbers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       await answered(number);
       for (const zone of ["az1", "az2"]) {
         const config = await selectRows(sandbox, `${zone}.nb`, "Logical_Switch", "name,other_config");
-        expect(config.find(([one]) => one === name)?.[1]).toHaveProperty("requested-tnl-key");
+        expect(config.find(([switchName]) => switchName === name)?.[1]).toHaveProperty("requested-tnl-key");
       }
       expect(zones()).toEqual({ az1: number, az2: number });
       expect(south()?.nb_ic_cfg).toBe(number);

@@ -170,7 +170,7 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
     await nbctl("set", "NB_Global", ".", "options:ic-max-svc-monitors=3");
     await settled();
     const some = monitored();
-    expect(before.filter((one) => some.includes(one))).toHaveLength(6);
+    expect(before.filter((monitor) => some.includes(monitor))).toHaveLength(6);
     await az2.close();
     expect(await syncOnce(sandbox, "az2")).toEqual([]);
   });

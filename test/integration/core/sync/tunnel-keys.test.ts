@@ -35,7 +35,7 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
     await settle(sandbox, az1);
     const keys = () => [...az1.view.icSb.Datapath_Binding].map((row) => Number(row.tunnel_key));
     const all = Array.from({ length: 3072 }, (_, i) => 1024 + i);
-    expect(keys().sort((a, b) => a - b)).toEqual(all);
+    expect(keys().sort((left, right) => left - right)).toEqual(all);
     expect([...warnings]).toEqual([]);
 
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "late"]);

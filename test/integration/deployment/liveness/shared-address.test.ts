@@ -18,7 +18,7 @@ test("the leader is found after the only remote has led to a follower", async ()
     await cluster.stop();
   });
   const leader = await cluster.leader();
-  const link = await network.addLink(cluster.members.find((one) => one !== leader)?.remotes.tcp ?? "");
+  const link = await network.addLink(cluster.members.find((member) => member !== leader)?.remotes.tcp ?? "");
   const endpoint = { remotes: link.remote, tls: {} };
   const servers = pool.getServers("icNb", endpoint);
   expect(await servers.identify({ timeout })).toMatchObject([{ state: { leader: false } }]);

@@ -22,7 +22,7 @@ async function decide(assertion: Assertion): Promise<string | undefined> {
   await oracle.change([`ic set Transit_Switch ts1 'external_ids:${ASSERTIONS_KEY_PREFIX}test=${value}'`]);
   const deployment = await readLabState(oracle.lab);
   const [whole, scoped] = [deployment, selectDomains(deployment, { switches: ["ts1"] })].map(
-    (one) => evaluateAssertions(one)[0]?.state,
+    (state) => evaluateAssertions(state)[0]?.state,
   );
   expect(scoped).toBe(whole);
   return whole;
@@ -52,7 +52,7 @@ test("reachable is satisfied for one address only if a port or a VIP has it", as
 test("unreachable is unknown if a mirror copies the source's packets to a VM of another tenant", async () => {
   const tenant = [
     "az1 lr-add blue",
-    ...networkCommands(1, 2).map((one) => one.replace("lrp-add lr1", "lrp-add blue")),
+    ...networkCommands(1, 2).map((command) => command.replace("lrp-add lr1", "lrp-add blue")),
   ];
   // A copy keeps its destination MAC, and the oracle's hosts accept only frames for their own.
   const sink = { ...createHost(1, 2, 2), mac: createHost(1, 1, 2).gatewayMac };

@@ -36,7 +36,7 @@ export async function checkGroups(
 ): Promise<GroupResults> {
   await oracle.deploy(buildDeployment(groups, exchangesDefaultRoutes));
   const state = await readLabState(oracle.lab);
-  const results = new Map(evaluateAssertions(state).map((one) => [describeAssertion(one.assertion), one]));
+  const results = new Map(evaluateAssertions(state).map((result) => [describeAssertion(result.assertion), result]));
   const cases = groups.flatMap((group) => {
     const probes = listProbes(group);
     return group.assertions.flatMap((subject) => {
@@ -46,7 +46,7 @@ export async function checkGroups(
       const isLeak = result.state === "violated" && result.assertion.expect === "unreachable";
       const isTested = result.state === "satisfied" || isLeak;
       return [
-        { group, result, judge, probes: isTested ? probes.filter((one) => judge.isRelevant(one)) : [] },
+        { group, result, judge, probes: isTested ? probes.filter((probe) => judge.isRelevant(probe)) : [] },
       ];
     });
   });

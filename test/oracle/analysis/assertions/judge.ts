@@ -23,13 +23,13 @@ const FIRST_CLIENT_PORT = 20_000;
 /** Lists a request of each service from each address of a tenant to each address that is not its own. */
 export function listProbes({ tenants, families, virtualAddresses }: TenantGroup): Probe[] {
   const unused = tenants.flatMap(({ block }) =>
-    families.map((one) => hostAddress(one, block, UNUSED_NETWORK, 10)),
+    families.map((family) => hostAddress(family, block, UNUSED_NETWORK, 10)),
   );
   const virtual = virtualAddresses.map(({ address }) => address);
   let clientPort = FIRST_CLIENT_PORT;
   return tenants.flatMap((tenant, i) => {
     const others = tenants
-      .filter((one) => one !== tenant)
+      .filter((otherTenant) => otherTenant !== tenant)
       .flatMap(({ vms }) => vms.flatMap((vm) => vm.addresses));
     const destinations = [...new Set([...others, ...unused, ...virtual])];
     return tenant.vms.flatMap((sender) =>
@@ -90,7 +90,7 @@ export class AssertionJudge {
     if (assertion.expect === "reachable") return !this.#isAnswered(outcome);
     return outcome.arrivals.some(
       ({ host, header }) =>
-        hasHost(to, host) && [outcome.header, header].some((one) => this.#coversRequest(one)),
+        hasHost(to, host) && [outcome.header, header].some((candidate) => this.#coversRequest(candidate)),
     );
   }
 
@@ -131,7 +131,7 @@ function listCoveredPrefixes(
     ),
   );
   return [...router.networks, ...advertised.map(({ ip_prefix }) => ip_prefix)].filter(
-    (one) => !one.endsWith("/0"),
+    (network) => !network.endsWith("/0"),
   );
 }
 

@@ -131,10 +131,10 @@ function createSegment({ protocol, isUnsolicited = false }: ProbeService, isRepl
 
 /** Returns a text such as `udp 10.1.1.10:53 > 10.2.1.10:4000 from g1t1-vm1 arrived at g1t2-vm1 as ...`. */
 export function describeOutcome({ sender, service, header, arrivals, replies }: ProbeOutcome): string {
-  const format = (one: PacketHeader) =>
-    `${one.source}:${one.sourcePort} > ${one.destination}:${one.destinationPort}`;
+  const format = (packet: PacketHeader) =>
+    `${packet.source}:${packet.sourcePort} > ${packet.destination}:${packet.destinationPort}`;
   const describe = (list: readonly PacketArrival[]) =>
-    list.map((one) => `arrived at ${one.host.name} as ${format(one.header)}`).join(" and ") || "was lost";
+    list.map((arrival) => `arrived at ${arrival.host.name} as ${format(arrival.header)}`).join(" and ") || "was lost";
   const kind = service.isUnsolicited ? "icmp echo reply" : service.protocol;
   const reply = replies === null ? "" : `; the reply ${describe(replies)}`;
   return `${kind} ${format(header)} from ${sender.name} ${describe(arrivals)}${reply}`;

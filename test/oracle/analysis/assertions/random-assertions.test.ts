@@ -43,7 +43,7 @@ test(`real packets contradict none of ${SATISFIED_COUNT} satisfied assertions ab
     assertions.push(...results.assertions);
     outcomes.push(...results.outcomes);
     const contradicted = results.assertions.filter(isContradicted);
-    for (const [group, found] of groupByKeys(contradicted, (one) => [one.group])) {
+    for (const [group, found] of groupByKeys(contradicted, (assertion) => [assertion.group])) {
       const setting = `OVSDB_TEST_SEED=${SEED}, default routes are ${exchangesDefaultRoutes ? "" : "not "}exchanged`;
       const lines = found.map(
         ({ key, counterexample }) => `${key}, but ${counterexample && describeOutcome(counterexample)}`,
@@ -80,7 +80,7 @@ function isContradicted({ state, counterexample }: CheckedAssertion): boolean {
 
 function countResults(assertions: readonly CheckedAssertion[], outcomes: readonly ProbeOutcome[]) {
   const countState = (state: CheckedAssertion["state"]) =>
-    assertions.filter((one) => one.state === state).length;
+    assertions.filter((assertion) => assertion.state === state).length;
   const tested = assertions.filter(isTested).map(({ assertion }) => assertion);
   const leaks = assertions.filter(
     ({ state, assertion }) => state === "violated" && assertion.expect === "unreachable",
@@ -92,8 +92,8 @@ function countResults(assertions: readonly CheckedAssertion[], outcomes: readonl
     unknown: countState("unknown"),
     contradicted: assertions.filter(isContradicted).length,
     tested: tested.length,
-    testedReachable: tested.filter((one) => one.expect === "reachable").length,
-    testedUnreachable: tested.filter((one) => one.expect === "unreachable").length,
+    testedReachable: tested.filter((assertion) => assertion.expect === "reachable").length,
+    testedUnreachable: tested.filter((assertion) => assertion.expect === "unreachable").length,
     testedInOneZone: tested.filter(({ from, to }) => from.split("/")[0] === to.split("/")[0]).length,
     leaks: leaks.length,
     unconfirmedLeaks: leaks.filter(({ counterexample }) => counterexample === null).length,

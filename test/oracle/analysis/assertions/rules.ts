@@ -99,7 +99,7 @@ class RuleGenerator {
       );
       if (hasFirewalls) selected.push(this.#dice.pick([this.#addDropPolicy, this.#addDropAcl]));
       for (const add of selected) {
-        const other = this.#dice.pick(tenants.filter((one) => one !== tenant));
+        const other = this.#dice.pick(tenants.filter((candidate) => candidate !== tenant));
         add.call(this, { tenant, other, family: this.#dice.pick(families) });
       }
     }
@@ -354,7 +354,7 @@ class RuleGenerator {
         .map(({ networks }) => getTransitAddress(family, networks));
     if (listAddresses(other).length > 0 && this.#dice.chance(0.7))
       return this.#dice.pick(listAddresses(other));
-    const routers = this.#layout.tenants.filter((one) => one !== tenant).flatMap(listAddresses);
+    const routers = this.#layout.tenants.filter((candidate) => candidate !== tenant).flatMap(listAddresses);
     return this.#dice.pick([...routers, hostAddress(family, tenant.block, 1, 10)]);
   }
 

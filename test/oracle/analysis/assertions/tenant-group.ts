@@ -56,7 +56,7 @@ export function generateGroup(seed: number, id: number): TenantGroup {
   const assertions = Array.from({ length: SELECTIONS_PER_GROUP }, () =>
     generateAssertions(dice, group),
   ).flat();
-  const unique = new Map(assertions.map((one) => [describeAssertion(one.assertion), one]));
+  const unique = new Map(assertions.map((generated) => [describeAssertion(generated.assertion), generated]));
   return { ...group, assertions: [...unique.values()] };
 }
 
@@ -96,7 +96,7 @@ function pickPrefix(
 ): string {
   if (dice.chance(0.2)) return getBlockPrefix(family, tenant);
   const addresses = [...router.vms.flatMap((vm) => vm.addresses), ...virtualAddresses];
-  const address = dice.pick(addresses.filter((one) => getFamily(one) === family));
+  const address = dice.pick(addresses.filter((candidate) => getFamily(candidate) === family));
   const k = Number(address.split(/[.:]/)[2] || 0);
   return k === 0 || dice.chance(0.4) ? address : networkPrefix(family, tenant.block, k);
 }
@@ -148,7 +148,7 @@ export function describeGroup({ name, kind, tenants, commands }: TenantGroup): s
   const describeTenant = (tenant: Tenant) => [
     `${tenant.end} on ${tenant.transitLinks.map((link) => `${link.switch} as ${link.networks.join(" ")}`).join(", ")}`,
     ...tenant.vms.map((vm) => `  ${vm.name} on ${vm.chassis}: ${vm.addresses.join(" ")}`),
-    ...tenant.commands.filter((one) => /route-add|chassis|localnet /.test(one)).map((one) => `  ${one}`),
+    ...tenant.commands.filter((command) => /route-add|chassis|localnet /.test(command)).map((command) => `  ${command}`),
   ];
   return [`group ${name} (${kind})`, ...tenants.flatMap(describeTenant), ...commands].join("\n");
 }

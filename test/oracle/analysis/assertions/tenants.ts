@@ -107,8 +107,8 @@ function generateTenant(
   const [zone, router] = [dice.pick(ZONES), `${name}t${n}`];
   // Other zones cannot reach a gateway router, so such routers are rare.
   const isGatewayRouter = dice.chance(0.08);
-  const listAddresses = (k: number, host: number) => families.map((one) => hostAddress(one, block, k, host));
-  const listPrefixes = (k: number) => families.map((one) => networkPrefix(one, block, k));
+  const listAddresses = (k: number, host: number) => families.map((family) => hostAddress(family, block, k, host));
+  const listPrefixes = (k: number) => families.map((family) => networkPrefix(family, block, k));
   const createLink = (owner: string, k: number, host = 1): RouterLink => ({
     zone,
     router: owner,
@@ -129,12 +129,12 @@ function generateTenant(
           `${zone} lr-route-add ${owner} ${prefix} ${hostAddress(getFamily(prefix), block, k, host)}`,
       ),
     );
-  const defaultPrefixes = families.map((one) => DEFAULT_PREFIXES[one]);
+  const defaultPrefixes = families.map((family) => DEFAULT_PREFIXES[family]);
 
   const [routesToVm, hasDefaultRoute] = [dice.chance(0.3), dice.chance(0.15)];
   const firstVm = addNetwork(router, 1, [
     ...(routesToVm ? listAddresses(NETWORKS.behindVm, 10) : []),
-    ...(hasDefaultRoute ? families.map((one) => INTERNET_ADDRESSES[one]) : []),
+    ...(hasDefaultRoute ? families.map((family) => INTERNET_ADDRESSES[family]) : []),
   ]);
   if (routesToVm) addRoutes(router, listPrefixes(NETWORKS.behindVm), 1, 10);
   if (hasDefaultRoute) addRoutes(router, defaultPrefixes, 1, 10);
@@ -168,7 +168,7 @@ function generateTenant(
     zone,
     router,
     switch: `${name}-ts${k}`,
-    networks: families.map((one) => appendLength(transitAddress(one, n, k))),
+    networks: families.map((family) => appendLength(transitAddress(family, n, k))),
     gateways: isGatewayRouter ? [] : [chassis],
   }));
   commands.push(...transitLinks.flatMap(linkCommands));

@@ -241,7 +241,7 @@ class DeploymentExtender {
         `add Logical_Router lr${n} nat @service`,
       );
     // The routes have their own step, so that the commands of each zone remain one transaction.
-    for (const other of this.#listNeighbors(zone).filter((one) => one.k === k))
+    for (const other of this.#listNeighbors(zone).filter((neighbor) => neighbor.k === k))
       this.#sb.push(`az${other.n} lr-route-add lr${other.n} ${address}/32 ${transitAddress(4, n, k)}`);
   }
 

@@ -31,7 +31,7 @@ function defineIncident(
   const instantiate = (context: MutationContext) => {
     const numbers = context.deployment.zones.map((_, i) => i + 1);
     const n = context.pick(numbers);
-    const other = context.pick(numbers.filter((one) => one !== n));
+    const other = context.pick(numbers.filter((candidate) => candidate !== n));
     const nb = `az${n}.nb`;
     const list = (table: string) => context.rows.filter((row) => row.database === nb && row.table === table);
     const { summary, ...change } = createChange({ n, other, nb, list }, context);

@@ -52,7 +52,7 @@ export function judgeAssertions(observation: Observation): AssertionJudgement {
     const { assertion, key, state, reason } = result;
     if (state !== "satisfied" && state !== "violated") excuses.push("assertion-undecided");
     const refuting =
-      casesByText.get(describeAssertion(assertion))?.filter((one) => one.refutedState === state) ?? [];
+      casesByText.get(describeAssertion(assertion))?.filter((assertionCase) => assertionCase.refutedState === state) ?? [];
     if (refuting.length === 0) continue;
     if (refuting.every(({ excuse }) => excuse))
       excuses.push(...new Set(refuting.flatMap(({ excuse }) => excuse ?? [])));
@@ -62,8 +62,8 @@ export function judgeAssertions(observation: Observation): AssertionJudgement {
   return { wrong, excuses, count: unique.length };
 }
 
-function generateCases(observation: Observation, one: WorkingFlow): AssertionCase[] {
-  const { flow, client, server } = one;
+function generateCases(observation: Observation, workingFlow: WorkingFlow): AssertionCase[] {
+  const { flow, client, server } = workingFlow;
   const [source, target] = [findRouter(observation, client), findRouter(observation, server)];
   if (source === null || target === null) return [];
   const create = (assertion: Assertion, refutedState: AssertionCase["refutedState"]) => ({
@@ -78,7 +78,7 @@ function generateCases(observation: Observation, one: WorkingFlow): AssertionCas
   const port = isDirect ? flow.port : undefined;
   const expectBoth = (expect: Assertion["expect"]) =>
     [routers, hosts].map((ends) => create({ ...ends, port, expect }, "satisfied"));
-  if (observation.lost.includes(one)) {
+  if (observation.lost.includes(workingFlow)) {
     if (!isDirect) return [];
     // An end without a prefix covers only the networks that its router still has.
     const isRemoved = (end: string, address = "") =>
@@ -107,7 +107,7 @@ function generateCases(observation: Observation, one: WorkingFlow): AssertionCas
 function hasNetwork({ loadedZones }: DeploymentState, end: string, text: string): boolean {
   const [zone = "", name] = end.split("/");
   const [view, address] = [loadedZones.get(zone)?.view, parseAddress(text)];
-  const router = view && [...view.nb.Logical_Router].find((one) => one.name === name);
+  const router = view && [...view.nb.Logical_Router].find((candidate) => candidate.name === name);
   if (!view || !router || address === null) return false;
   const { network } = createNetworkEndpoint(zone, view, router, address).target;
   if (network === null || network.prefix.length === 0) return false;
@@ -119,11 +119,11 @@ function hasNetwork({ loadedZones }: DeploymentState, end: string, text: string)
 
 /** Finds the default gateway of a VM, and a transit switch of its domain. */
 function findRouter({ before, hosts }: Observation, { zone, addresses: [address = ""] }: FlowEnd) {
-  const host = hosts.find((one) => one.zone === zone && one.addresses.includes(address));
+  const host = hosts.find((candidate) => candidate.zone === zone && candidate.addresses.includes(address));
   const view = before.loadedZones.get(zone)?.view;
   if (!view || !host?.chassis) return null;
-  const router = [...view.nb.Logical_Router].find((one) =>
-    listRouterPorts(view, one).some(({ mac }) => mac === host.gatewayMac),
+  const router = [...view.nb.Logical_Router].find((candidate) =>
+    listRouterPorts(view, candidate).some(({ mac }) => mac === host.gatewayMac),
   );
   const domain = router && findRoutingDomain(before, { kind: "router", zone, uuid: router._uuid });
   const transitSwitch = domain?.transitSwitches[0];

@@ -29,7 +29,7 @@ export function listPairExcuses({ members, together }: MutationPair): LimitName[
   const isDiverted = members.some(({ alone, ownPaths }) =>
     ownPaths.some((path) => {
       const expected = listCauses(alone, [path]).map(formatSubject);
-      return listCauses(together, [path]).some((one) => !expected.includes(formatSubject(one)));
+      return listCauses(together, [path]).some((cause) => !expected.includes(formatSubject(cause)));
     }),
   );
   return isDiverted ? ["pair-diverted"] : [];
@@ -42,8 +42,8 @@ function* findNamingMisses(together: DeploymentState, own: PairMember, other: Pa
     const found = listCauses(together, [path]).map(formatSubject);
     if (expected.length === 0) return yield `no finding has the path ${path}`;
     // A mutation can divert its path, so that the packets meet the other fault too.
-    const isExplained = found.every((one) => expected.includes(one) || others.includes(one));
-    if (!isExplained || !expected.every((one) => found.includes(one)))
+    const isExplained = found.every((subject) => expected.includes(subject) || others.includes(subject));
+    if (!isExplained || !expected.every((subject) => found.includes(subject)))
       return yield `${path} has the causes [${found.join(", ")}] instead of [${expected.join(", ")}]`;
   }
 }
@@ -60,7 +60,7 @@ function* findMutingMisses(together: DeploymentState, own: PairMember, other: Pa
     if (!left.some(({ id, paths }) => id === cause.id && paths?.count === cause.paths?.count))
       yield `muting the other fault hides ${formatSubject(cause)}`;
   // A generated deployment can have errors of its own, which would keep the state failed.
-  const status = deriveStatus(together, mute(report.problems.filter((one) => !causes.includes(one))));
+  const status = deriveStatus(together, mute(report.problems.filter((problem) => !causes.includes(problem))));
   const expected = causes.some(({ severity }) => severity === "error") ? "failed" : "degraded";
   if (!listStates(status).includes(expected))
     yield `the state is not ${expected} once all other problems are muted`;
@@ -69,7 +69,7 @@ function* findMutingMisses(together: DeploymentState, own: PairMember, other: Pa
 /** Lists the findings of a pair that a mutation also causes alone. */
 function listOwnCauses(together: DeploymentState, { alone, ownPaths }: PairMember): DoctorProblem[] {
   const subjects = listCauses(alone, ownPaths).map(formatSubject);
-  return listCauses(together, ownPaths).filter((one) => subjects.includes(formatSubject(one)));
+  return listCauses(together, ownPaths).filter((cause) => subjects.includes(formatSubject(cause)));
 }
 
 /** Lists the findings that break at least one of the paths. */

@@ -211,7 +211,7 @@ function judgeRemoval(
 }
 
 function reportFalseFaults(faults: readonly DoctorProblem[]): StatusJudgement {
-  const texts = new Set(faults.map((one) => `${getProblemState(one)} by ${one.name}: ${one.text}`));
+  const texts = new Set(faults.map((fault) => `${getProblemState(fault)} by ${fault.name}: ${fault.text}`));
   const misses = texts.size === 0 ? [] : [{ name: "false-fault", detail: [...texts].join("; ") } as const];
   return { misses, accepted: [] };
 }
@@ -221,7 +221,7 @@ const inspectBaseline = memoizeByIdentity((before: DeploymentState) => {
   const errors = report.problems.filter(({ severity }) => severity === "error");
   const failed = errors.flatMap(({ id }) => pathsByProblem.get(id) ?? []).flatMap(listPathEnds);
   return {
-    problems: new Map(report.problems.map((one) => [one.id, one])),
+    problems: new Map(report.problems.map((problem) => [problem.id, problem])),
     failedPaths: new Set(failed.map(formatPath)),
   };
 });
@@ -238,21 +238,21 @@ function hadError(before: DeploymentState, paths: PathSet): boolean {
 function runStatus(recording: MutationRecording, lost: readonly WorkingFlow[], run: RunName): StatusRun {
   const { before, after } = recording;
   const { report, pathsByProblem } = inspectMutation(recording)[run];
-  const problems = report.problems.filter((one) => {
-    const broken = pathsByProblem.get(one.id);
+  const problems = report.problems.filter((problem) => {
+    const broken = pathsByProblem.get(problem.id);
     if (broken !== undefined && hasAffectedPath(before, broken, lost)) return true;
     // A warning counts only with its paths. A renamed row changes its ID, and a path can change its cause.
-    if (broken !== undefined && one.severity !== "error") return false;
+    if (broken !== undefined && problem.severity !== "error") return false;
     // Only the first fault of each path is reported, so a new error can replace another without lowering the state.
     if (broken?.length && broken.every((paths) => hadError(before, paths))) return false;
-    return isWorse(one, findEarlierProblem(before, one));
+    return isWorse(problem, findEarlierProblem(before, problem));
   });
   const { state } = summarizeStatus(deriveStatus(after, { ...report, problems }));
   const isIncomplete = report.skipped.some(({ failed }) => failed);
   const severities = problems.map(({ severity }) => severity);
   const faults = groupByCause(
     after,
-    problems.filter((one) => getProblemState(one) !== "healthy"),
+    problems.filter((problem) => getProblemState(problem) !== "healthy"),
   );
   return {
     state,

@@ -49,7 +49,7 @@ export function judgeZoneViews(
     ].map(({ text, excuse }) => ({ text: `view of ${getZone(view)}: ${text}`, excuse })),
   );
   const excuses = claims.flatMap(({ excuse }) => excuse ?? []);
-  const [old, own] = [before, after].map((one) => getViews(one).find((view) => getZone(view) === mutated));
+  const [old, own] = [before, after].map((state) => getViews(state).find((view) => getZone(view) === mutated));
   // One zone cannot find a fault that is unknown to all zones together. Other limits count those mutations.
   const isCertain = findUnnamedFlows(before, after, lost).unknown.length < lost.length;
   if (old && own && kind === "fault" && isCertain && !isReportedByStatus(old, own, lost))
@@ -72,7 +72,7 @@ export function listHostlessPackets(whole: DeploymentState, hosts: readonly Pack
     const [cause] = group.causes;
     if (!isBroken(group.verdict) || !cause?.trace || listOverlappingGroups(whole, group).length > 0) continue;
     const sender = hosts.find(
-      (host) => host.chassis !== null && group.sources.some((one) => containsEnd(one, host)),
+      (host) => host.chassis !== null && group.sources.some((source) => containsEnd(source, host)),
     );
     const [zone = "", address = ""] = cause.trace[1]?.split(/[/%]/) ?? [];
     if (sender === undefined || parseAddress(address) === null) continue;
@@ -83,7 +83,7 @@ export function listHostlessPackets(whole: DeploymentState, hosts: readonly Pack
 
 function listOverlappingGroups(whole: DeploymentState, { sources, destinations }: PathGroup): PathGroup[] {
   return analyzeReachability(whole).groups.filter(
-    (one) => overlaps(one.sources, sources) && overlaps(one.destinations, destinations),
+    (wholeGroup) => overlaps(wholeGroup.sources, sources) && overlaps(wholeGroup.destinations, destinations),
   );
 }
 
@@ -112,7 +112,7 @@ function listUnconfirmedPaths(
       return {
         ...group,
         verdicts: new Set(verdicts),
-        isRefuted: same.some((one) => one.verdict === "reachable" && contradicts(one, group)),
+        isRefuted: same.some((wholeGroup) => wholeGroup.verdict === "reachable" && contradicts(wholeGroup, group)),
         isConfirmed: isLost && isBroken(group.verdict),
         isMasked: isMasked && isBroken(group.verdict),
       };
@@ -164,7 +164,7 @@ function contradicts(reachable: PathGroup, { verdict, causes: [cause] }: PathGro
 
 function hasFault(deployment: DeploymentState, cause: PathCause): boolean {
   return analyzeReachability(deployment).groups.some(({ causes }) =>
-    causes.some((one) => isBroken(one.verdict) && getCauseKey(one) === getCauseKey(cause)),
+    causes.some((otherCause) => isBroken(otherCause.verdict) && getCauseKey(otherCause) === getCauseKey(cause)),
   );
 }
 

@@ -179,7 +179,7 @@ export function hasFlow(
   { client, server }: Pick<WorkingFlow, "client" | "server">,
 ): boolean {
   return (
-    sources.some((one) => containsEnd(one, client)) && destinations.some((one) => containsEnd(one, server))
+    sources.some((source) => containsEnd(source, client)) && destinations.some((destination) => containsEnd(destination, server))
   );
 }
 

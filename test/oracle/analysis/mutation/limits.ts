@@ -142,7 +142,7 @@ export function evaluateLimits(
     const limit: Limit = LIMITS[name];
     const total = totals[limit.of];
     if (total === undefined) return [];
-    const count = counted.filter((one) => one === name).length;
+    const count = counted.filter((countedName) => countedName === name).length;
     const { min, max } = getBounds(limit, total);
     const isMet = count >= min && count <= max;
     const bound = "minPercent" in limit ? `at least ${min}` : `at most ${max}`;

@@ -138,7 +138,7 @@ export class MutationTestbed {
   /** Sends flows again, and returns those that no longer work. */
   async findLost(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
     const lost: WorkingFlow[] = [];
-    for (const one of flows) if ((await this.#sendFlow(one.flow)) === null) lost.push(one);
+    for (const workingFlow of flows) if ((await this.#sendFlow(workingFlow.flow)) === null) lost.push(workingFlow);
     return lost;
   }
 
@@ -192,7 +192,7 @@ export class MutationTestbed {
     // The controllers delete the ports of every zone together with their transit switch or transit router.
     if (changed.includes("ic.nb")) return this.redeploy();
     // Restoring one zone makes the controllers change the learned routes of the next one while it is restored.
-    if (mutations.some(({ commands }) => new Set(commands.map((one) => one.split(" ")[0])).size > 1))
+    if (mutations.some(({ commands }) => new Set(commands.map((command) => command.split(" ")[0])).size > 1))
       return this.redeploy();
     if (mutations.some(({ chassisSettings }) => chassisSettings !== undefined))
       await this.#oracle.configureChassis(this.#deployment);
@@ -231,11 +231,11 @@ export class MutationTestbed {
   /** Returns the flows that work with only some source ports, because only some of their ECMP routes work. */
   async findUnreliable(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
     const unreliable: WorkingFlow[] = [];
-    for (const one of flows) {
+    for (const workingFlow of flows) {
       const outcomes = new Set<boolean>();
       for (let i = 0; i < ECMP_TEST_COUNT && outcomes.size < 2; i++)
-        outcomes.add((await this.#sendFlow({ ...one.flow, sourcePort: this.#nextTestPort++ })) !== null);
-      if (outcomes.size === 2) unreliable.push(one);
+        outcomes.add((await this.#sendFlow({ ...workingFlow.flow, sourcePort: this.#nextTestPort++ })) !== null);
+      if (outcomes.size === 2) unreliable.push(workingFlow);
     }
     return unreliable;
   }
@@ -274,7 +274,7 @@ export class MutationTestbed {
   }
 
   async #saveRows(): Promise<void> {
-    this.#rows = (await Promise.all(this.#listDatabases().map((one) => saveRows(this.#clients, one)))).flat();
+    this.#rows = (await Promise.all(this.#listDatabases().map((database) => saveRows(this.#clients, database)))).flat();
   }
 }
 

@@ -155,7 +155,7 @@ function isRedirected(before: ZoneView, after: ZoneView, address: string): boole
   const isLocal = ({ nb }: ZoneView, nexthop: string) =>
     nexthop !== "discard" &&
     ![...nb.Logical_Router_Port].some(
-      ({ name, networks }) => /-ts\d$/.test(name) && networks.some((one) => hasAddress(one, nexthop)),
+      ({ name, networks }) => /-ts\d$/.test(name) && networks.some((network) => hasAddress(network, nexthop)),
     );
   return [...after.nb.Logical_Router_Static_Route].some(({ _uuid, ip_prefix, nexthop }) => {
     const old = before.nb.Logical_Router_Static_Route.get(_uuid);
@@ -209,10 +209,10 @@ function listDeclarations({ nb, sb }: ZoneView, text: string): number[][] {
   ].map(({ ip_prefix }) => ip_prefix);
   return [services, networks, routes].map((prefixes) =>
     prefixes
-      .flatMap((one) => parsePrefix(one) ?? [])
+      .flatMap((cidr) => parsePrefix(cidr) ?? [])
       .filter(contains)
       .map(({ length }) => length)
-      .sort((a, b) => b - a),
+      .sort((left, right) => right - left),
   );
 }
 

@@ -136,11 +136,11 @@ function toMember(
 /** Checks that the rows of two mutations still exist, and that neither mutation can overwrite the other. */
 function canCombine({ rows }: MutationTestbed, a: MutationInstance, b: MutationInstance): boolean {
   const listUuids = ({ commands }: MutationInstance) => commands.join().match(UUID_PATTERN) ?? [];
-  const listTargets = (one: MutationInstance) => [
-    ...listUuids(one),
-    ...Object.keys(one.chassisSettings ?? {}),
+  const listTargets = (mutation: MutationInstance) => [
+    ...listUuids(mutation),
+    ...Object.keys(mutation.chassisSettings ?? {}),
     // Some tables require unique names.
-    ...(one.commands.join().match(/\bname=\w+/g) ?? []),
+    ...(mutation.commands.join().match(/\bname=\w+/g) ?? []),
   ];
   return (
     [a, b].flatMap(listUuids).every((uuid) => rows.some((row) => row.uuid === uuid)) &&

@@ -63,7 +63,7 @@ export class SavedRow {
     const value = this.json[column] ?? ["set", []];
     const elements =
       Array.isArray(value) && value[0] === "set" && Array.isArray(value[1]) ? value[1] : [value];
-    return elements.map((one) => String(Array.isArray(one) ? one[1] : one));
+    return elements.map((element) => String(Array.isArray(element) ? element[1] : element));
   }
 
   /** Returns the first element of a column, or an empty string. */
@@ -89,7 +89,7 @@ export async function saveRows(clients: DatabaseClients, database: DatabaseId): 
   return tables
     .flatMap((table, i) => getSelectedRows(results[i]).map((json) => new SavedRow(database, table, json)))
     .map((row) => ({ row, label: row.label }))
-    .sort((a, b) => a.label.localeCompare(b.label))
+    .sort((left, right) => left.label.localeCompare(right.label))
     .map(({ row }) => row);
 }
 

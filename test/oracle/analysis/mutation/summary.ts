@@ -9,7 +9,7 @@ import { formatStateTables } from "./state-tables.ts";
 /** Evaluates the limits of a run that has one judgement for each seed. */
 export function evaluateRun(judgements: readonly Judgement[]): LimitResult[] {
   const sum = (key: "lostFlows" | "viewPaths" | "assertions") =>
-    judgements.reduce((total, one) => total + one[key], 0);
+    judgements.reduce((total, judgement) => total + judgement[key], 0);
   return evaluateLimits(judgements.flatMap(listCounted), {
     seeds: judgements.length,
     "lost flows": sum("lostFlows"),
@@ -33,7 +33,7 @@ export function formatResult(result: MutationResult): string {
   const { seed, outcome, excuses, setting, description, detail, falseClaims, wrongAssertions, status } =
     result;
   const all = [...excuses, ...(status?.accepted ?? [])];
-  const uses = [...new Set(all)].map((name) => `${all.filter((one) => one === name).length} ${name}`);
+  const uses = [...new Set(all)].map((name) => `${all.filter((otherName) => otherName === name).length} ${name}`);
   return [
     `seed ${seed}: ${[outcome, ...uses].join(", ")}: ${setting}`,
     description,
@@ -48,11 +48,11 @@ export function formatResult(result: MutationResult): string {
 
 /** Formats the number of mutations with each outcome, each limit, and the states of `status`. */
 export function formatSummary(results: readonly MutationResult[]): string {
-  const names: string[] = results.flatMap((one) =>
-    one.outcome === "harmless" ? [one.outcome, ...listMisses(one)] : listMisses(one),
+  const names: string[] = results.flatMap((result) =>
+    result.outcome === "harmless" ? [result.outcome, ...listMisses(result)] : listMisses(result),
   );
   const formatCount = (name: string, text: string) =>
-    `${String(names.filter((one) => one === name).length).padStart(6)} ${name.padEnd(19)} ${text}`;
+    `${String(names.filter((otherName) => otherName === name).length).padStart(6)} ${name.padEnd(19)} ${text}`;
   return [
     `${results.length} mutations of ${new Set(results.map(({ setting }) => setting)).size} settings`,
     formatCount("harmless", "no flow is lost, and no path becomes broken"),

@@ -84,9 +84,9 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
         reasons.join("\n"),
       )
       .toEqual([
-        ...satisfiedAssertions.map((one) => `satisfied: ${describeAssertion(one)}`),
-        ...violatedAssertions.map((one) => `violated: ${describeAssertion(one)}`),
-        ...unknownAssertions.map((one) => `unknown: ${describeAssertion(one)}`),
+        ...satisfiedAssertions.map((assertion) => `satisfied: ${describeAssertion(assertion)}`),
+        ...violatedAssertions.map((assertion) => `violated: ${describeAssertion(assertion)}`),
+        ...unknownAssertions.map((assertion) => `unknown: ${describeAssertion(assertion)}`),
       ]);
     await oracle.lab.run([storeAssertionsCommand(name, [])]);
   }

@@ -28,6 +28,6 @@ export function excludesZoneTraffic(match: string): boolean {
   if (conditions.length > 1) return conditions.some(excludesZoneTraffic);
   const inner = /^\((.*)\)$/.exec(match)?.[1];
   return inner === undefined
-    ? EXCLUDING_CONDITIONS.some((one) => one.test(match))
+    ? EXCLUDING_CONDITIONS.some((condition) => condition.test(match))
     : excludesZoneTraffic(inner);
 }

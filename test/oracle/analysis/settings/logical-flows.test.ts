@@ -46,7 +46,7 @@ function formatOption(table: string, key: string): string {
 
 function hasSample(name: string): boolean {
   return name.endsWith("*")
-    ? Object.keys(SAMPLES).some((one) => one.startsWith(name.slice(0, -1)))
+    ? Object.keys(SAMPLES).some((setting) => setting.startsWith(name.slice(0, -1)))
     : name in SAMPLES;
 }
 

@@ -43,8 +43,8 @@ export class SampleWriter {
    * @throws Error if the layout has no row in the table
    */
   supports(name: string): boolean {
-    return listWithNeeds(name).every((one) => {
-      const { database, table, column } = parseSetting(one);
+    return listWithNeeds(name).every((setting) => {
+      const { database, table, column } = parseSetting(setting);
       const rows = this.#original.get(`${database}.${table}`);
       if (rows?.length === 0) throw new Error(`the layout has no row in ${database}.${table}`);
       return rows?.[0]?.[column] !== undefined;
@@ -55,10 +55,10 @@ export class SampleWriter {
   async write(name: string): Promise<number> {
     const operations = this.#undo;
     this.#undo = { nb: [], sb: [] };
-    const counts = listWithNeeds(name).map((one) => {
-      const { database, table, column, key } = parseSetting(one);
-      const sample = SAMPLES[one];
-      if (sample === undefined) throw new Error(`no sample for ${one}`);
+    const counts = listWithNeeds(name).map((setting) => {
+      const { database, table, column, key } = parseSetting(setting);
+      const sample = SAMPLES[setting];
+      if (sample === undefined) throw new Error(`no sample for ${setting}`);
       const value = this.#resolve(database, sample.value);
       const rows = (this.#original.get(`${database}.${table}`) ?? []).filter((row) =>
         Object.entries(sample.where ?? {}).every(([field, wanted]) => row[field] === wanted),

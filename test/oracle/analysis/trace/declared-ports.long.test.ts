@@ -17,13 +17,13 @@ it.each([
   ["a misspelled name", "az2-gw9", 1, ["IC0413 error in null"]],
   ["two gateways", "az2-gw1,az1-gw2", 1, ["IC0413 error in null"]],
 ] as const)("a port on %s is reported only if it loses packets", async (_, chassis, host, problems) => {
-  const hosts = [createHost(1, 1, 1), createHost(2, 1, host)].map((one, i) => ({
-    ...one,
+  const hosts = [createHost(1, 1, 1), createHost(2, 1, host)].map((vm, i) => ({
+    ...vm,
     addresses: [`10.1.1.${i + 1}0`],
     gatewayMac: "02:00:00:01:01:01",
   }));
   const ports = ["ic tsp-add ts1 vm1-1 chassis=az1-gw1", `ic tsp-add ts1 vm2-1 chassis='"${chassis}"'`];
-  const addresses = hosts.map((one) => `ic tsp-set-addr ${one.name} '${one.mac} ${one.addresses[0]}'`);
+  const addresses = hosts.map((vm) => `ic tsp-set-addr ${vm.name} '${vm.mac} ${vm.addresses[0]}'`);
   await oracle.deploy({
     zones: ["az1", "az2"],
     chassisSettings: { "az2-gw2": { "ovn-is-interconn": "false" } },

@@ -512,8 +512,8 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
         const clear = ["az1 qos-del ls1-1", "az1 qos-del ts1", "az2 qos-del ls2-1"];
         await oracle.change(clear);
         await oracle.change(rules);
-        const [one] = await compareDeployedFlows(oracle, [{ ...OUTBOUND, protocol: "udp", port: 80 }]);
-        return [one?.packets.works, one?.trace.verdict];
+        const [comparison] = await compareDeployedFlows(oracle, [{ ...OUTBOUND, protocol: "udp", port: 80 }]);
+        return [comparison?.packets.works, comparison?.trace.verdict];
       };
       const [lost, delivered] = [
         [false, "unknown"],

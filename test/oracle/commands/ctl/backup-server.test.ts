@@ -32,7 +32,7 @@ test.each(selectReleases("23.03.1", "sid"))(
     onTestFinished(() => server.stop());
     const environment = { PATH: process.env.PATH ?? "", OVN_RUNDIR: directory, OVN_IC_NB_DB: server.remote };
     for (const line of LINES) {
-      const [c, ours] = await Promise.all(
+      const [c, actual] = await Promise.all(
         [createUpstreamRunner(files), builtProgramRunner].map(async (run) => {
           const { stdout, stderr, status } = await run("nb", splitCommandLine(line), environment);
           // Messages below WARN are implementation details.
@@ -40,7 +40,7 @@ test.each(selectReleases("23.03.1", "sid"))(
           return { stdout, status, lines: lines.map((text) => text.replace(/^\S+Z\|\d+\|/, "")) };
         }),
       );
-      expect(ours, line).toEqual(c);
+      expect(actual, line).toEqual(c);
     }
   },
   INSTALL_TIMEOUT_MS,

@@ -6,7 +6,7 @@ import { FIXTURE_UUIDS } from "./fixture.ts";
 const mac = "00:00:00:00:00:07";
 
 function parseCasesSince(since: string, program: CtlCase["program"], lines: string): CtlCase[] {
-  return parseCases(program, lines).map((one) => ({ ...one, since }));
+  return parseCases(program, lines).map((testCase) => ({ ...testCase, since }));
 }
 
 export const newerCases: readonly CtlCase[] = [

@@ -30,13 +30,13 @@ export class ComparisonPool {
   }
 
   /** Starts `count` server pairs for an OVN release. */
-  static async start(release: OvnRelease, ourRunner: CtlRunner, count: number): Promise<ComparisonPool> {
+  static async start(release: OvnRelease, toolkitRunner: CtlRunner, count: number): Promise<ComparisonPool> {
     const files = await findRelease(release, makeTempDirectory());
     const pool = Array.from({ length: count }, () => ({
       oracle: new CtlImplementation(release, files, createUpstreamRunner(files)),
-      ours: new CtlImplementation(release, files, ourRunner),
+      ours: new CtlImplementation(release, files, toolkitRunner),
     }));
-    await Promise.all(pool.flatMap(({ oracle, ours }) => [oracle.start(files), ours.start(files)]));
+    await Promise.all(pool.flatMap(({ oracle, ours: toolkit }) => [oracle.start(files), toolkit.start(files)]));
     return new ComparisonPool(pool);
   }
 
@@ -59,7 +59,7 @@ export class ComparisonPool {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.#all.flatMap(({ oracle, ours }) => [oracle.stop(), ours.stop()]));
+    await Promise.all(this.#all.flatMap(({ oracle, ours: toolkit }) => [oracle.stop(), toolkit.stop()]));
   }
 
   #acquire(): Promise<ImplementationPair> {

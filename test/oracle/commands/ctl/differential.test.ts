@@ -49,14 +49,14 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     }))
     .filter(({ cases }) => cases.length > 0);
   describe.concurrent.each(relevant)("$name", ({ cases }) => {
-    for (const { program, line, args, environment, newer, ours, unordered } of cases) {
+    for (const { program, line, args, environment, newer, ours: toolkit, unordered } of cases) {
       test.concurrent(`${program} ${line}`, async () => {
         if (pool === undefined) throw new Error("the servers did not start");
         const { expected, actual } = await pool.answers(program, args ?? splitCommandLine(line), environment);
         const form = unordered === true ? normalizeRowOrder : (text: string) => text;
         const wanted = { ...expected, stdout: form(expected.stdout) };
-        const otherwise = [...(release === "23.03.1" ? [newer] : []), ours];
-        for (const { contents = identity, ...rest } of otherwise.filter((one) => one !== undefined)) {
+        const otherwise = [...(release === "23.03.1" ? [newer] : []), toolkit];
+        for (const { contents = identity, ...rest } of otherwise.filter((deviation) => deviation !== undefined)) {
           Object.assign(wanted, rest, { contents: contents(wanted.contents) });
         }
         expect({ ...actual, stdout: form(actual.stdout) }).toEqual(wanted);

@@ -27,7 +27,7 @@ export const FIXTURE_UUIDS = {
 } as const;
 
 const map = (values: Readonly<Record<string, string>>) => ["map", Object.entries(values)];
-const refs = (...uuids: string[]) => ["set", uuids.map((one) => ["uuid", one])];
+const refs = (...uuids: string[]) => ["set", uuids.map((target) => ["uuid", target])];
 const insert = (table: string, row: string, columns: Readonly<Record<string, unknown>>): Operation => ({
   op: "insert",
   table,

@@ -53,7 +53,7 @@ test.each(shares.map((share, index) => ({ ...share, index })))(
     if (lane === undefined) throw new Error("the servers did not start");
     const lines = await generateLines(release, Math.round(share * count), SEED + index);
     const found = await Promise.all(lines.map((line) => compareLine(lane, line, release)));
-    const differences = found.filter((one) => one !== null);
+    const differences = found.filter((difference) => difference !== null);
     expect(differences.slice(0, 20).join("\n"), `${differences.length} of ${lines.length} lines`).toBe("");
   },
   600_000,
@@ -78,9 +78,9 @@ async function compareLine(
     (part) => JSON.stringify(anyOrder(expected[part])) !== JSON.stringify(anyOrder(actual[part])),
   );
   if (parts.length === 0 || isKnownDifference(release, args)) return null;
-  const show = (one: CtlResult, other: CtlResult) =>
+  const show = (result: CtlResult, otherResult: CtlResult) =>
     JSON.stringify(
-      parts.map((part) => (part === "contents" ? subtractRows(one.contents, other.contents) : one[part])),
+      parts.map((part) => (part === "contents" ? subtractRows(result.contents, otherResult.contents) : result[part])),
     );
   return `${which} ${JSON.stringify(args)}\n  C    ${show(expected, actual)}\n  ours ${show(actual, expected)}`;
 }

@@ -175,6 +175,6 @@ function formatRows(table: string, result: unknown): string[] {
   }
   return result.rows.map((row: object) => {
     const columns = Object.entries(row).filter(([name]) => name !== "_version");
-    return `${table} ${JSON.stringify(columns.sort(([a], [b]) => (a < b ? -1 : 1)))}`;
+    return `${table} ${JSON.stringify(columns.sort(([left], [right]) => (left < right ? -1 : 1)))}`;
   });
 }

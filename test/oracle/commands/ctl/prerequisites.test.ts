@@ -159,14 +159,14 @@ for (const release of selectReleases("23.03.1", "sid")) {
 
 function diffPrerequisites(line: string, expected: readonly string[], actual: readonly string[]): string[] {
   const more = actual.filter(
-    (one) =>
-      !expected.includes(one) &&
-      !EXTRA_PREREQUISITES.test(one) &&
-      !EXTRA_PREREQUISITES_BY_LINE[line]?.test(one),
+    (prerequisite) =>
+      !expected.includes(prerequisite) &&
+      !EXTRA_PREREQUISITES.test(prerequisite) &&
+      !EXTRA_PREREQUISITES_BY_LINE[line]?.test(prerequisite),
   );
   return [
-    ...expected.filter((one) => !actual.includes(one)).map((one) => `lacks ${one}`),
-    ...more.map((one) => `needs ${one} too`),
+    ...expected.filter((prerequisite) => !actual.includes(prerequisite)).map((prerequisite) => `lacks ${prerequisite}`),
+    ...more.map((prerequisite) => `needs ${prerequisite} too`),
   ];
 }
 

@@ -52,7 +52,7 @@ test.each([
 ] as const)(
   "%s: rejects a relay with the message of OVN %s unless --no-leader-only is given",
   async (which, release) => {
-    const [c, ours] = await Promise.all(
+    const [c, actual] = await Promise.all(
       [true, false].map(async (isOracle) => {
         const { files, server, relay, environment } = await start(which, release);
         const run = isOracle ? createUpstreamRunner(files) : hostedRunner;
@@ -79,7 +79,7 @@ test.each([
         return [...answers, ["relay and server", { stdout, stderr, status }]];
       }),
     );
-    expect(ours).toEqual(c);
+    expect(actual).toEqual(c);
   },
   INSTALL_TIMEOUT_MS,
 );

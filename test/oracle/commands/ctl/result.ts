@@ -30,7 +30,7 @@ function sortConflicts(text: string): string {
     /First row, (with UUID .+?)\. {2}Second row, (with UUID .+?)\.(?=",")/g,
     (_, first, second) =>
       [first, second]
-        .sort((a: string, b: string) => (textAfterUuid(a) < textAfterUuid(b) ? -1 : 1))
+        .sort((left: string, right: string) => (textAfterUuid(left) < textAfterUuid(right) ? -1 : 1))
         .join("; "),
   );
 }

@@ -35,13 +35,13 @@ const schema = (release: OvnRelease, name: OvnSchemaFile) =>
 const program = (release: OvnRelease, name: OvnProgram) => programs.get(release)?.get(name) ?? "";
 
 /** Starts both daemons. */
-async function startBoth(release: OvnRelease): Promise<readonly [c: DetachedDaemon, ours: DetachedDaemon]> {
+async function startBoth(release: OvnRelease): Promise<readonly [c: DetachedDaemon, toolkit: DetachedDaemon]> {
   const options = { args: ["-vconsole:off"], appctl: program(release, "ovn-appctl") };
   const c = await DetachedDaemon.start([program(release, "ovn-ic")], options);
-  const ours = await DetachedDaemon.start(OVN_IC_COMMAND, options);
-  for (const { startResult: started } of [c, ours])
+  const toolkit = await DetachedDaemon.start(OVN_IC_COMMAND, options);
+  for (const { startResult: started } of [c, toolkit])
     expect(started).toEqual({ stdout: "", stderr: "", status: 0 });
-  return [c, ours];
+  return [c, toolkit];
 }
 
 /** The order matters, because later commands show the effects of earlier commands. */
@@ -126,13 +126,13 @@ describe.each(RELEASES)("as OVN %s", (release) => {
   ];
 
   test("returns the same replies and errors", async () => {
-    const [c, ours] = await startBoth(release);
+    const [c, toolkit] = await startBoth(release);
     const ask = async (daemon: DetachedDaemon) => {
       const answers: [string, ProgramResult][] = [];
       for (const command of commands) answers.push([command, await daemon.appctl(...command.split(" "))]);
       return answers;
     };
-    const [expected, received] = await Promise.all([ask(c), ask(ours)]);
+    const [expected, received] = await Promise.all([ask(c), ask(toolkit)]);
     // Without an SB, this daemon cannot detect whether the zone's release reports the IC-SB lock.
     const omitLock = (result: ProgramResult) => ({
       ...result,
@@ -142,9 +142,9 @@ describe.each(RELEASES)("as OVN %s", (release) => {
   });
 
   test("list-commands includes all of OVN's commands with the same arguments", async () => {
-    const [c, ours] = await startBoth(release);
+    const [c, toolkit] = await startBoth(release);
     const lines = async (daemon: DetachedDaemon) => (await daemon.appctl("list-commands")).stdout.split("\n");
-    const [expected, received] = [await lines(c), await lines(ours)];
+    const [expected, received] = [await lines(c), await lines(toolkit)];
     const without2609 = received
       .filter((line) => !/(enable|disable)-stopwatch/.test(line))
       .map((line) => line.replace("[ NAME | -t|--threshold N [unit] ]", "[NAME]"));
@@ -153,14 +153,14 @@ describe.each(RELEASES)("as OVN %s", (release) => {
   });
 
   test("sets the same log levels by module and destination", async () => {
-    const [c, ours] = await startBoth(release);
+    const [c, toolkit] = await startBoth(release);
     const specs = ["syslog:emer", "file:ovn_ic:dbg", "reconnect:err"];
     const levels = async (daemon: DetachedDaemon) => {
       expect(await daemon.appctl("vlog/set", ...specs)).toMatchObject({ status: 0 });
       return (await daemon.appctl("vlog/list")).stdout.split("\n");
     };
     // OVN has a log module for every linked library.
-    const [expected, received] = [await levels(c), await levels(ours)];
+    const [expected, received] = [await levels(c), await levels(toolkit)];
     expect(expected).toEqual(
       expect.arrayContaining(received.filter((line) => !/^(stopwatch|inc_proc_eng|txn) /.test(line))),
     );
@@ -173,8 +173,8 @@ describe.each(RELEASES)("as OVN %s", (release) => {
       readdirSync(daemon.directory)
         .map((name) => `${name.replace(String(daemon.pid), "PID")} ${daemon.mode(name)}`)
         .sort();
-    const [c, ours] = daemons.map(listing);
-    expect(ours).toEqual(c);
+    const [c, toolkit] = daemons.map(listing);
+    expect(toolkit).toEqual(c);
     for (const daemon of daemons) {
       const { pid } = daemon;
       expect(await daemon.appctl("exit")).toEqual({ stdout: "", stderr: "", status: 0 });
@@ -193,7 +193,7 @@ describe.each(RELEASES)("as OVN %s", (release) => {
       ["--syslog-method=nix"],
     ];
     for (const args of lines) {
-      const [c, ours] = await Promise.all(
+      const [c, toolkit] = await Promise.all(
         [[program(release, "ovn-ic")], OVN_IC_COMMAND].map((command) =>
           runProgram([...command, ...args], env),
         ),
@@ -202,12 +202,12 @@ describe.each(RELEASES)("as OVN %s", (release) => {
         ...ended,
         stderr: ended?.stderr.replace(/^\S+Z\|/gm, ""),
       });
-      expect(text(ours), args.join(" ")).toEqual(text(c));
+      expect(text(toolkit), args.join(" ")).toEqual(text(c));
     }
   });
 
   test("runs and reports once if the default log file cannot be opened", async () => {
-    const [c, ours] = [[program(release, "ovn-ic")], OVN_IC_COMMAND].map(async (command) => {
+    const [c, toolkit] = [[program(release, "ovn-ic")], OVN_IC_COMMAND].map(async (command) => {
       const directory = createTempDirectory();
       const env = { ...buildDaemonEnv(directory), OVS_LOGDIR: "/nonexistent" };
       const started = await runProgram([...command, "--pidfile", "--detach", "--log-file", "-Cnone"], env);
@@ -221,7 +221,7 @@ describe.each(RELEASES)("as OVN %s", (release) => {
       await ask("exit");
       return { ...started, stderr: started.stderr.replace(/^\S+Z\|/gm, ""), reopened };
     });
-    expect(await ours).toEqual(await c);
+    expect(await toolkit).toEqual(await c);
   });
 
   test("lists OVN's options and prints help", async () => {
@@ -287,13 +287,13 @@ describe.each(RELEASES)("as OVN %s", (release) => {
   });
 
   test("neither daemon starts while the other's pidfile is locked", async () => {
-    const [c, ours] = await startBoth(release);
+    const [c, toolkit] = await startBoth(release);
     const refused = async (command: readonly string[], { env }: DetachedDaemon) =>
       runProgram([...command, "--pidfile", "--detach", "-vconsole:off"], env);
     expect(await refused(OVN_IC_COMMAND, c)).toEqual(await refused([program(release, "ovn-ic")], c));
-    expect(await refused([program(release, "ovn-ic")], ours)).toMatchObject({
+    expect(await refused([program(release, "ovn-ic")], toolkit)).toMatchObject({
       status: 1,
-      stderr: `ovn-ic: ${ours.pidfile}: already running as pid ${ours.pid}, aborting\n`,
+      stderr: `ovn-ic: ${toolkit.pidfile}: already running as pid ${toolkit.pid}, aborting\n`,
     });
   });
 });

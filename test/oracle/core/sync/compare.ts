@@ -13,10 +13,10 @@ export interface LabPair {
 }
 
 /** Resets both labs and starts controllers in `zones`, by default in all zones. */
-export async function resetLabs({ ours, upstream }: LabPair, zones?: readonly string[]): Promise<void> {
-  await Promise.all([ours.reset(zones), upstream.reset(zones)]);
+export async function resetLabs({ ours: toolkit, upstream }: LabPair, zones?: readonly string[]): Promise<void> {
+  await Promise.all([toolkit.reset(zones), upstream.reset(zones)]);
   await Promise.all([
-    ours.startControllers(() => "ovn-ic-tools"),
+    toolkit.startControllers(() => "ovn-ic-tools"),
     upstream.startControllers(() => "upstream"),
   ]);
 }
@@ -33,24 +33,24 @@ export interface ComparedRows {
  * both. Asserts that this controller has no pending writes.
  */
 export async function applyToBothLabs(
-  { ours, upstream }: LabPair,
+  { ours: toolkit, upstream }: LabPair,
   commands: readonly string[],
 ): Promise<ComparedRows> {
-  await Promise.all([ours.run(commands), upstream.run(commands)]);
-  const [, contents] = await Promise.all([ours.settle(), upstream.settledContents()]);
-  expect(ours.listPendingWrites(), commands.join("\n")).toEqual([]);
+  await Promise.all([toolkit.run(commands), upstream.run(commands)]);
+  const [, contents] = await Promise.all([toolkit.settle(), upstream.settledContents()]);
+  expect(toolkit.listPendingWrites(), commands.join("\n")).toEqual([]);
   const theirRows = normalizeContents(contents, upstream.newer);
   maskKnownDifferences(contents);
   return {
-    ours: await ours.rows(),
+    ours: await toolkit.rows(),
     upstream: theirRows,
     forgiven: normalizeContents(contents, upstream.newer),
   };
 }
 
 /** Returns the rows that exist in only one of the two deployments. */
-export function diffWithUpstream(ours: readonly string[], upstream: readonly string[]): string[] {
-  return diffRows(ours, upstream, ["ovn-ic-tools", "upstream"]);
+export function diffWithUpstream(toolkit: readonly string[], upstream: readonly string[]): string[] {
+  return diffRows(toolkit, upstream, ["ovn-ic-tools", "upstream"]);
 }
 
 /** Asserts that a newly started controller writes nothing. */

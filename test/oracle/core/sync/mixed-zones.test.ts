@@ -24,10 +24,10 @@ async function waitForTransitSwitch(sandbox: Sandbox): Promise<void> {
 describe.each([
   ["az1", "az2"],
   ["az2", "az1"],
-])("OVN's ovn-ic in %s and this controller in %s", (theirs, ours) => {
+])("OVN's ovn-ic in %s and this controller in %s", (upstreamZone, toolkitZone) => {
   it("each zone learns the other's routes", { timeout: 3 * WAIT_TIMEOUT_MS }, async () => {
-    const sandbox = await startTestSandbox({ controllers: new Map([[theirs, "c"]]) });
-    createTestController(sandbox, ours).start();
+    const sandbox = await startTestSandbox({ controllers: new Map([[upstreamZone, "c"]]) });
+    createTestController(sandbox, toolkitZone).start();
     await Promise.all([addRouter(sandbox, "az1", 1), addRouter(sandbox, "az2", 2)]);
     await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.77"], "az1");
     await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.17.0.0/16", "10.0.2.77"], "az2");

@@ -115,7 +115,7 @@ class RandomWalkGenerator {
     this.#startVms();
     // Attach routers to transit switches at the start, because a walk without attached routers would test
     // nothing.
-    for (const one of this.#routers) if (one.switches.size === 0 && this.#random() < 0.6) this.#join(one);
+    for (const router of this.#routers) if (router.switches.size === 0 && this.#random() < 0.6) this.#join(router);
     for (let i = 0; i < count; i++) this.#pick(this.#actions)();
     if (this.#random() < 0.15) this.#deleteExternally();
     return sortByDatabase(this.#commands);
@@ -124,16 +124,16 @@ class RandomWalkGenerator {
   readonly #actions: readonly (() => void)[] = [
     () => this.#addSwitch(),
     () => this.#addRouter(this.#pick(this.#zones)),
-    () => this.#withRouter((one) => this.#join(one)),
-    () => this.#withRouter((one) => this.#join(one)),
-    () => this.#withRouter((one) => this.#leave(one)),
-    () => this.#withRouter((one) => this.#toggleRoute(one)),
-    () => this.#withRouter((one) => this.#toggleRoute(one)),
-    () => this.#withRouter((one) => this.#toggleRoute(one)),
-    () => this.#withRouter((one) => this.#toggleNetwork(one)),
-    () => this.#withRouter((one) => this.#setPortOption(one)),
-    () => this.#withRouter((one) => this.#setPortOption(one)),
-    () => this.#withRouter((one) => this.#setRouterOption(one)),
+    () => this.#withRouter((router) => this.#join(router)),
+    () => this.#withRouter((router) => this.#join(router)),
+    () => this.#withRouter((router) => this.#leave(router)),
+    () => this.#withRouter((router) => this.#toggleRoute(router)),
+    () => this.#withRouter((router) => this.#toggleRoute(router)),
+    () => this.#withRouter((router) => this.#toggleRoute(router)),
+    () => this.#withRouter((router) => this.#toggleNetwork(router)),
+    () => this.#withRouter((router) => this.#setPortOption(router)),
+    () => this.#withRouter((router) => this.#setPortOption(router)),
+    () => this.#withRouter((router) => this.#setRouterOption(router)),
     () => this.#setZoneOption(),
     () => this.#setZoneOption(),
     () => this.#toggleLoadBalancer(),
@@ -141,10 +141,10 @@ class RandomWalkGenerator {
     () => this.#toggleGroup(),
     () => this.#monitor(),
     () => this.#monitor(),
-    () => this.#withRouter((one) => this.#setPortEnabled(one)),
-    () => this.#withRouter((one) => this.#setNetworks(one)),
-    () => this.#withRouter((one) => this.#toggleDynamic(one)),
-    () => this.#withRouter((one) => this.#changeRemotePort(one)),
+    () => this.#withRouter((router) => this.#setPortEnabled(router)),
+    () => this.#withRouter((router) => this.#setNetworks(router)),
+    () => this.#withRouter((router) => this.#toggleDynamic(router)),
+    () => this.#withRouter((router) => this.#changeRemotePort(router)),
     () => this.#changeEncapsulation(),
     () => this.#do(`ic set IC_NB_Global . options:vxlan_mode=${this.#random() < 0.5}`),
     () => this.#toggleGateway(),
@@ -160,7 +160,7 @@ class RandomWalkGenerator {
     this.#commands.push(...commands);
   }
 
-  #withRouter(act: (one: Router) => void): void {
+  #withRouter(act: (router: Router) => void): void {
     if (this.#routers.length > 0) act(this.#pick(this.#routers));
   }
 
@@ -176,13 +176,13 @@ class RandomWalkGenerator {
     if (victim === undefined) return;
     this.#switches.delete(victim);
     this.#do(`ic ts-del ts${victim}`);
-    for (const one of this.#routers) {
-      if (one.switches.delete(victim)) this.#do(`${one.zone} lrp-del lr${one.n}-ts${victim}`);
+    for (const router of this.#routers) {
+      if (router.switches.delete(victim)) this.#do(`${router.zone} lrp-del lr${router.n}-ts${victim}`);
     }
   }
 
   #addRouter(zone: string): void {
-    if (this.#routers.filter((one) => one.zone === zone).length >= 2) return;
+    if (this.#routers.filter((router) => router.zone === zone).length >= 2) return;
     const n = ++this.#made;
     this.#routers.push({
       zone,
@@ -197,69 +197,69 @@ class RandomWalkGenerator {
 
   #removeRouter(): void {
     if (this.#routers.length < 3) return;
-    const one = this.#pick(this.#routers);
-    this.#routers.splice(this.#routers.indexOf(one), 1);
+    const router = this.#pick(this.#routers);
+    this.#routers.splice(this.#routers.indexOf(router), 1);
     // Some CMSs delete the switch ports, and others leave them behind.
-    if (this.#random() < 0.5) for (const k of one.switches) this.#do(`${one.zone} lsp-del ts${k}-lr${one.n}`);
-    this.#do(`${one.zone} lr-del lr${one.n}`);
+    if (this.#random() < 0.5) for (const k of router.switches) this.#do(`${router.zone} lsp-del ts${k}-lr${router.n}`);
+    this.#do(`${router.zone} lr-del lr${router.n}`);
   }
 
-  #join(one: Router): void {
-    const free = [...this.#joinable].filter((k) => !one.switches.has(k));
+  #join(router: Router): void {
+    const free = [...this.#joinable].filter((k) => !router.switches.has(k));
     if (free.length === 0) return;
     const k = this.#pick(free);
-    one.switches.add(k);
-    this.#do(`${one.zone} --if-exists lsp-del ts${k}-lr${one.n}`, ...attachCommands(one.zone, one.n, k));
-    const chassis = this.#gateways.get(one.zone);
-    one.bindable.delete(k);
+    router.switches.add(k);
+    this.#do(`${router.zone} --if-exists lsp-del ts${k}-lr${router.n}`, ...attachCommands(router.zone, router.n, k));
+    const chassis = this.#gateways.get(router.zone);
+    router.bindable.delete(k);
     if (chassis === undefined) return;
-    one.bindable.add(k);
-    this.#do(`${one.zone} lrp-set-gateway-chassis lr${one.n}-ts${k} ${chassis} 10`);
+    router.bindable.add(k);
+    this.#do(`${router.zone} lrp-set-gateway-chassis lr${router.n}-ts${k} ${chassis} 10`);
   }
 
-  #leave(one: Router): void {
-    if (one.switches.size === 0) return;
-    const k = this.#pick([...one.switches]);
-    one.switches.delete(k);
+  #leave(router: Router): void {
+    if (router.switches.size === 0) return;
+    const k = this.#pick([...router.switches]);
+    router.switches.delete(k);
     if (this.#random() < 0.7 && this.#joinable.has(k))
-      this.#do(`${one.zone} --if-exists lsp-del ts${k}-lr${one.n}`);
-    this.#do(`${one.zone} lrp-del lr${one.n}-ts${k}`);
+      this.#do(`${router.zone} --if-exists lsp-del ts${k}-lr${router.n}`);
+    this.#do(`${router.zone} lrp-del lr${router.n}-ts${k}`);
   }
 
-  #toggleRoute(one: Router): void {
+  #toggleRoute(router: Router): void {
     const prefix = this.#pick(PREFIXES);
     const table = this.#pick(ROUTE_TABLES);
     const key = `${table} ${prefix}`;
     // ovn-nbctl does not take into account routes that were added or deleted in the same transaction.
-    const route = ` lr${one.n} ${prefix} `;
+    const route = ` lr${router.n} ${prefix} `;
     if (this.#commands.some((line) => line.includes("lr-route-") && line.includes(route))) return;
     const option = table === "" ? "" : ` --route-table=${table}`;
-    const nexthop = prefix.includes(":") ? `fd01:${one.n}::9` : `10.0.${one.n}.9`;
+    const nexthop = prefix.includes(":") ? `fd01:${router.n}::9` : `10.0.${router.n}.9`;
     // --ecmp avoids a conflict with a learned route for the same prefix.
-    if (one.routes.delete(key)) {
-      this.#do(`${one.zone} --if-exists${option} lr-route-del lr${one.n} ${prefix} ${nexthop}`);
+    if (router.routes.delete(key)) {
+      this.#do(`${router.zone} --if-exists${option} lr-route-del lr${router.n} ${prefix} ${nexthop}`);
     } else {
-      one.routes.add(key);
-      this.#do(`${one.zone} --ecmp${option} lr-route-add lr${one.n} ${prefix} ${nexthop}`);
+      router.routes.add(key);
+      this.#do(`${router.zone} --ecmp${option} lr-route-add lr${router.n} ${prefix} ${nexthop}`);
     }
   }
 
-  #toggleNetwork(one: Router): void {
+  #toggleNetwork(router: Router): void {
     const i = 1 + Math.floor(this.#random() * 2);
-    const port = `lr${one.n}-net${i}`;
-    if (one.networks.delete(i)) {
-      this.#do(`${one.zone} lrp-del ${port}`);
+    const port = `lr${router.n}-net${i}`;
+    if (router.networks.delete(i)) {
+      this.#do(`${router.zone} lrp-del ${port}`);
       return;
     }
-    one.networks.add(i);
+    router.networks.add(i);
     this.#do(
-      `${one.zone} lrp-add lr${one.n} ${port} aa:aa:aa:ab:0${i}:${hex(one.n)} 10.${100 + i}.${one.n}.1/24`,
+      `${router.zone} lrp-add lr${router.n} ${port} aa:aa:aa:ab:0${i}:${hex(router.n)} 10.${100 + i}.${router.n}.1/24`,
     );
   }
 
-  #setPortOption(one: Router): void {
-    if (one.switches.size === 0) return;
-    const port = `lr${one.n}-ts${this.#pick([...one.switches])}`;
+  #setPortOption(router: Router): void {
+    if (router.switches.size === 0) return;
+    const port = `lr${router.n}-ts${this.#pick([...router.switches])}`;
     const [option = "", values = [""]] = this.#pick([
       ["route_table", ROUTE_TABLES],
       ["ic-route-tag", TAGS],
@@ -269,12 +269,12 @@ class RandomWalkGenerator {
       ["ic-route-filter-adv", PREFIX_LISTS],
       ["ic-route-filter-learn", PREFIX_LISTS],
     ] as const);
-    this.#setOption(one.zone, "Logical_Router_Port", port, option, this.#pick(values));
+    this.#setOption(router.zone, "Logical_Router_Port", port, option, this.#pick(values));
   }
 
-  #setRouterOption(one: Router): void {
+  #setRouterOption(router: Router): void {
     const option = this.#pick(["deny-adv", "deny-learn", "filter-adv", "filter-learn"]);
-    this.#setOption(one.zone, "Logical_Router", `lr${one.n}`, `ic-route-${option}`, this.#pick(PREFIX_LISTS));
+    this.#setOption(router.zone, "Logical_Router", `lr${router.n}`, `ic-route-${option}`, this.#pick(PREFIX_LISTS));
   }
 
   #setZoneOption(): void {
@@ -300,9 +300,9 @@ class RandomWalkGenerator {
 
   #toggleLoadBalancer(): void {
     if (this.#loadBalancers.length > 0 && this.#random() < 0.4) {
-      const one = this.#pick(this.#loadBalancers);
-      this.#loadBalancers.splice(this.#loadBalancers.indexOf(one), 1);
-      this.#do(`${one.zone} lb-del ${one.name}`);
+      const loadBalancer = this.#pick(this.#loadBalancers);
+      this.#loadBalancers.splice(this.#loadBalancers.indexOf(loadBalancer), 1);
+      this.#do(`${loadBalancer.zone} lb-del ${loadBalancer.name}`);
       return;
     }
     this.#withRouter(({ zone, n }) => {
@@ -328,7 +328,7 @@ class RandomWalkGenerator {
     this.#withRouter(({ zone, n }) => {
       const isNew = (text: string) => this.#commands.some((line) => line.includes(text));
       const group = `{${zone} Load_Balancer_Group name=group}`;
-      const known = this.#loadBalancers.filter((one) => one.zone === zone && !isNew(one.name));
+      const known = this.#loadBalancers.filter((loadBalancer) => loadBalancer.zone === zone && !isNew(loadBalancer.name));
       const choice = this.#random();
       if (!this.#groups.has(zone)) {
         this.#groups.add(zone);
@@ -412,13 +412,13 @@ class RandomWalkGenerator {
    * Adds or removes dynamic routes on a router. The router must have existed before the current batch of
    * commands.
    */
-  #toggleDynamic(one: Router): void {
-    const { zone, n } = one;
+  #toggleDynamic(router: Router): void {
+    const { zone, n } = router;
     if (this.#commands.some((line) => line.includes("dynamic") || line.includes("Learned_Route"))) return;
     // Enable dynamic routing first, because northd keeps deleting dynamic routes until it has processed the
     // dynamic routing option.
-    if (!this.#dynamic.has(one)) {
-      this.#dynamic.add(one);
+    if (!this.#dynamic.has(router)) {
+      this.#dynamic.add(router);
       this.#do(`${zone} set Logical_Router lr${n} options:dynamic-routing=true`);
     } else if (this.#random() < 0.3) this.#do(`${zone}.sb --all destroy Learned_Route`);
     else {
@@ -428,11 +428,11 @@ class RandomWalkGenerator {
   }
 
   /** Modifies or deletes the remote port that represents a port in another zone. */
-  #changeRemotePort(one: Router): void {
-    const others = this.#zones.filter((zone) => zone !== one.zone);
+  #changeRemotePort(router: Router): void {
+    const others = this.#zones.filter((zone) => zone !== router.zone);
     // If the current batch of commands creates a port, that port may not exist in the other zones yet.
-    if (one.switches.size === 0 || this.#commands.some((line) => line.includes(`-lr${one.n}`))) return;
-    const port = `ts${this.#pick([...one.switches])}-lr${one.n}`;
+    if (router.switches.size === 0 || this.#commands.some((line) => line.includes(`-lr${router.n}`))) return;
+    const port = `ts${this.#pick([...router.switches])}-lr${router.n}`;
     const set = `--if-exists set Logical_Switch_Port ${port}`;
     const command = this.#pick([
       `--if-exists lsp-del ${port}`,
@@ -480,18 +480,18 @@ class RandomWalkGenerator {
    * northd must create the port first.
    */
   #moveGateway(): void {
-    const settled = this.#routers.filter((one) =>
-      this.#commands.every((line) => !line.includes(`lr${one.n}-ts`)),
+    const settled = this.#routers.filter((candidate) =>
+      this.#commands.every((line) => !line.includes(`lr${candidate.n}-ts`)),
     );
     if (settled.length === 0) return;
-    const one = this.#pick(settled);
-    const chassis = this.#gateways.get(one.zone);
+    const router = this.#pick(settled);
+    const chassis = this.#gateways.get(router.zone);
     if (chassis === undefined || this.#commands.some((line) => line.includes("chassis"))) return;
-    for (const k of one.switches) {
-      if (!this.#joinable.has(k) || !one.bindable.has(k)) continue;
-      const port = `cr-lr${one.n}-ts${k}`;
+    for (const k of router.switches) {
+      if (!this.#joinable.has(k) || !router.bindable.has(k)) continue;
+      const port = `cr-lr${router.n}-ts${k}`;
       this.#do(
-        `${one.zone}.sb ${this.#random() < 0.7 ? `--may-exist lsp-bind ${port} ${chassis}` : `lsp-unbind ${port}`}`,
+        `${router.zone}.sb ${this.#random() < 0.7 ? `--may-exist lsp-bind ${port} ${chassis}` : `lsp-unbind ${port}`}`,
       );
     }
   }
@@ -516,7 +516,7 @@ class RandomWalkGenerator {
     // Do not use a chassis that is deleted in the current batch of commands, because creating the port would
     // race with the deletion.
     const chassis = [...this.#gateways.values()].filter(
-      (one) => !this.#commands.some((line) => line.includes(one)),
+      (gateway) => !this.#commands.some((line) => line.includes(gateway)),
     );
     const choice = this.#random();
     if (name === undefined || ports === undefined) {
@@ -555,11 +555,11 @@ function sortByDatabase(commands: readonly string[]): string[] {
   const target = (command: string) => command.slice(0, command.indexOf(" "));
   const targets = [...new Set(commands.map(target))];
   const ordered = [
-    ...targets.filter((one) => one.endsWith(".sb") && one !== "ic.sb"),
-    ...targets.filter((one) => !one.endsWith(".sb")),
-    ...targets.filter((one) => one === "ic.sb"),
+    ...targets.filter((database) => database.endsWith(".sb") && database !== "ic.sb"),
+    ...targets.filter((database) => !database.endsWith(".sb")),
+    ...targets.filter((database) => database === "ic.sb"),
   ];
-  return ordered.flatMap((one) => commands.filter((command) => target(command) === one));
+  return ordered.flatMap((database) => commands.filter((command) => target(command) === database));
 }
 
 function hex(n: number): string {

@@ -36,8 +36,8 @@ describe.each(RELEASES)("random walks on OVN %s", (release) => {
   let labs: LabPair;
 
   beforeAll(async () => {
-    const [ours, theirs] = await Promise.all([startLab(release, ZONES), startLab(release, ZONES)]);
-    labs = { ours, upstream: theirs };
+    const [toolkit, upstream] = await Promise.all([startLab(release, ZONES), startLab(release, ZONES)]);
+    labs = { ours: toolkit, upstream: upstream };
   }, INSTALL_TIMEOUT_MS);
 
   afterAll(() => Promise.all([labs?.ours.stop(), labs?.upstream.stop()]));
@@ -47,12 +47,12 @@ describe.each(RELEASES)("random walks on OVN %s", (release) => {
     const walk = generateRandomWalk(seed, zones, ROUNDS);
     await resetLabs(labs, zones);
     for (const [i, commands] of walk.rounds.entries()) {
-      const { ours, forgiven } = await applyToBothLabs(labs, commands);
+      const { ours: toolkit, forgiven } = await applyToBothLabs(labs, commands);
       const history = `seed ${seed}, after\n${walk.rounds
         .slice(0, i + 1)
         .map((round) => round.join("\n"))
         .join("\n--\n")}\n`;
-      expect(diffWithUpstream(ours, forgiven), history).toEqual([]);
+      expect(diffWithUpstream(toolkit, forgiven), history).toEqual([]);
     }
     await expectAccurateExplanations?.(labs.ours, ZONES, seed);
     await expectNothingToWrite(labs.ours);

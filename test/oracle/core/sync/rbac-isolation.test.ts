@@ -103,7 +103,7 @@ describe.each(RELEASES)("a hostile zone on OVN %s with RBAC", (release) => {
       ...VICTIMS.map((n) => admin.select(`az${n}.nb`, "Logical_Router_Static_Route")),
     ]);
     const rows = tables.flat().filter((row) => row.rbac_owner !== HOSTILE_ZONE);
-    return rows.sort((a, b) => getRowUuid(a).localeCompare(getRowUuid(b)));
+    return rows.sort((left, right) => getRowUuid(left).localeCompare(getRowUuid(right)));
   }
 
   async function sendFlows(): Promise<void> {

@@ -333,7 +333,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
 ];
 
-export const ADVERTISED_ROUTE_SCENARIOS: readonly Scenario[] = advertise.map((one) => ({
+export const ADVERTISED_ROUTE_SCENARIOS: readonly Scenario[] = advertise.map((scenario) => ({
   rule: "advertised routes",
-  ...one,
+  ...scenario,
 }));

@@ -133,7 +133,7 @@ const learn: Omit<Scenario, "rule">[] = [
   },
 ];
 
-export const LEARNED_ROUTE_SCENARIOS: readonly Scenario[] = learn.map((one) => ({
+export const LEARNED_ROUTE_SCENARIOS: readonly Scenario[] = learn.map((scenario) => ({
   rule: "learned routes",
-  ...one,
+  ...scenario,
 }));

@@ -56,8 +56,8 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
   },
 ];
 
-export const SERVICE_MONITOR_SCENARIOS: readonly Scenario[] = monitors.map((one) => ({
+export const SERVICE_MONITOR_SCENARIOS: readonly Scenario[] = monitors.map((scenario) => ({
   rule: "service monitors",
   since: "26.03",
-  ...one,
+  ...scenario,
 }));

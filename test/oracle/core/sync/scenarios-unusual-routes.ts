@@ -495,11 +495,11 @@ const learned: Omit<Scenario, "rule">[] = [
   },
 ];
 
-export const UNUSUAL_ADVERTISED_ROUTE_SCENARIOS: readonly Scenario[] = advertised.map((one) => ({
+export const UNUSUAL_ADVERTISED_ROUTE_SCENARIOS: readonly Scenario[] = advertised.map((scenario) => ({
   rule: "advertised routes with unusual values",
-  ...one,
+  ...scenario,
 }));
-export const UNUSUAL_LEARNED_ROUTE_SCENARIOS: readonly Scenario[] = learned.map((one) => ({
+export const UNUSUAL_LEARNED_ROUTE_SCENARIOS: readonly Scenario[] = learned.map((scenario) => ({
   rule: "learned routes with unusual values",
-  ...one,
+  ...scenario,
 }));

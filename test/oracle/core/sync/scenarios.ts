@@ -56,33 +56,33 @@ export function defineScenarioTests(
   let labs: LabPair;
 
   beforeAll(async () => {
-    const [ours, theirs] = await Promise.all([startLab(release, undefined, options), startLab(release)]);
-    labs = { ours, upstream: theirs };
+    const [toolkit, upstream] = await Promise.all([startLab(release, undefined, options), startLab(release)]);
+    labs = { ours: toolkit, upstream: upstream };
   }, INSTALL_TIMEOUT_MS);
 
   afterAll(() => Promise.all([labs?.ours.stop(), labs?.upstream.stop()]));
 
-  const mine = SCENARIOS.filter(({ since }) => since === undefined || isAtLeast(release, since)).filter(
+  const selectedScenarios = SCENARIOS.filter(({ since }) => since === undefined || isAtLeast(release, since)).filter(
     isSelected,
   );
-  const rules = [...new Set(mine.map(({ rule }) => rule))];
+  const rules = [...new Set(selectedScenarios.map(({ rule }) => rule))];
   describe.each(rules)("%s", { timeout: 2 * WAIT_TIMEOUT_MS }, (rule) => {
-    it.each(mine.filter((one) => one.rule === rule))("$name", async ({ steps, differs }) => {
+    it.each(selectedScenarios.filter((scenario) => scenario.rule === rule))("$name", async ({ steps, differs }) => {
       const expected = differs?.find((name) => hasDifference(release, name));
       let differences = 0;
       await resetLabs(labs);
       for (const commands of steps) {
-        const { ours, upstream: theirs, forgiven } = await applyToBothLabs(labs, commands);
-        if (expected === undefined) expect(diffWithUpstream(ours, forgiven), commands.join("\n")).toEqual([]);
+        const { ours: toolkit, upstream: upstream, forgiven } = await applyToBothLabs(labs, commands);
+        if (expected === undefined) expect(diffWithUpstream(toolkit, forgiven), commands.join("\n")).toEqual([]);
         // Check that this controller can replace OVN's ovn-ic. Skip the check if a known difference was
         // masked, because OVN has then left stale rows that this controller would delete.
         if (
           isAtLeast(release, "25.03") &&
           expected === undefined &&
-          diffWithUpstream(theirs, forgiven).length === 0
+          diffWithUpstream(upstream, forgiven).length === 0
         )
           await expectDropIn(labs.upstream, commands);
-        differences += diffWithUpstream(ours, theirs).length;
+        differences += diffWithUpstream(toolkit, upstream).length;
       }
       if (expected !== undefined)
         expect(differences, KNOWN_DIFFERENCES[expected].description).toBeGreaterThan(0);

@@ -53,7 +53,7 @@ it.each([
     }
     const listIndexes = (text: string) =>
       [...new Set(Array.from(text.matchAll(/172\.16\.(\d+)\.0\/24/g), ([, n]) => Number(n)))].sort(
-        (a, b) => a - b,
+        (left, right) => left - right,
       );
     const advertised = (await lab.rows()).filter((row) => row.startsWith("ic.sb Route"));
     expect(listIndexes(await lab.query("az1.sb lflow-list lr1"))).toEqual(expected);

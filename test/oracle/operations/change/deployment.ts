@@ -160,7 +160,7 @@ export class Deployment {
       return tables.flatMap((table, i) =>
         getSelectedRows(results[i]).map((row) => {
           const columns = Object.entries(row).filter(([column]) => !VOLATILE_COLUMN.test(column));
-          return `${database} ${table} ${JSON.stringify(columns.sort(([a], [b]) => (a < b ? -1 : 1)))}`;
+          return `${database} ${table} ${JSON.stringify(columns.sort(([left], [right]) => (left < right ? -1 : 1)))}`;
         }),
       );
     });

@@ -69,7 +69,7 @@ export class FakeOvnController {
         return local.find(({ name }) => name === readKey(port.options, "l3gateway-chassis"));
       return readSet(findReferencedRow(groups, port.ha_chassis_group)?.ha_chassis)
         .map((uuid) => findReferencedRow(members, uuid) ?? {})
-        .sort((a, b) => Number(b.priority) - Number(a.priority))
+        .sort((left, right) => Number(right.priority) - Number(left.priority))
         .map((member) => findReferencedRow(local, member.chassis))
         .find((row) => row !== undefined);
     };

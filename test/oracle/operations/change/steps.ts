@@ -149,7 +149,7 @@ const fixConfiguration: StepGenerator = async (context) => {
   const setRouterPort = `${id} --if-exists set Logical_Router_Port ${attachment.routerPort}`;
   const setSwitchPort = `${id} --if-exists set Logical_Switch_Port ${attachment.switchPort}`;
   const setIpv4 = (cidr = "") =>
-    `${setRouterPort} networks=${[cidr, ...otherFamilies].map((one) => `"${one}"`).join()}`;
+    `${setRouterPort} networks=${[cidr, ...otherFamilies].map((address) => `"${address}"`).join()}`;
   const repairable = [
     `${setSwitchPort} addresses=[]`,
     `${setRouterPort} gateway_chassis=[] ha_chassis_group=[]`,

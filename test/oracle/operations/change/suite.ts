@@ -44,7 +44,7 @@ export function defineSequenceTests(release: OvnRelease, total = "40"): void {
   test(`the sequences with OVN ${release} apply, force and refuse commands, and break flows`, () => {
     console.log(`OVN ${release}: ${JSON.stringify(coverage)}`);
     const sum = (counts: Readonly<Record<string, number>>) =>
-      Object.values(counts).reduce((a, b) => a + b, 0);
+      Object.values(counts).reduce((sum, value) => sum + value, 0);
     const { length } = numbers;
     expect(sum(coverage.applied)).toBeGreaterThanOrEqual(length * 0.75);
     expect(Object.keys(coverage.applied).length).toBeGreaterThanOrEqual(length < 200 ? 4 : 9);

@@ -105,7 +105,7 @@ function build(change: Change, assertion: object): DeploymentState {
 function decide(change: Change, assertion: object): string {
   const deployment = build(change, assertion);
   const [whole = "", scoped] = [deployment, selectDomains(deployment, { switches: ["ts1"] })]
-    .flatMap((one) => evaluateAssertions(one))
+    .flatMap((state) => evaluateAssertions(state))
     .map(({ state, reason }) => `${state}: ${reason}`);
   expect(scoped).toBe(whole);
   return whole;
@@ -146,35 +146,35 @@ const addSeparateTenant: Change = (layout) =>
     .nat("az1/green", "snat", "192.0.2.13", "10.0.4.0/24");
 
 test.for<[string, RegExp, Change, object?]>([
-  ["no route to a router behind it", /^satisfied/, (one) => addInnerRouter(one).isolate()],
+  ["no route to a router behind it", /^satisfied/, (layout) => addInnerRouter(layout).isolate()],
   [
     "a route to a router behind it",
     /^violated/,
-    (one) => addInnerRouter(one).isolate().route(LR1, "10.0.5.0/24", TO_AZ2),
+    (layout) => addInnerRouter(layout).isolate().route(LR1, "10.0.5.0/24", TO_AZ2),
   ],
   [
     "a wide prefix and no route",
     /^satisfied/,
-    (one) => addInnerRouter(one).isolate(),
+    (layout) => addInnerRouter(layout).isolate(),
     { to_prefix: "10.0.4.0/22" },
   ],
   [
     "a wide prefix and a route to a router behind it",
     /^violated/,
-    (one) => addInnerRouter(one).isolate().route(LR1, "10.0.5.0/24", TO_AZ2),
+    (layout) => addInnerRouter(layout).isolate().route(LR1, "10.0.5.0/24", TO_AZ2),
     { to_prefix: "10.0.4.0/22" },
   ],
   [
     "a source behind its router",
     /^violated/,
-    (one) => addInnerRouter(one).policy(LR1, "drop", "ip4.src == 10.0.2.0/24"),
+    (layout) => addInnerRouter(layout).policy(LR1, "drop", "ip4.src == 10.0.2.0/24"),
     { from: LR2, to: LR1 },
   ],
   [
     "a network behind a VM that is not advertised",
     /^violated/,
-    (one) =>
-      one
+    (layout) =>
+      layout
         .isolate()
         .route(LR2, "10.0.7.0/24", "10.0.2.10")
         .route(LR1, "0.0.0.0/0", TO_AZ2)
@@ -183,43 +183,43 @@ test.for<[string, RegExp, Change, object?]>([
   [
     "a prefix that contains the router's address",
     /^violated/,
-    (one) => one.policy(LR2, "drop", "ip4"),
+    (layout) => layout.policy(LR2, "drop", "ip4"),
     { to_prefix: "10.0.2.0/24" },
   ],
   [
     "a source whose first address belongs to a router on the path",
     /^violated/,
-    (one) => one.connect(LR2, "loopback", "10.0.1.2/32"),
+    (layout) => layout.connect(LR2, "loopback", "10.0.1.2/32"),
   ],
   [
     "source addresses without a network",
     /^unknown.*no network of az1\/lr1 contains 10.0.0.0/,
-    (one) => one.policy(LR2, "drop", "ip4.src == 10.0.1.0/24"),
+    (layout) => layout.policy(LR2, "drop", "ip4.src == 10.0.1.0/24"),
     { from_prefix: "10.0.0.0/23" },
   ],
   [
     "a VM as the next hop of the source",
     /^unknown.*port vm1/,
-    (one) => one.isolate().route(LR1, "0.0.0.0/0", "10.0.1.10"),
+    (layout) => layout.isolate().route(LR1, "0.0.0.0/0", "10.0.1.10"),
   ],
   ["an uplink of only the source", /^satisfied/, useUplink],
-  ["uplinks without SNAT", /^unknown.*port public-ln/, (one) => addTargetUplink(useUplink(one))],
-  ["uplinks with SNAT", /^satisfied/, (one) => hideTarget(useUplink(one))],
+  ["uplinks without SNAT", /^unknown.*port public-ln/, (layout) => addTargetUplink(useUplink(layout))],
+  ["uplinks with SNAT", /^satisfied/, (layout) => hideTarget(useUplink(layout))],
   [
     "uplinks with SNAT, and a route to the other router's address there",
     /^unknown.*port public-ln/,
-    (one) => hideTarget(useUplink(one)).route(LR1, "10.0.2.0/24", "192.0.2.12"),
+    (layout) => hideTarget(useUplink(layout)).route(LR1, "10.0.2.0/24", "192.0.2.12"),
   ],
   [
     "a floating IP on a shared uplink",
     /^unknown.*port public-ln/,
-    (one) => hideTarget(useUplink(one)).nat(LR2, "dnat_and_snat", "192.0.2.50", "10.0.2.10"),
+    (layout) => hideTarget(useUplink(layout)).nat(LR2, "dnat_and_snat", "192.0.2.50", "10.0.2.10"),
   ],
   [
     "DNAT on a third router",
     /^violated/,
-    (one) =>
-      addInnerRouter(one)
+    (layout) =>
+      addInnerRouter(layout)
         .isolate()
         .nat("az2/inner", "dnat", "10.0.5.9", "10.0.2.10")
         .route(LR1, "10.0.5.0/24", TO_AZ2),
@@ -229,14 +229,14 @@ test.for<[string, RegExp, Change, object?]>([
   [
     "a route to a router of the same zone",
     /^violated/,
-    (one) => addNeighbor(one).route(LR1, "10.0.3.0/24", "169.254.100.3"),
+    (layout) => addNeighbor(layout).route(LR1, "10.0.3.0/24", "169.254.100.3"),
     { to: "az1/blue" },
   ],
   [
     "links that are not transit switches",
     /^violated/,
-    (one) =>
-      addNeighbor(one)
+    (layout) =>
+      addNeighbor(layout)
         .connect(LR1, "a", "100.64.0.1/24")
         .connect("az1/hub", "a", "100.64.0.2/24")
         .connect("az1/hub", "b", "100.64.1.1/24")
@@ -249,7 +249,7 @@ test.for<[string, RegExp, Change, object?]>([
   [
     "a route to a tenant on the same physical network",
     /^violated/,
-    (one) => addSeparateTenant(one).route(LR1, "10.0.4.0/24", "192.0.2.13"),
+    (layout) => addSeparateTenant(layout).route(LR1, "10.0.4.0/24", "192.0.2.13"),
     { to: "az1/green" },
   ],
 ])("an unreachable assertion with %s is %s", ([, expected, change, assertion]) => {
@@ -260,56 +260,56 @@ test.for<[string, RegExp, Change, object?]>([
   [
     "a route to a router behind it",
     /^satisfied/,
-    (one) => addInnerRouter(one).route(LR1, "10.0.5.0/24", TO_AZ2),
+    (layout) => addInnerRouter(layout).route(LR1, "10.0.5.0/24", TO_AZ2),
   ],
   ["no route to a router behind it", /^violated.*no route/, addInnerRouter],
-  ["no route to a physical network of VMs", /^violated/, (one) => one.uplink(LR2, "vlan", "10.0.6.1/24")],
+  ["no route to a physical network of VMs", /^violated/, (layout) => layout.uplink(LR2, "vlan", "10.0.6.1/24")],
   [
     "no route back to a physical network of VMs",
     /^violated/,
-    (one) => one.uplink(LR1, "vlan", "10.0.6.1/24"),
+    (layout) => layout.uplink(LR1, "vlan", "10.0.6.1/24"),
   ],
-  ["a shared uplink", /^satisfied/, (one) => addTargetUplink(one).uplink(LR1, "public", "192.0.2.11/24")],
+  ["a shared uplink", /^satisfied/, (layout) => addTargetUplink(layout).uplink(LR1, "public", "192.0.2.11/24")],
   [
     "a join network in both zones",
     /^satisfied/,
-    (one) => one.connect(LR1, "nodes", "100.64.0.1/16").connect(LR2, "nodes", "100.64.0.1/16"),
+    (layout) => layout.connect(LR1, "nodes", "100.64.0.1/16").connect(LR2, "nodes", "100.64.0.1/16"),
   ],
   [
     "an advertised network that the source uses too",
     /^violated/,
-    (one) =>
-      one.connect(LR1, "own", "10.0.8.1/24").connect(LR2, "own", "10.0.8.1/24").advertise("10.0.8.0/24"),
+    (layout) =>
+      layout.connect(LR1, "own", "10.0.8.1/24").connect(LR2, "own", "10.0.8.1/24").advertise("10.0.8.0/24"),
   ],
   ["a network behind a VM", /^satisfied/, addRoutedNetwork, { to_prefix: "10.0.7.0/24" }],
   [
     "a part of that network at another router",
     /^violated.*router lr1 sends the packet to 10.0.1.10, which is not behind az2\/lr2/,
-    (one) => addRoutedNetwork(one).route(LR1, "10.0.7.0/25", "10.0.1.10"),
+    (layout) => addRoutedNetwork(layout).route(LR1, "10.0.7.0/25", "10.0.1.10"),
     { to_prefix: "10.0.7.0/24" },
   ],
   [
     "the same network at another router",
     /^violated.*not behind az2\/lr2/,
-    (one) => addRoutedNetwork(one).route(LR1, "10.0.7.0/24", "10.0.1.10"),
+    (layout) => addRoutedNetwork(layout).route(LR1, "10.0.7.0/24", "10.0.1.10"),
   ],
   [
     "an advertised route without a usable next hop",
     /^violated/,
-    (one) => one.route(LR2, "10.0.7.0/24", "192.0.2.1").advertise("10.0.7.0/24"),
+    (layout) => layout.route(LR2, "10.0.7.0/24", "192.0.2.1").advertise("10.0.7.0/24"),
   ],
   [
     "a prefix that is wider than the networks",
     /^unknown.*contains 10.0.3.0/,
-    (one) => one,
+    (layout) => layout,
     { to_prefix: "10.0.2.0/23" },
   ],
-  ["the router's own address", /^satisfied/, (one) => one, { to_prefix: "10.0.2.1", protocol: "icmp" }],
+  ["the router's own address", /^satisfied/, (layout) => layout, { to_prefix: "10.0.2.1", protocol: "icmp" }],
   [
     "routes to and from a router of the same zone",
     /^satisfied/,
-    (one) =>
-      addNeighbor(one)
+    (layout) =>
+      addNeighbor(layout)
         .route(LR1, "10.0.3.0/24", "169.254.100.3")
         .route("az1/blue", "10.0.1.0/24", "169.254.100.1"),
     { to: "az1/blue" },
@@ -324,7 +324,7 @@ const block: Change = (layout) => layout.policy(LR2, "drop", "ip4");
 
 test("an unknown assertion is a warning that names the row", () => {
   const { problems } = runChecks(
-    build((one) => routeToVm(block(one)), { expect: "unreachable" }),
+    build((layout) => routeToVm(block(layout)), { expect: "unreachable" }),
     DOCTOR_CHECKS,
   );
   expect(problems.filter(({ code }) => code === "IC0654")).toMatchObject([
@@ -339,11 +339,11 @@ test.for<[string, "errors" | "warnings", object, object]>([
   const before = build(block, old);
   const edits = listEditsBetween(
     before,
-    build((one) => routeToVm(block(one)), now),
+    build((layout) => routeToVm(block(layout)), now),
   );
   const plan = await planChange(before, { edits });
-  const listsWithCode = (["errors", "warnings"] as const).filter((one) =>
-    plan[one].some(({ code }) => code === "IC0654"),
+  const listsWithCode = (["errors", "warnings"] as const).filter((listName) =>
+    plan[listName].some(({ code }) => code === "IC0654"),
   );
   expect(listsWithCode).toEqual([list]);
 });

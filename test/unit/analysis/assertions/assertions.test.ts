@@ -149,7 +149,7 @@ test.for<[string, string, Change, object]>([
   [
     "a backend that gets no request",
     "satisfied",
-    (one) => addVip(secureVmPorts(one)),
+    (fixture) => addVip(secureVmPorts(fixture)),
     { to_prefix: "10.0.2.11" },
   ],
   [
@@ -161,7 +161,7 @@ test.for<[string, string, Change, object]>([
   [
     "the address of another router's backend",
     "satisfied",
-    (one) => addVip(addTwin(secureVmPorts(one))),
+    (fixture) => addVip(addTwin(secureVmPorts(fixture))),
     { to: "az2/twin" },
   ],
   ["one working ECMP route", "violated", addDeadEcmpRoute, {}],

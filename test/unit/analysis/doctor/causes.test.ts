@@ -31,7 +31,7 @@ const forTenants =
 const release =
   (tenants: number[]): Mutation =>
   (fixture) =>
-    tenants.map((one) => releasePort(fixture, one));
+    tenants.map((tenant) => releasePort(fixture, tenant));
 const disable = (tenants: number[]) =>
   forTenants(tenants, (fixture, { port }) =>
     fixture.set("az1.nb", "Logical_Router_Port", port, { enabled: false }),
@@ -52,8 +52,8 @@ const deleteChassis =
     unregister(name)(fixture.drop("az1.sb", "Chassis", name).drop("az1.sb", "Encap", name));
 const loseGw3: Mutation = (fixture) => {
   unregister("gw3")(fixture);
-  forTenants(ON_GW3, (one, { switchPort }) =>
-    one.set("az2.sb", "Port_Binding", switchPort, { chassis: null }),
+  forTenants(ON_GW3, (target, { switchPort }) =>
+    target.set("az2.sb", "Port_Binding", switchPort, { chassis: null }),
   )(fixture);
 };
 const demoteGw3: Mutation = (fixture) =>
@@ -63,7 +63,7 @@ const filterRoutes =
   (options: object): Mutation =>
   (fixture) => {
     fixture.set("az1.nb", "NB_Global", "az1", { options }).drop("az1.nb", "Logical_Router_Static_Route");
-    forTenants(ALL, (one, { router }) => one.set("az1.nb", "Logical_Router", router, { static_routes: [] }))(
+    forTenants(ALL, (target, { router }) => target.set("az1.nb", "Logical_Router", router, { static_routes: [] }))(
       fixture,
     );
   };
@@ -114,7 +114,7 @@ test.each<[string, Mutation[], string[], string]>([
   ["a stopped controller", [changeMacs, stopController], ["IC0215"], "failed"],
   [
     "a stopped ovn-northd",
-    [changeKeys, (one) => one.setLiveness("az1", { northd: STOPPED })],
+    [changeKeys, (fixture) => fixture.setLiveness("az1", { northd: STOPPED })],
     ["IC0209"],
     "failed",
   ],
@@ -127,7 +127,7 @@ test.each<[string, Mutation[], string[], string]>([
   ],
   [
     "only VXLAN between two pairs of gateways",
-    ["gw1", "gw2", "gw3"].map((one) => setEncapType(one, "vxlan")),
+    ["gw1", "gw2", "gw3"].map((gateway) => setEncapType(gateway, "vxlan")),
     ["IC0808", "IC0808"],
     "healthy",
   ],
@@ -258,7 +258,7 @@ test("selecting a stopped controller does not select the changes that wait for i
 test("selecting one port of a combined finding selects no other port", () => {
   const deployment = build([release(ALL)]);
   const { problems } = runChecks(deployment, DOCTOR_CHECKS);
-  expect(selectWithEffects(deployment, problems, (one) => one === problems[0])).toEqual([problems[0]]);
+  expect(selectWithEffects(deployment, problems, (problem) => problem === problems[0])).toEqual([problems[0]]);
 });
 
 test("the route explain command for a tenant's filter has the rejected prefix and the tenant's switch", () => {

@@ -93,7 +93,7 @@ test.each(CASES)("status is not healthier than doctor for $code (case %$)", ({ m
   const report = runChecks(deployment, DOCTOR_CHECKS);
   const { zones, ic } = deriveStatus(deployment, report);
   for (const { zone, severity, code } of report.problems) {
-    const { state } = zones.find((one) => one.zone === zone) ?? ic;
+    const { state } = zones.find((zoneStatus) => zoneStatus.zone === zone) ?? ic;
     if (severity === "error") expect(state, code).toBe("failed");
     const degrades = DOCTOR_CHECKS.find((check) => check.code === code)?.degrades;
     if (severity === "warning" && degrades !== undefined) expect(state, code).not.toBe("healthy");
@@ -118,7 +118,7 @@ test("only the automatic cases have edits, and exactly the fixable checks have e
 test.each(AUTOMATIC_CASES)(
   "the edits of $code pass validation and stay out of JSON (case %$)",
   async ({ code, mutate }) => {
-    for (const { fix } of getCaseProblems(mutate).filter((one) => one.code === code && hasEdits(one))) {
+    for (const { fix } of getCaseProblems(mutate).filter((problem) => problem.code === code && hasEdits(problem))) {
       const edits = listFixEdits(fix);
       const { steps, errors } = await planChange(new DeploymentState(buildFixture(mutate).dumps), { edits });
       expect([steps.length, errors]).toEqual([edits.length, []]);

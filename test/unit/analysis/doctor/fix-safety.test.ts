@@ -51,14 +51,14 @@ function addProbeRoutes(fixture: DeploymentFixture): DeploymentFixture {
 /** Applies the parts of an `ovn-nbctl` command that set or remove an option. All filters are options. */
 function applyOptions(dumps: DeploymentDumps, { zone, argv }: Fix): DeploymentDumps {
   const pattern = /(?:set (\w+) (\S+) options:([^=]+)="?([^" ]*)|remove (\w+) (\S+) options (\S+))/g;
-  const zones = dumps.zones.map((one) => {
-    if (one.name !== zone || !isDatabaseDump(one.nb)) return one;
-    const tables = { ...one.nb.tables };
+  const zones = dumps.zones.map((zoneDumps) => {
+    if (zoneDumps.name !== zone || !isDatabaseDump(zoneDumps.nb)) return zoneDumps;
+    const tables = { ...zoneDumps.nb.tables };
     for (const match of argv.join(" ").matchAll(pattern)) {
       const [table = "", record = "", key = "", value] = match.slice(1).filter((part) => part !== undefined);
       tables[table] = (tables[table] ?? []).map((row) => setOption(row, record, key, value));
     }
-    return { ...one, nb: { ...one.nb, tables } };
+    return { ...zoneDumps, nb: { ...zoneDumps.nb, tables } };
   });
   return { ...dumps, zones };
 }

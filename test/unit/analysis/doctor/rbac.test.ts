@@ -44,7 +44,7 @@ test("reports RBAC tables without the zone role in a stored dump", () => {
 test("reports a misowned route once, and does not list it or expect zones to learn it", () => {
   const fixture = addOwnedRoute("az2")(new DeploymentFixture());
   expect(diagnose(fixture)).toEqual(["error IC0218 ic"]);
-  const listed = (one: DeploymentFixture) => JSON.stringify(listRoutes(new DeploymentState(one.dumps)));
+  const listed = (source: DeploymentFixture) => JSON.stringify(listRoutes(new DeploymentState(source.dumps)));
   expect(listed(fixture)).not.toContain("10.0.9.0/24");
   expect(listed(addOwnedRoute("az1")(new DeploymentFixture()))).toContain("10.0.9.0/24");
 });

@@ -100,7 +100,7 @@ describe("route selection", () => {
   ])("ovn-northd %s with routes %j selects %j", (release, routes, best) => {
     const choice = loadRouter(buildRouterRows(routes, `${release}-1`))?.bestRoute;
     expect(choice?.northd).toEqual({ release: release.slice(0, 5), certain: true });
-    const taken = choice?.candidates.filter((one) => one.best) ?? [];
+    const taken = choice?.candidates.filter((candidate) => candidate.best) ?? [];
     expect(
       taken.map(({ kind, nexthop }) =>
         nexthop === null ? kind : `${kind} ${nexthop.replace(NETWORK, "n")}`,

@@ -153,7 +153,7 @@ test("the last port of a zone decides whether the unclaimed ports of all shards 
     const { health } = follower.change(deployment).advance(TIMEOUT_MS).advance(TIMEOUT_MS).incremental;
     const { zones, transits } = computeStatus(deployment);
     const describe = (tenants: typeof transits) =>
-      tenants.map((one) => `${one.name} ${one.state} ${one.cause}`).sort();
+      tenants.map((tenant) => `${tenant.name} ${tenant.state} ${tenant.cause}`).sort();
     expect(zones[0]?.state).toBe(released === count ? "failed" : "healthy");
     expect(health.zones.map(({ state }) => state)).toEqual(zones.map(({ state }) => state));
     expect(describe(health.tenants)).toEqual(describe(transits));

@@ -10,7 +10,7 @@ import { addAcl } from "./fixtures.ts";
 
 function listLosses({ dumps }: DeploymentFixture): string[] {
   const losses = findBackendLosses(new DeploymentState(dumps));
-  return [...new Set(losses.map((one) => `${one.direction} ${one.backend} ${one.backendZone}`))];
+  return [...new Set(losses.map((loss) => `${loss.direction} ${loss.backend} ${loss.backendZone}`))];
 }
 
 const addRoute = (fixture: DeploymentFixture, ip_prefix: string, nexthop: string) =>

@@ -106,8 +106,8 @@ test("the topology lists each router of a group, and marks a cause that names an
   const { groups } = analyzeReachability(await buildHub("tags", () => ({})));
   const findCause = (router: string) =>
     buildDestinations(groups)
-      .find((one) => one.router === router)
-      ?.sources.find((one) => one.router === "r1-2")?.cause;
+      .find((destination) => destination.router === router)
+      ?.sources.find((source) => source.router === "r1-2")?.cause;
   expect(findCause("r2-3")).toMatch(/^in az1, router r1-2 has no route to 10\.3\.2\.2;/);
   expect(findCause("r2-5")).toBe(`same cause as for the paths to az2/r2-3: ${findCause("r2-3")}`);
 });

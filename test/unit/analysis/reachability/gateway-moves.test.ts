@@ -150,7 +150,7 @@ function traceLosses(before: DeploymentState, after: DeploymentState, moves: rea
       .map((paths) => ({ paths, cause: findNewCause(paths.results[0] ?? [], paths.results[1] ?? []) }));
     const count = (verdict: string) =>
       lost.reduce((sum, { paths, cause }) => sum + (cause?.verdict === verdict ? countPaths(paths) : 0), 0);
-    const verdict = ["broken", "unknown"].find((one) => count(one) > 0);
+    const verdict = ["broken", "unknown"].find((candidate) => count(candidate) > 0);
     return verdict && `${count(verdict)} ${verdict}`;
   });
 }
@@ -252,7 +252,7 @@ test.each([
     expect(moves).toHaveLength(1);
     runSteps(findFailoverLosses(state, moves));
     // A pair that the failover has traced takes no further step.
-    const countSteps = (one: DeploymentState) => [...getProbedPairs(one)].length;
+    const countSteps = (probed: DeploymentState) => [...getProbedPairs(probed)].length;
     expect(countSteps(state) < countSteps(new DeploymentState(dumps, rows))).toBe(isTraced);
   },
 );

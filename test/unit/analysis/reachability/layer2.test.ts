@@ -126,7 +126,7 @@ test.each<[string, string, Change]>([
       .set("az2.nb", "Logical_Switch_Port", "host2", { port_security: ["aa:aa:aa:aa:02:20 10.9.9.9"] })
       .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1", "lr1-ts1", "gw"] });
     const paths = analyzeReachability(new DeploymentState(dumps)).groups.map(
-      (one) => `${describePathSet(one)}: ${one.verdict}`,
+      (group) => `${describePathSet(group)}: ${group.verdict}`,
     );
     expect(paths.filter((text) => text.includes("leaf2") && text.includes("lr1"))).toEqual([
       `az1/lr1 10.0.1.0/24 to az2/leaf2 172.16.0.2/32: ${verdict}`,
@@ -155,7 +155,7 @@ test.each<[string, Change]>([
 ])("%s loses the layer 2 paths in both directions", (_, change) => {
   const before = new DeploymentState(createStretchedDeployment().dumps);
   const changes = compareReachability(before, new DeploymentState(change(createStretchedDeployment()).dumps));
-  expect(changes.map((one) => `${describePathSet(one)}: ${one.effect}`)).toEqual([
+  expect(changes.map((pathChange) => `${describePathSet(pathChange)}: ${pathChange.effect}`)).toEqual([
     "az1/leaf1 172.16.0.1/32 to az2/leaf2 172.16.0.2/32: lost",
     "az2/leaf2 172.16.0.2/32 to az1/leaf1 172.16.0.1/32: lost",
   ]);

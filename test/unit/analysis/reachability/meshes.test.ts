@@ -22,7 +22,7 @@ function buildMesh(mesh: Mesh): DeploymentState {
   const createRouter = (n: 1 | 2, i: number): HubRouter => {
     const { static_routes: own = [], ...columns } = mesh[`r${n}-${i}`] ?? {};
     const usual = ROUTERS.map((k) => route(`10.${k}.${3 - n}.0/24`, `169.254.${3 - n}.${k}`)).filter(
-      (one) => !own.some((other) => other["ip_prefix"] === one["ip_prefix"]),
+      (usualRoute) => !own.some((other) => other["ip_prefix"] === usualRoute["ip_prefix"]),
     );
     return { networks: [`10.${i}.${n}.1/24`], static_routes: [...usual, ...own], ...columns };
   };
@@ -48,7 +48,7 @@ function acl(direction: string, match: string, action = "drop"): Row {
 
 function addTransitAcls(fixture: DeploymentFixture, n: 1 | 2, ...acls: readonly Row[]): DeploymentFixture {
   return fixture
-    .add(`az${n}.nb`, "ACL", ...acls.map((one, i) => ({ _uuid: `acl${i}`, ...one })))
+    .add(`az${n}.nb`, "ACL", ...acls.map((row, i) => ({ _uuid: `acl${i}`, ...row })))
     .set(`az${n}.nb`, "Logical_Switch", "ts1", { acls: acls.map((_, i) => `acl${i}`) });
 }
 

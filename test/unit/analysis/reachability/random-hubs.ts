@@ -125,7 +125,7 @@ export function generateRouter(
 /** Deletes routes that the controllers have written, as if the controllers lagged. */
 async function deleteRoutes(random: () => number, simulation: SimulatedDeployment): Promise<void> {
   const select = <T>(rows: Iterable<T>, getKey: (row: T) => string) =>
-    [...rows].sort((a, b) => getKey(a).localeCompare(getKey(b))).filter(() => random() < 0.1);
+    [...rows].sort((left, right) => getKey(left).localeCompare(getKey(right))).filter(() => random() < 0.1);
   await simulation.apply({
     database: "icSb",
     zone: null,
@@ -155,7 +155,7 @@ export async function generateHubStates(
   const random = createRandom(seed);
   const generate = (n: number) => TENANTS.map((i) => generateRouter(random, separation, n, i));
   const routers = { 1: generate(1), 2: generate(2) };
-  const change = (n: 1 | 2) => generate(n).map((one, i) => (random() < 0.8 && routers[n][i]) || one);
+  const change = (n: 1 | 2) => generate(n).map((newRouter, i) => (random() < 0.8 && routers[n][i]) || newRouter);
   const hasPeer = random() < 0.2;
   const build = async (own: typeof routers) => {
     const fixture = buildHubFixture(own).set("ic.nb", "Transit_Switch", "ts1", {

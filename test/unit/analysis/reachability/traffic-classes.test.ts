@@ -129,8 +129,8 @@ function listAddresses({ addresses }: PathEnd) {
 /** Omits the rows, because one rule stands for all rules that have the same effect. */
 function summarize(results: readonly (ProbeResult | null)[]): string[] {
   const texts = results.map(
-    (one) =>
-      `${one?.works} ${[...new Set(one?.causes.map(({ verdict, cause, zone }) => `${verdict} ${cause} ${zone}`))].sort()}`,
+    (result) =>
+      `${result?.works} ${[...new Set(result?.causes.map(({ verdict, cause, zone }) => `${verdict} ${cause} ${zone}`))].sort()}`,
   );
   return [...new Set(texts)].sort();
 }
@@ -146,7 +146,7 @@ test.each(range(Number(process.env.OVSDB_TEST_RULE_SETS ?? 1)))(
         listAddresses(to).map((destination) => ({ source, destination })),
       );
       return (accepted.length > 0 ? accepted : SERVICES).flatMap((service) =>
-        addresses.flatMap((one) => traceInStates({ from, to, service, ...one }, [[0, deployment]]).result),
+        addresses.flatMap((addressPair) => traceInStates({ from, to, service, ...addressPair }, [[0, deployment]]).result),
       );
     };
     expect.hasAssertions();
@@ -154,7 +154,7 @@ test.each(range(Number(process.env.OVSDB_TEST_RULE_SETS ?? 1)))(
       for (const source of from.ends)
         for (const destination of to.ends) {
           const own = paths.filter(
-            (one) => one.sources.includes(source.network) && one.destinations.includes(destination.network),
+            (path) => path.sources.includes(source.network) && path.destinations.includes(destination.network),
           );
           expect(
             own.map(({ results }) => summarize(results[0] ?? [])),

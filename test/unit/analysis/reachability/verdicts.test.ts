@@ -242,11 +242,11 @@ test.for(NEXTHOP_CASES)(
 
 // A zone cannot see that a filter in its peer makes its own fault harmless.
 test.for(
-  CASES.filter((one) => one[0] !== "a disabled transit port and a deny list" && !NEXTHOP_CASES.includes(one)),
+  CASES.filter((testCase) => testCase[0] !== "a disabled transit port and a deny list" && !NEXTHOP_CASES.includes(testCase)),
 )("with %s, one zone alone finds a fault only if both zones together do", ([, change]) => {
   const fixture = change(createDeploymentWithVms());
-  const [whole, az1, az2] = [fixture, viewFrom("az1", fixture), viewFrom("az2", fixture)].map((one) =>
-    Object.values(summarize(one)).join(),
+  const [whole, az1, az2] = [fixture, viewFrom("az1", fixture), viewFrom("az2", fixture)].map((view) =>
+    Object.values(summarize(view)).join(),
   );
   expect(`${az1} ${az2}`.includes("broken")).toBe(whole?.includes("broken"));
   expect(`${az1} ${az2}`).not.toContain("reachable");

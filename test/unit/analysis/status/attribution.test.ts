@@ -32,7 +32,7 @@ test.each([
   ["a disabled port", disablePort],
   [
     "a gateway chassis that does not exist",
-    (one: DeploymentFixture) => unbindPort(assignGateway(one, "typo")),
+    (fixture: DeploymentFixture) => unbindPort(assignGateway(fixture, "typo")),
   ],
 ])("%s counts against the transit switch", (_title, breakTenant) => {
   const { zones, transits } = getStatus(breakTenant(buildTenants())).status;
@@ -43,16 +43,16 @@ test.each([
 test.each([
   [
     "a stale route of a stopped controller",
-    (one: DeploymentFixture) => leaveStaleRoute(one).stopController("az2"),
+    (fixture: DeploymentFixture) => leaveStaleRoute(fixture).stopController("az2"),
   ],
   [
     "an unbound port of an unresponsive gateway",
-    (one: DeploymentFixture) =>
-      unbindPort(assignGateway(one, "gw2")).setLiveness("az2", {
+    (fixture: DeploymentFixture) =>
+      unbindPort(assignGateway(fixture, "gw2")).setLiveness("az2", {
         gateways: [{ name: "gw2", liveness: UNRESPONSIVE }],
       }),
   ],
-  ["a failed ovn-northd", (one: DeploymentFixture) => one.setLiveness("az2", { northd: UNRESPONSIVE })],
+  ["a failed ovn-northd", (fixture: DeploymentFixture) => fixture.setLiveness("az2", { northd: UNRESPONSIVE })],
 ])("%s counts against the zone, and its tenants are not healthy", (_title, breakZone) => {
   const { zones, transits } = getStatus(breakZone(buildTenants())).status;
   expect(zones[1]?.state).toBe("failed");

@@ -16,7 +16,7 @@ test.each([
   if (taken === null) throw new Error(text);
   const free = findLowestFreeAddress(
     clearHostBits(taken),
-    (one) => formatPrefix(one) === formatPrefix(taken),
+    (candidate) => formatPrefix(candidate) === formatPrefix(taken),
   );
   expect(free && formatPrefix(free)).toBe(expected);
 });

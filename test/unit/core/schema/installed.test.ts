@@ -48,16 +48,16 @@ const descriptions: [OvsSchema, string, boolean][] = [
 describe.each(descriptions)(
   "the description of $name against the installed %s",
   (description, file, complete) => {
-    const ours = columns(parseSchema(description));
-    const theirs = columns(installed(file));
-    const common = [...ours.keys()].filter((name) => theirs.has(name));
+    const describedColumns = columns(parseSchema(description));
+    const installedColumns = columns(installed(file));
+    const common = [...describedColumns.keys()].filter((name) => installedColumns.has(name));
 
     it("is the same database", () => {
       expect(installed(file).name).toBe(description.name);
       expect(common.length).toBeGreaterThan(20);
     });
 
-    const missing = [...theirs.keys()].filter((name) => !ours.has(name));
+    const missing = [...installedColumns.keys()].filter((name) => !describedColumns.has(name));
 
     it(complete ? "describes every column" : "leaves out what interconnection does not use", () => {
       if (complete) expect(missing).toEqual([]);
@@ -68,16 +68,16 @@ describe.each(descriptions)(
     });
 
     it.each(common)("has the right type for %s", (name) => {
-      const our = ours.get(name);
-      const their = theirs.get(name);
-      if (our === undefined || their === undefined) throw new Error("unreachable");
-      const isFormer = name in FORMER_MAX_VALUES && Number(their.value?.max) === FORMER_MAX_VALUES[name];
-      const value = isFormer && our.value && their.value ? { ...our.value, max: their.value.max } : our.value;
-      expect(shape({ ...our, value })).toEqual(shape(their));
-      expect(our.min).toBeLessThanOrEqual(their.min); // Newer releases allow Logical_Router_Port.networks to be empty.
-      const values = their.key.enum?.filter((value) => !DROPPED.has(String(value))) ?? [];
-      for (const one of values) expect(our.key.enum).toContain(one);
-      expect(our.key.enum === null).toBe(their.key.enum === null);
+      const described = describedColumns.get(name);
+      const actual = installedColumns.get(name);
+      if (described === undefined || actual === undefined) throw new Error("unreachable");
+      const isFormer = name in FORMER_MAX_VALUES && Number(actual.value?.max) === FORMER_MAX_VALUES[name];
+      const value = isFormer && described.value && actual.value ? { ...described.value, max: actual.value.max } : described.value;
+      expect(shape({ ...described, value })).toEqual(shape(actual));
+      expect(described.min).toBeLessThanOrEqual(actual.min); // Newer releases allow Logical_Router_Port.networks to be empty.
+      const values = actual.key.enum?.filter((value) => !DROPPED.has(String(value))) ?? [];
+      for (const allowed of values) expect(described.key.enum).toContain(allowed);
+      expect(described.key.enum === null).toBe(actual.key.enum === null);
     });
   },
 );

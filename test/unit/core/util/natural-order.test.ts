@@ -26,8 +26,8 @@ test("sorts names identically for any input order", () => {
     fc.property(fc.array(name, { maxLength: 6 }), (names) => {
       const sorted = names.toSorted(compareNatural);
       expect(names.toReversed().sort(compareNatural)).toEqual(sorted);
-      for (const [i, one] of sorted.entries())
-        for (const later of sorted.slice(i)) expect(compareNatural(one, later)).toBeLessThanOrEqual(0);
+      for (const [i, earlier] of sorted.entries())
+        for (const later of sorted.slice(i)) expect(compareNatural(earlier, later)).toBeLessThanOrEqual(0);
     }),
   );
 });

@@ -69,7 +69,7 @@ const attachment = fc.record({
   isTwice: fc.boolean(),
 });
 
-const some = <T>(one: fc.Arbitrary<T>) => fc.array(one, { minLength: 5, maxLength: 5 });
+const some = <T>(arbitrary: fc.Arbitrary<T>) => fc.array(arbitrary, { minLength: 5, maxLength: 5 });
 
 const manifestArbitrary = fc.record({
   options: map,
@@ -100,10 +100,10 @@ function buildDeployment(
   const joints = own.flatMap((router, i) =>
     switches.flatMap((ts, j) => {
       const n = i * 4 + j;
-      const one = { ...at(given.attachments, n), router, ts };
+      const settings = { ...at(given.attachments, n), router, ts };
       if (!isThere || !at(given.isAttached, n)) return [];
-      return (one.isTwice ? ["", " b"] : [""]).map((more) => ({
-        ...one,
+      return (settings.isTwice ? ["", " b"] : [""]).map((more) => ({
+        ...settings,
         port: `lrp ${n}${more}`,
         other: `lsp ${n}${more}`,
       }));
@@ -166,12 +166,12 @@ function buildDeployment(
           networks: joint.networks,
           mac: joint.mac,
           options: joint.options,
-          gateway_chassis: gatewaysOf(joint).map((one) => one.name),
+          gateway_chassis: gatewaysOf(joint).map((gateway) => gateway.name),
           ha_chassis_group: groupOf(joint),
         })),
         Logical_Router: own.map((router) => ({
           name: router,
-          ports: joints.filter((one) => one.router === router).map(({ port }) => port),
+          ports: joints.filter((joint) => joint.router === router).map(({ port }) => port),
         })),
         Logical_Switch_Port: joints.map(({ other, port }) => ({
           name: other,
@@ -183,7 +183,7 @@ function buildDeployment(
         Logical_Switch: switches.map((ts) => ({
           name: ts,
           other_config: { "interconn-ts": ts },
-          ports: joints.filter((one) => one.ts === ts).map(({ other }) => other),
+          ports: joints.filter((joint) => joint.ts === ts).map(({ other }) => other),
         })),
       },
     }),
@@ -217,7 +217,7 @@ function normalizeRows(database: DatabaseName, rowsOf: (table: string) => Iterab
   );
   const cell = (value: Datum): unknown => {
     if (value instanceof Map) return [...value].filter(([key]) => !key.startsWith(OWNERSHIP_PREFIX)).sort();
-    if (Array.isArray(value)) return value.map((one) => cell(one)).sort();
+    if (Array.isArray(value)) return value.map((element) => cell(element)).sort();
     return typeof value === "string" && isUuid(value) ? (called.get(value) ?? "a uuid") : value;
   };
   return all

@@ -204,7 +204,7 @@ test("without any database, the monitor runs and counts no paths", async () => {
 });
 
 function countKeys(keys: readonly string[]): Record<string, number> {
-  return Object.fromEntries(keys.map((key) => [key, keys.filter((one) => one === key).length]));
+  return Object.fromEntries(keys.map((key) => [key, keys.filter((otherKey) => otherKey === key).length]));
 }
 
 test(`after random changes with seed ${SEED}, the metrics equal the results of status and gateway list, and the monitor has written nothing`, async () => {
@@ -249,7 +249,7 @@ test(`after random changes with seed ${SEED}, the metrics equal the results of s
         tenant,
         pickRandom(
           random,
-          tenants.filter((one) => one !== tenant),
+          tenants.filter((otherTenant) => otherTenant !== tenant),
         ),
       ),
     );

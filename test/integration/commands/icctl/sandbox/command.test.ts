@@ -182,11 +182,11 @@ test("sandbox --stop stops daemons started in a zone but no other processes", as
 });
 
 test("sandbox --stop stops foreground and suspended sandboxes", async () => {
-  const one = createTestDirectory();
-  const { ended } = await startForeground("--dir", one, "--zone", "az1");
-  expect((await runSandbox("--stop", one)).status).toBe(0);
+  const directory = createTestDirectory();
+  const { ended } = await startForeground("--dir", directory, "--zone", "az1");
+  expect((await runSandbox("--stop", directory)).status).toBe(0);
   expect((await ended).status).toBe(0);
-  expect(readdirSync(one)).toEqual([]);
+  expect(readdirSync(directory)).toEqual([]);
 
   const two = createTestDirectory();
   await runSandbox("--keep", "--dir", two, "--zone", "az1", "--no-northd");

@@ -74,13 +74,13 @@ test.each(FOREIGN_FILE_CASES)("--stop, --env and --dir refuse another user's %s"
 
 test("a sandbox rejects an empty directory owned by another user", async () => {
   const { dir } = makeFiles();
-  const theirs = join(dir, "theirs");
-  mkdirSync(theirs);
-  chownSync(theirs, NOBODY_UID, NOBODY_UID);
-  expect(await runSandbox("--no-northd", "--dir", theirs)).toEqual({
+  const foreignDirectory = join(dir, "theirs");
+  mkdirSync(foreignDirectory);
+  chownSync(foreignDirectory, NOBODY_UID, NOBODY_UID);
+  expect(await runSandbox("--no-northd", "--dir", foreignDirectory)).toEqual({
     stdout: "",
     status: 1,
-    stderr: `ovn-ic: ${theirs}: owned by uid ${NOBODY_UID}, not 0: only the user who started a sandbox can use it\n`,
+    stderr: `ovn-ic: ${foreignDirectory}: owned by uid ${NOBODY_UID}, not 0: only the user who started a sandbox can use it\n`,
   });
 });
 
@@ -103,5 +103,5 @@ test.each([
     expect(status).toBe(1);
     expect(stderr).toContain(`${dir}/processes.jsonl: not a valid sandbox file`);
   }
-  for (const one of [child, other.child]) expect(one.exitCode ?? one.signalCode).toBe(null);
+  for (const survivor of [child, other.child]) expect(survivor.exitCode ?? survivor.signalCode).toBe(null);
 });

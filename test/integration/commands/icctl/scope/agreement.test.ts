@@ -124,7 +124,7 @@ describe.sequential(`random changes with seed ${SEED}`, () => {
   // Every kind of change is used before any is repeated.
   const kinds = Object.entries(TENANT_CHANGES)
     .map((entry) => ({ entry, order: random() }))
-    .sort((a, b) => a.order - b.order);
+    .sort((left, right) => left.order - right.order);
   const numbers = Array.from({ length: TENANTS }, (_, i) => i + 1);
 
   test.each(Array.from({ length: ROUNDS }, (_, i) => i))(
@@ -144,11 +144,11 @@ describe.sequential(`random changes with seed ${SEED}`, () => {
         const [kind, change] = kinds[(round * CHANGES_PER_ROUND + i) % kinds.length]?.entry ?? [];
         const number = pickRandom(
           random,
-          numbers.filter((one) => !applied.has(`${kind} ${one}`)),
+          numbers.filter((candidate) => !applied.has(`${kind} ${candidate}`)),
         );
         const other = pickRandom(
           random,
-          numbers.filter((one) => one !== number),
+          numbers.filter((candidate) => candidate !== number),
         );
         applied.add(`${kind} ${number}`);
         changed.add(number);
@@ -168,7 +168,7 @@ describe.sequential(`random changes with seed ${SEED}`, () => {
         selectInterconnection(whole).dumps.omittedDatapaths,
       );
       expect(listRows(interconnection).length).toBeLessThan(listRows(whole).length);
-      const [part, all] = [interconnection, whole].map((one) => describeDiagnosis(one).findings.toSorted());
+      const [part, all] = [interconnection, whole].map((state) => describeDiagnosis(state).findings.toSorted());
       expect(part, context).toEqual(all);
       for (const number of changed) {
         const { transitSwitch, router, vms } = getTenant(number);

@@ -300,7 +300,7 @@ describe.sequential("3 attached and 200 other tenants", () => {
     const { env, hasReadBystander } = await observeZone();
     const monitor = await startMonitor(env, "--interval=600", "--timeout=5");
     const countPaths = async () =>
-      Object.values(await monitor.read("ovn_ic_paths")).reduce((a, b) => a + b, 0);
+      Object.values(await monitor.read("ovn_ic_paths")).reduce((sum, value) => sum + value, 0);
     expect(await countPaths()).toBe(6);
     expect(await runOvnIc(sandbox, "attach", "az1/vpc-u1", "ts-t1", "--yes")).toMatchObject({ status: 0 });
     await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lrp-vpc-u1-ts-t1", "az1-gw2"], "az1");

@@ -12,10 +12,10 @@ export const setGateways =
       .add(
         "az1.nb",
         "Gateway_Chassis",
-        ...chassis.map((one) => ({ name: `${port}-${one}`, chassis_name: one })),
+        ...chassis.map((chassisName) => ({ name: `${port}-${chassisName}`, chassis_name: chassisName })),
       )
       .set("az1.nb", "Logical_Router_Port", port, {
-        gateway_chassis: chassis.map((one) => `${port}-${one}`),
+        gateway_chassis: chassis.map((chassisName) => `${port}-${chassisName}`),
       });
 
 /** Adds an SNAT rule to lr1, whose only gateway port is the transit port. */

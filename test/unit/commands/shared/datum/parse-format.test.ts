@@ -37,7 +37,7 @@ const noSymbols = () => {
 };
 
 /** Arbitrary strings that are valid in OVSDB. */
-const text = fc.string({ unit: "grapheme" }).filter((one) => !one.includes("\0"));
+const text = fc.string({ unit: "grapheme" }).filter((value) => !value.includes("\0"));
 
 describe("formatted values parse back unchanged", () => {
   const roundTrip = (value: Datum, type: DatumParseType) => {

@@ -17,8 +17,8 @@ import { summarizePlans } from "./support/plan-summary.ts";
 import { itEnqueues, mergeRows, twoZones } from "./support/table-tests.ts";
 import { OPTIONS, ROUTE, tenant } from "./support/tenant-rows.ts";
 
-const repeatRows = (count: number, one: (n: number) => FixtureRows) =>
-  mergeRows(...Array.from({ length: count }, (_, n) => one(n)));
+const repeatRows = (count: number, buildRows: (n: number) => FixtureRows) =>
+  mergeRows(...Array.from({ length: count }, (_, n) => buildRows(n)));
 
 function icRoute(n: number): FixtureRows {
   return {
@@ -131,9 +131,9 @@ const SCALING_CASES: readonly ScalingCase[] = [
 ];
 
 describe("the cost is linear in the number of tenants that", () => {
-  it.each(SCALING_CASES)("$name", ({ reconciler, each, once = {}, options, does }) => {
+  it.each(SCALING_CASES)("$name", ({ reconciler, each: buildRows, once = {}, options, does }) => {
     expectLinear(
-      (count) => mergeRows(twoZones({ ...OPTIONS, ...options }), once, repeatRows(count, each)),
+      (count) => mergeRows(twoZones({ ...OPTIONS, ...options }), once, repeatRows(count, buildRows)),
       ({ view }, count) => expect(summarizePlans(reconciler, view).operations).toHaveLength(does(count)),
     );
   });
@@ -159,10 +159,10 @@ function remotePort(n: number, transit_switch: string, address: string): Fixture
 
 describe("the cost is linear in the number of", () => {
   it("remote ports whose address is used locally on many switches", () => {
-    const each = (n: number) =>
+    const buildRows = (n: number) =>
       mergeRows(tenant(n), remotePort(n, `ts${n}`, "02:00:00:00:00:02 169.254.1.1/24"));
     expectLinear(
-      (count) => mergeRows(twoZones(), repeatRows(count, each)),
+      (count) => mergeRows(twoZones(), repeatRows(count, buildRows)),
       ({ view }, count) => {
         const taken = summarizePlans(portBindingReconciler, view).messages.filter((line) =>
           line.includes("address-taken"),

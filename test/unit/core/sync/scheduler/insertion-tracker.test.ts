@@ -61,7 +61,7 @@ class LearningZone {
   }
 
   answer(transactions: readonly PlannedTransaction[], status: CommitOutcome["status"]): void {
-    for (const one of transactions) this.scheduler.handleOutcome(one, { status }, this.#now);
+    for (const transaction of transactions) this.scheduler.handleOutcome(transaction, { status }, this.#now);
   }
 
   /** Commits transactions until none is left, and returns their sizes. */

@@ -146,7 +146,7 @@ async function applySteps(start: DeploymentState, steps: readonly Step[]): Promi
   let state = start;
   for (const step of steps) {
     const simulation = new SimulatedDeployment(state);
-    for (const one of [step].flat()) await simulation.apply(one);
+    for (const part of [step].flat()) await simulation.apply(part);
     await simulation.converge();
     state = simulation.getState();
   }

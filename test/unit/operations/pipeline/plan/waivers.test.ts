@@ -39,7 +39,7 @@ function buildState(...faults: readonly Fault[]): DeploymentState {
     if (policy) fixture.add("az1.nb", "Logical_Router_Policy", { _uuid: name, ...policy });
     fixture.set("az1.nb", "Logical_Router", "lr1", { options });
   }
-  const listRows = (kind: "nat" | "policy") => faults.filter((one) => one[kind]).map(({ name }) => name);
+  const listRows = (kind: "nat" | "policy") => faults.filter((fault) => fault[kind]).map(({ name }) => name);
   fixture.set("az1.nb", "Logical_Router", "lr1", { nat: listRows("nat"), policies: listRows("policy") });
   return new DeploymentState(fixture.dumps);
 }
@@ -57,7 +57,7 @@ async function expectRefusalOfOther(waived: Fault, other: Fault): Promise<void> 
 }
 
 for (const waived of FAULTS)
-  for (const other of FAULTS.filter((one) => one !== waived))
+  for (const other of FAULTS.filter((fault) => fault !== waived))
     test(`the waivers of ${waived.name} do not accept ${other.name}`, () =>
       expectRefusalOfOther(waived, other));
 

@@ -127,7 +127,7 @@ export class ChangeGenerator {
     if (parentColumn === undefined) return [];
     return [...this.#memoryZone.databases[database].store(parentColumn.table)].flatMap((row) => {
       const held = this.#listChildren(database, parentColumn.table, parentColumn.column, row._uuid);
-      const left = held.filter((one) => one !== uuid);
+      const left = held.filter((heldUuid) => heldUuid !== uuid);
       // A chassis or gateway needs at least one encap.
       if (left.length === held.length || (left.length === 0 && parentColumn.column === "encaps")) return [];
       return [{ update: parentColumn.table, uuid: row._uuid, row: { [parentColumn.column]: left } }];
@@ -159,7 +159,7 @@ export function describeChange({ database, edits }: RandomChange): string {
 
 function formatValue(value: unknown): string {
   if (value instanceof Map)
-    return `{${[...value].map(([key, one]) => `${key}=${uuidToLabel(String(one))}`).join(" ")}}`;
-  if (Array.isArray(value)) return `[${value.map((one) => uuidToLabel(String(one))).join(" ")}]`;
+    return `{${[...value].map(([key, mapValue]) => `${key}=${uuidToLabel(String(mapValue))}`).join(" ")}}`;
+  if (Array.isArray(value)) return `[${value.map((element) => uuidToLabel(String(element))).join(" ")}]`;
   return typeof value === "string" ? uuidToLabel(value) : String(value);
 }

@@ -27,7 +27,7 @@ export class OperationConverter {
     const resolve = (value: DatumInput): DatumInput => {
       if (isPlaceholder(value)) return insertedUuids.get(value) ?? value;
       return Array.isArray(value)
-        ? value.map((one) => (isPlaceholder(one) ? (insertedUuids.get(one) ?? one) : one))
+        ? value.map((element) => (isPlaceholder(element) ? (insertedUuids.get(element) ?? element) : element))
         : value;
     };
     const toEdits = (operation: PlannedOperation): AnyEdit[] => {
@@ -51,7 +51,7 @@ export class OperationConverter {
         case "delete":
           if (operation.parent === null) return [{ delete: table, uuid: operation.old._uuid }];
           return this.#updateParent(database, operation, (held) =>
-            held.filter((one) => one !== operation.old._uuid),
+            held.filter((heldUuid) => heldUuid !== operation.old._uuid),
           );
         case "update": {
           const uuid = operation.old._uuid;
@@ -62,9 +62,9 @@ export class OperationConverter {
           const maps = Object.entries(operation.keys).map(([column, keys]) => {
             const now = this.#databases[database].store(table).get(uuid)?.[column];
             const map = new Map<unknown, unknown>(now instanceof Map ? now : []);
-            for (const [one, value] of Object.entries(keys))
-              if (value === null) map.delete(one);
-              else map.set(one, value);
+            for (const [key, value] of Object.entries(keys))
+              if (value === null) map.delete(key);
+              else map.set(key, value);
             return [column, map];
           });
           return [{ update: table, uuid, row: Object.fromEntries([...columns, ...maps]) }];

@@ -270,7 +270,7 @@ describe("an aggregate", () => {
     const contributors = [...view.nb.Logical_Router]
       .flatMap((router) => listTransitPorts(view, router, "ts1"))
       .flatMap((port) =>
-        getPortAggregates(port).aggregates.flatMap((one) => listContributors(view, port, one)),
+        getPortAggregates(port).aggregates.flatMap((aggregate) => listContributors(view, port, aggregate)),
       );
     expect(contributors.map(({ text }) => text)).toEqual(["10.1.1.1/24", "10.1.2.0/24"]);
   });

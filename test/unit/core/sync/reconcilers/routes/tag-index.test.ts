@@ -129,7 +129,7 @@ it.each(range(6))(
     const replan = (keys: Iterable<string>) => {
       for (const key of keys) {
         const { plan, diagnostics } = planItem(reconciler, key, view, true);
-        const select = (level: string) => diagnostics.filter((one) => one.level === level);
+        const select = (level: string) => diagnostics.filter((diagnostic) => diagnostic.level === level);
         counter.beforePlan({ reconciler, key });
         for (const { diagnostic } of select("explain")) counter.explain(diagnostic);
         const warnings = select("warn").map(({ diagnostic }) => diagnostic.text);

@@ -128,7 +128,7 @@ class ScheduledZone extends MemoryZone {
   /** Returns the first reason why a prefix is not advertised, as `route explain` evaluates it. */
   explain(prefix: string): string | undefined {
     const evaluations = evaluateCandidates(this.view, "ts1", prefix)[0]?.evaluations ?? [];
-    const rejection = evaluations.find((one) => one.rejection !== null)?.rejection;
+    const rejection = evaluations.find((evaluation) => evaluation.rejection !== null)?.rejection;
     return rejection ? `${rejection.reason} ${rejection.decidedBy?.name ?? ""}`.trim() : undefined;
   }
 

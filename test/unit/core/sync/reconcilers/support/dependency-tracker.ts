@@ -89,7 +89,7 @@ export class DependencyTracker {
       const by =
         watchResults
           .get(before.reconciler)
-          ?.filter((one) => one.keys === ALL_KEYS || one.keys.has(before.key)) ?? [];
+          ?.filter((result) => result.keys === ALL_KEYS || result.keys.has(before.key)) ?? [];
       // A work item with planned operations is replanned after those operations are committed, even if no
       // watch enqueues it.
       if (before.hasOperations) continue;
@@ -120,7 +120,7 @@ export class DependencyTracker {
         if (after.outcome.length === 0) continue;
         this.differences++;
         const by =
-          watchResults.get(reconciler)?.filter((one) => one.keys === ALL_KEYS || one.keys.has(key)) ?? [];
+          watchResults.get(reconciler)?.filter((result) => result.keys === ALL_KEYS || result.keys.has(key)) ?? [];
         const [first, ...rest] = by;
         if (first === undefined) missed.push(this.#describeMissed(null, after));
         else if (rest.length === 0) increment(this.soleTriggerCounts, `${reconciler.name} ${first.table}`);

@@ -70,7 +70,7 @@ export function summarizePlans(reconciler: Reconciler, view: ControllerView): Pl
       if (quiet.join("\n") !== lines.join("\n"))
         throw new Error(`enabling explain changes the plan of ${key}: ${quiet}`);
       operations.push(...lines);
-      for (const one of diagnostics) messages.add(formatDiagnostic(one));
+      for (const diagnostic of diagnostics) messages.add(formatDiagnostic(diagnostic));
       if (plan.waitsForRows) waits.push(formatWorkItemName({ reconciler, key }, view));
     }
   });
@@ -79,7 +79,7 @@ export function summarizePlans(reconciler: Reconciler, view: ControllerView): Pl
 
 export function formatPlan(plan: Plan): string[] {
   return DATABASE_NAMES.flatMap((database) =>
-    plan.operations[database].map((one) => formatOperation(database, one)),
+    plan.operations[database].map((operation) => formatOperation(database, operation)),
   );
 }
 
@@ -128,7 +128,7 @@ function formatValue(value: DatumInput): string {
   if (typeof value !== "object") return isPlaceholder(value) ? "(new)" : formatAtom(String(value));
   if (value instanceof Map || !(Array.isArray(value) || value instanceof Set)) {
     const pairs = value instanceof Map ? [...value] : Object.entries(value);
-    return `{${pairs.map(([key, one]) => `${key}=${formatValue(one)}`).join(", ")}}`;
+    return `{${pairs.map(([key, mapValue]) => `${key}=${formatValue(mapValue)}`).join(", ")}}`;
   }
   return `[${[...value].map(formatValue).join(" ")}]`;
 }

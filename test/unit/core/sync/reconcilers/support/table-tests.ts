@@ -27,7 +27,7 @@ export function itPlans(
   cases: readonly PlanCase[],
   check: (memoryZone: MemoryZone, messages: readonly string[]) => void = () => {},
 ): void {
-  it.each(cases.map((one) => [one.name, one] as const))(
+  it.each(cases.map((testCase) => [testCase.name, testCase] as const))(
     "%s",
     (_name, { given, after, operations = [], messages = [], waits = [], ...context }) => {
       const memoryZone = new MemoryZone(given, context);
@@ -52,7 +52,7 @@ export interface WatchCase {
 }
 
 export function itEnqueues(reconciler: Reconciler, cases: readonly WatchCase[]): void {
-  it.each(cases.map((one) => [one.name, one] as const))("%s", (_name, { given, change, enqueues }) => {
+  it.each(cases.map((testCase) => [testCase.name, testCase] as const))("%s", (_name, { given, change, enqueues }) => {
     const memoryZone = new MemoryZone(given);
     const { database, changes } = change(memoryZone);
     const affected = collectAffectedKeys(reconciler, memoryZone.view, new ChangeBatch(database, changes));
