@@ -175,12 +175,12 @@ describe("a cluster", () => {
       const session = startSession({ remotes: member.remote, leaderOnly: false });
       const recorder = attachRecorder(session);
       await session.request("monitor", ["Test", "m", { T: {} }], { wait: true });
-      witnesses.push({ session, it: recorder });
+      witnesses.push({ session, recorder });
     }
     const file = join(createTestDirectory(), "new.ovsschema");
     writeFileSync(file, JSON.stringify(newSchema));
     await ovsdbClient("convert", (await cluster.leader()).remote, file);
-    for (const { session, it: recorder } of witnesses) {
+    for (const { session, recorder } of witnesses) {
       await vi.waitFor(() => expect(recorder.events.length).toBeGreaterThan(2), TIMEOUT_MS);
       expect(await session.request("get_schema", ["Test"])).toMatchObject({ version: "2.0.0" });
       await session.request("transact", ["Test", insert(1)]);

@@ -44,7 +44,7 @@ function makeDirectories() {
   mkdirSync(roots);
   const file = join(roots, "file");
   writeFileSync(file, "root's\n", { mode: 0o600 });
-  return { theirs: userDirectory, roots, file };
+  return { userDirectory, roots, file };
 }
 
 const UNSAFE_FILE_CASES: readonly [
@@ -79,11 +79,11 @@ test.each(UNSAFE_FILE_CASES)(
   "a --log-file that is %s keeps its original contents and owner",
   async (_, make, why) => {
     const of = makeDirectories();
-    const log = join(of.theirs, "x.log");
+    const log = join(of.userDirectory, "x.log");
     make(log, of);
     for (const form of [[], ["--detach"]]) {
       const words = [...OVN_IC_COMMAND, ...form, "--user=nobody", `--log-file=${log}`];
-      const { stderr, status } = await runProgram(words, buildDaemonEnv(of.theirs));
+      const { stderr, status } = await runProgram(words, buildDaemonEnv(of.userDirectory));
       expect(status).toBe(1);
       expect(stderr).toContain(`vlog|WARN|failed to open ${log} for logging: ${why}\n`);
     }
@@ -93,7 +93,7 @@ test.each(UNSAFE_FILE_CASES)(
 );
 
 test("--log-file follows a directory symlink only if root owns it", async () => {
-  const { theirs: userDirectory, roots } = makeDirectories();
+  const { userDirectory, roots } = makeDirectories();
   const link = join(userDirectory, "logs");
   symlinkSync(roots, link);
   lchownSync(link, NOBODY_UID, NOBODY_UID);
@@ -115,7 +115,7 @@ test("--log-file follows a directory symlink only if root owns it", async () => 
 });
 
 test("the monitor process drops its privileges, restarts the daemon, and does not follow a symlink that replaces the log file", async () => {
-  const { theirs: userDirectory, roots, file } = makeDirectories();
+  const { userDirectory, roots, file } = makeDirectories();
   const args = ["-vconsole:off", "--user=nobody", "--monitor"];
   // The user must be able to read the program, which may not be true of the checkout.
   const daemon = await DetachedDaemon.start(installProgram("ovn-ic", roots), { args, directory: userDirectory });
@@ -148,7 +148,7 @@ const DISABLE_ID_CHANGES = `
     };`;
 
 testIf(!IS_NATIVE)("--user fails with the alternatives if Node.js cannot change its user", async () => {
-  const { theirs: userDirectory, roots, file } = makeDirectories();
+  const { userDirectory, roots, file } = makeDirectories();
   const preload = join(roots, "preload.cjs");
   writeFileSync(preload, DISABLE_ID_CHANGES);
   const env = { ...buildDaemonEnv(userDirectory), NODE_OPTIONS: `--require=${preload}` };
@@ -165,7 +165,7 @@ testIf(!IS_NATIVE)("--user fails with the alternatives if Node.js cannot change 
 });
 
 test("a link or FIFO at the pidfile path is left untouched", async () => {
-  const { theirs: userDirectory, file } = makeDirectories();
+  const { userDirectory, file } = makeDirectories();
   const pidfile = join(userDirectory, "x.pid");
   for (const make of [() => symlinkSync(file, pidfile), () => execFileSync("mkfifo", [pidfile])]) {
     make();
@@ -183,7 +183,7 @@ test("a link or FIFO at the pidfile path is left untouched", async () => {
 });
 
 test("a non-socket at the control socket path is left untouched", async () => {
-  const { theirs: userDirectory, file } = makeDirectories();
+  const { userDirectory, file } = makeDirectories();
   const socket = join(userDirectory, "x.ctl");
   for (const target of [file, join(userDirectory, "nothing")]) {
     symlinkSync(target, socket);

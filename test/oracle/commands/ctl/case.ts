@@ -25,7 +25,7 @@ export interface CtlCase {
    */
   readonly newer?: ExpectedDeviation;
   /** How this project differs from all releases. See differences.md. */
-  readonly ours?: ExpectedDeviation;
+  readonly toolkit?: ExpectedDeviation;
   /** The oldest tested OVN version that supports the command, such as `25.03`. */
   readonly since?: string;
 }

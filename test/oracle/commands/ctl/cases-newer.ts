@@ -220,19 +220,19 @@ export const newerCases: readonly CtlCase[] = [
     program: "nb",
     since: "26.09",
     line: "get Transit_Switch_Port sp1 chassis",
-    ours: { stdout: "c1\n", stderr: "", status: 0 },
+    toolkit: { stdout: "c1\n", stderr: "", status: 0 },
   },
   {
     program: "nb",
     since: "26.09",
     line: `--dry-run tsp-add ts2 new -- tsp-set-addr new ${mac}`,
-    ours: { stderr: "", status: 0 },
+    toolkit: { stderr: "", status: 0 },
   },
   {
     program: "nb",
     since: "26.09",
     line: "--may-exist tsp-add ts1 sp1",
-    ours: {
+    toolkit: {
       contents: (rows) =>
         rows.map((row) => row.replace(`["ports",["uuid","${FIXTURE_UUIDS.sp1}"]]`, '["ports",["set",[]]]')),
     },

@@ -16,7 +16,7 @@ export interface ResultPair {
 
 interface ImplementationPair {
   readonly oracle: CtlImplementation;
-  readonly ours: CtlImplementation;
+  readonly toolkit: CtlImplementation;
 }
 
 export class ComparisonPool {
@@ -34,9 +34,9 @@ export class ComparisonPool {
     const files = await findRelease(release, makeTempDirectory());
     const pool = Array.from({ length: count }, () => ({
       oracle: new CtlImplementation(release, files, createUpstreamRunner(files)),
-      ours: new CtlImplementation(release, files, toolkitRunner),
+      toolkit: new CtlImplementation(release, files, toolkitRunner),
     }));
-    await Promise.all(pool.flatMap(({ oracle, ours: toolkit }) => [oracle.start(files), toolkit.start(files)]));
+    await Promise.all(pool.flatMap(({ oracle, toolkit }) => [oracle.start(files), toolkit.start(files)]));
     return new ComparisonPool(pool);
   }
 
@@ -50,7 +50,7 @@ export class ComparisonPool {
     try {
       const [expected, actual] = await Promise.all([
         pair.oracle.answer(which, args, environment),
-        pair.ours.answer(which, args, environment),
+        pair.toolkit.answer(which, args, environment),
       ]);
       return { expected, actual };
     } finally {
@@ -59,7 +59,7 @@ export class ComparisonPool {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.#all.flatMap(({ oracle, ours: toolkit }) => [oracle.stop(), toolkit.stop()]));
+    await Promise.all(this.#all.flatMap(({ oracle, toolkit }) => [oracle.stop(), toolkit.stop()]));
   }
 
   #acquire(): Promise<ImplementationPair> {

@@ -49,7 +49,7 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     }))
     .filter(({ cases }) => cases.length > 0);
   describe.concurrent.each(relevant)("$name", ({ cases }) => {
-    for (const { program, line, args, environment, newer, ours: toolkit, unordered } of cases) {
+    for (const { program, line, args, environment, newer, toolkit, unordered } of cases) {
       test.concurrent(`${program} ${line}`, async () => {
         if (pool === undefined) throw new Error("the servers did not start");
         const { expected, actual } = await pool.answers(program, args ?? splitCommandLine(line), environment);

@@ -8,12 +8,12 @@ import type { Lab } from "#test/harness/lab/lab";
 import { maskKnownDifferences } from "./differences.ts";
 
 export interface LabPair {
-  readonly ours: Lab;
+  readonly toolkit: Lab;
   readonly upstream: Lab;
 }
 
 /** Resets both labs and starts controllers in `zones`, by default in all zones. */
-export async function resetLabs({ ours: toolkit, upstream }: LabPair, zones?: readonly string[]): Promise<void> {
+export async function resetLabs({ toolkit, upstream }: LabPair, zones?: readonly string[]): Promise<void> {
   await Promise.all([toolkit.reset(zones), upstream.reset(zones)]);
   await Promise.all([
     toolkit.startControllers(() => "ovn-ic-tools"),
@@ -22,7 +22,7 @@ export async function resetLabs({ ours: toolkit, upstream }: LabPair, zones?: re
 }
 
 export interface ComparedRows {
-  readonly ours: readonly string[];
+  readonly toolkit: readonly string[];
   readonly upstream: readonly string[];
   /** OVN's rows with the known differences masked. */
   readonly forgiven: readonly string[];
@@ -33,7 +33,7 @@ export interface ComparedRows {
  * both. Asserts that this controller has no pending writes.
  */
 export async function applyToBothLabs(
-  { ours: toolkit, upstream }: LabPair,
+  { toolkit, upstream }: LabPair,
   commands: readonly string[],
 ): Promise<ComparedRows> {
   await Promise.all([toolkit.run(commands), upstream.run(commands)]);
@@ -42,7 +42,7 @@ export async function applyToBothLabs(
   const theirRows = normalizeContents(contents, upstream.newer);
   maskKnownDifferences(contents);
   return {
-    ours: await toolkit.rows(),
+    toolkit: await toolkit.rows(),
     upstream: theirRows,
     forgiven: normalizeContents(contents, upstream.newer),
   };

@@ -37,24 +37,24 @@ describe.each(RELEASES)("random walks on OVN %s", (release) => {
 
   beforeAll(async () => {
     const [toolkit, upstream] = await Promise.all([startLab(release, ZONES), startLab(release, ZONES)]);
-    labs = { ours: toolkit, upstream: upstream };
+    labs = { toolkit, upstream };
   }, INSTALL_TIMEOUT_MS);
 
-  afterAll(() => Promise.all([labs?.ours.stop(), labs?.upstream.stop()]));
+  afterAll(() => Promise.all([labs?.toolkit.stop(), labs?.upstream.stop()]));
 
   it.each(seeds)("walk %i", { timeout: 2 * WAIT_TIMEOUT_MS }, async (seed) => {
     const zones = ZONES.slice(0, ZONE_COUNTS[seed % ZONE_COUNTS.length]);
     const walk = generateRandomWalk(seed, zones, ROUNDS);
     await resetLabs(labs, zones);
     for (const [i, commands] of walk.rounds.entries()) {
-      const { ours: toolkit, forgiven } = await applyToBothLabs(labs, commands);
+      const { toolkit, forgiven } = await applyToBothLabs(labs, commands);
       const history = `seed ${seed}, after\n${walk.rounds
         .slice(0, i + 1)
         .map((round) => round.join("\n"))
         .join("\n--\n")}\n`;
       expect(diffWithUpstream(toolkit, forgiven), history).toEqual([]);
     }
-    await expectAccurateExplanations?.(labs.ours, ZONES, seed);
-    await expectNothingToWrite(labs.ours);
+    await expectAccurateExplanations?.(labs.toolkit, ZONES, seed);
+    await expectNothingToWrite(labs.toolkit);
   });
 });

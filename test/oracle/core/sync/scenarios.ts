@@ -57,10 +57,10 @@ export function defineScenarioTests(
 
   beforeAll(async () => {
     const [toolkit, upstream] = await Promise.all([startLab(release, undefined, options), startLab(release)]);
-    labs = { ours: toolkit, upstream: upstream };
+    labs = { toolkit, upstream };
   }, INSTALL_TIMEOUT_MS);
 
-  afterAll(() => Promise.all([labs?.ours.stop(), labs?.upstream.stop()]));
+  afterAll(() => Promise.all([labs?.toolkit.stop(), labs?.upstream.stop()]));
 
   const selectedScenarios = SCENARIOS.filter(({ since }) => since === undefined || isAtLeast(release, since)).filter(
     isSelected,
@@ -72,7 +72,7 @@ export function defineScenarioTests(
       let differences = 0;
       await resetLabs(labs);
       for (const commands of steps) {
-        const { ours: toolkit, upstream: upstream, forgiven } = await applyToBothLabs(labs, commands);
+        const { toolkit, upstream, forgiven } = await applyToBothLabs(labs, commands);
         if (expected === undefined) expect(diffWithUpstream(toolkit, forgiven), commands.join("\n")).toEqual([]);
         // Check that this controller can replace OVN's ovn-ic. Skip the check if a known difference was
         // masked, because OVN has then left stale rows that this controller would delete.
@@ -86,7 +86,7 @@ export function defineScenarioTests(
       }
       if (expected !== undefined)
         expect(differences, KNOWN_DIFFERENCES[expected].description).toBeGreaterThan(0);
-      await expectNothingToWrite(labs.ours);
+      await expectNothingToWrite(labs.toolkit);
     });
   });
 }

@@ -59,7 +59,7 @@ const loadBalancer = (name: string): FixtureRows => ({
 interface ScalingCase {
   readonly name: string;
   readonly reconciler: Reconciler;
-  readonly each: (n: number) => FixtureRows;
+  readonly buildRows: (n: number) => FixtureRows;
   readonly once?: FixtureRows;
   readonly options?: Readonly<Record<string, string>>;
   /** Returns the expected number of operations for `count` tenants. */
@@ -72,44 +72,44 @@ const SCALING_CASES: readonly ScalingCase[] = [
   {
     name: "are offered the same network",
     reconciler: learnedRouteReconciler,
-    each: (n) => mergeRows(tenant(n), icRoute(n)),
+    buildRows: (n) => mergeRows(tenant(n), icRoute(n)),
     does: all,
   },
   {
     name: "have learned the same network",
     reconciler: learnedRouteReconciler,
-    each: withLearned,
+    buildRows: withLearned,
     does: none,
   },
   {
     name: "have learned routes beyond the quota",
     reconciler: learnedRouteReconciler,
-    each: withLearned,
+    buildRows: withLearned,
     options: { "ic-max-routes": "3" },
     does: (count) => count - 3,
   },
   {
     name: "have a dynamic route to the offered network",
     reconciler: learnedRouteReconciler,
-    each: (n) => mergeRows(withDynamic(n), icRoute(n)),
+    buildRows: (n) => mergeRows(withDynamic(n), icRoute(n)),
     does: none,
   },
   {
     name: "advertise the same static route",
     reconciler: advertisedRouteReconciler,
-    each: withStatic,
+    buildRows: withStatic,
     does: all,
   },
   {
     name: "advertise the same dynamic route",
     reconciler: advertisedRouteReconciler,
-    each: withDynamic,
+    buildRows: withDynamic,
     does: all,
   },
   {
     name: "advertise the same connected network",
     reconciler: advertisedRouteReconciler,
-    each: (n) =>
+    buildRows: (n) =>
       mergeRows(tenant(n, { ports: [`net${n}`] }), {
         nb: { Logical_Router_Port: [{ name: `net${n}`, networks: ["10.1.0.1/24"] }] },
       }),
@@ -118,20 +118,20 @@ const SCALING_CASES: readonly ScalingCase[] = [
   {
     name: "advertise the same VIP",
     reconciler: advertisedRouteReconciler,
-    each: (n) => mergeRows(tenant(n, { load_balancer: [`lb${n}`] }), loadBalancer(`lb${n}`)),
+    buildRows: (n) => mergeRows(tenant(n, { load_balancer: [`lb${n}`] }), loadBalancer(`lb${n}`)),
     does: all,
   },
   {
     name: "share a load balancer",
     reconciler: advertisedRouteReconciler,
-    each: (n) => tenant(n, { load_balancer: ["lb"] }),
+    buildRows: (n) => tenant(n, { load_balancer: ["lb"] }),
     once: loadBalancer("lb"),
     does: all,
   },
 ];
 
 describe("the cost is linear in the number of tenants that", () => {
-  it.each(SCALING_CASES)("$name", ({ reconciler, each: buildRows, once = {}, options, does }) => {
+  it.each(SCALING_CASES)("$name", ({ reconciler, buildRows, once = {}, options, does }) => {
     expectLinear(
       (count) => mergeRows(twoZones({ ...OPTIONS, ...options }), once, repeatRows(count, buildRows)),
       ({ view }, count) => expect(summarizePlans(reconciler, view).operations).toHaveLength(does(count)),
