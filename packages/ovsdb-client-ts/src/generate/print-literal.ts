@@ -44,7 +44,8 @@ function printValue(value: Literal, context: PrintContext): string {
   const end = `\n${"  ".repeat(depth)}`;
   if (Array.isArray(value)) {
     const parts = value.map((element: Literal) => {
-      return `\n${indent}${printValue(element, { commentAt, path, depth: depth + 1, startColumn: indent.length })},`;
+      const text = printValue(element, { commentAt, path, depth: depth + 1, startColumn: indent.length });
+      return `\n${indent}${text},`;
     });
     return `[${parts.join("")}${end}]`;
   }

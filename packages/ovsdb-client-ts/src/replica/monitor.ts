@@ -416,13 +416,13 @@ export class Monitor {
    * Decodes rows from a partially received message. This works only if the request ID or the monitor ID
    * precedes the rows in the message. ovsdb-server sends the ID first.
    */
-  #readPartialMessage({ message: { id, params }, keys, container: of, members }: PartialMessage): boolean {
+  #readPartialMessage({ message: { id, params }, keys, container, members }: PartialMessage): boolean {
     const instance = this.#instance;
     const store = this.#host.tables.get(keys[1] ?? "");
     if (instance === null || store === undefined || keys.length !== 2) return false;
     const isReply = instance.requestId !== undefined && id === instance.requestId;
     const isForThisMonitor = isJsonArray(params) ? params[0] === instance.id : isReply && !instance.live;
-    return isForThisMonitor && predecodeRows(store.layout, of, members);
+    return isForThisMonitor && predecodeRows(store.layout, container, members);
   }
 
   #decodeNotification(
@@ -474,29 +474,27 @@ export class Monitor {
     for (const store of this.#host.tables.values()) {
       const server = instance.schema.tables.get(store.name);
       if (server === undefined) continue;
+      if (method === "monitor") {
+        requests[store.name] = { columns: [...store.layout.monitored] };
+        continue;
+      }
       const wanted = getWhere?.(store.name) ?? this.#host.conditions.desired(store.name);
-      const hidden = method === "monitor" ? [] : (instance.conditionOnlyColumns.get(store.name) ?? []);
-      const columns = [...store.layout.monitored, ...hidden];
-      requests[store.name] =
-        method === "monitor"
-          ? { columns }
-          : [
-              {
-                columns,
-                where: this.#encodeWhere(server, wanted),
-                ...(wanted === false || getWhere ? SKIP_INITIAL_ROWS : {}),
-              },
-            ];
+      const columns = [...store.layout.monitored, ...(instance.conditionOnlyColumns.get(store.name) ?? [])];
+      const request = { columns, where: this.#encodeWhere(server, wanted) };
+      const skipsInitialRows = wanted === false || getWhere !== undefined;
+      requests[store.name] = skipsInitialRows ? [{ ...request, ...SKIP_INITIAL_ROWS }] : [request];
     }
     const params = [this.#host.database, instance.id, requests];
     return method === "monitor_cond_since" ? [...params, since] : params;
   }
 
   #conditionRequests(instance: MonitorInstance, { conditions }: SentConditions): [string, JsonValue][] {
-    return conditions.flatMap(([table, where]): [string, JsonValue][] => {
+    const requests: [string, JsonValue][] = [];
+    for (const [table, where] of conditions) {
       const server = instance.schema.tables.get(table);
-      return server === undefined ? [] : [[table, [{ where: this.#encodeWhere(server, where) }]]];
-    });
+      if (server !== undefined) requests.push([table, [{ where: this.#encodeWhere(server, where) }]]);
+    }
+    return requests;
   }
 
   #encodeWhere(server: TableSchema, where: Parameters<typeof encodeWhere>[0]): JsonValue {

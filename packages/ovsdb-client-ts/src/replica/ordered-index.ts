@@ -73,7 +73,8 @@ export class OrderedRowIndex implements OrderedIndex<AnyRow> {
     const before = old && this.#entry(old);
     const after = row && this.#entry(row);
     if (before !== undefined && after !== undefined && compareKeys(before.keys, after.keys) === 0) return;
-    if (++this.#changes > MAX_INCREMENTAL_CHANGES) {
+    this.#changes++;
+    if (this.#changes > MAX_INCREMENTAL_CHANGES) {
       this.#entries = null;
       return;
     }

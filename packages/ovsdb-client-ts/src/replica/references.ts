@@ -28,9 +28,11 @@ const previousRowsCache = new WeakMap<readonly AnyChange[], ReadonlyMap<Uuid, An
 
 /** Returns the contents that each changed row had before a batch of changes. An inserted row maps to null. */
 export function getPreviousRows(changes: readonly AnyChange[]): ReadonlyMap<Uuid, AnyRow | null> {
-  const known = previousRowsCache.get(changes) ?? new Map(changes.map(({ uuid, old }) => [uuid, old]));
-  previousRowsCache.set(changes, known);
-  return known;
+  const cached = previousRowsCache.get(changes);
+  if (cached !== undefined) return cached;
+  const previousRows = new Map(changes.map(({ uuid, old }) => [uuid, old]));
+  previousRowsCache.set(changes, previousRows);
+  return previousRows;
 }
 
 type RefTarget<V> = V extends readonly (infer U)[]

@@ -156,8 +156,10 @@ function replaceList<R extends HasUuid>(
   const added: IndexKey[] = [];
   let next = 0;
   for (const key of before) {
-    while (next < after.length && after[next] !== key && (after[next] ?? "") < (key ?? ""))
-      added.push(after[next++] ?? null);
+    while (next < after.length && after[next] !== key && (after[next] ?? "") < (key ?? "")) {
+      added.push(after[next] ?? null);
+      next++;
+    }
     if (after[next] === key) next++;
     else removeKey(root, key, uuid);
   }

@@ -168,8 +168,9 @@ export function findSetPosition(set: readonly Atom[], atom: Atom, from = 0): num
  */
 export function toElementMap(value: Datum): ReadonlyMap<Atom, Atom | null> {
   if (value instanceof Map) return value;
-  const atoms: readonly Atom[] = Array.isArray(value) ? value : value === null ? [] : [value as Atom];
   const elements = new Map<Atom, null>();
+  if (value === null) return elements;
+  const atoms: readonly Atom[] = Array.isArray(value) ? value : [value as Atom];
   for (const atom of atoms) elements.set(atom, null);
   return elements;
 }

@@ -247,11 +247,17 @@ function parseColumn(name: string, json: unknown, where: string): ColumnSchema {
   if ((min !== 0 && min !== 1) || typeof max !== "number" || !(max >= 1 && max >= min)) {
     throw new SchemaError(`${where}: "min" must be 0 or 1, and "max" at least 1 or "unlimited"`);
   }
-  const kind = value !== null ? "map" : max > 1 ? "set" : min === 0 ? "optional" : "scalar";
+  const kind = getColumnKind(value, min, max);
   const [ephemeral, mutable] = [json.ephemeral === true, json.mutable !== false];
   // The result is built as a single object literal, because object spread is ten times slower and a schema
   // has hundreds of columns.
   return { name, kind, key, value, min, max, ephemeral, mutable };
+}
+
+function getColumnKind(value: BaseType | null, min: number, max: number): ColumnKind {
+  if (value !== null) return "map";
+  if (max > 1) return "set";
+  return min === 0 ? "optional" : "scalar";
 }
 
 function parseBaseType(json: unknown, where: string): BaseType {

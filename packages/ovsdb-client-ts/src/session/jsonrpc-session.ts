@@ -112,7 +112,8 @@ export class JsonrpcSession {
   /** Makes a new connection the current one, and cancels the other attempts. */
   select(connection: Connection): void {
     const attempt = this.#findAttempt(connection);
-    if (attempt === undefined || !this.#pending.delete(attempt)) return;
+    if (attempt === undefined || !this.#pending.has(attempt)) return;
+    this.#pending.delete(attempt);
     const others = [...this.#pending];
     this.#cancel(others);
     this.#queue.select(

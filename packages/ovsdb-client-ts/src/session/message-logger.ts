@@ -1,5 +1,6 @@
 import type { ConnectionHandlers } from "../jsonrpc/connection.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
+import type { JsonObject } from "../jsonrpc/json-value.ts";
 import type { Log } from "./types.ts";
 
 /** Creates the handlers that log JSON-RPC messages in Open vSwitch's format while debug logging is enabled. */
@@ -13,15 +14,19 @@ export function createMessageLogger(
     isLogging,
     message: (direction, message) => {
       if (!isLogging()) return;
-      const { method, id, error } = message;
-      const isCall = typeof method === "string";
-      const kind = isCall ? (id === null ? "notification" : "request") : error === null ? "reply" : "error";
+      const isCall = typeof message.method === "string";
       const members = isCall ? ["method", "params", "id"] : ["result", "error", "id"];
-      const parts = members.flatMap((member) => {
+      const parts: string[] = [];
+      for (const member of members) {
         const value = message[member] ?? null;
-        return value === null ? [] : [`${member}=${stringifyJson(value)}`];
-      });
-      log("debug", "jsonrpc", `${remote}: ${direction} ${kind}, ${parts.join(", ")}`);
+        if (value !== null) parts.push(`${member}=${stringifyJson(value)}`);
+      }
+      log("debug", "jsonrpc", `${remote}: ${direction} ${getMessageKind(message)}, ${parts.join(", ")}`);
     },
   };
+}
+
+function getMessageKind({ method, id, error }: JsonObject): string {
+  if (typeof method === "string") return id === null ? "notification" : "request";
+  return error === null ? "reply" : "error";
 }

@@ -198,7 +198,8 @@ function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult
  */
 function wasAlreadyCommitted(failure: CommitResult, { rows }: TransactionPayload): failure is Failure {
   if (failure.status !== "error" || failure.error.error !== "duplicate uuid") return false;
-  const { operation } = failure.error instanceof TransactionError ? failure.error : { operation: null };
+  if (!(failure.error instanceof TransactionError)) return false;
+  const { operation } = failure.error;
   if (typeof operation !== "object" || operation === null || !("uuid" in operation)) return false;
   return rows.some(({ uuid, hasExplicitUuid: uuidIsChosen }) => uuid === operation.uuid && !uuidIsChosen);
 }

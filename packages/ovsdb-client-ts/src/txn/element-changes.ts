@@ -60,7 +60,8 @@ export class ElementChanges {
 
   constructor(column: ColumnSchema, base: Datum | undefined) {
     this.#column = column;
-    this.#base = this.#result = base;
+    this.#base = base;
+    this.#result = base;
   }
 
   /** Adds elements or pairs. An existing key keeps its value (RFC 7047 §5.1) unless `replace` is set. */
@@ -98,7 +99,7 @@ export class ElementChanges {
 
   get isEmpty(): boolean {
     const { added, removed } = this.net;
-    return added.size + removed.size + this.#conditional.length === 0;
+    return added.size === 0 && removed.size === 0 && this.#conditional.length === 0;
   }
 
   /** Whether a requested change was skipped because it would have had no effect on the original value. */
@@ -108,9 +109,9 @@ export class ElementChanges {
 
   /** The elements or pairs that the commit inserts, with or without a condition. */
   get inserted(): (readonly [Atom, Atom | null])[] {
-    const conditional = this.#conditional.flatMap(({ mutator, pairs }) =>
-      mutator === "insert" ? [...pairs] : [],
-    );
+    const conditional = this.#conditional
+      .filter(({ mutator }) => mutator === "insert")
+      .flatMap(({ pairs }) => [...pairs]);
     return [...conditional, ...this.net.added];
   }
 
@@ -212,7 +213,8 @@ export class ElementChanges {
 
   /** Returns an element's state after the changes so far; undefined if unknown. */
   #state(key: Atom): DesiredElement | undefined {
-    return this.#desired.get(key) ?? (this.#desired.has(key) ? null : this.#before(key));
+    const desired = this.#desired.get(key);
+    return desired === undefined ? this.#before(key) : desired;
   }
 
   /** Returns an element's original state; undefined if unknown. */
@@ -225,8 +227,11 @@ export class ElementChanges {
   }
 
   #datum(elements: Elements, optionalAs: "set" | "single" = "single"): Datum {
-    if (this.#column.kind === "map")
-      return makeMap([...elements].flatMap(([k, v]): [Atom, Atom][] => (v === null ? [] : [[k, v]])));
+    if (this.#column.kind === "map") {
+      const pairs: [Atom, Atom][] = [];
+      for (const [key, value] of elements) if (value !== null) pairs.push([key, value]);
+      return makeMap(pairs);
+    }
     if (this.#column.kind === "optional" && optionalAs === "single") return elements.keys().next().value ?? null;
     return makeSet(elements.keys());
   }

@@ -87,9 +87,12 @@ function buildInsertedRowWhere(row: PendingRow): JsonValue[] {
     columns.every((name) => row.findWrite(name) !== undefined),
   );
   const writes = index?.flatMap((name) => row.findWrite(name) ?? []) ?? row.writes;
-  return writes.flatMap(({ column, replacement: whole }): JsonValue[] =>
-    whole === undefined || hasUuidType(column) ? [] : [[column.name, "==", encodeDatum(whole, column)]],
-  );
+  const conditions: JsonValue[] = [];
+  for (const { column, replacement } of writes) {
+    if (replacement === undefined || hasUuidType(column)) continue;
+    conditions.push([column.name, "==", encodeDatum(replacement, column)]);
+  }
+  return conditions;
 }
 
 function hasUuidType(column: ColumnSchema): boolean {

@@ -240,6 +240,7 @@ function mergeDifference(a: readonly Atom[], b: readonly Atom[]): readonly Atom[
     const x = a[i];
     const y = b[j];
     if (x === undefined && y === undefined) break;
+    // Once an array is exhausted, the remaining elements of the other array come first.
     const order = x === undefined ? 1 : y === undefined ? -1 : compareAtoms(x, y);
     if (order <= 0) i++;
     if (order >= 0) j++;
@@ -302,8 +303,8 @@ function encodeAtom(atom: Atom, base: BaseType, uuid: EncodeUuid): JsonValue {
 export function normalizeDatum(input: unknown, column: ColumnSchema): Datum {
   if (column.kind === "map") return makeMap(checkPairs(input, column));
   if (column.kind === "set") {
-    const elements =
-      Array.isArray(input) || input instanceof Set ? [...input] : input === null ? [] : [input];
+    if (input === null) return makeSet([]);
+    const elements = Array.isArray(input) || input instanceof Set ? [...input] : [input];
     return makeSet(elements.map((element) => checkAtom(element, column.key, column)));
   }
   if (column.kind === "optional") {
