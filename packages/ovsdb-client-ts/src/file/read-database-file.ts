@@ -140,7 +140,7 @@ class Replay {
   #isInSkippedTable({ message, keys }: PartialMessage): boolean {
     const isClustered = this.#model === "clustered";
     const data = isClustered ? (message.prev_data ?? message.data) : [null, message];
-    // Before the second element starts, the part belongs to the schema.
+    // `data` is [schema, rows]. While it has only one element, the parser is still reading the schema.
     if (!isJsonArray(data) || data.length < 2) return false;
     const database = isJsonObject(data[0]) ? data[0].name : this.#contents?.schema.name;
     const table = keys[isClustered ? 1 : 0];

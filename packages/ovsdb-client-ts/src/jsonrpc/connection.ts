@@ -246,7 +246,10 @@ export class Connection {
     }
   }
 
-  /** The server's inactivity probe is queued behind the message, so it would expire on a slow link. */
+  /**
+   * Sends periodic echo requests while a large message arrives, so that the server keeps the connection open.
+   * The server's own inactivity probe is queued behind the message, and would expire on a slow link.
+   */
   #onPartialMessage(): void {
     this.#progress++;
     const now = monotonicNow();

@@ -180,8 +180,9 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
       const table = String(operation.table);
       const required = existenceChecks.get(operation);
       if (required !== undefined) {
-        // A transaction checks only the rows that it has not found. A weak reference may lead to a table that
-        // is not in the client schema, whose rows are unknown.
+        // A transaction adds an existence check only for a row that it has not found, so the check fails
+        // here. The exception is a weak reference to a table outside the client schema, whose rows are
+        // unknown.
         if (!this.#tables.has(table)) continue;
         return { status: "error", error: createRowNotFoundError(required, { index, operation }) };
       }

@@ -77,7 +77,7 @@ export class PartLoader {
     await readInParts(uuids.filter(isMissing), async (part) => {
       for (const row of await this.#select(part)) rows.push(row);
     });
-    // Listeners get one batch, as they would for a change of the condition.
+    // Apply all parts together, so that listeners receive one batch, as after any other condition change.
     const current = rows.filter(({ _uuid }) => !this.updatedRows.has(_uuid));
     this.#host.apply(current.map((row) => new AnyChange(this.#store.name, row._uuid, null, row)));
     const outdated = [...this.updatedRows].filter(isMissing);

@@ -139,7 +139,8 @@ function forEachRow(
         throw new ProtocolError(`table ${table}, row ${uuid}: the update must be a JSON object`);
       const old = store.get(uuid) ?? null;
       const row = decode(store.layout, uuid, old, update);
-      // The row may have another copy of the UUID, and only one copy should stay in memory.
+      // Prefer the row's own UUID string to the equal string from the message, so that only one of the two
+      // stays in memory.
       visit(store, row?._uuid ?? uuid, old, row);
     }
   }

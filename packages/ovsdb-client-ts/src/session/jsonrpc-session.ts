@@ -295,7 +295,8 @@ export class JsonrpcSession {
     if (first !== undefined)
       return this.#retry && second === undefined && first.connection === null && first.isSlow;
     if (!this.#exhausted.has(remote)) return true;
-    // If the attempt that hangs leads to a failed leader, one of the followers is about to replace it.
+    // Retry an unsuitable server, such as a follower, while another attempt hangs. The unresponsive server
+    // may be a failed leader, in which case a follower is about to be elected.
     return (
       this.#failures.get(remote) instanceof UnsuitableServerError && pending.some(({ isSlow }) => isSlow)
     );

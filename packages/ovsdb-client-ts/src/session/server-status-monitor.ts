@@ -114,7 +114,8 @@ export class ServerStatusMonitor {
     await this.#connection.request("list_dbs", [], {
       onResult: (names) => {
         if (!isJsonArray(names)) throw new ProtocolError("the reply to list_dbs is not an array");
-        // Without the status of a server that has one, the client could mistake a follower for the leader.
+        // Reject a server that has a `_Server` database but does not allow monitoring it. The client could
+        // otherwise mistake a follower for the leader.
         if (names.includes("_Server")) throw new ProtocolError("the server refuses to monitor _Server");
         this.#handlers.unsupported(names.filter((name) => typeof name === "string"));
       },

@@ -93,7 +93,8 @@ const json: Rule<unknown> = (value, path) => {
 
 function findUnknownKey(rules: Rules, value: Record<string, unknown>, path: string): string | undefined {
   const known = Object.keys(rules).filter((key) => rules[key] !== internal);
-  // A class that implements callbacks as methods can have fields of its own.
+  // Accept unknown properties on a class instance that implements callbacks as methods, because the class may
+  // keep its own state in them.
   const isInstance = (value.constructor ?? Object) !== Object;
   if (isInstance && known.some((key) => typeof value[key] === "function")) return undefined;
   const unknown = Object.keys(value).find((key) => !Object.hasOwn(rules, key) && value[key] !== undefined);
@@ -136,7 +137,7 @@ export const is = {
       value === null ? undefined : rule(value, path),
   /** An object whose contents are not checked, because they are not options. */
   data,
-  /** A required result of another function, which is recognized by one of its properties. */
+  /** A required object that another function has created. It must have at least one of `keys`. */
   having: (expected: string, ...keys: string[]) =>
     required(matching<object>(expected, (value) => keys.some((key) => key in Object(value)))),
   /** An array whose elements are not checked. */

@@ -80,7 +80,7 @@ function startWatchdog(pid: number): Writable | undefined {
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],
   });
-  // Without a watchdog, the command still reads the end of its input.
+  // Ignore a watchdog that fails to start. The command still reads end-of-file when this process ends.
   watchdog.on("error", () => {}).unref();
   return watchdog.pid === undefined ? undefined : watchdog.stdin.on("error", () => {});
 }

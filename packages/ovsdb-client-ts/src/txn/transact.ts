@@ -14,7 +14,10 @@ import { WAIT_OPTIONS, withRemainingTimeout } from "../support/wait.ts";
 import type { CommitResult } from "./commit.ts";
 import type { Transaction } from "./transaction.ts";
 
-/** One of the competing writers wins each round, so this is also the number of writers that can compete. */
+/**
+ * The default limit on the attempts to commit. When several writers conflict, one of them succeeds in each
+ * round of attempts, so this many writers can compete without a failure.
+ */
 const DEFAULT_MAX_ATTEMPTS = 100;
 
 /** Options of `Replica.transact`. */

@@ -59,7 +59,10 @@ const CELL = { ...ROW, column: is.name };
 const COLUMNS = is.required(is.data);
 const INSERT_OPTIONS = is.object<{ readonly uuid?: string }>({ uuid: is.string });
 
-/** Identifies the usual argument, so that a write applies the slower rules only to an unusual call. */
+/**
+ * Checks whether a value is a plain object. `insert` and `update` skip the slower `requireArguments` in the
+ * usual call, which passes the columns as a plain object.
+ */
 function isObjectLiteral(value: object | undefined): boolean {
   return value?.constructor === Object;
 }

@@ -327,7 +327,8 @@ function checkPairs(input: unknown, column: ColumnSchema): [Atom, Atom][] {
     pairs.push([checkAtom(k, key, column), checkAtom(v, value, column)]);
   if (input instanceof Map) input.forEach(add);
   else for (const [k, v] of Object.entries(input)) add(v, k);
-  // A promise has no properties, so it would clear the column.
+  // If the input has no entries, require a Map or a plain object. A promise that the caller forgot to await
+  // also has no entries, and would clear the column.
   const error =
     pairs.length > 0 || input instanceof Map ? undefined : is.data(input, `column ${column.name}`);
   if (error !== undefined) throw new SchemaError(error);
