@@ -20,8 +20,9 @@ export async function expireWaits<R>(
   try {
     return await expiringWaits.run([...listExpiringWaits(), patterns].flat(), run);
   } finally {
-    // An enabled storage slows down every promise of the later tests in this worker.
-    if (--activeCalls === 0) expiringWaits.disable();
+    activeCalls--;
+    // An enabled AsyncLocalStorage would slow down every promise of the later tests in this worker.
+    if (activeCalls === 0) expiringWaits.disable();
   }
 }
 

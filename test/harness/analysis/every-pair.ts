@@ -31,22 +31,30 @@ export function traceEveryPair(
   const splitGroup = ({ ends }: EndGroup) => ends.map((end) => new EndGroup(end, [end]));
   const tracePair = (from: EndGroup, to: EndGroup) =>
     probePair(new TrafficClassifier(from.family), { transits: listPathTransits(from, to), from, to }, states);
+  const hasPath = (from: EndGroup, to: EndGroup) =>
+    to.family === from.family &&
+    areTenantsLinked(from, to) &&
+    (to.zone !== from.zone || isLocalPairSelected(from, to)) &&
+    states.some(([i]) => findPathEnds(from.states[i], to.states[i]));
+  const traceGroups = (from: EndGroup, to: EndGroup) =>
+    splitGroup(from).flatMap((source) => splitGroup(to).map((destination) => tracePair(source, destination)));
   const traceAll = () =>
     groupDomains(deployments).flatMap((domains) => {
       const groups = listEndGroups(domains);
-      return groups
-        .filter((from) => from.states.some((state) => state && isSource(state)))
-        .flatMap((from) =>
-          groups
-            .filter((to) => to.family === from.family && areTenantsLinked(from, to))
-            .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
-            .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
-            .flatMap((to) =>
-              splitGroup(from).flatMap((source) => splitGroup(to).map((destination) => tracePair(source, destination))),
-            ),
-        );
+      const sources = groups.filter((group) => group.states.some((state) => state && isSource(state)));
+      return sources.flatMap((from) => {
+        const destinations = groups.filter((to) => hasPath(from, to));
+        return destinations.flatMap((to) => traceGroups(from, to));
+      });
     });
-  return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), traceAll)();
+  return withMemoizationInAll(deployments, traceAll);
+}
+
+/** Runs `work` with memoization enabled in each of the deployments. */
+function withMemoizationInAll<R>(deployments: readonly DeploymentState[], work: () => R): R {
+  const [first, ...rest] = deployments;
+  if (first === undefined) return work();
+  return withMemoizationInAll(rest, () => withMemoization(first, work));
 }
 
 /** Returns a state with the same rows, and without the results that are cached for the original. */

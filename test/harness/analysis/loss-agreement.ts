@@ -78,7 +78,8 @@ function listMissing(command: string, expected: readonly GradedPaths[], actual: 
   return expected
     .filter(({ grade }) => isReportedGrade(grade))
     .flatMap(describePaths)
-    .flatMap((path) => (known.has(path) ? [] : `${command} does not report ${path}`));
+    .filter((path) => !known.has(path))
+    .map((path) => `${command} does not report ${path}`);
 }
 
 function describePaths({ sources, destinations, grade }: GradedPaths): string[] {

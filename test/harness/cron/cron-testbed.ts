@@ -88,7 +88,8 @@ export class CronTestbed {
     let interruption: Promise<void> | undefined;
     const controller: TestController = this.startRun(zone, {
       onOutcome: () => {
-        if (--left === 0) interruption = interrupt(controller);
+        left--;
+        if (left === 0) interruption = interrupt(controller);
       },
     });
     await waitForEnd(controller, () => left <= 0);
@@ -151,7 +152,7 @@ export class CronTestbed {
       const ports = await selectRows(this.sandbox, `${zone}.nb`, "Logical_Switch_Port", "name,type");
       const actual = {
         routes: (await listLearnedRoutes(this.sandbox, zone)).sort(),
-        ports: ports.flatMap(([name, type]) => (type === "remote" ? [name] : [])).sort(),
+        ports: ports.filter(([, type]) => type === "remote").map(([name]) => name).sort(),
       };
       expect(actual, message).toEqual({
         routes: [`10.0.${n}.1/24`, ...this.routes[peer]].map((prefix) => `${prefix} 169.254.100.${n}`).sort(),

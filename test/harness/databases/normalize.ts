@@ -152,10 +152,12 @@ export function normalizeContents(contents: DatabaseContents, newer = true): str
 }
 
 function createIgnoredColumnFilter(database: DatabaseId, table: string): (column: string) => boolean {
-  const [first = "", ...rest] = getComparedTables(database)[table] ?? [];
-  const listed = new Set([first, ...rest]);
-  return (column) =>
-    ["_uuid", "_version", OWNER_COLUMN].includes(column) || listed.has(column) !== listed.has("*");
+  const listed = new Set(getComparedTables(database)[table] ?? []);
+  return (column) => {
+    if (["_uuid", "_version", OWNER_COLUMN].includes(column)) return true;
+    // With "*", the list names the columns to compare instead of the columns to ignore.
+    return listed.has("*") ? !listed.has(column) : listed.has(column);
+  };
 }
 
 /** Returns the tables to compare in a database, together with the columns to ignore in each table. */
@@ -211,7 +213,7 @@ function findServiceMonitorMac(row: JsonRow): string | undefined {
 
 function findZoneName(contents: DatabaseContents, uuid: string): string[] {
   const zones = contents.get("ic.sb")?.get("Availability_Zone") ?? [];
-  return zones.flatMap((zone) => (getRowUuid(zone) === uuid ? [String(zone.name)] : []));
+  return zones.filter((zone) => getRowUuid(zone) === uuid).map((zone) => String(zone.name));
 }
 
 /** Adds a prefix to a router name, because a router and a switch may have the same name. */

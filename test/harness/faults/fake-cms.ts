@@ -12,6 +12,7 @@ import type { DesiredState, DesiredZoneState } from "./desired-state.ts";
 import type { FaultDatabaseId } from "./fault-deployment.ts";
 import { ZONES } from "./fault-deployment.ts";
 
+type IcNB = typeof icNb;
 type NB = typeof nb;
 type SB = typeof sb;
 type ReconcileFunction<S extends OvsSchema> = (transaction: Transaction<S>, replica: Replica<S>) => void;
@@ -68,12 +69,9 @@ export class FakeCms {
   /** @param remotes a function that returns the remote for `ic.nb`, `ZONE.nb` or `ZONE.sb` */
   constructor(model: DesiredState, remotes: (database: FaultDatabaseId) => string) {
     this.#writers = [
-      new DatabaseWriter(icNb, remotes("ic.nb"), { Transit_Switch: {} }, (transaction, replica) => {
-        const rows = replica.table("Transit_Switch");
-        const wanted = new Set([...model.switches].map((k) => `ts${k}`));
-        for (const row of rows) if (!wanted.delete(row.name)) transaction.delete("Transit_Switch", row._uuid);
-        for (const name of wanted) transaction.insert("Transit_Switch", { name });
-      }),
+      new DatabaseWriter(icNb, remotes("ic.nb"), { Transit_Switch: {} }, (transaction, replica) =>
+        reconcileTransitSwitches(model, transaction, replica),
+      ),
       ...ZONES.flatMap((name) =>
         this.#createZoneWriters(model.zone(name), remotes(`${name}.nb`), remotes(`${name}.sb`)),
       ),
@@ -112,6 +110,19 @@ const NB_TABLES = {
 } as const;
 const SB_TABLES = { Chassis: {}, Encap: {} } as const;
 
+function reconcileTransitSwitches(
+  model: DesiredState,
+  transaction: Transaction<IcNB>,
+  replica: Replica<IcNB>,
+): void {
+  const wanted = new Set([...model.switches].map((k) => `ts${k}`));
+  for (const row of replica.table("Transit_Switch")) {
+    if (wanted.has(row.name)) wanted.delete(row.name);
+    else transaction.delete("Transit_Switch", row._uuid);
+  }
+  for (const name of wanted) transaction.insert("Transit_Switch", { name });
+}
+
 function reconcileRouter(zone: DesiredZoneState, transaction: Transaction<NB>, replica: Replica<NB>): void {
   const router = [...replica.table("Logical_Router")].find(({ name }) => name === "lr1");
   const uuid = router?._uuid ?? transaction.insert("Logical_Router", { name: "lr1" });
@@ -120,15 +131,16 @@ function reconcileRouter(zone: DesiredZoneState, transaction: Transaction<NB>, r
   for (const k of zone.attachedSwitches)
     ports.set(`lr1-ts${k}`, { mac: `aa:aa:aa:0${k}:0${n}:02`, networks: [`169.254.${99 + k}.${n}/24`] });
   for (const port of router === undefined ? [] : replica.deref("Logical_Router", router, "ports"))
-    if (!ports.delete(port.name)) transaction.mutate("Logical_Router", uuid, "ports", "delete", [port._uuid]);
+    if (ports.has(port.name)) ports.delete(port.name);
+    else transaction.mutate("Logical_Router", uuid, "ports", "delete", [port._uuid]);
   for (const [name, columns] of ports) {
     const port = transaction.insert("Logical_Router_Port", { name, ...columns });
     transaction.mutate("Logical_Router", uuid, "ports", "insert", [port]);
   }
   const wanted = new Set(zone.routes);
   for (const route of listConfiguredRoutes(replica, router))
-    if (!wanted.delete(route.ip_prefix))
-      transaction.mutate("Logical_Router", uuid, "static_routes", "delete", [route._uuid]);
+    if (wanted.has(route.ip_prefix)) wanted.delete(route.ip_prefix);
+    else transaction.mutate("Logical_Router", uuid, "static_routes", "delete", [route._uuid]);
   for (const prefix of wanted) {
     const columns = { ip_prefix: prefix, nexthop: `10.0.${n}.9` };
     const route = transaction.insert("Logical_Router_Static_Route", columns);
@@ -172,7 +184,8 @@ function reconcileGateways(zone: DesiredZoneState, transaction: Transaction<SB>,
   const wanted = new Set(zone.gateways);
   for (const row of replica.table("Chassis")) {
     if (row.other_config.get("is-interconn") !== "true") continue;
-    if (!wanted.delete(row.name)) transaction.delete("Chassis", row._uuid);
+    if (wanted.has(row.name)) wanted.delete(row.name);
+    else transaction.delete("Chassis", row._uuid);
   }
   for (const name of wanted) {
     const ip = `10.255.${name.length}.${name.slice(2)}`;

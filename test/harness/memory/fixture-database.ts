@@ -131,7 +131,7 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
   }
 
   #edit(pending: Map<Uuid, RowEdit>, edit: AnyEdit): void {
-    const table = "insert" in edit ? edit.insert : "update" in edit ? edit.update : edit.delete;
+    const table = getEditedTable(edit);
     const now = (uuid: Uuid) =>
       pending.has(uuid) ? pending.get(uuid)?.row : (this.store(table).get(uuid) ?? null);
     if ("insert" in edit) {
@@ -220,12 +220,14 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
         if (this.#described.tables.get(referring.to)?.isRoot !== false) continue;
         // Several routers may share a static route. The route then applies to all of those routers.
         if (referring.to === "Logical_Router_Static_Route") continue;
-        const countReferrers = (uuid: Atom) =>
-          (this.#references.byTarget.get(referring.to) ?? []).reduce(
-            (sum, reference) =>
-              sum + (reference.strong ? getReferrerIndex(getUntypedTable(trial, reference.table), reference).count(uuid) : 0),
-            0,
-          );
+        const countReferrers = (uuid: Atom) => {
+          let count = 0;
+          for (const reference of this.#references.byTarget.get(referring.to) ?? []) {
+            if (!reference.strong) continue;
+            count += getReferrerIndex(getUntypedTable(trial, reference.table), reference).count(uuid);
+          }
+          return count;
+        };
         const twice = getReferencedUuids(row, referring).find((uuid) => countReferrers(uuid) > 1);
         if (twice !== undefined)
           return `${referring.to} row ${uuidToLabel(String(twice))} is referenced by more than one row`;
@@ -240,4 +242,9 @@ function getUntypedTable<S extends OvsSchema>(
   table: string,
 ): ReplicaTable<AnyRow> {
   return database.table(table as TableName<S>) as unknown as ReplicaTable<AnyRow>;
+}
+
+function getEditedTable(edit: AnyEdit): string {
+  if ("insert" in edit) return edit.insert;
+  return "update" in edit ? edit.update : edit.delete;
 }

@@ -309,7 +309,8 @@ export class PacketOracle {
     // When a switch sends a packet back to the sender, the switch learns an OpenFlow flow for the reply. For
     // a short time, cached datapath flows may still be used instead of the new flow.
     const senders = new Set(packets.map(({ sender }) => sender));
-    const hairpins = new Set(deliveries.flatMap(({ host }) => (senders.has(host) ? [host.chassis] : [])));
+    const hairpinDeliveries = deliveries.filter(({ host }) => senders.has(host));
+    const hairpins = new Set(hairpinDeliveries.map(({ host }) => host.chassis));
     await Promise.all(
       this.#chassis.filter(({ name }) => hairpins.has(name)).map((chassis) => chassis.purgeDatapathFlows()),
     );

@@ -41,7 +41,9 @@ export function programShellCommand(program: BuiltProgram): string {
  * command that starts the program.
  */
 export function installProgram(program: BuiltProgram, directory: string): [file: string, script: string] {
-  const packages = listProductionPackages(ROOT).flatMap(({ path, isOptional }) => (isOptional ? [] : [path]));
+  const packages = listProductionPackages(ROOT)
+    .filter(({ isOptional }) => !isOptional)
+    .map(({ path }) => path);
   // Most files are type declarations and source maps, which the program does not need.
   const filter = (path: string) => !/\.(ts|map)$/.test(path);
   for (const path of ["bin", `dist/${program === "ovn-icctl" ? "ovn-ic" : program}`, ...packages])

@@ -29,8 +29,12 @@ export async function collectOutput(
   child: ChildProcess,
 ): Promise<{ status: number | null; stdout: string; stderr: string }> {
   const output = { stdout: "", stderr: "" };
-  child.stdout?.on("data", (data) => (output.stdout += data));
-  child.stderr?.on("data", (data) => (output.stderr += data));
+  child.stdout?.on("data", (data) => {
+    output.stdout += data;
+  });
+  child.stderr?.on("data", (data) => {
+    output.stderr += data;
+  });
   const status = await new Promise<number | null>((resolve) => child.once("close", resolve));
   return { status, ...output };
 }

@@ -243,14 +243,14 @@ export class GapTestbed {
     // The first acknowledgement follows the advertisements, and the second follows the learned routes.
     await this.waitForAcknowledgement();
     await this.waitForAcknowledgement();
-    const gaps = this.#histories
-      .flatMap((history) => history.replay())
-      .flatMap(([routes, node]) =>
-        this.ports.flatMap((port) => {
-          const side = routes === port.learned ? "learned" : routes === port.advertised ? "advertised" : null;
-          return side === null ? [] : [`${side} route ${port.format(node)} to ${port.name}`];
-        }),
-      );
+    const gaps: string[] = [];
+    for (const [routes, node] of this.#histories.flatMap((history) => history.replay())) {
+      for (const port of this.ports) {
+        if (routes !== port.learned && routes !== port.advertised) continue;
+        const side = routes === port.learned ? "learned" : "advertised";
+        gaps.push(`${side} route ${port.format(node)} to ${port.name}`);
+      }
+    }
     expect(gaps, "routes that were deleted before their replacements existed").toEqual([]);
   }
 

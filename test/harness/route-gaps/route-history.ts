@@ -67,7 +67,8 @@ export class RouteHistory {
     const isReplaced = statSync(this.#file).ino !== fstatSync(this.#descriptor).ino;
     const lines = (this.#partialLine + readFileSync(this.#descriptor, "utf8")).split("\n");
     this.#partialLine = lines.pop() ?? "";
-    const gaps = lines.flatMap((line) => (line.startsWith("{") ? this.#apply(JSON.parse(line)) : []));
+    const records = lines.filter((line) => line.startsWith("{"));
+    const gaps = records.flatMap((record) => this.#apply(JSON.parse(record)));
     if (!isReplaced) return gaps;
     this.close();
     this.#descriptor = openSync(this.#file, "r");

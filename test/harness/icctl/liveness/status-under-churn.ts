@@ -77,8 +77,10 @@ export async function runStatusUnderChurn({
   let [started, leaderChanges] = [0, 0];
   const runStatusRepeatedly = async () => {
     while (started < runs) {
-      const isLeaderChange = ++started % runsPerLeaderChange === 0;
-      const cluster = isLeaderChange ? [...clusters.values()][leaderChanges++ % clusters.size] : undefined;
+      started++;
+      const isLeaderChange = started % runsPerLeaderChange === 0;
+      const cluster = isLeaderChange ? [...clusters.values()][leaderChanges % clusters.size] : undefined;
+      if (isLeaderChange) leaderChanges++;
       const [{ shown, text, exitStatus, report }] = await Promise.all([
         collectStatus(options),
         cluster && transferLeadership(cluster),
