@@ -30,7 +30,7 @@ export function selectInterconnection(deployment: DeploymentState): DeploymentSt
 export function addUnattachedTenants({ dumps, rows, loadedZones }: DeploymentState): DeploymentState {
   const zones = rows.zones.map((zone) => {
     if (!zone.nb.table("NB_Global").exists || !zone.sb.table("Datapath_Binding").exists) return zone;
-    // The SB of another zone would not have the tenants.
+    // Skip a zone whose SB belongs to another zone, because ovn-northd would not add the tenants there.
     if (
       [...loadedZones.values()].some(
         ({ view }) => view.sources.nb === zone.nb && hasOnlyForeignDatapaths(view),
@@ -86,7 +86,7 @@ export function expectSameInterconnection(deployment: DeploymentState, message: 
   const [actual, expected] = [selectInterconnection(addUnattachedTenants(deployment)), deployment].map(
     (state) => {
       const { findings, ...rest } = describeDiagnosis(state);
-      // The added tenants use tunnel keys.
+      // Ignore the number of tunnel keys in use, which the added tenants increase.
       return { findings: findings.map((text) => text.replace(/\(\d+ in use\)/, "")), ...rest };
     },
   );

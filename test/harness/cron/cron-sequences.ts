@@ -64,7 +64,7 @@ class CronSequence {
   /** Asserts that the stale rows and the record of the grace period are deleted in the end. */
   async expectConvergence(): Promise<void> {
     const testbed = this.#testbed;
-    // The first runs may start a period again, because the clock was set back.
+    // Run each job three times. The first runs may restart the grace period, because the clock was set back.
     for (const pause of [LONG_PAUSE_SECONDS, INTERVAL_SECONDS, INTERVAL_SECONDS]) {
       for (const zone of ZONES) await this.#run(zone);
       testbed.advanceClock(pause);

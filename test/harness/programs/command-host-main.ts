@@ -57,7 +57,8 @@ async function runCommand(request: CommandRequest): Promise<void> {
   });
   process.channel?.unref();
   await once(process, "beforeExit");
-  // An unreferenced connection could hold a lock, so it must close as it does at the end of a process.
+  // Exit if the command left a socket open. The connection could hold an OVSDB lock, which a command in its
+  // own process would release by exiting.
   if (countOpenSockets() > socketsAtStart) process.exit();
   process.channel?.ref();
 

@@ -47,7 +47,8 @@ export function toCommandRequest(command: readonly string[], env: NodeJS.Process
   const expiringWaits = listExpiringWaits()
     .filter((pattern) => pattern instanceof RegExp)
     .map(serializePattern);
-  // The executable cannot receive a clock.
+  // When testing the standalone executable, use a command host only if a wait must expire. The executable
+  // cannot be given a test clock.
   if (IS_NATIVE && listExpiringWaits().length === 0) return null;
   const args = command.slice(program.length);
   const [name = ""] = args;

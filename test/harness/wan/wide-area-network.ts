@@ -28,7 +28,8 @@ class DelayLine {
 
   constructor(link: WanLink) {
     this.#link = link;
-    // The kernel completes the TCP handshake at once, so the first data is charged for that round trip.
+    // Delay the first data by one round trip to simulate the TCP handshake, which completes at once on the
+    // local host.
     this.#busyUntil = performance.now() + link.roundTripMs;
   }
 
