@@ -1,26 +1,19 @@
 /** Compares the analyses of a whole deployment with those of its interconnection. */
 import { randomUUID } from "node:crypto";
-import type { OvsSchema } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import { expect } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
-import type { DatabaseName } from "#core/model/index";
+import type { DatabaseName, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { hasOnlyForeignDatapaths } from "#core/model/recovery/foreign-sb";
 import { selectDomains } from "#deployment/scope/select-domains";
-import type { AnyRowSource, DeploymentRows } from "#deployment/state/deployment-state";
+import type { AnyRowSource } from "#deployment/state/deployment-state";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { buildUnattachedTenants } from "../zones/unattached-tenants.ts";
 
 /** The first tunnel key of the added datapaths, far from those that ovn-northd assigns in a test. */
 const FIRST_TUNNEL_KEY = 3000;
-
-interface Insert {
-  readonly table: string;
-  readonly "uuid-name": string;
-  readonly row: object;
-}
 
 export function selectInterconnection(deployment: DeploymentState): DeploymentState {
   return selectDomains(deployment, { isInterconnection: true });
@@ -38,8 +31,7 @@ export function addUnattachedTenants({ dumps, rows, loadedZones }: DeploymentSta
     )
       return zone;
     const [nb, sb] = [copyRows("nb", zone.nb), copyRows("sb", zone.sb)];
-    // The cast is safe because the tenants consist of inserts.
-    const inserts = buildUnattachedTenants({ tenants: 2, vms: 2 }) as unknown as Insert[];
+    const inserts = buildUnattachedTenants({ tenants: 2, vms: 2 });
     const uuids = new Map(inserts.map((insert) => [insert["uuid-name"], randomUUID()]));
     const maxKeys = Number([...zone.nb.table("NB_Global")][0]?.options.get("max_tunid"));
     const resolve = (_: string, value: unknown) =>
@@ -54,16 +46,14 @@ export function addUnattachedTenants({ dumps, rows, loadedZones }: DeploymentSta
         { _uuid: ["uuid", randomUUID()], tunnel_key: FIRST_TUNNEL_KEY + i, external_ids },
       ]);
     }
-    // The cast is safe because the copies have the schemas of NB and SB.
-    return { nb, sb } as unknown as DeploymentRows["zones"][number];
+    return { nb, sb };
   });
   return new DeploymentState(dumps, { ...rows, zones });
 }
 
-function copyRows(database: DatabaseName, source: AnyRowSource): MemoryDatabase {
-  const schema: OvsSchema = SCHEMAS[database];
-  const copy = new MemoryDatabase(schema, source.serverSchema ?? undefined);
-  for (const table of Object.keys(schema.tables)) copy.loadDecoded(table, getTable(source, table));
+function copyRows<D extends DatabaseName>(database: D, source: AnyRowSource) {
+  const copy = new MemoryDatabase<Schemas[D]>(SCHEMAS[database], source.serverSchema ?? undefined);
+  for (const table of Object.keys(SCHEMAS[database].tables)) copy.loadDecoded(table, getTable(source, table));
   return copy;
 }
 

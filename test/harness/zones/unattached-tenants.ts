@@ -3,11 +3,18 @@
  *
  *     u7-vm1, 10.1.0.11 -- net-u7 -- vpc-u7
  */
-import type { JsonValue } from "ovsdb-client-ts";
 import type { JsonRow } from "../databases/transact.ts";
-import { insert, namedUuid, ovsdbMap, ovsdbSet } from "../databases/transact.ts";
+import { namedUuid, ovsdbMap, ovsdbSet } from "../databases/transact.ts";
 
 const STATIC_ROUTES_PER_TENANT = 5;
+
+/** An RFC 7047 `insert` operation. Unlike an interface, a type alias is assignable to `JsonValue`. */
+type TenantInsert = {
+  readonly op: "insert";
+  readonly table: string;
+  readonly "uuid-name": string;
+  readonly row: JsonRow;
+};
 
 /** The size and location of the unattached tenants. */
 export interface UnattachedTenantOptions {
@@ -25,16 +32,16 @@ export interface UnattachedTenantOptions {
  *
  * @example await databases.transact("az1.nb", buildUnattachedTenants({ tenants: 50, vms: 2 }));
  */
-export function buildUnattachedTenants(options: UnattachedTenantOptions): JsonValue[] {
+export function buildUnattachedTenants(options: UnattachedTenantOptions): TenantInsert[] {
   return Array.from({ length: options.tenants }, (_, i) => buildTenant(`u${i + 1}`, options)).flat();
 }
 
-function buildTenant(tenant: string, { vms = 20, chassis }: UnattachedTenantOptions): JsonValue[] {
-  const operations: JsonValue[] = [];
+function buildTenant(tenant: string, { vms = 20, chassis }: UnattachedTenantOptions): TenantInsert[] {
+  const operations: TenantInsert[] = [];
   /** Inserts a row, and returns a reference to it. */
   const add = (table: string, row: JsonRow) => {
     const label = `${tenant}_${operations.length}`;
-    operations.push(insert(table, label, row));
+    operations.push({ op: "insert", table, "uuid-name": label, row });
     return namedUuid(label);
   };
   const [router, network, group] = [`vpc-${tenant}`, `net-${tenant}`, `pg_${tenant}`];
