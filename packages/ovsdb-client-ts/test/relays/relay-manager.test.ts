@@ -79,7 +79,9 @@ async function startServer(schema: OvsSchema = zoo): Promise<Server> {
 }
 
 function collectWarnings(warnings: string[]): Log {
-  return (level, _module, text) => void (level === "warn" && warnings.push(text));
+  return (level, _module, text) => {
+    if (level === "warn") warnings.push(text);
+  };
 }
 
 /** Writes a later version of the schema to a file and returns the file's path. */
@@ -248,7 +250,9 @@ describe("a relay", () => {
     client.session.forceReconnect("test");
     await replica.synced(WAIT_OPTIONS);
     const told: string[] = [];
-    proxy.onMessage(({ text }) => void (text.includes("newcomer") && told.push(text)));
+    proxy.onMessage(({ text }) => {
+      if (text.includes("newcomer")) told.push(text);
+    });
     await transact(leader.remote, "Zoo", { op: "insert", table: "Keeper", row: { name: "newcomer" } });
     await client.sync();
     expect(told).toHaveLength(1);

@@ -52,11 +52,16 @@ describe("conditionsAcknowledged", () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const replica = await (await connect(proxy.remote)).replica({ Cage: {} }).synced();
-    for (const where of [[["number", ">", 3]], true, false, [["number", "<", 3]]] as const) {
+    const cases = [
+      { where: [["number", ">", 3]], expected: 1 },
+      { where: true, expected: 4 },
+      { where: false, expected: 0 },
+      { where: [["number", "<", 3]], expected: 2 },
+    ] as const;
+    for (const { where, expected } of cases) {
       const done = replica.setConditions({ Cage: where });
       proxy.cut();
       await done;
-      const expected = where === true ? 4 : where === false ? 0 : where[0][1] === ">" ? 1 : 2;
       expect(replica.table("Cage").size).toBe(expected);
     }
   });
@@ -154,7 +159,9 @@ test("an unchanged condition is not sent again", async () => {
   const proxy = await startProxy({ target: server.remote });
   onTestFinished(() => proxy.stop());
   const sent: string[] = [];
-  proxy.onMessage(({ text }) => text.includes("monitor_cond_change") && sent.push(text));
+  proxy.onMessage(({ text }) => {
+    if (text.includes("monitor_cond_change")) sent.push(text);
+  });
   const replica = await (await connect(proxy.remote)).replica({ Cage: { where: false } }).synced();
   const where = () => ["a", "b"].map((label) => ["options", "includes", { label }] as const);
   await replica.setConditions({ Cage: where() });

@@ -35,7 +35,9 @@ test.each(["dump", "update"])(
     const labels = client.replica({ Cage: { columns: ["label"] } });
     const whole = client.replica({ Cage: {} });
     const batches: number[] = [];
-    whole.subscribe(({ length }) => void (length > 0 && batches.push(length)));
+    whole.subscribe(({ length }) => {
+      if (length > 0) batches.push(length);
+    });
     await Promise.all([labels.synced(WAIT_OPTIONS), whole.synced(WAIT_OPTIONS)]);
     if (kind === "update") await fill();
     expect(batches).toEqual([NUMBERS.length]);

@@ -237,7 +237,9 @@ describe("reconnecting", () => {
       connectTimeout: 600_000,
     });
     const failures: string[] = [];
-    session.onStateChange(() => session.state === "backoff" && failures.push(String(session.lastError)));
+    session.onStateChange(() => {
+      if (session.state === "backoff") failures.push(String(session.lastError));
+    });
     await session.whenUp({ timeout: TIMEOUT_MS });
     expect(failures).toEqual([]);
   });

@@ -18,7 +18,9 @@ export async function startRbacZones() {
     {
       onRbacError: (text) => errors.push(text),
       onProblem: ({ text }) => problems.push(text),
-      onRejected: (_, outcome) => outcome.denied && denied.push(outcome.text ?? ""),
+      onRejected: (_, outcome) => {
+        if (outcome.denied) denied.push(outcome.text ?? "");
+      },
     },
   );
   const { sandbox } = zones;

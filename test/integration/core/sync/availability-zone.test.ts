@@ -76,7 +76,8 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const [ownZone, otherZone] = before.zones;
     expect(warned.join("\n")).toMatch(
       new RegExp(
-        `zone-name-taken: .*another zone .*${otherZone?.[1]}.*remains az1 \\(Availability_Zone ${ownZone?.[1]}`,
+        `zone-name-taken: .*another zone .*${otherZone?.[1]}` +
+          `.*remains az1 \\(Availability_Zone ${ownZone?.[1]}`,
       ),
     );
 

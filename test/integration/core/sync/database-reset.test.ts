@@ -41,7 +41,9 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
 
   it("does not delete transit switches, and sync resumes once they are recreated", async () => {
     const warned: string[] = [];
-    const warn = ({ reason, text }: Diagnostic) => reason === IC_NB_RESET_REASON && warned.push(text);
+    const warn = ({ reason, text }: Diagnostic) => {
+      if (reason === IC_NB_RESET_REASON) warned.push(text);
+    };
     const { sandbox, az1, az2 } = await startTwoZones({ warn });
     const before = [await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")];
     const lost = recordDeletions(az2);

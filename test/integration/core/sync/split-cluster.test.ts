@@ -58,7 +58,9 @@ function startController(
   const splits: string[] = [];
   const controller = createTestController(sandbox, "az1", {
     remotes: { nb, sb, icNb: sandbox.icNb, icSb: sandbox.icSb, [database]: remotes.join() },
-    warn: ({ reason, text }: Diagnostic) => reason === "ic-cluster-split" && splits.push(text),
+    warn: ({ reason, text }: Diagnostic) => {
+      if (reason === "ic-cluster-split") splits.push(text);
+    },
     ...options,
   });
   const { client } = controller.connections[database];

@@ -47,7 +47,9 @@ describe("a controller whose port another writer keeps changing", { timeout: 3 *
   ] as const)("%s backs off but still writes new changes", async (_name, mutations, longest) => {
     const times: number[] = [];
     const { sandbox, az1, sbctl } = await startTwoZones({
-      onOutcome: ({ database }) => database === "icSb" && times.push(performance.now()),
+      onOutcome: ({ database }) => {
+        if (database === "icSb") times.push(performance.now());
+      },
     });
     times.length = 0;
     await keepOverwritingPort(sandbox.icSb, mutations);

@@ -51,8 +51,10 @@ export function formatSummary(results: readonly MutationResult[]): string {
   const names: string[] = results.flatMap((result) =>
     result.outcome === "harmless" ? [result.outcome, ...listMisses(result)] : listMisses(result),
   );
-  const formatCount = (name: string, text: string) =>
-    `${String(names.filter((otherName) => otherName === name).length).padStart(6)} ${name.padEnd(19)} ${text}`;
+  const formatCount = (name: string, text: string) => {
+    const count = names.filter((otherName) => otherName === name).length;
+    return `${String(count).padStart(6)} ${name.padEnd(19)} ${text}`;
+  };
   return [
     `${results.length} mutations of ${new Set(results.map(({ setting }) => setting)).size} settings`,
     formatCount("harmless", "no flow is lost, and no path becomes broken"),

@@ -252,9 +252,8 @@ class RandomWalkGenerator {
       return;
     }
     router.networks.add(i);
-    this.#do(
-      `${router.zone} lrp-add lr${router.n} ${port} aa:aa:aa:ab:0${i}:${hex(router.n)} 10.${100 + i}.${router.n}.1/24`,
-    );
+    const mac = `aa:aa:aa:ab:0${i}:${hex(router.n)}`;
+    this.#do(`${router.zone} lrp-add lr${router.n} ${port} ${mac} 10.${100 + i}.${router.n}.1/24`);
   }
 
   #setPortOption(router: Router): void {
@@ -490,9 +489,8 @@ class RandomWalkGenerator {
     for (const k of router.switches) {
       if (!this.#joinable.has(k) || !router.bindable.has(k)) continue;
       const port = `cr-lr${router.n}-ts${k}`;
-      this.#do(
-        `${router.zone}.sb ${this.#random() < 0.7 ? `--may-exist lsp-bind ${port} ${chassis}` : `lsp-unbind ${port}`}`,
-      );
+      const command = this.#random() < 0.7 ? `--may-exist lsp-bind ${port} ${chassis}` : `lsp-unbind ${port}`;
+      this.#do(`${router.zone}.sb ${command}`);
     }
   }
 

@@ -155,7 +155,8 @@ export async function generateHubStates(
   const random = createRandom(seed);
   const generate = (n: number) => TENANTS.map((i) => generateRouter(random, separation, n, i));
   const routers = { 1: generate(1), 2: generate(2) };
-  const change = (n: 1 | 2) => generate(n).map((newRouter, i) => (random() < 0.8 && routers[n][i]) || newRouter);
+  const change = (n: 1 | 2) =>
+    generate(n).map((newRouter, i) => (random() < 0.8 ? (routers[n][i] ?? newRouter) : newRouter));
   const hasPeer = random() < 0.2;
   const build = async (own: typeof routers) => {
     const fixture = buildHubFixture(own).set("ic.nb", "Transit_Switch", "ts1", {

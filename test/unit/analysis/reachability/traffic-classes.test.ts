@@ -128,10 +128,10 @@ function listAddresses({ addresses }: PathEnd) {
 
 /** Omits the rows, because one rule stands for all rules that have the same effect. */
 function summarize(results: readonly (ProbeResult | null)[]): string[] {
-  const texts = results.map(
-    (result) =>
-      `${result?.works} ${[...new Set(result?.causes.map(({ verdict, cause, zone }) => `${verdict} ${cause} ${zone}`))].sort()}`,
-  );
+  const texts = results.map((result) => {
+    const causes = new Set(result?.causes.map(({ verdict, cause, zone }) => `${verdict} ${cause} ${zone}`));
+    return `${result?.works} ${[...causes].sort()}`;
+  });
   return [...new Set(texts)].sort();
 }
 

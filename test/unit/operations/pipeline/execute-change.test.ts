@@ -28,7 +28,7 @@ async function runSteps({
   lock,
   events = [],
 }: Scenario) {
-  let losses = 0;
+  let confirmations = 0;
   const written = new Set<string>();
   const failures = failure === undefined ? [] : [failure];
   const driver: ChangeDriver<Plan> = {
@@ -38,7 +38,8 @@ async function runSteps({
       events.push("lock");
       return {
         async confirm() {
-          if (lock === "always lost" || (lock === "lost once" && losses++ === 0))
+          confirmations++;
+          if (lock === "always lost" || (lock === "lost once" && confirmations === 1))
             throw new LockLostError("lost");
         },
         release: async () => void events.push("unlock"),
@@ -53,7 +54,10 @@ async function runSteps({
       if (step === "attach" && failures.length > 0) throw failures.shift();
       written.add(step);
     },
-    rollBack: async (step) => step === "reserve" && written.delete(step),
+    async rollBack(step) {
+      if (step !== "reserve") return false;
+      return written.delete(step);
+    },
     verify: async () => ({ result: "verified", impact: [], problems: [] }),
   };
   const result: ChangeResult<Plan> = await executeChange(driver, options).catch((error: unknown) => {
