@@ -6,7 +6,6 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
-import type { WaitPattern } from "#test/harness/expiring-waits";
 import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programCommand } from "#test/harness/programs/built-programs";
@@ -17,83 +16,11 @@ import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { acknowledgeNbCfg, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import { selectRows, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
+import { assignGateways, startDeployment } from "./gateway-deployment.ts";
 
 const SILENT_GW1 = /^gateway gw1:/;
 const SILENT_PEER = /^(controller|move in) az2:/;
 const LAGGING_AZ2 = /^verification: (az2: |.*but zone az2 has)/;
-
-/** Starts two connected zones, and runs the `ovn-nbctl` commands that assign the gateways of az1. */
-async function startDeployment(...commands: string[]) {
-  const zones = await startTwoZones();
-  const { sandbox, nbctl, sbctl, settled } = zones;
-  const chassis = ["gwb", "gwc"].flatMap((name, i) => [
-    `chassis-add ${name} geneve 10.255.1.${i + 1}`,
-    `set Chassis ${name} other_config:is-interconn=true hostname=host-${name}`,
-  ]);
-  await sbctl("az1", ...joinCtlCommands(...chassis));
-  await nbctl("az1", "--wait=sb", ...joinCtlCommands(...commands));
-  await nbctl("az2", "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", "gw2");
-  const stopClaiming = await followGatewayPriorities(sandbox, "az1");
-  await followGatewayPriorities(sandbox, "az2");
-  await settled();
-  return {
-    ...zones,
-    stopClaiming,
-    run: (line: string, ...expiring: WaitPattern[]) =>
-      expireWaits(expiring, () => runOvnIc(sandbox, ...line.split(" "))),
-    /** Runs a command for which az2 is a peer. */
-    runInAz1: (line: string, ...expiring: WaitPattern[]) => {
-      const { nb, sb } = sandbox.azs.get("az1") ?? {};
-      const env = {
-        ...process.env,
-        ...sandbox.env,
-        OVN_IC_CONFIG: "/dev/null",
-        OVN_NB_DB: nb,
-        OVN_SB_DB: sb,
-      };
-      return expireWaits(expiring, () =>
-        runProgram([...programCommand("ovn-icctl"), ...line.split(" ")], env),
-      );
-    },
-    readPriorities: async (table: string) =>
-      Object.fromEntries(await selectRows(sandbox, "az1.nb", table, "chassis_name,priority")),
-    /** Returns the gateway to which az2 sends the traffic for az1. */
-    readRemoteGateway: async () => {
-      const uuid = await sbctl("az2", "get", "Port_Binding", "ts1-az1", "chassis");
-      return (await sbctl("az2", "get", "Chassis", uuid.trim(), "name")).trim();
-    },
-  };
-}
-
-const assignGateways = (priorities: Record<string, number>) =>
-  Object.entries(priorities).map(([name, priority]) => `lrp-set-gateway-chassis lr1-ts1 ${name} ${priority}`);
-
-test("commands accept the names of gateways, ports, routers and switches with their zone", async () => {
-  const { run, nbctl, readRemoteGateway } = await startDeployment(...assignGateways({ gw1: 2, gwb: 1 }));
-  expect((await run("gateway drain az2/gw1 --yes")).stderr).toContain('unknown gateway "az2/gw1"');
-  expect(await run("gateway drain az1/gw1 --yes")).toMatchObject({ stderr: "", status: 0 });
-  expect(await readRemoteGateway()).toBe("gwb");
-  expect(await run("gateway undrain az1/gw1 --yes")).toMatchObject({ stderr: "", status: 0 });
-  const router = `az1/${(await nbctl("az1", "get", "Logical_Router", "lr1", "_uuid")).trim()}`;
-  const names = "--router-port=az1/lr1-ts1 --switch-port=az1/ts1-az1 --gateway=az1/gw1:2 --gateway=az1/gwb:1";
-  expect(await run(`attach ${router} az1/ts1 ${names} --yes`)).toMatchObject({ stdout: "No changes.\n" });
-  expect((await run("detach az1/lr1 az1/ts1 --router-port=az1/lr1-ts1 --dry-run")).stdout).toContain(
-    "ts1-az1",
-  );
-  expect(await run("wait --port=az1/ts1-az1")).toMatchObject({ status: 0 });
-  expect((await run("wait --port=az2/ts1-az1", /^wait: .*ts1-az1/)).status).not.toBe(0);
-  expect((await run("gateway list --switch=az1/ts1")).stdout).toContain("lr1-ts1 on ts1");
-  expect((await run("ipam list az1/ts1")).stdout).toMatch(/^ts1: /);
-  expect(await run(`trace ${router} az2/lr1`)).toMatchObject({ stderr: "" });
-});
-
-test("--switch=az1/ts1 selects only the switch with that whole name if it exists", async () => {
-  const { sandbox, run } = await startDeployment(...assignGateways({ gw1: 1 }));
-  await sandbox.run("ovn-ic-nbctl", ["ts-add", "az1/ts1"]);
-  const { stdout } = await run("export --switch=az1/ts1");
-  expect(stdout).toContain("az1/ts1");
-  expect(stdout).not.toContain("lr1");
-});
 
 test("draining two of three gateways moves the port in the other zone, and undraining restores the rows", async () => {
   const { sandbox, run, nbctl, sbctl, settled, readRemoteGateway } = await startDeployment(
