@@ -84,8 +84,6 @@ export class FaultTestbed {
     this.#invariants = new InvariantChecker((database) => deployment.remote(database));
     for (const proxies of zoneProxies.values()) this.#invariants.watch(proxies);
     this.#cms = new FakeCms(this.model, (database) => deployment.remote(database));
-    reference.follow(this.model);
-    for (const zone of ZONES) this.start(zone);
   }
 
   /** Starts the testbed and waits for convergence. */
@@ -107,6 +105,8 @@ export class FaultTestbed {
       relays,
       options,
     );
+    reference.follow(testbed.model);
+    for (const zone of ZONES) testbed.start(zone);
     await testbed.waitForConvergence();
     return testbed;
   }
