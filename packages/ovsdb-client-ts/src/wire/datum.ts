@@ -240,7 +240,7 @@ function mergeDifference(a: readonly Atom[], b: readonly Atom[]): readonly Atom[
     const x = a[i];
     const y = b[j];
     if (x === undefined && y === undefined) break;
-    // Once an array is exhausted, the remaining elements of the other array come first.
+    // Once an array is exhausted, always advance in the other array.
     const order = x === undefined ? 1 : y === undefined ? -1 : compareAtoms(x, y);
     if (order <= 0) i++;
     if (order >= 0) j++;
