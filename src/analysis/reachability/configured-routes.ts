@@ -43,6 +43,9 @@ interface IntendedAttachment extends Omit<ZoneRouter, "zone"> {
 /**
  * Checks whether routes can lead from one network to an address of another, directly or through other routers. The
  * result is true if it depends on a zone that was not read, on a transit router, or on a link between switches.
+ *
+ * Invariant: the result is true for every path that works, and whenever the rows do not decide the question.
+ * A result of false makes a failed path count as not connected, so a wrong one would hide an outage.
  */
 export function mayRouteTo(source: LocatedNetwork, target: LocatedNetwork, address: Address): boolean {
   const { domain } = source;

@@ -1,4 +1,10 @@
-/** Determines the effect of moving gateway ports from the chassis dependencies that the traces have recorded. */
+/**
+ * Determines the effect of moving gateway ports from the chassis dependencies that the traces have recorded.
+ *
+ * A failover or a gateway drain changes only the chassis of some ports. The dependencies of a trace include
+ * the tunnels that it uses, and which of its ports share a chassis. If a move preserves all of them, the path
+ * is not traced again.
+ */
 import { findRedirectChassis, isIcGateway } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { joinKey, listRouterPorts } from "#core/model/index";

@@ -56,6 +56,9 @@ export interface PathCause extends Pick<TraceObstacle, "zone" | "text" | "row" |
  * Networks that the routers treat alike. Each source and each destination form one path. The sources belong to one
  * router or switch, and the destinations to one zone. They belong to several routers only if the configuration stops
  * all requests in the source's zone, so that the verdict is `blocked` or `not-connected`.
+ *
+ * In that case, the causes describe only the first destination. Call `splitByRouter` if the router of each
+ * destination matters.
  */
 export interface PathSet {
   readonly sources: readonly PathNetwork[];

@@ -1,4 +1,20 @@
-/** Computes which networks can reach each other across zones, and how two states differ. */
+/**
+ * Computes which networks can reach each other across zones, and how two states differ.
+ *
+ * The number of paths grows with the square of the number of networks, so several mechanisms let one trace
+ * stand for many. A mechanism that needs an invariant of its own is worth maintaining only if it halves the
+ * time or the memory of a benchmark (bench/README.md). Port traits gain less, but need no invariant.
+ *
+ * The table shows the CPU seconds with all mechanisms, and without the one in that row.
+ *
+ * | Mechanism                  | Benchmark                                         | With | Without |
+ * |----------------------------|---------------------------------------------------|-----:|--------:|
+ * | `traffic-classes.ts`       | `status`, 100 subnets in each zone                |  1.3 |    16.4 |
+ * | `port-traits.ts`           | `status`, 100 subnets in each zone                |  1.3 |     2.0 |
+ * | `stopped-pairs.ts`         | `status`, 150 tagged tenants and a service        |  3.6 |    37.5 |
+ * | `gateway-moves.ts`         | `gateway list`, a mesh of 50 routers in each zone |  4.0 |    12.6 |
+ * | `possible-dependencies.ts` | `gateway list`, 1,000 tenants                     |  4.8 |    12.4 |
+ */
 
 import { joinKey } from "#core/model/index";
 import { requireArguments } from "#core/util/arguments";

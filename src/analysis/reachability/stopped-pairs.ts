@@ -4,6 +4,12 @@
  * If the configuration stops all requests of a pair in the source's zone, the result does not depend on the destination's
  * router. It holds for each destination that has the same results in the source's lookups, such as routes, policies, NAT
  * and load balancers, and whose route is missing for the same reason.
+ *
+ * For example, one trace from a tenant can stand for its paths to all other tenants on the same switch.
+ *
+ * Invariant: if a property of a destination or of its routes can affect a stopped request, it is part of a
+ * key in this file or in `route-offers.ts`. Otherwise, a destination would get the result of another one that
+ * differs in that property.
  */
 
 import { joinKey } from "#core/model/index";

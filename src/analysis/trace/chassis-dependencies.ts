@@ -68,6 +68,10 @@ export function isColocated(
   return from.chassis?.name === to.chassis?.name;
 }
 
+/**
+ * Records that a trace has read the settings of a chassis. No gateway move preserves this dependency, so the
+ * path is always traced again after a move.
+ */
 export function recordChassisSettings(trace: LookupContext, subject: SettingsSubject): void {
   recordLookup(trace, { kind: "chassis", on: "settings", subject });
 }

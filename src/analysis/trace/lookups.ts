@@ -1,6 +1,9 @@
 /**
  * The tables in which a trace has looked up its packet. Any packet that has the same result in all of them has the same
  * trace, so a stage that depends on an address, a protocol or a port must record a lookup.
+ *
+ * If a stage can treat a reply differently from a request, the request must record a lookup at that stage
+ * too.
  */
 
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";

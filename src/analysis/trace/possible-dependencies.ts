@@ -1,6 +1,9 @@
 /**
  * Predicts from the rows of a routing domain which chassis dependencies its traces can record. A prediction may be
  * too wide, which costs a trace. It must never omit a dependency.
+ *
+ * `gateway list` needs traces only for their chassis dependencies. If a failover preserves all predicted
+ * dependencies, the domain is not traced at all.
  */
 
 import { getPinnedChassis, isGatewayRouter } from "#core/model/gateways/chassis";

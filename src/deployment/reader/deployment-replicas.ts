@@ -184,6 +184,12 @@ function rejectOnDisconnect(replica: Replica, wait: () => Promise<void>): Promis
   });
 }
 
+/**
+ * The replica of one database of a deployment.
+ *
+ * Invariant: one OVSDB monitor delivers the changes of all tables that the analyses read. The rows therefore
+ * form one consistent state, even if they were fetched in several requests.
+ */
 export class ReplicatedDatabase implements DatabaseId {
   readonly database: DatabaseName;
   readonly zone: number | null;

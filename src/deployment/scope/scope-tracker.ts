@@ -3,6 +3,9 @@
  *
  * A change that no lookup of the search matches is ignored. A search of a large interconnection takes seconds, so other
  * changes only extend the last result by their own domains. Rows leave it when they are deleted, or with a full search.
+ *
+ * The result can therefore contain rows that are no longer part of the interconnection. To remove them, a
+ * write command requests a full search before each plan, and `monitor` at every sixth probe.
  */
 
 import type { Change } from "ovsdb-client-ts";

@@ -15,7 +15,11 @@ const RESERVED_CHARS = /[^\w.:=+/-]+/g;
 /** A slash that could be mistaken for a separator, because it is not part of an IP prefix. */
 const AMBIGUOUS_SLASH = /(?<![.:][\da-f]{0,4})\/|\/(?!\d)/i;
 
-/** Returns the identity of a finding. See `Finding.key`. */
+/**
+ * Returns the identity of a finding. By default, it is derived from the natural keys of the finding's rows
+ * (see `row-keys.ts`). A check that can report several findings about the same rows must distinguish them
+ * with `Finding.key`.
+ */
 export function identifyFinding(deployment: DeploymentState, code: string, finding: Finding): string {
   const { zone, rows, key = [rows], isShared = false } = finding;
   const segments = zone === null || isShared ? [] : [zone];

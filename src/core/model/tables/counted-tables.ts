@@ -101,6 +101,9 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
    * Follows a column that refers to this table. The schema's `refTable` types the column, so a column that refers
    * to another table is rejected. A set yields the rows that exist, in the column's order.
    *
+   * Invariant: every call reads the table. `monitor` and `watch-completeness.test.ts` record reads to find
+   * the rows on which a result depends, and a cached result would hide a read from them.
+   *
    * @example const rules = nb.NAT.follow(router.nat);
    * @example const chassis = sb.Chassis.follow(binding.chassis);
    */
@@ -129,6 +132,12 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
     return getOrCreate(this.#columnIndexes, column, () => this.#wrap(this.#table.index([column])));
   }
 
+  /**
+   * Returns an index of the rows by a computed key.
+   *
+   * Invariant: no two modules use the same `name`. The table caches the index by name, so the second module
+   * would get the index of the first. `index-names.test.ts` checks this.
+   */
   indexBy(name: string, key: (row: R) => IndexKey | readonly IndexKey[] | undefined): CountedIndex<R> {
     return getOrCreate(this.#computedIndexes, name, () => this.#wrap(this.#table.indexBy(name, key)));
   }

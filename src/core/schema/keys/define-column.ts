@@ -1,4 +1,10 @@
-/** Typed access to the keys of the string maps in which OVN stores its settings, such as `options`. */
+/**
+ * Typed access to the keys of the string maps in which OVN stores its settings, such as `options`.
+ *
+ * Invariant: a key reads its row on every call, and caches nothing. `monitor` and
+ * `watch-completeness.test.ts` record reads to find the rows on which a result depends, and a cache would
+ * hide a read from them.
+ */
 
 type StringMap = ReadonlyMap<string, string>;
 

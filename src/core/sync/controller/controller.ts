@@ -445,6 +445,10 @@ export class Controller {
    * Releases the locks while SB belongs to another zone, or the IC databases to another deployment. The first lock
    * request cannot wait for this check, because a controller must handle gateway failover without NB, and report an
    * unreachable IC-SB.
+   *
+   * Invariant: this check runs before every change of the controller's state, so that the controller never
+   * writes to databases that it has found to be mismatched. The check must never reject databases that belong
+   * together, because that would stop a working zone.
    */
   #checkDatabases(): void {
     const previous = this.#foreignDatabase;

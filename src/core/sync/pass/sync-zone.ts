@@ -1,4 +1,25 @@
-// One reconciliation of a zone, from the first connection to the result.
+/**
+ * One reconciliation of a zone, from the first connection to the result.
+ *
+ * A single run, such as one from cron, starts without the memory of the previous run. Each timer of the
+ * controller must therefore be stored in a database, or be safe to restart.
+ *
+ * State that survives between runs:
+ * - The grace period of IC-SB is stored in NB, and is long enough for the slowest cron job of all zones. A
+ *   run can finish while deletions are held. No traffic is lost if each zone runs within the period.
+ * - The suspension after IC-NB is recreated, and make-before-break, are derived from the rows.
+ *
+ * State that restarts in each run, without an effect on traffic:
+ * - The grace timer of a port without a gateway. The run waits up to 5 s, and the routes stay meanwhile.
+ * - Conflict dampening and duplicate zone detection. Each run repeats a write that a daemon would only delay.
+ * - Backoff, bisection and insertion tracking. The run waits for three failures.
+ * - Lock timers, the handover and the failover queue. They end with the connection, or are not used.
+ *
+ * State that is lost, as it is when a daemon restarts:
+ * - Reassigned rows, and the zone's previous name. The run keeps the learned routes and reports the rows,
+ *   which an operator must then fix.
+ * - The previous cluster of an IC database. Once the new identity is recorded, no run switches back.
+ */
 
 import type { Log, LogLevel, LogModule } from "ovsdb-client-ts";
 import { requireValidControllerRemotes } from "#core/connection/remotes";

@@ -1,6 +1,8 @@
 /**
  * Guards the moves of bound ports. The previous gateway drops the traffic of a zone that does not follow a move. The
  * SB of a peer cannot be read, so its controller must respond before the move and confirm it afterwards.
+ *
+ * If a zone does not follow the move, the guard restores the port's gateway settings.
  */
 
 import { OvsdbError } from "ovsdb-client-ts";

@@ -1,4 +1,10 @@
-/** Decides the next action of a verification. This module performs no I/O and reads no clock. */
+/**
+ * Decides the next action of a verification. This module performs no I/O and reads no clock.
+ *
+ * Verification is a state machine. `advanceVerification` takes the progress, the facts and the monotonic
+ * time, and selects an action, such as a wait, a probe, a revised prediction or a rollback. `verifyChange`
+ * performs the action and collects the new facts.
+ */
 
 import type { Comparison, VerificationFacts } from "./results.ts";
 import { hasLaggingPeer, selectResult } from "./results.ts";

@@ -47,6 +47,9 @@ export const icNbUuidReconciler: Reconciler = {
  * Records the grace period of IC-SB while rows are held. The new identity hides the reset, so it is recorded only
  * after all other work, including the held deletions, is complete. The same applies to the period that other zones
  * request, because a recreated IC-SB has lost their requests.
+ *
+ * Until the identity is recorded, every run detects the reset again. A run that is killed therefore cannot
+ * shorten the grace period.
  */
 export const icSbUuidReconciler: Reconciler = {
   name: "ic-sb-uuid",
