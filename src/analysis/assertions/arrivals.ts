@@ -31,9 +31,16 @@ export type Exposure = "open" | "hidden" | "none";
 export interface ForbiddenTarget {
   /** null in a peer. */
   readonly owner: DomainRouter | null;
-  /** The UUIDs of the switches of its connected networks. Any router on such a switch can deliver a packet. */
+  /**
+   * The UUIDs of the switches of the destination's connected networks. Any router on such a switch can
+   * deliver a packet.
+   */
   readonly switches: ReadonlySet<string>;
-  /** false if the destination is only an address that a rule could translate, or has become that of another host. */
+  /**
+   * Whether the assertion forbids delivery to the packet's final destination. For a request to a NAT address
+   * or VIP that only leads to the forbidden hosts, it is false unless the request was translated to a
+   * forbidden host and port.
+   */
   readonly isCovered: boolean;
   readonly exposure: Exposure;
 }
@@ -64,7 +71,8 @@ export function judgeArrival(
     return { state: "violated", reason: "requests are delivered" };
   }
   const isUnfinished = deliveredTo === null && exit === undefined;
-  // Each policy that may apply has a branch of its own, so the other obstacles can only drop the packet.
+  // In a finished branch, only an unsupported setting could send the packet elsewhere. The other uncertain
+  // obstacles can only drop it, because each policy that may apply has a branch of its own.
   const detour = isUnfinished ? doubts[0] : doubts.find(({ cause }) => cause === "unsupported");
   if (detour !== undefined) return createUnknownOutcome(detour);
   if (deliveredTo?.database === "icSb") return UNDECIDED;
@@ -73,10 +81,12 @@ export function judgeArrival(
 }
 
 /**
- * Restricts the outcome of a branch to its own address where no table has recorded that it depends on it. A router
- * compares each packet with its own addresses, and a switch resolves each address to another port.
+ * Records extra lookups if the outcome of a branch holds for one address only, so that other addresses do not
+ * share the trace. The trace itself records no lookup when a router compares a packet with its own addresses,
+ * or when a switch resolves an address to a port.
  *
- * @param isAlias whether the request is for a NAT address or a VIP, each of which can belong to another router
+ * @param isAlias whether the request is for a NAT address or a VIP, each of which can belong to another
+ * router
  */
 export function recordAddressLookups(branch: TraceState, isAlias: boolean): void {
   const { lookups, zone, packet, obstacles, deliveredTo } = branch;

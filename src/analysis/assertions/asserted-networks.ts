@@ -34,7 +34,8 @@ export function selectAddresses(
   // No packet has a VIP as its source, but a VM can have the same address.
   const isUsable = ({ network }: AddressBlock) => side === "to" || network.kind !== "service";
   if (prefix === null) return selectRouterNetworks(assertion, end, other).filter(isUsable);
-  // A router answers only pings, so a required path includes its address only if the prefix is that address.
+  // A router answers only pings, so its own addresses are usually omitted. They count if the prefix is
+  // exactly such an address, or if the prefix is the destination of an `unreachable` assertion.
   const includesRouter = isHostPrefix(prefix) || (side === "to" && assertion.expect === "unreachable");
   const blocks = listBlocks(end, other, [prefix])
     .filter((block) => isUsable(block) && (block.role !== "router" || includesRouter))
@@ -48,8 +49,11 @@ export function isDefaultRouteBlock({ role, network }: AddressBlock): boolean {
 }
 
 /**
- * Divides the prefixes of an end into address blocks, following its routes to the routers behind it. A next
- * hop that has a transit port itself counts as behind the end's router only if the route is advertised.
+ * Divides the prefixes of an end into address blocks, following its routes to the routers behind it.
+ *
+ * A route is never followed to the router of the other end. If the next router has a transit port of its own,
+ * the route is followed only if other zones are meant to reach its prefix (see `getOfferTest`).
+ *
  * @param minLength the shortest prefix of a route that is followed to another router
  */
 function listBlocks(
@@ -107,12 +111,14 @@ function selectRouterNetworks({ expect }: Assertion, end: RouterLocation, other:
     const { owner, kind, key, prefix } = network;
     if (owner === null) return kind === "connected" || !ofOther.has(key);
     if (kind === "external" && isSharedUplink(block, other, ofOther.get(key) ?? [])) return false;
-    // The unused part of a route has no hosts, but a route without any network is lost.
+    // The addresses of a route for which no network exists are omitted if the route also covers some hosts.
+    // If it covers none, they are kept, because all traffic to that route is lost.
     if (role === "unassigned")
       return isOffered(block) && !all.some((network) => network.role === "hosts" && isWithin(network, prefix));
     if (kind === "service") return !network.isIdle && isOffered(block) && !isOnOmittedUplink(block);
     if (isOffered(block)) return true;
-    // Without a route in another zone, a prefix that both ends use is local, as a join network is.
+    // Other zones have no route to this network. A `reachable` assertion omits it if it is only for local
+    // use: an uplink, or a prefix that both ends have, such as a join network.
     if (owner === end.owner && isConnected(network))
       return expect === "unreachable" || !(ofOther.has(key) || isUplink(block));
     const isOutside = port !== undefined && isExternalPort(owner.view, port);
@@ -144,7 +150,13 @@ function isUplink({ network: { owner, kind, prefix }, port }: AddressBlock): boo
 }
 
 /**
- * Checks whether the other end is on a physical network too, or whether it is an uplink in the other end's zone.
+ * Checks whether the physical network `block` is shared with the other end of the assertion. That is so in
+ * two cases:
+ *
+ * - The other end has the same prefix as a physical network or, in a peer, as a connected network.
+ * - The network is an uplink, and another router in the other end's zone is on a physical network with that
+ *   prefix.
+ *
  * @param namesakes the networks of the other end that have the same prefix
  */
 function isSharedUplink(

@@ -74,7 +74,8 @@ export function traceRequiredTraffic(
 ): AssertionOutcome[] {
   const clientRouters = listRouterUuids(from);
   const serverRouters = listRouterUuids(to);
-  // A VIP counts with the ports that it accepts, unless the assertion names both the VIP and a port.
+  // A VIP is normally tested only on the ports that it accepts. If the assertion names both the VIP and a
+  // port, that port is tested even if the VIP does not accept it.
   const isNamed = assertion.port !== undefined && assertion.to_prefix !== undefined && to.blocks.length === 1;
   return classifyRequests(
     groupBlocks(from.blocks),
@@ -203,7 +204,8 @@ export function traceForbiddenTraffic(
         const branches = all.filter((branch) => branch === all[0] || !isHostless(branch));
         const outcomes = branches.map((branch) => {
           const target = locateTarget(branch, probe, isDirect);
-          // A template can stand for any address, but only matters on a path that leads to its load balancer.
+          // A VIP that is a template can stand for any address, so requests to all addresses are traced. Only
+          // the branches that may reach the template's load balancer matter.
           const isUnrelated = isTemplate && !branch.isGuess && target.exposure !== "open";
           return isUnrelated ? SATISFIED : judgeArrival(deployment, branch, target);
         });
@@ -243,7 +245,13 @@ function listSwitchUuids({ network, port }: AddressBlock): string[] {
   return ls ? [ls._uuid] : [];
 }
 
-/** Checks whether a physical network can use a rule. Another tenant can have a rule for its own host with the same address. */
+/**
+ * Checks whether a packet from a physical network may reach the assertion's destination through a NAT rule or
+ * VIP. The rule's router needs an uplink. A rule is ignored if it can lead only to a host on another switch,
+ * because another tenant can have a host with the same address.
+ *
+ * @param switches the UUIDs of the switches of the destination's connected networks
+ */
 function isExposedTranslation({ owner, address, host }: Translation, switches: ReadonlySet<string>): boolean {
   if (owner === null || !hasUplink(owner, address)) return false;
   if (host === null || switches.size === 0) return true;

@@ -125,13 +125,17 @@ function evaluateAssertion(
   const worst =
     selectWorstOutcome([...outcomes, ...listGaps(assertion, ends)]) ?? reportNoTraffic(assertion, ends);
   if (peers.length === 0 || worst.state === "satisfied") return worst;
-  // Without a prefix, the networks of a peer can also be those of its other routers.
+  // If the peer's end has no prefix, it can include networks of the peer's other routers. A violation is then
+  // certain only if all traffic violates the assertion.
   const isExact = (peers[0] === from ? assertion.from_prefix : assertion.to_prefix) !== undefined;
   const isCertain = isExact || outcomes.every(({ state }) => state === "violated");
   return isCertain && worst.state === "violated" ? worst : UNDECIDED;
 }
 
-/** Finds a mirror whose sink can be at or behind an end. Its copies need no route, and no trace shows them. */
+/**
+ * Returns an `unknown` outcome if a port mirror can copy packets to a port at or behind an end of an
+ * assertion. Mirrored packets need no route, so no trace shows them.
+ */
 function findMirror(deployment: DeploymentState, end: string): AssertionOutcome | undefined {
   const { zone } = splitEnd(end);
   const view = deployment.loadedZones.get(zone)?.view;
@@ -216,7 +220,8 @@ function selectEnds(assertion: Assertion, from: RouterLocation, to: RouterLocati
 
 function traceAssertion(assertion: Assertion, { from, to }: AssertedEnds): AssertionOutcome[] {
   if (assertion.expect === "reachable") {
-    // `listGaps` reports the unused part of a prefix, whose loss is not an outage.
+    // Do not trace the addresses of a prefix that belong to no network, because losing their packets is not
+    // an outage. `listGaps` reports these addresses instead.
     const omitUnused = (end: AssertedEnd, prefix: string | undefined) =>
       prefix !== undefined && hasNetwork(end) ? selectBlocks(end, "assigned") : end;
     return traceRequiredTraffic(
@@ -225,7 +230,8 @@ function traceAssertion(assertion: Assertion, { from, to }: AssertedEnds): Asser
       omitUnused(to, assertion.to_prefix),
     );
   }
-  // A source without a network has no ingress port, so a filter on a switch or a port can still stop it.
+  // A source address that belongs to no network is traced without a switch or an ingress port. Their filters
+  // could still stop the packet, so its delivery does not prove a violation.
   const unplaced = traceForbiddenTraffic(assertion, selectBlocks(from, "unassigned"), to).map((outcome) =>
     outcome.state === "violated"
       ? { ...reportUnassigned(assertion, "from", from), trace: outcome.trace }
@@ -256,7 +262,8 @@ function listGaps(assertion: Assertion, ends: AssertedEnds): AssertionOutcome[] 
     if (assertion.expect === "unreachable")
       return hasNetwork(end) ? [] : reportUnassigned(assertion, side, end);
     if (end.blocks.some(({ role }) => role === "unassigned")) return reportUnassigned(assertion, side, end);
-    // A default route also takes the traffic to a private network whose route was withdrawn.
+    // A default route does not prove that a private network is reachable, because it would still match after
+    // the route to that network was withdrawn.
     return isPrivate(prefix) && end.blocks.every(isDefaultRouteBlock)
       ? reportUnknownEnd(end, `${assertion[side]} has only a default route for the private prefix ${text}`)
       : [];

@@ -40,7 +40,9 @@ export interface AddressBlock {
   readonly addresses: readonly Interval[];
 }
 
-/** The routes of a router to one prefix whose next hops are routers of its zone, apart from transit switches. */
+/**
+ * The routes of a router to one prefix that lead to other routers of its zone without using a transit switch.
+ */
 export interface InnerRoute {
   readonly prefix: Prefix;
   /** Empty if the next hop is on no network of the router. */

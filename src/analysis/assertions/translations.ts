@@ -91,7 +91,8 @@ function parseRule(
     return (address ? [address] : ALL_ADDRESSES).map((prefix) => ({ address: prefix, host, owner }));
   if (address === null || host?.family !== address.family) return [];
   if (port === null) return [{ address, host, owner }];
-  // SCTP is in one class of services with ICMP.
+  // The analysis distinguishes only TCP, UDP and all other protocols. `icmp` stands for the last group, which
+  // includes SCTP.
   if (protocol === "sctp") return [{ address, host, owner, protocol: "icmp" }];
   const hostPort = parseVipPort(to) ?? port;
   return [{ address, host, owner, port, hostPort, protocol: protocol === "udp" ? "udp" : "tcp" }];
