@@ -31,7 +31,10 @@ export interface ReleaseMix {
   readonly icVersion: string | null;
 }
 
-/** The versions that stand for a controller whose rows show only on which side of a change it is. */
+/**
+ * The versions that are assumed for a controller whose IC-SB rows show only a range of releases. Routes
+ * without a router ID mean a release before 23.09, and ports with `nb_ic_uuid` mean 26.03 or later.
+ */
 const VERSION_WITHOUT_ROUTER_ID = "23.06.0";
 const VERSION_WITH_NB_IC_UUID = "26.03.0";
 

@@ -43,8 +43,9 @@ export function createCauseFinder(
       Number(left.causedBy !== undefined) - Number(right.causedBy !== undefined) || left.code.localeCompare(right.code),
   );
   const reporters = groupByKeys(ranked, ({ faults = [] }) => faults);
-  // A loss names no fault if a filter causes it, or if its path no longer exists. Its cause is then an error
-  // whose first row is among the rows of the loss.
+  // A finding about lost paths names no fault if a filter stops the paths, or if they no longer exist. Such a
+  // finding is linked to its cause by rows instead: the cause is an error whose first row is among the
+  // finding's rows.
   const errors = groupByKeys(ranked, ({ code, severity, rows }) =>
     severity === "error" && !getCheck(code).reportsLosses && getCheck(code).assertionKind === undefined
       ? rows.slice(0, 1).map(({ uuid }) => uuid)
@@ -83,8 +84,11 @@ export function groupByCause(
 }
 
 /**
- * Returns the selected findings, and the findings of other checks that `groupByCause` shows as part of them. The latter
- * are omitted if only a part of the combined finding is selected, or if they are pending changes.
+ * Returns the selected findings and their effects. The effects are the findings of other checks that
+ * `groupByCause` combines with them.
+ *
+ * The effects in a group are added only if all findings with the code that the group is shown with are
+ * selected. An effect that reports a pending change is never added (see `isPendingChange`).
  */
 export function selectWithEffects(
   deployment: DeploymentState,
@@ -113,7 +117,8 @@ type CauseGroup = readonly [DoctorProblem, ...DoctorProblem[]];
 type CauseFinder = ReturnType<typeof createCauseFinder>;
 
 function listGroups(problems: readonly DoctorProblem[], findCause: CauseFinder): CauseGroup[] {
-  // A violated assertion is a statement of the operator, so it does not disappear behind the code of its cause.
+  // Violated assertions are grouped separately from their cause. The operator wrote the assertion, and must
+  // see its violation under its own code.
   const groups = groupByKeys(problems.toSorted(compareProblems), (problem) => [
     joinKey(getCheck(problem.code).assertionKind ?? "", findCause(problem).key),
   ]);
@@ -133,12 +138,14 @@ function mergeProblems(members: CauseGroup, findCause: CauseFinder): DoctorProbl
   if (members.length === 1) return worst;
   const { root, outage } = findCause(worst);
   const head = selectHead(members, findCause);
-  // A finding that explains all others describes the cause better than its effect on the ports does.
+  // If one root finding explains the whole group, keep the text of `head`. The text of the outage describes
+  // only the effect on the ports.
   const isExplained = members.every((member) => findCause(member).root === root);
   const text = isExplained || head !== root ? head.text : (outage?.text ?? head.text);
   const { degrades: _degrades, paths: _paths, ...identity } = head;
   const degrades = worst.severity === "warning" && members.find((member) => member.degrades)?.degrades;
-  // A lost path that is broken is also among the paths of its cause.
+  // Count the paths that were lost since the baseline only if no other finding has paths. A lost path that is
+  // broken is also listed by the finding about its cause, and would count twice.
   const listPaths = (own: readonly DoctorProblem[]) => own.flatMap((member) => member.paths ?? []);
   const paths =
     mergeBrokenPaths(listPaths(members.filter(({ code }) => !getCheck(code).reportsLosses))) ??

@@ -57,7 +57,10 @@ export function findRowProblems(
   return runChecks(deployment, ROW_CHECKS, { dryRuns, withoutPaths: true }).problems;
 }
 
-/** Checks whether the paths decide if a problem is a note. A new path does not make such a problem new. */
+/**
+ * Checks whether a problem is only a note unless a path confirms it (see `CheckMetadata.confirmedBy`). If a
+ * change adds such a path, the problem becomes more severe, but does not count as new.
+ */
 function needsConfirmation({ code }: DoctorProblem): boolean {
   return getCheck(code).confirmedBy !== undefined;
 }
@@ -139,7 +142,10 @@ function identifyByRows({ code, rows }: DoctorProblem): string {
   return [code, ...rows.map(({ uuid }) => uuid).sort()].join();
 }
 
-/** Runs the rules that need both states, and matches their errors with the problems that report the same rows. */
+/**
+ * Runs `findInChange` of each check. If the same check reports the rows of an error in `problems`, those
+ * problems are returned in `confirmed`. The findings that they do not fully cover are returned in `others`.
+ */
 function compareStates(change: SimulatedChange, problems: readonly DoctorProblem[]) {
   const byRow = groupByKeys(problems, ({ code, rows }) => rows.map(({ uuid }) => joinKey(code, uuid)));
   const confirmed = new Set<DoctorProblem>();
@@ -160,7 +166,12 @@ function compareStates(change: SimulatedChange, problems: readonly DoctorProblem
   return { confirmed, hints, others: [...others.values()] };
 }
 
-/** Returns the function that decides on each of the `problems` of the state after a change. */
+/**
+ * Returns a function that decides whether a problem refuses the change, is shown as a warning, or is ignored.
+ *
+ * @param problems the problems of the state after the change
+ * @param added the problems that are new
+ */
 function createJudge(
   change: ChangeToDiagnose,
   problems: readonly DoctorProblem[],

@@ -9,7 +9,10 @@ export interface Mute {
   readonly row: string | null;
   /** The expiry time in ISO 8601 format, or null if the mute rule never expires. */
   readonly until: string | null;
-  /** The identities of the hidden problems. Those of other checks are effects, which are hidden only while their cause occurs. */
+  /**
+   * The identities of the hidden problems. The list can include effects that other checks report. These are
+   * hidden only while a listed problem with the mute's own `code` still occurs.
+   */
   readonly ids: readonly string[];
 }
 

@@ -95,7 +95,8 @@ export class ProblemTracker {
     const isSettled = awaited.size === 0;
 
     const faults = report.problems.filter(({ id }) => !changes.has(id) || overdue.has(id));
-    // A path is compared by its ends, because its cause can move to another zone.
+    // Compare broken paths by their source and destination, because the cause can move to another zone
+    // between two observations.
     const isRepeated = (fault: DoctorProblem) =>
       pathsByProblem.get(fault.id)?.some(this.#wasBroken) ||
       (fault.code !== brokenPath.code && this.#earlierFaults.has(getFaultKey(fault)));

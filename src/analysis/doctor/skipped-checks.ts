@@ -56,8 +56,9 @@ export function listUnreadDatabases(deployment: DeploymentState, checks: readonl
 }
 
 /**
- * @internal Returns an entry for each zone of each transit datapath or tag whose paths between readable zones
- * are all unknown.
+ * @internal Reports as skipped each transit switch or router on which no path can be evaluated, with one
+ * entry for each zone. If route tags define tenants on a switch, each tenant is judged separately. Paths to
+ * or from a configured zone that was not read are ignored.
  */
 export function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
   const { zones, loadedZones } = deployment;

@@ -123,8 +123,11 @@ export function unpinRouterFixes(zone: LoadedZone, port: LogicalRouterPort): Fix
 }
 
 /**
- * Connects a switch port to the only unconnected router port that was attached to its transit switch. Any other port
- * may belong to another tenant. Without such a port, the alternatives are to attach again and to delete the switch port.
+ * Builds the commands for a switch port of type `router` that has lost its router port.
+ *
+ * If exactly one unconnected router port used to be on the same transit switch, the fix connects that port.
+ * Any other port may belong to another tenant. Otherwise, the operator chooses between attaching the router
+ * again and deleting the switch port.
  */
 export function repairRouterLinkFixes(zone: LoadedZone, subject: RowRef): Fix[] {
   const { name, view } = zone;

@@ -49,7 +49,11 @@ export function addCondition(fix: Fix, condition: string): Fix {
   return { ...fix, condition: fix.condition === undefined ? condition : `${fix.condition} and ${condition}` };
 }
 
-/** The condition of each command that can join tenants. `doctor --fix` leaves it to the join guard. */
+/**
+ * The condition that is printed with each command that could connect separate tenants. Unlike other
+ * conditions, it does not stop `doctor --fix`, because the validation of the change detects such a
+ * connection.
+ */
 export const ATTACHMENT_CONDITION = "the port is meant to reach the other ports of its switch";
 
 /** Builds an `ovn-nbctl` command for a zone. */

@@ -65,7 +65,7 @@ export function isBindingOfPort(view: ZoneView, binding: PortBinding, port: Logi
 }
 
 function listReservingSwitches(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): string[] {
-  // A reservation has the name of its router, which need not be unique.
+  // A reservation identifies its router only by name, so it proves nothing if several routers have that name.
   if ([...view.nb.Logical_Router].some((other) => other !== router && other.name === router.name)) return [];
   const addresses = hostKeys(port.networks);
   const isOwn = ({ address, owner }: { address: string; owner: string }) =>
@@ -107,8 +107,12 @@ function listKnownAddresses(view: ZoneView, row: TransitSwitch, omitted?: string
 }
 
 /**
- * Returns the transit switch that a port was probably meant for: the port is outside the subnets of its own switch, and
- * only this switch has the port's subnet, with the port's address unused. Returns undefined for any other port.
+ * Returns the transit switch that a misplaced router port was probably meant for. Returns undefined unless
+ * both conditions hold:
+ *
+ * - The port's current switch has known subnets or addresses, and none is in the port's networks.
+ * - Exactly one switch to which the router is not attached has the port's subnet, with the port's address
+ *   unused.
  */
 export function findIntendedSwitch(view: ZoneView, port: LogicalRouterPort): string | undefined {
   const router = view.nbIndexes.routerByPort.get(port._uuid);

@@ -28,8 +28,10 @@ export function listUnassignedGateways({ view }: LoadedZone, port: LogicalRouter
 
 /**
  * Returns the gateway to add to a transit port: the gateway on which the router is pinned, or else the only
- * unassigned one. Returns undefined if the operator must choose. That includes every other kind of port, because an
- * interconnection gateway need not be connected to the port's network.
+ * unassigned gateway. Returns undefined if the operator must choose.
+ *
+ * The operator must always choose for a port that is not a transit port, because an interconnection gateway
+ * need not be connected to that port's network.
  */
 export function findEvidentGateway(zone: LoadedZone, port: LogicalRouterPort): string | undefined {
   const router = zone.view.nbIndexes.routerByPort.get(port._uuid);

@@ -71,8 +71,11 @@ export interface CheckMetadata {
   /** Why the check's warnings degrade the state. Without a reason they are advice, and leave it healthy. */
   readonly degrades?: Degradation;
   /**
-   * Set if the check reports a missing route, address family or published gateway: the verdict of a path that needs
-   * it. A finding is a note unless such a path confirms it, or its paths cannot be evaluated.
+   * Set if the check reports a missing route, address family or published gateway, which matters only if a
+   * path needs it. The value is the verdict that such a path has.
+   *
+   * A finding is lowered to a note if all of its paths could be evaluated and none needs the missing part
+   * (see `isUnconfirmed`).
    */
   readonly confirmedBy?: "broken" | "blocked" | "not-connected";
   /** One-line description of the problem. */
@@ -92,13 +95,17 @@ export interface CheckMetadata {
    */
   readonly validation?: "skip" | "invalid-input" | "local-harm" | "address-conflict" | "lost-paths";
   /**
-   * Returns the findings that only a comparison of two states reveals. If the check reports the same rows in the
-   * state after the change, those findings replace them, and refuse the change whatever their severity is.
+   * Returns the findings that only a comparison of the states before and after a change reveals. An error
+   * refuses the change.
+   *
+   * The check may also report the rows of such an error in the state after the change. These ordinary
+   * findings are then shown instead, and refuse the change whatever their severity is.
    */
   readonly findInChange?: (change: SimulatedChange) => Iterable<ChangeFinding>;
   /**
-   * Returns the verdict on a finding that a later step of the operator or of another program clears, and otherwise
-   * null. It does not apply if the change breaks a working path.
+   * Lets a write command accept a finding that a later step will clear, such as a next hop in a zone that has
+   * not attached yet. Returns `warn` or `ignore` to accept the finding, and null to apply the usual rules. A
+   * finding that breaks a working path cannot be excused, unless the change only reconnects its zone.
    */
   readonly excuse?: (
     problem: ExcusableProblem,

@@ -25,9 +25,12 @@ interface PathAssessment {
 }
 
 /**
- * Assigns each broken path to the problem that has the identity of its fault, or else of that fault's cause.
+ * Assigns each broken path to the problem that reports the fault at which the path stops. If there is none,
+ * the path goes to a problem that reports a cause of that fault. If there is none either, the fault becomes a
+ * new problem.
  *
- * @param found if several have the same fault, the first one gets the paths
+ * @param found the problems that the checks have reported. If several report one fault, the first gets the
+ * paths.
  */
 export function assessPaths(
   deployment: DeploymentState,
@@ -62,7 +65,8 @@ export function assessPaths(
   const stopsByDetection = groupByKeys(stops, ({ detection }) => [detection]);
   const isTotalLoss = createTotalLossTest(stops.length === 0 ? [] : groups);
   const pathsByProblem = new Map<string, PathGroup[]>();
-  // The cause of another error is shown in its place, so it must not become a note.
+  // A finding that causes an error must not be lowered to a note, because `groupByCause` shows it in place of
+  // that error.
   const errorCauses = new Set(
     found
       .filter(

@@ -14,7 +14,13 @@ import { isPeer } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "./check.ts";
 import type { Detection } from "./problem.ts";
 
-/** Checks whether a check sets `confirmedBy`, all paths that its finding concerns are known, and none confirms it. */
+/**
+ * Checks whether a finding reports a missing route, address family or gateway that no path needs. This
+ * applies only to the checks that set `confirmedBy`.
+ *
+ * Returns false if the paths leave any doubt, for example if a connected zone was not read, or if one of the
+ * finding's paths is broken or unknown.
+ */
 export function isUnconfirmed(
   deployment: DeploymentState,
   { confirmedBy }: DoctorCheck,
@@ -42,7 +48,11 @@ export function isUnconfirmed(
   );
 }
 
-/** Omits the routers that are separated in the other family too, such as two tenants on a hub. */
+/**
+ * Selects the paths of one address family. A pair of routers is omitted if it has paths in the other family
+ * and all of them are blocked. Such routers, for example two tenants on a shared switch, are separated on
+ * purpose.
+ */
 function selectFamily(groups: readonly PathGroup[], family: 4 | 6): PathGroup[] {
   const isOfFamily = ({ prefix }: PathNetwork) => prefix.includes(":") === (family === 6);
   const byDirection = groupByKeys(groups, ({ sources: [from], destinations: [to] }) => [

@@ -11,7 +11,10 @@ export function buildPeerContact(
   return { zone, message: `Please check OVN Interconnection in zone ${zone}: ${text}.${impact}` };
 }
 
-/** Replaces the commands that must run in a peer by a message, and adds one to every problem of a peer. */
+/**
+ * Adds a message for a peer's operator if the problem is in that peer, or if a command of its fix must run
+ * there. The commands that must run in a peer are removed from the fix.
+ */
 export function referToPeer(problem: DoctorProblem, peers: readonly string[]): DoctorProblem {
   const isInPeer = ({ zone }: { readonly zone: string | null }) => zone !== null && peers.includes(zone);
   const zone = [problem, ...problem.fix].find(isInPeer)?.zone;

@@ -36,7 +36,10 @@ export interface DoctorProblem extends Problem {
   readonly grade?: LossGrade;
   /** The faults that the problem reports. Absent if no other analysis refers to them. */
   readonly faults?: readonly FaultId[];
-  /** The fault of which the problem is an effect, followed by the faults that would explain that one. */
+  /**
+   * The chain of possible causes: first the fault that causes the problem, then the faults that would explain
+   * that fault.
+   */
   readonly causedBy?: readonly FaultId[];
   /** Present if the problem stands for several findings with one cause. It then has the rows and paths of all. */
   readonly occurrences?: Occurrences;

@@ -99,7 +99,10 @@ export function dryRunZone(zone: LoadedZone): ZoneDryRun {
   };
 }
 
-/** Matches the removal of `ic-vxlan_mode=false`. It depends on all routing domains, and IC0801 reports it. */
+/**
+ * Matches a change that only removes `ic-vxlan_mode=false`. Whether the key can be removed depends on all
+ * routing domains, so check IC0801 reports it instead.
+ */
 function liftsKeyLimit({ columns }: PlannedRowChange): boolean {
   const mode = columns[`other_config:${VXLAN_MODE_KEY.name}`];
   return Object.keys(columns).length === 1 && mode?.old === "false" && mode.new !== "true";

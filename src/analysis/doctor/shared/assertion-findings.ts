@@ -46,8 +46,10 @@ export function toAssertionFinding(deployment: DeploymentState, result: Assertio
 }
 
 /**
- * Lists the routers that an assertion counts against on a switch with tenants by tag, so that it does not count against
- * the other tenants. A required path counts only against its source, because many tenants can require one service.
+ * Lists the routers that are held responsible for an assertion if route tags define tenants on its switch.
+ * The other tenants of the switch are then not affected. The list is empty for any other switch.
+ *
+ * A `reachable` assertion counts only against its source, because many tenants can require one service.
  */
 function listTaggedEnds(
   deployment: DeploymentState,
@@ -58,7 +60,10 @@ function listTaggedEnds(
   return ends.flatMap((end) => findAssertedRouters(deployment, end)).map(routerRef);
 }
 
-/** Lists the tenants by tag that an assertion counts against. If the list is empty, it counts against the switch. */
+/**
+ * Lists the tenants, defined by route tags, that an assertion counts against. If the list is empty, the
+ * assertion counts against the whole switch.
+ */
 export function listAssertionTenants(deployment: DeploymentState, result: AssertionResult): TagTenant[] {
   return listTaggedEnds(deployment, result)
     .flatMap((row) => listRowTenantPorts(deployment, row))
@@ -70,7 +75,8 @@ const listLostProofs = memoizeByIdentity(({ unchanged, after }: SimulatedChange)
   const unproved = evaluateAssertions(after).filter(
     ({ assertion, state }) => assertion.expect === "unreachable" && ["unknown", "undecided"].includes(state),
   );
-  // Most changes leave no claim unproved, and then the unchanged needs no evaluation.
+  // After most changes, no `unreachable` assertion is in doubt, so the state without the change need not be
+  // evaluated.
   if (unproved.length === 0) return [];
   const proved = new Set(
     evaluateAssertions(unchanged).flatMap(({ key, state }) => (state === "satisfied" ? key : [])),
@@ -83,7 +89,8 @@ export function findLostProofs(change: SimulatedChange): ChangeFinding[] {
   return listLostProofs(change).map((result) => ({
     ...toAssertionFinding(change.after, result),
     severity: "error",
-    // The row of the transit switch would also select the findings of its other assertions.
+    // Omit the row of the transit switch. `diagnoseChange` matches findings by row, so the findings about the
+    // switch's other assertions would refuse the change too.
     rows: [],
   }));
 }

@@ -46,7 +46,8 @@ export function detectForeignIcDatabases({
   loadedZones,
 }: DeploymentState): ForeignIcDatabase[] {
   const remotes = { icNb: dumps.icNb.remote ?? "?", icSb: dumps.icSb.remote ?? "?" };
-  // Without a recorded IC-NB, the test needs all transit switches, also those outside the selected routing domains.
+  // If a zone has not recorded the UUID of its IC-NB, `detectForeignIcNb` needs all transit switches. It is
+  // therefore skipped if some may be outside the selected routing domains.
   const hasOtherTransits = (scope?.transitCount ?? 0) > 0;
   return [...loadedZones.values()].flatMap((zone): ForeignIcDatabase[] => {
     const { name, view } = zone;
@@ -64,7 +65,8 @@ function listIcNbFixes(
   { name: zone, view }: LoadedZone,
   { switches, routers, ports }: OrphanedResources,
 ): Fix[] {
-  // One transaction recreates everything, because a zone without a record passes the test after the first switch.
+  // Recreate everything in one transaction. A zone that has not recorded the UUID of its IC-NB accepts the
+  // database as soon as the first switch exists.
   const words = [
     ...switches.flatMap((name) => ["--", "ts-add", name]),
     ...routers.flatMap((name) => ["--", "tr-add", name]),

@@ -23,7 +23,8 @@ export function isReachedByStaticRoutes(zone: LoadedZone, { loadedZones }: Deplo
   const peers = [...loadedZones.values()]
     .flatMap(({ name, view }) => (name === zone.name ? [] : [view]))
     .filter((view) => listSwitches(view).some((name) => own.has(name)));
-  // A neighbor that does not learn routes either has lost a static route, and would ignore an advertisement.
+  // If `zone` uses static routes, a neighbor with route learning disabled counts even without a static route.
+  // It has probably lost that route, and would ignore an advertisement.
   const isStatic = (view: ZoneView) =>
     hasStaticTransitRoute(view) || (!LEARN_OPTION.get(view) && hasStaticTransitRoute(zone.view));
   return (peers.length > 0 ? peers : [zone.view]).every(isStatic);
@@ -56,7 +57,10 @@ export function listMissingReturnRoutes(zone: LoadedZone, { loadedZones }: Deplo
   );
 }
 
-/** Lists the transit switches on which `to` uses static routes, if neither zone exchanges the routes of `to`. */
+/**
+ * Lists the transit switches of the routers in `to` that use static routes. The set is empty if `from` learns
+ * routes, or if `to` advertises routes or is drained.
+ */
 function listStaticSwitches(from: LoadedZone, to: ZoneState): Set<string> {
   if (!isLoaded(to) || to.name === from.name) return new Set();
   const { view } = to;
@@ -66,8 +70,12 @@ function listStaticSwitches(from: LoadedZone, to: ZoneState): Set<string> {
 }
 
 /**
- * Finds a port of a peer that advertises nothing to one of the readable routers on that port's transit switch. A
- * router needs no routes if it has a static route to the peer, or if its zone uses static routes instead of learning.
+ * Finds a peer's port on a transit switch on which the peer advertises nothing, although a router in a
+ * readable zone needs its routes there. A router does not need them in these cases:
+ *
+ * - The peer advertises routes on another transit switch of the router.
+ * - The router has a static route to the peer.
+ * - The router uses static routing, and its zone does not learn routes.
  */
 export function findPortWithoutRoutes(
   { row }: PeerZone,

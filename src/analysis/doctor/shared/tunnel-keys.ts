@@ -11,7 +11,10 @@ export function getMaxDatapathKeys(view: ZoneView): number | null {
   return Number.isInteger(keys) && keys > 0 ? keys : null;
 }
 
-/** Counts the datapath tunnel keys in use. A switch or router that was not read has one, as long as any are left. */
+/**
+ * Counts the datapath tunnel keys in use. Each switch or router that was not read is assumed to use a key, up
+ * to the number of available `keys`.
+ */
 export function countUsedKeys({ sb, sources }: ZoneView, keys: number): number {
   const { size } = sb.Datapath_Binding;
   return Math.max(size, Math.min(keys, size + (sources.omittedDatapaths ?? 0)));

@@ -82,7 +82,8 @@ function findFilteredAdvertisements(
 ): Finding[] {
   const { view } = zone;
   if (!all.some((rejection) => isFiltered(view, rejection))) return [];
-  // Platforms filter the uplink, which is the only network of a new router.
+  // Ignore the rejections of uplink networks. Cloud platforms filter them on purpose, and a new router has no
+  // other network, so all of its routes would appear to be filtered.
   const internal = all.filter(({ subject }) => {
     const port = view.nb.Logical_Router_Port.get(subject.uuid);
     return port === undefined || !isExternalPort(view, port);
@@ -121,7 +122,8 @@ function reportFilter(
   const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more route")})`;
   const routeTag = ROUTE_TAG_KEY.get(view.icSb.Route.get(subject.uuid)) ?? null;
   const tag = reason === "tag" ? describeRouteTag({ routeTag }) : "";
-  // A zone's filter counts against the tenants that it disconnects.
+  // NB_Global belongs to no tenant. For a filter in that table, the finding names the router or the rejected
+  // route, so that it counts against the tenant that the filter disconnects.
   const row = router ?? (decidedBy.table === "NB_Global" ? subject : toRowRef(decidedBy));
   return [
     {

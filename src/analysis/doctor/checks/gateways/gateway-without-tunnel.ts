@@ -38,7 +38,8 @@ export const gatewayWithoutTunnel = defineCheck({
         fix: [changeEncapIpFix(deployment, zone, row)],
       };
     }
-    // The first finding with a key counts, so this adds only the addresses that strict mode rejects.
+    // Of several findings with one key, only the first is kept. An address that the loop above has reported
+    // is therefore not repeated, and only those that strict mode rejects are added.
     yield* reportRejections(zone, planned, deployment, check);
   },
 });

@@ -13,7 +13,8 @@ export const gatewayBypassed = defineCheck({
   degrades: "redundancy-lost",
   title: "a gateway with a lower priority holds a transit port",
   stage: "gateways",
-  // The rows are the same just after an undrain or a change of priorities.
+  // A lower-priority gateway also holds the port briefly after an undrain or a change of priorities, so allow
+  // time for the port to move.
   awaits: "gateways",
   validation: "skip",
   *findIn({ name: zone, view }) {

@@ -9,6 +9,7 @@ export const portBindingOutdated = defineCheck({
   awaits: "controller",
   title: "the new gateway or address of a transit port has not reached other zones",
   validation: "skip",
-  // No controller updates a declaration, so waiting does not help.
+  // If the outdated row is the port's declaration in IC-NB, waiting does not help, because no controller
+  // updates that row.
   findIn: reportPortFaults(({ row }) => (row.database === "icNb" ? { pending: [] } : {})),
 });

@@ -15,7 +15,8 @@ export const portNetworkOverlaps = defineCheck({
     for (const router of view.nb.Logical_Router)
       for (const { id, text, transit, other } of listNetworkOverlaps(view, router))
         yield {
-          // The networks of a transit router are in IC-NB, so the state of one zone must not excuse them.
+          // The networks of a transit router are defined in IC-NB, so the finding belongs to no zone.
+          // Otherwise, a write command could accept the overlap because of the state of one zone.
           zone: TRANSIT_ROUTER_OPTION.has(router) ? null : zone,
           text,
           rows: [transit.port, other.port].map(routerPortRef),

@@ -48,9 +48,12 @@ export const zoneWithoutPort = defineCheck({
         (candidate) => transitSwitch === undefined && sharesSubnet(port, candidate.port.networks),
       );
       const hasPeer = transitSwitch !== undefined || bindings.length > 0 || stranded.length > 0;
-      // A port without a peer in its subnet may be unrelated to the interconnection.
+      // If no row links the port to a transit switch or to another port in its subnet, the port may be
+      // unrelated to the interconnection.
       if (router === undefined || (isZoneAttached && !hasPeer)) continue;
-      // A hub connects the tenants to its services, so it replaces only another hub.
+      // A hub is a transit switch or router that is marked as shared, and connects tenants to common
+      // services. A remaining port on a hub replaces the disconnected port only if that port was on a hub
+      // too.
       const wasOnHub = transitSwitch !== undefined && isHub(deployment, transitSwitch);
       const remaining = transitPorts
         .filter(({ routerPort: other }) => other && other !== port && router.ports.includes(other._uuid))
@@ -62,7 +65,8 @@ export const zoneWithoutPort = defineCheck({
           listRouterTransits(deployment, other, other.view.nbIndexes.routerByPort.get(_uuid)?._uuid),
         ),
       ].map((transits) => transits.some((transit) => remaining.includes(transit)));
-      // Tenants can share a subnet, so without the switch, some of these routers can be unrelated.
+      // If the former switch is unknown, the other routers were found by subnet, and some can belong to other
+      // tenants. In that case, report a loss only if none of them is still reached.
       const losesRouters =
         isReached.includes(false) && (transitSwitch !== undefined || !isReached.includes(true));
       const isCutOff = !isAttached(router);

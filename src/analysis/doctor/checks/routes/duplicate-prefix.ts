@@ -88,7 +88,8 @@ function isSeparatedByTags(
   routes: readonly Route[],
 ): boolean {
   const tags = new Set(routes.flatMap((route) => ROUTE_TAG_KEY.get(route) ?? []));
-  // The routers of an unread zone are assumed to keep tags apart only where tags define tenants.
+  // The learned routes of a zone that was not read cannot be checked. Its routers are assumed to filter by
+  // tag only if route tags define tenants on the switch.
   const isVisible = ({ transit_switch: name }: Route) =>
     findTagTenants(deployment, name) !== null ||
     findRoutingDomain(deployment, { kind: "transit-switch", name })?.complete;
@@ -101,7 +102,8 @@ function isSeparatedByTags(
 
 /** Returns the route that is meant to override the other route of a pair. Any further route is still a duplicate. */
 function findIntendedOverride(routes: readonly Route[]): Route | undefined {
-  // A controller also sets the option by itself, on its copies of connected routes for route tables.
+  // Only on a static route does `override-connected` show the operator's intent. A controller also sets the
+  // option by itself, on its copies of connected routes for route tables.
   const overriding = routes.filter(
     (route) => route.origin === "static" && OVERRIDE_CONNECTED_OPTION.get(route),
   );

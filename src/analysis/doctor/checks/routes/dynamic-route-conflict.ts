@@ -18,7 +18,9 @@ export const dynamicRouteConflict = defineCheck({
   title: "a prefix is learned from another zone and also from a routing protocol such as BGP",
   *findIn(zone) {
     const { name, view } = zone;
-    // The controller suppresses a route with the same spelling, and in strict mode any route to the network.
+    // The controller does not learn a prefix that the router has from a routing protocol. By default, it
+    // compares strings, so it still learns 10.0.2.1/24 next to 10.0.2.0/24. Strict mode compares networks,
+    // which prevents the conflict.
     if (isStrict(view)) return;
     for (const router of view.nb.Logical_Router) {
       const byPrefix = new Map(listDynamicRoutes(view, router).map((route) => [route.ip_prefix, route]));

@@ -48,6 +48,7 @@ function isOffLink(port: LogicalRouterPort, route: LearnedRoute, routes: readonl
   const nexthop = parseNexthop(route.nexthop);
   if (nexthop === null) return false;
   if (!isLinkLocalNexthop(nexthop)) return !isOnPortNetwork(port, nexthop);
-  // A link-local address is valid on any link, but the peer is not on two of them.
+  // A link-local next hop is valid on any link. If another port has a route with the same next hop, assume
+  // that the neighbor is on that port's link, because it is not on both.
   return routes.some((other) => other.nexthop === route.nexthop && other.logical_port !== route.logical_port);
 }

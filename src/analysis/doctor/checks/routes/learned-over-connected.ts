@@ -47,7 +47,8 @@ export const learnedOverConnected = defineCheck({
         const rows = [staticRouteRef(route), routerPortRef(hit.port)];
         const text = `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`;
         const source = view.icSb.Route.get(getLearnedRouteSource(route));
-        // A controller also sets the option by itself on its copies of connected routes, which states no intent.
+        // Only on a static route does `override-connected` show the operator's intent. A controller also sets
+        // the option by itself, on its copies of connected routes.
         if (source?.origin === "static" && OVERRIDE_CONNECTED_OPTION.get(route)) {
           const intent = `zone ${getZoneName(deployment, source)} advertises it with ${OVERRIDE_CONNECTED_OPTION.name}`;
           yield { zone: name, severity: "info", text: `${text}: ${intent}`, rows, fix: [] };

@@ -46,7 +46,8 @@ export const nexthopUnreachable = defineCheck({
   severity: "error",
   title: "the next hop of a static route or a policy does not exist on the transit switch",
   needsPaths: true,
-  // Two zones with static routes to each other could otherwise never attach.
+  // A write command only warns about a missing next hop that breaks no path. Otherwise, neither of two zones
+  // with static routes to each other could attach first.
   excuse: ({ paths }) => (paths === undefined ? "warn" : null),
   findInChange: findLostNexthops,
   *findIn({ name: zone, view }, _planned, deployment) {
@@ -164,8 +165,9 @@ function allPathsWork(
   const paths = outgoing.filter(
     (group) => group.verdict !== "not-connected" && (prefix === null || hasEnd(group, prefixesOverlap)),
   );
-  // Without any connected path, the router that had the next hop has probably been detached. A path that another
-  // fault breaks shows that it is still there.
+  // A rule that affects no path is harmless only if the router has other paths. If it has none, the router
+  // that had the next hop has probably been detached. A broken path counts too, because it shows that the
+  // other router is still there.
   const isConnected = (group: PathGroup) => isWorking(group) || isBroken(group.verdict);
   if (paths.length === 0) return domain.unreadZones.length === 0 && outgoing.some(isConnected);
   if (!paths.every(isWorking)) return false;

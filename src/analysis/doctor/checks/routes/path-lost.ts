@@ -42,8 +42,11 @@ export const pathLost = defineCheck({
 });
 
 /**
- * Finds the zones that have a removed or closed path, and no path that works or may work. Some routing domains alone do
- * not show that, and the paths of a peer to other peers are not known.
+ * Finds the zones that have lost a path with the grade `removed` or `closed`, and have no path left that may
+ * work.
+ *
+ * The result is empty if only some routing domains were read, because the others may still work. It never
+ * includes a peer, because the paths between peers are not known.
  */
 export function findCutOffZones(
   { scope, loadedZones }: DeploymentState,
@@ -107,7 +110,8 @@ function getFindingKey(deployment: DeploymentState, loss: PathLoss, cause: LossC
     (row
       ? getRowKey(deployment, cause.zone, row)
       : [...listEndZones(loss).sort(), ...loss.transits, cause.cause]);
-  // A mute must accept neither the paths that another filter value stops, nor a greater loss.
+  // The key includes the filter's value and the grade. A mute of this finding then hides neither the paths
+  // that another value stops, nor a more severe loss.
   const isSubject = cause.changed === undefined || cause.changed.row?.uuid === row?.uuid;
   const option = isSubject && row?.value ? [`${row.option}=${row.value}`] : [];
   return [...subject, ...option, ...(loss.grade === "closed" ? [] : [loss.grade])];

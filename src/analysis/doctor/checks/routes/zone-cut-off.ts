@@ -37,7 +37,8 @@ export const zoneCutOff = defineCheck({
   needsAllDomains: true,
   *findIn(zone, _planned, deployment) {
     const { name, view } = zone;
-    // The rows are tested first, because `monitor` would otherwise trace all routing domains at once.
+    // Test the rows before the paths. This check runs on all routing domains, so `monitor` would otherwise
+    // trace all of them at once.
     if (isDrained(view) || [...view.nb.Logical_Router_Static_Route].some(isLearnedRoute)) return;
     const { portByZone, portBySwitch, routeBySwitch } = view.icSbIndexes;
     const switches = [...new Set(portByZone.find(view.zone).map((port) => port.transit_switch))];

@@ -78,7 +78,12 @@ export const knownReleaseBug = defineCheck({
   },
 });
 
-/** @param controlled the zone as it was read, because a simulation runs this project's controller */
+/**
+ * Reports the known bugs that a zone's configuration triggers.
+ *
+ * @param controlled the zone from which the controller's release is detected. If `zone` is simulated, pass
+ * the zone as it was read, because a simulation always runs this project's controller.
+ */
 function* findBugs(zone: LoadedZone, controlled = zone): Generator<Finding> {
   for (const { fixed, text, rows, omitsRoutes } of KNOWN_BUGS) {
     const isInNorthd = fixed in NORTHD_BEHAVIORS;

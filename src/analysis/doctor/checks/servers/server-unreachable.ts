@@ -44,9 +44,11 @@ export const serverUnreachable = defineCheck({
 });
 
 /**
- * Builds the commands that show the cluster's own view of its members. A server that is slow or unreachable from this
- * host can be a working member, so the fix must not remove it. A first server that has lost its files forms an empty
- * cluster without a listener, which only its cluster ID reveals.
+ * Builds the commands that show the cluster's own view of its members. A server that is slow or unreachable
+ * from this host can be a working member, so the fix must not remove it.
+ *
+ * The operator is also asked to compare cluster IDs. If the server that created the cluster loses its files,
+ * it forms a new, empty cluster without a listener, and only the cluster ID reveals that.
  */
 function clusterStatusFixes({ reading: { database } }: ConfiguredDatabase): Fix[] {
   const fix = {

@@ -20,7 +20,8 @@ export const ruleNotInstalled = defineCheck({
   title: "OVN does not install an ACL or a router policy",
   requires: [],
   find: findUninstalledRules,
-  // A drop rule that stops working loses no path, so the paths alone would not refuse the change.
+  // Refuse a change after which an installed rule is no longer installed. A comparison of paths would miss
+  // this for a drop rule, because no path is lost when such a rule stops working.
   *findInChange({ current, after }) {
     for (const finding of findUninstalledRules(after))
       if (wasInstalled(current, finding)) yield { ...finding, severity: "error" };

@@ -20,7 +20,8 @@ export const cronJobOverdue = defineCheck({
     const location = { zone: name, host: "the host of the cron job" };
     yield {
       zone: name,
-      // The monitor keeps a finding until its inputs change, so an age would become outdated.
+      // Give the time of the last run instead of its age. The monitor keeps a finding until its inputs
+      // change, so an age would become outdated.
       text: `the sync from cron in zone ${name} is overdue: its last recorded success was at ${cronJob.lastRun}, and it should run every ${cronJob.intervalSeconds} s`,
       rows: listZoneRows(zone),
       fix: [

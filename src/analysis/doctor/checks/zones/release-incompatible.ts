@@ -77,7 +77,7 @@ function findReleaseConflicts(change: SimulatedChange): ChangeFinding[] {
     .filter(({ harm }) => harm !== "none")
     .map((incompatibility) => ({
       zone: incompatibility.zone,
-      // A change that proceeds without a zone's controller, such as a repair, also proceeds with an incompatible one.
+      // Only warn if the change does not need the zone's controller, as in a repair.
       severity: isHarmful(incompatibility) && !isControllerOptional(incompatibility.zone) ? "error" : "warning",
       key: [incompatibility.name],
       text: incompatibility.text,

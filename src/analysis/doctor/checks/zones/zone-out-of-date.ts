@@ -42,7 +42,8 @@ export const zoneOutOfDate = defineCheck({
     // zone.
     if (listUnregisteredGateways(zone).length > 0) return;
     const more = pending.length === 1 ? "" : `, and ${pending.length - 1} more`;
-    // Another program does not remove the key that this project's controller has left.
+    // Trust `WRITE_CONFLICT_KEY` only while this project's controller is active. A controller that takes over
+    // from it does not remove the key.
     const isOwn = zone.liveness.activeController === "ovn-ic-tools";
     const conflict = isOwn && WRITE_CONFLICT_KEY.get(zone.view.nb.NB_Global.first());
     const state = conflict
@@ -74,7 +75,8 @@ function restartAfterRebuildFix(zone: string): Fix {
 /** Describes a change and its reason, without the name of the reconciler. */
 function describeChange({ action, table, name, why = "" }: PlannedRowChange): string {
   const reason = why.replace(/^[a-z-]+: /, "");
-  // The reason for a copied row names the original, which has the same name or prefix but can have another next hop.
+  // Omit the row's name if the reason already contains it. For a route, compare only the prefix, because the
+  // reason names the original route, which can have another next hop.
   const [subject = ""] = name.split(" via ");
   const isNamed = ` ${reason.split(" ").map(normalizeRouteName).join(" ")} `.includes(` ${subject} `);
   return `${action} ${table}${isNamed ? "" : ` ${name}`} (${reason})`;

@@ -43,7 +43,10 @@ const ROUTING_CAUSES: ReadonlySet<PathCause["cause"]> = new Set([
   "shared-network",
 ]);
 
-/** The columns that do not affect forwarding, and those of a router or switch whose rows are compared separately. */
+/**
+ * The columns that are skipped when two versions of a row are compared. The first group does not affect
+ * forwarding. The second group refers to child rows of a router or switch, which are compared separately.
+ */
 const IGNORED_COLUMNS = new Set([
   ...["_uuid", "name", "external_ids", "status", "up"],
   ...["ports", "static_routes", "policies", "nat", "acls", "load_balancer"],
@@ -57,7 +60,7 @@ export function findChangedRow(
 ): ChangedRow | undefined {
   const [before, after] = states;
   const { zone, row, text } = cause;
-  // The grade `removed` already names its row.
+  // For a loss with the grade `removed`, the cause already names the removed row.
   if (cause.cause === "no-path" && row) return { zone, key: getRowKey(before, zone, row), text };
   // The row of a filter can be in another zone than the router that lacks the route.
   const [own] =
@@ -66,7 +69,9 @@ export function findChangedRow(
           compareRow(states, name, row),
         )
       : [];
-  // A router that lacks a route is the obstacle, even if one of its other rows is the reason.
+  // A missing route is reported on the router's row, although the reason is often another row, such as a
+  // deleted route. A changed router is therefore only the fallback, unless the cause names one of its
+  // options.
   if (own !== undefined && (row?.table !== "Logical_Router" || "option" in row)) return own;
   const removed = findRemovedPort(after, paths);
   if (removed !== undefined) return removed;
@@ -91,7 +96,10 @@ function rankForMissingPath({ table }: RowRef, change: ChangedRow): number {
   return change.row === undefined ? 0 : 1;
 }
 
-/** Lists the rows that can lead a packet to an unchanged obstacle, the most likely first. */
+/**
+ * Lists the rows whose change can explain why a packet now stops at an obstacle that has not changed itself,
+ * the most likely first. For example, a packet reaches an old drop ACL after an allow ACL was deleted.
+ */
 function listCandidates(deployment: DeploymentState, paths: AttachedPaths, { cause, zone, row }: PathCause) {
   const routers = listUsedRouters(deployment, paths);
   const local = routers.filter((router) => router.zone === zone);

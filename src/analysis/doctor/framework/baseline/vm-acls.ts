@@ -18,7 +18,10 @@ interface AclOwner {
   readonly ports: readonly string[];
 }
 
-/** Lists the owners on a zone's interconnected networks whose ACLs differ, with the differing matches and one VM. */
+/**
+ * Lists the port groups and switches on a zone's interconnected networks whose ACLs for single VMs differ
+ * between two states. Each entry has the matches of the differing ACLs, and one VM as an example.
+ */
 export function listVmAclChanges(states: ComparedStates, zone: string) {
   const [before, after] = states.map(({ loadedZones }) => loadedZones.get(zone)?.view);
   if (before === undefined || after === undefined) return [];
@@ -67,9 +70,11 @@ function findSwitch({ nb }: ZoneView, uuid: string): AclOwner | undefined {
 }
 
 /**
- * Returns the match of each ACL by its effect, so that an ACL that was only recreated or renamed is not a change.
+ * Maps a key for each ACL to its match. The key covers only what affects packets, including the contents of
+ * address sets, so an ACL that was recreated or renamed keeps its key.
  *
- * @param members the addresses of the zone's own ports. Platforms keep the members of groups in address sets too.
+ * @param members the addresses of the zone's own ports, which are omitted from the address sets. Cloud
+ * platforms keep the members of a group in such a set, and a new VM must not count as a changed ACL.
  */
 function indexAcls(view: ZoneView, owner: AclOwner | undefined, members: ReadonlySet<string>) {
   return new Map(
