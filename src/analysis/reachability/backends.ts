@@ -148,8 +148,10 @@ function* findProbeLosses(domain: DomainState, zone: string, row: LoadBalancer):
 }
 
 /**
- * Traces one VIP. A client is skipped if another client has just repeated the outcome that both had with a similar VIP,
- * so N networks and M VIPs usually need N + M traces.
+ * Traces the requests from the clients to one VIP.
+ *
+ * Clients that had the same outcome with a similar VIP are assumed to behave alike. If one of them has that
+ * outcome again, the others are skipped. N networks and M VIPs therefore usually need N + M traces.
  *
  * @param outcomes the last outcome of each client with a similar VIP; updated by this function
  */

@@ -87,7 +87,10 @@ export function describeRouteRejection(rejection: RouteRejection): string {
   return `the route of ${rejection.origin} is ${describeRejection(rejection)}`;
 }
 
-/** Assesses an obstacle of a reply. If SNAT has given the client an address without a route, the rule is the fault. */
+/**
+ * Like `assessObstacle`, for an obstacle of a reply. If SNAT has given the client an address to which the
+ * reply has no route, the SNAT rule is reported as the fault.
+ */
 export function assessReplyObstacle(
   obstacle: TraceObstacle,
   client: LocatedNetwork,
@@ -127,7 +130,10 @@ function cutsOffHosts({ cause, row }: TraceObstacle, { owner, key }: LocatedNetw
   return port !== undefined && port._uuid === row?.uuid && hasStrandedHosts(owner.view, port);
 }
 
-/** Checks whether the router that lacks a route has one to any network of the client's router. */
+/**
+ * Checks whether the router at which a reply has no route can reach any network of the client's router over a
+ * transit switch.
+ */
 function routesToClient({ zone, row }: TraceObstacle, { domain, owner }: LocatedNetwork): boolean {
   const holder = findRouter(domain, zone, row?.uuid);
   if (holder === undefined || owner === null) return false;
@@ -139,8 +145,9 @@ function routesToClient({ zone, row }: TraceObstacle, { domain, owner }: Located
 }
 
 /**
- * Checks whether the router that lacks a route has one to a network of the client's peer that is not connected there.
- * The peer's NAT rules are not visible, and their external addresses can be in such a network.
+ * Checks whether a reply without a route could still arrive if the client's zone, a peer, applied SNAT to the
+ * request. The peer's NAT rules are not visible. Any other network of the peer whose origin is not
+ * `connected` could contain the SNAT address, so a route to such a network over a transit switch is enough.
  */
 function routesToPeerNat({ zone, row }: TraceObstacle, { domain, peer }: LocatedNetwork): boolean {
   const holder = findRouter(domain, zone, row?.uuid);
@@ -179,7 +186,8 @@ function classifyObstacle(
       if (isTranslated && isOnNoNetwork(obstacle)) return "broken";
       if (explanation !== undefined)
         return classifyMissingRoute(obstacle.zone, row?.uuid, explanation, target);
-      // The row is the router only if it has the route in another table than the one that the port uses.
+      // Here, the obstacle names the router only if the route exists, but not in the route table of the
+      // ingress port. That separation counts as intended.
       return row?.table === "Logical_Router" ? "not-connected" : "broken";
     case "no-neighbor":
       return !isTranslated && obstacle.zone === target.zone && isOnlyAdvertised(target)
@@ -237,8 +245,11 @@ function classifyMissingRoute(
 }
 
 /**
- * Checks whether a static route toward other zones would be the best route for a network, if it were installed. Its
- * next hop must be a transit port, unless the router has none and therefore depends on its static routes.
+ * Checks whether a static route toward other zones would be the best route for a network, if ovn-northd
+ * installed it.
+ *
+ * A route leads toward other zones if its next hop is the address of a transit port. In a router without a
+ * transit port, any next hop counts, because that router reaches other zones only through static routes.
  */
 function hasIgnoredCoveringRoute(domain: DomainState, { view, router }: DomainRouter, text: string): boolean {
   const network = parsePrefix(text);

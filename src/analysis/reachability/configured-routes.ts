@@ -28,7 +28,10 @@ import { findIntendedPort } from "../trace/network-endpoints.ts";
 import type { DomainState } from "./domains.ts";
 import type { LocatedNetwork } from "./networks.ts";
 
-/** Routers that are linked within one zone, and are assumed to route to each other; null if they are not known. */
+/**
+ * A group of routers that are linked within one zone, and are assumed to route to each other. null stands for
+ * routers that are not known.
+ */
 type Part = RoutingDomain | null;
 
 /** A router port that is on a transit switch, or that a fault has disconnected from it. */
@@ -106,8 +109,10 @@ function listAttachments(domain: DomainState, owner: ZoneRouter): IntendedAttach
 }
 
 /**
- * Checks whether a router may use a port without a learned route. The next hop can be the fault, so it stands for
- * any port of the switch, and a route that selects no port counts for all ports.
+ * Checks whether a router may send packets for an address through a port without using a learned route.
+ *
+ * The test errs toward true, because a static route can itself be the fault. It does not require the next hop
+ * to exist, and a route that selects no output port counts for every port.
  */
 function hasOwnRoute({ view, router, routerPort }: IntendedAttachment, address: Address): boolean {
   if (hasReroutePolicy(view, router) || listDynamicRoutes(view, router).length > 0) return true;

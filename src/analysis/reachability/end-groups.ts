@@ -114,7 +114,8 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
     ),
   );
   const describe = ({ zone, owner, peer, host, kind, localZones, prefix, key, fault }: LocatedNetwork) =>
-    // The network of a VM's gateway has no routed path to that VM, unlike the other networks of its router.
+    // The network of a VM's gateway port gets a group of its own (`gateways.has(key)`). Unlike the router's
+    // other networks, it has no routed path to that VM.
     [
       zone,
       owner?.key ?? PORT_ROUTER_KEY.get(peer?.ports[0]),

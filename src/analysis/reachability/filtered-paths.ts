@@ -20,8 +20,11 @@ import { isConnected } from "./networks.ts";
 import type { PathCause } from "./paths.ts";
 
 /**
- * Returns the filter that blocks a branch which another route has taken away from its network. The result is null if
- * the branch leads towards the network, as with a static route or an aggregate, so that its faults count.
+ * Returns the route filter that causes a branch to miss the network `target`. For example, a filter rejects
+ * the route to the network, and the packet follows the default route to an uplink instead.
+ *
+ * Returns null if the branch still leads toward the network, as with a static route or an aggregate. The
+ * faults on that branch then decide the verdict.
  */
 export function findBlockingFilter(
   path: PacketPath,
@@ -35,7 +38,8 @@ export function findBlockingFilter(
   const { zone, row, route } = step;
   const filter = findNetworkFilter(zone, row.name, target);
   if (filter === null) return null;
-  // A prefix filter or a drain can select another zone's copy of a default route or VIP. Tags separate tenants.
+  // Several zones can offer one default route or VIP. A prefix filter or a drain then only selects another
+  // zone's copy, and does not block the traffic. A tag rule does block it, because tags separate tenants.
   const usesCopy =
     path.verdict !== "unreachable" && !isConnected(target) && getLastZone(path) !== target.zone;
   if (usesCopy && filter.reason !== "tag") return null;
@@ -120,7 +124,11 @@ function servesNetwork(router: LogicalRouter, { owner, prefix }: LocatedNetwork)
   return owner !== null && leadsToRouter(owner.view, router, owner.router, prefix);
 }
 
-/** Finds the router that has sent the packet to its own zone, or to a router that has the address itself. */
+/**
+ * Finds the step at which a router sent the packet away from `target`. That router either kept the packet in
+ * its own zone, or sent it over a transit switch to a router that has another network or VIP with the same
+ * address.
+ */
 function findStrayStep({ steps, obstacles }: PacketPath, target: LocatedNetwork): RouterStep | undefined {
   // These causes already take the filters into account.
   if (obstacles.some(({ cause }) => cause === "no-route" || cause === "policy-diverts")) return undefined;

@@ -115,7 +115,10 @@ function createLinkLookup(
   };
 }
 
-/** Checks whether a network is another network of VMs on the router that is a VM's gateway. */
+/**
+ * Checks whether `network` is a network of VMs on the router that is a VM's gateway. The VM's own subnet does
+ * not count.
+ */
 export function isBehindGateway({ host, prefix }: LocatedNetwork, network: LocatedNetwork): boolean {
   if (host?.gateway === undefined || network.kind !== "connected") return false;
   return (

@@ -1,4 +1,7 @@
-/** Divides a switch's tenants by tag into groups between which no router sends packets. */
+/**
+ * Divides the tenants that route tags define on a switch into groups, so that no router sends packets from
+ * one group to another.
+ */
 
 import { joinKey, listOwnStaticRoutes, listRouterPorts } from "#core/model/index";
 import { listPolicyHops, selectOutputPort } from "#core/model/routing/next-hops";

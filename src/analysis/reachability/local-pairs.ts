@@ -16,8 +16,14 @@ import { encodePrefix } from "./packets/encoding.ts";
 import type { PairFilter } from "./probed-paths.ts";
 
 /**
- * Returns a filter for the pairs of a state after a change, which has index 1. The source must have a route towards the
- * destination, and the change must affect one of their routers, a route on their path, a policy or a NAT rule.
+ * Returns a filter for the pairs within one zone that must be traced after a change. The state after the
+ * change has index 1 in `EndGroup.states`.
+ *
+ * The source must have a route toward the destination. In addition, the change must do one of the following:
+ *
+ * - add one of the two ends, or change the ports of its router
+ * - change a route that the requests may use
+ * - change a policy or a NAT rule in the domain
  */
 export function selectChangedLocalPairs(before: DeploymentState): PairFilter {
   const getChanges = memoizeByIdentity(({ routers }: DomainState) => {
@@ -71,7 +77,10 @@ function compareRouter({ loadedZones }: DeploymentState, now: ZoneRouter) {
   };
 }
 
-/** Returns a function that selects the groups for which a router may be the next hop of another. */
+/**
+ * Returns a test for whether a router may receive packets for a group from one of `routers`. That is so if a
+ * route to the group has the router as its next hop. If there is any reroute policy, the test is always true.
+ */
 function createReceiverTest(routers: readonly ZoneRouter[]): (sender: ZoneRouter) => (to: EndGroup) => boolean {
   if (routers.some(({ view, router }) => hasReroutePolicy(view, router))) return () => () => true;
   const routes = routers.flatMap(({ view, router }) => listStaticRoutes(view, router));

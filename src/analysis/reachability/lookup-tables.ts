@@ -140,7 +140,10 @@ function addLength([prefix, description]: DescribedRule): DescribedRule {
   return [prefix, `${description} /${parseRoutePrefix(prefix)?.length}`];
 }
 
-/** A route that is missing because of a filter has another verdict than a route that is missing by mistake. */
+/**
+ * Divides addresses by the route filters and the routes that cover them. These decide the verdict for a
+ * missing route, which differs between a filtered route and a route that is missing by mistake.
+ */
 const getAdvertisementClasses = memoizeByIdentity((state: DomainState) => {
   const { deployment, domain } = state;
   const routers = [...state.routers, ...state.lostAttachments];
@@ -179,7 +182,10 @@ const getNatClasses = memoizeByIdentity((rules: readonly NatRule[]) =>
   ),
 );
 
-/** `describePort` omits the ACLs for specific ports, so the result for one switch does not hold for the others. */
+/**
+ * Divides addresses by the router port that leads to them. `describePort` omits the ACLs for specific ports,
+ * so a result that depends on these ACLs holds for only one switch.
+ */
 const getNetworkPortClasses = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   buildAddressTable(
     [...getEdgeNetworks(view, router).values()].map(({ prefix, port }) => [prefix, port._uuid]),
@@ -208,7 +214,11 @@ function listLoadBalancerPartitions(index: LoadBalancerIndex, packet: TracePacke
   return ports.length === 0 ? partitions : [...partitions, ["service", partitionServices(ports)]];
 }
 
-/** Other backends differ from the rest of their network only in connections that were sent to a VIP. */
+/**
+ * Gives a class of its own to each VIP, and to each backend for which `affectsBackendTraffic` holds. Other
+ * backends need none, because they differ from the rest of their network only in connections that were sent
+ * to a VIP.
+ */
 const getLoadBalancerClasses = memoizeByIdentity(({ vips, backends }: LoadBalancerIndex) => {
   const special = [...backends].filter(([, own]) =>
     own.some(({ loadBalancer }) => affectsBackendTraffic(loadBalancer)),

@@ -139,10 +139,12 @@ function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): P
     const listed = listNetworks(domain, own[i] ?? [], space);
     const ofPeers = groupByKeys(listed, ({ zone, key, peer }) => (peer ? [joinKey(zone, key)] : []));
     for (const network of listed) {
-      // The state in which the zone was read has the same network, with its router.
+      // Skip a network of an unread zone if the zone was read in another state. That state lists the same
+      // network together with its router.
       if (network.owner === null && readZones.has(network.zone)) continue;
       const { zone, key, owner, peer } = network;
-      // The tag is used only if necessary, because it may define a tenant in only one of the states.
+      // Identify a peer's network by its route tag only if the peer has the prefix more than once. The tag
+      // may define a tenant in only one state, and the network would then not match across states.
       const tag = ofPeers.get(joinKey(zone, key))?.length === 1 ? null : peer?.tenant?.tag;
       const states = getOrCreate(networks, joinKey(zone, owner?.key ?? tag ?? "", key), () => []);
       states[domain.index] = Object.assign(network, { domain: domain.whole });
@@ -182,7 +184,8 @@ export function isSource({ kind, peer, prefix }: NetworkState): boolean {
 export function describeAttachment(network: NetworkState): string {
   const { owner, kind, key, peer, fault } = network;
   if (peer !== undefined) return peer.ports.map((port) => port.logical_port).join();
-  // The ports of two services differ, and so do the faults of two ignored routes.
+  // Each VIP or DNAT address needs its own trace, because it can accept other ports. So does the network of
+  // each ignored route, because it has its own fault.
   if (kind === "service" || (kind === "routed" && fault !== undefined)) return key;
   const port = owner && getEdgeNetworks(owner.view, owner.router).get(key)?.port;
   const traits = owner && port ? describePort(owner.view, port) : "";
@@ -268,7 +271,8 @@ function listNetworks(
     return leadsBack ? [] : [{ domain, zone, owner: null, peer, prefix, key, kind, services: [] }];
   });
   const byPrefix = groupByKeys([...own, ...internal, ...ofPeers], ({ key }) => [key]);
-  // A NAT address is not a host behind a default route.
+  // Reserve each NAT address that is in no known network, so that it is not mistaken for a host behind a
+  // default route.
   const lengths = [...new Set([...own, ...ofPeers].flatMap(({ prefix }) => prefix.length || []))];
   for (const { prefix } of translated)
     if (!lengths.some((length) => byPrefix.has(formatSupernet(prefix, length))))
@@ -291,7 +295,10 @@ function listNetworks(
     });
 }
 
-/** Checks whether a network's router exchanges routes with the tenant of another network, or has no tenant by tag. */
+/**
+ * Checks whether the tenants of two networks are meant to exchange routes. The result is also true if either
+ * network belongs to no tenant that a route tag defines.
+ */
 function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean {
   const { deployment, domain } = network.domain;
   if (!hasTagTenants(deployment, domain)) return true;
@@ -447,8 +454,11 @@ function listUnreadNetworks(domain: DomainState): NetworkState[] {
 }
 
 /**
- * Returns a function that checks whether a network is within a route that its zone advertises, or within a static
- * route from another zone. A default route counts only for a default route.
+ * Returns a test for whether other zones are meant to reach a network. That is so if the network is within a
+ * route that its zone advertises, or within another zone's static route over a transit switch.
+ *
+ * A default route does not cover more specific networks here. For example, 10.0.0.0/8 covers 10.0.1.0/24, but
+ * 0.0.0.0/0 covers only itself.
  */
 export const getOfferTest = memoizeByIdentity((domain: DomainState) => {
   const advertised = groupAdvertisedPrefixes(domain);

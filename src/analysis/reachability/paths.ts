@@ -68,8 +68,10 @@ export interface PathSet {
 /** The verdict of a set of paths. */
 export interface PathGroup extends PathSet {
   /**
-   * The transit switches and routers that the paths count against: those that both ends are attached to, or else
-   * those of either end. A shared one is omitted if the ends have a private one in common.
+   * The transit switches and routers to which the paths are attributed. These are the ones that both ends are
+   * attached to. If the ends have none in common, those of either end are listed.
+   *
+   * A switch or router that is marked as shared is omitted if the ends also have a private one in common.
    */
   readonly transits: readonly string[];
   readonly verdict: PathVerdict;

@@ -29,7 +29,9 @@ import {
 import { listQosMarks } from "../trace/qos-marks.ts";
 import { hasStrandedHosts } from "./stranded-hosts.ts";
 
-/** Returns a text that is equal for such ports of one router. */
+/**
+ * Returns the traits of a router port as a key. Two ports of one router with equal keys can share a trace.
+ */
 export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterPort): string => {
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   if (router === undefined || isOnTransitSwitchCached(view, port) || countLocalPorts(view, router) === 1)
@@ -70,7 +72,8 @@ function describeSwitch(view: ZoneView, ls: LogicalSwitch, port: LogicalRouterPo
   const own = hostKeys([port.mac, ...port.networks]);
   const ports = listSwitchPorts(view, ls);
   const link = ports.find((switchPort) => findPeerRouterPort(view, switchPort) === port);
-  // A path ends at the switch, so a VM matters only if it takes the packets for the router.
+  // A path ends at the switch, so a VM port matters only if it duplicates an address of the router port, and
+  // can therefore receive the router's packets.
   const others = ports.filter(
     (switchPort) => switchPort !== link && (switchPort.type !== "" || listPortAddresses(switchPort).some((key) => own.includes(key))),
   );

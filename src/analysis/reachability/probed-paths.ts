@@ -40,7 +40,10 @@ import { StoppedPairs } from "./stopped-pairs.ts";
 import type { Probe, TracedRequest, TrafficClass } from "./traffic-classes.ts";
 import { TrafficClassifier } from "./traffic-classes.ts";
 
-/** A state to evaluate, with the position of its ends in `PathEnd.states`, and any move that turns the first state into it. */
+/**
+ * A state to evaluate. `index` is its position in `PathEnd.states`. `move` is set if the state is known to
+ * differ from the first state only by that move of gateway ports.
+ */
 type IndexedState = readonly [index: number, deployment: DeploymentState, move?: GatewayMove | undefined];
 
 /** The number of packet sets after which they are released. It limits the memory for a domain with many routers. */
@@ -216,7 +219,8 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     const [source, destination] = ends;
     const probed = runPathProbe(deployment, source, destination, probe, own.lookups);
     if (isChange && earlier?.works) recordNamedRules(own.lookups, probed.causes.filter(isIntended));
-    // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
+    // A network whose prefix several zones use has no paths. A change can still deliver another tenant's
+    // requests to it, so trace the request again as if the prefix were unique.
     if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
     const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);
     return { ...probed, delivery, isStoppedAtSource: false };
@@ -280,7 +284,8 @@ export function findPathEnds(
 
 /** Returns a result if a path may be missing from a state only because a database was not read. */
 function findUnreadDatabase(deployment: DeploymentState, { from, to }: Probe): ProbeResult | null {
-  // The end of a zone that was read in another state has no counterpart among the networks of a peer.
+  // A peer counts as unread if the end is known only from a state in which that zone was read. Such an end
+  // cannot be matched with the networks of the peer.
   const isUnread = ({ network: { zone }, states }: PathEnd) =>
     listUnavailableDatabases(deployment).some((database) => database.zone === zone) ||
     (isPeer(deployment.zones.get(zone)) && !states.some((state) => state?.peer));

@@ -117,8 +117,8 @@ function hasNatRules({ routers, lostAttachments }: DomainState): boolean {
 }
 
 /**
- * Returns a further cause that stops a branch. It is set for the traffic of an assertion, which must also pass the ACLs
- * of each host.
+ * An additional check of where a branch ends. It returns the cause if the branch fails, and otherwise null.
+ * Only assertions pass such a check to `runProbe`, which then also applies the ACLs of single hosts.
  */
 type EndCheck = (path: PacketPath, direction: "request" | "reply") => Omit<PathCause, "trace"> | null;
 
@@ -155,7 +155,8 @@ export function runProbe(
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
     return isClosed ? [describeClosedPort(destination, probe)] : found;
   });
-  // The reply cannot affect the result of such a request.
+  // If the configuration stops every branch of the request early, the reply cannot affect the result and is
+  // not traced.
   const isStoppedEarly = (paths: readonly PacketPath[]) =>
     paths.every(
       (path) =>
@@ -213,8 +214,11 @@ export function runProbe(
 }
 
 /**
- * Like `runProbe`, but a more specific network breaks the traffic of a shadowed VM only if the configuration lets the
- * other addresses of its network pass. Separate tenants may use nested prefixes.
+ * Like `runProbe`, but also handles a shadowed VM, whose address is within another, more specific network.
+ *
+ * If the probe of such a VM fails, it is repeated with another address of the VM's network. If the
+ * configuration stops that address on purpose, the shadowing is not reported, because separate tenants may
+ * use nested prefixes.
  */
 export function runPathProbe(
   deployment: DeploymentState,
@@ -267,7 +271,8 @@ function listBlockingFilters(
 ): Omit<PathCause, "trace">[] {
   const cause = findBlockingFilter(path, target);
   if (cause === null) return [];
-  // A trace that delivers its packet does not record that other addresses have other filters.
+  // The result now depends on the route filters, which can differ for other addresses. A trace that found a
+  // route has not recorded that lookup, so add it here.
   const lookup = lookups.find(({ packet }) => packet.isReply === (direction === "reply"));
   if (lookup !== undefined) lookups.push({ ...lookup, table: { kind: "advertisements" } });
   return [cause];
@@ -358,14 +363,18 @@ export function isIntended({ verdict }: Pick<PathCause, "verdict">): boolean {
   return verdict === "blocked" || verdict === "not-connected";
 }
 
-/** Returns the obstacle that decides the verdict of a branch and any wrong route behind it, or null if it works. */
+/**
+ * Returns the cause that decides the verdict of a branch, followed by any faulty static routes that would
+ * break the branch independently. Returns `[null]` if the branch works.
+ */
 function findCauses(
   all: readonly Omit<PathCause, "trace">[],
   getArguments: () => string[],
 ): (PathCause | null)[] {
   const found = all.find(isIntended) ?? all.find(({ verdict }) => verdict === "broken") ?? all[0];
   if (found === undefined) return [null];
-  // Most later obstacles can be effects of the first. A wrong route cannot, unless the packet was diverted to it.
+  // Most later obstacles can be effects of the first one, and are omitted. A faulty static route is a
+  // separate fault, unless a missing route or a policy has diverted the packet to it.
   const isOnCourse =
     found.verdict === "broken" &&
     !all.some(({ cause }) => cause === "no-route" || cause === "policy-diverts");

@@ -247,11 +247,15 @@ function findNewlyBrokenPaths({
   ];
 }
 
-/** Lists the faults of a probe, unless it was already broken and loses no further traffic to a new fault. */
+/**
+ * Lists the faults that a probe has in `now` but not in `old`. The list is empty if the old trace already had
+ * a fault and no further traffic is lost.
+ */
 export function listNewFaults(old: ProbeResult, now: ProbeResult): PathCause[] {
   const listFaults = ({ causes }: ProbeResult) => causes.filter(({ verdict }) => verdict === "broken");
   const known = new Set(listFaults(old).map(getCauseKey));
-  // The fault of a lost attachment is found without a trace, so it hides the faults that its repair reveals.
+  // An old fault without a trace, such as a `LostAttachment`, does not count here. It has hidden the other
+  // faults on the path, which must be reported once it is repaired.
   if (listFaults(old).some(({ trace }) => trace !== null) && compareProbe(old, now) !== "lost") return [];
   return listFaults(now).filter((cause) => !known.has(getCauseKey(cause)));
 }
@@ -328,7 +332,10 @@ function compareProbe(old: ProbeResult, now: ProbeResult): ReachabilityEffect | 
   return removed ? "redundancy-lost" : null;
 }
 
-/** Checks whether a result has a working crossing that another lacks, and that has not only moved to another gateway. */
+/**
+ * Checks whether `result` has a working crossing between zones that `other` lacks. A crossing does not count
+ * if `other` has replaced it by one with the same ports and other gateways.
+ */
 function hasExtraBranch(result: ProbeResult, other: ProbeResult): boolean {
   const getPortsKey = ({ transit, from, to }: PathCrossing) =>
     joinKey(transit, from.zone, from.port, to.zone, to.port);

@@ -51,7 +51,10 @@ export interface OfferedNetwork {
   readonly offers: readonly RouteOffer[];
 }
 
-/** Returns null if an aggregate or a more specific prefix decides why a route to some of the addresses is missing. */
+/**
+ * Describes how the routes to a network are advertised. Returns null if these routes alone do not explain a
+ * missing route: an aggregate suppresses one of them, or a more specific prefix covers some of the addresses.
+ */
 export function findOfferedNetwork(
   target: LocatedNetwork,
   addresses: readonly Interval[],
@@ -79,8 +82,11 @@ export function findOfferedNetwork(
 }
 
 /**
- * Returns a function whose result is equal for the networks that the routers with a name reject by the same rules. It
- * returns null if the first rejection is a fault, because a later rule can then decide the verdict.
+ * Returns a function that computes a key for the learning rules by which the routers called `name` reject the
+ * routes to a network. Networks that are rejected by the same rules have equal keys.
+ *
+ * The key is null if the first rejection of a route is a fault, because a later rule can then decide the
+ * verdict.
  */
 export function createRejectionKeyGetter(
   state: DeploymentState,
@@ -96,7 +102,8 @@ export function createRejectionKeyGetter(
   const rows = getDomainRows(deployment, domains);
   const hasTenants = domains.some(({ tenants }) => tenants !== undefined);
   return ({ network, isCovered, offers }) => {
-    // An address resolves to a less specific prefix if the router's tenants do not have the network.
+    // If the router's tenants do not have the network, `explainRoute` explains a less specific prefix
+    // instead. The key must distinguish that case.
     let key = hasTenants && isCovered && getNetworkKeys(rows).has(network) ? "known" : "";
     for (const offer of offers) {
       key += `;${getVisibilityKey(domains, offer)}`;

@@ -94,8 +94,9 @@ export class StoppedPairs {
 }
 
 /**
- * Checks whether a request is stopped by causes that can hold for other destinations. The text of a cause without a row
- * is part of its key, and can name the destination.
+ * Checks whether a request is stopped in the source's zone by causes that can hold for other destinations
+ * too. A cause without a row usually cannot, because it is identified by its text, which can name the
+ * destination.
  */
 function isStopped(results: StateResults): boolean {
   return results.every(
@@ -106,7 +107,11 @@ function isStopped(results: StateResults): boolean {
   );
 }
 
-/** Returns a function whose result is equal for the groups whose routes all routers of the lookups lack alike. */
+/**
+ * Returns a function that computes a key for the reasons why the routes to a group are missing. The key
+ * covers each router in which the traced requests have looked up a route. It is null if the group cannot
+ * share a result.
+ */
 function createReasonKeyGetter(states: TracedRequest<unknown>["lookups"]): (to: EndGroup) => string | null {
   const finders = new Map<string, { index: number; find: ReturnType<typeof createRejectionKeyGetter> }>();
   for (const { domain, lookups } of states)
@@ -146,7 +151,7 @@ interface Destination {
 
 const destinations = new WeakMap<EndGroup, Destination | null>();
 
-/** Returns null if the group must be traced from each source. */
+/** Returns the cached `Destination` of a group, or null if the group must be traced from each source. */
 function classifyDestination(group: EndGroup): Destination | null {
   return getOrCreate(destinations, group, () => classifyEnds(group));
 }
@@ -180,7 +185,8 @@ function classifyEnd(
   const key = [
     [zone, kind, owner === null, peer === undefined, prefix.length === 0, services],
     [listTransits(domain.domain)[0], router && listNearestTransits(deployment, router)],
-    // A scope selects or omits the paths of a group as a whole.
+    // Selected and excluded routers must not share a result, because `--router` keeps or omits a group of
+    // paths as a whole.
     getTenantSelection(deployment)?.excludesRouter(zone, network.router),
     localZones.length > 0 && [target.key, localZones],
   ];

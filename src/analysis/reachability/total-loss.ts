@@ -6,8 +6,13 @@ import type { PathCause, PathGroup, PathNetwork } from "./paths.ts";
 import { splitByRouter } from "./paths.ts";
 
 /**
- * Returns a test for the paths that are part of a total loss: in one direction between two routers that route to each
- * other, some path is broken, and none works, is unknown or ends at a peer. The routers of a peer count as one.
+ * Returns a test for whether a broken group of paths is part of a total loss. The paths from router A to
+ * router B are a total loss if both conditions hold:
+ *
+ * - No path from A to B delivers traffic, or may do so (see `mayWork`).
+ * - The paths from B to A do not all lack a route on purpose.
+ *
+ * The routers of a peer count as one router.
  */
 export function createTotalLossTest(groups: readonly PathGroup[]): (group: PathGroup) => boolean {
   const byDirection = groupByKeys(groups.flatMap(splitByRouter), ({ sources: [from], destinations: [to] }) =>

@@ -47,7 +47,7 @@ export interface TrafficClass<R> {
   readonly result: R;
   /** The requests that were traced. */
   readonly probes: Probe[];
-  /** For the only class of a pair, this can be a superset. */
+  /** The requests of the class. If a pair of groups has only one class, this can be `ALL_PACKETS` instead. */
   packets: PacketSet;
 }
 
@@ -80,7 +80,12 @@ export class TrafficClassifier {
     this.space = new PacketSpace(family);
   }
 
-  /** @param within restricts the traffic */
+  /**
+   * Divides the requests between two groups into classes with equal results. Calls `trace` for one request at
+   * a time until every request is in a class.
+   *
+   * @param within the requests to classify; default: all
+   */
   classify<R>(
     from: EndGroup,
     to: EndGroup,
@@ -144,8 +149,9 @@ export class TrafficClassifier {
   }
 
   /**
-   * Returns a test for the destinations that the source's zone treats like those of some requests that stay in it,
-   * for each client and service. The reason why a route is missing is not compared.
+   * Returns a test for whether `traces`, whose requests never leave the source's zone, also hold for another
+   * destination group. They do if the group's addresses have the same results in the requests' lookups, for
+   * each client and service. The reason why a route is missing is not compared.
    */
   createLookupTest(
     from: EndGroup,
@@ -190,8 +196,11 @@ export class TrafficClassifier {
   }
 
   /**
-   * Returns the requests for which the lookups on one side of the boundary have the same results as for a probe.
-   * @param from has only a zone if the part sees a translated client, which can have any address
+   * Returns the requests that have the same lookup results as a probe. The side `client` considers the
+   * lookups in the client's zone, and `server` those in all other zones.
+   *
+   * @param from the source group. Pass only its zone if SNAT has translated the client's address, which can
+   * then be outside the group.
    */
   #findPart(
     from: Pick<EndGroup, "zone"> & Partial<EndGroup>,
@@ -295,7 +304,10 @@ function listTranslatedFields(packet: TracePacket, probe: Probe): PacketField[] 
   return PACKET_FIELDS.filter((field) => !isKept[field]);
 }
 
-/** Returns the address that the client has in the other zones if SNAT always gives it the same one, and else its own. */
+/**
+ * Returns the client's address as other zones see it. That is the SNAT address if all crossings have the same
+ * one, and otherwise the client's own address.
+ */
 function findOutsideAddress({ source }: Probe, crossings: readonly Lookup[]): Address {
   const [first = source, ...others] = crossings.map(({ packet }) => getConnectionEnds(packet).client);
   return !isSameAddress(first, source) && others.every((address) => isSameAddress(address, first)) ? first : source;

@@ -35,7 +35,10 @@ export interface Removal {
   readonly row: RowRef;
 }
 
-/** `present` includes an end that is damaged, such as a switch that has lost only one port of its router interface. */
+/**
+ * The state of a path's source or destination after a change. A damaged end is still `present`. An example is
+ * a network whose router port was deleted while the matching switch port remains.
+ */
 export type EndState = "present" | "retired" | "unknown" | Removal;
 
 /** The router of an end in the later state. `router` is undefined if it was deleted. */
@@ -170,7 +173,10 @@ function isVmOfNetwork(port: LogicalSwitchPort, { kind, prefix }: NetworkState):
   );
 }
 
-/** Checks whether the router has lost a port, and no switch port or peer still waits for it. */
+/**
+ * Checks whether both halves of a router interface were removed. The router port must be gone, and must not
+ * have left a dangling switch port or peer router port behind.
+ */
 function isInterfaceRemoved(
   before: ZoneView,
   port: LogicalRouterPort,
@@ -190,7 +196,8 @@ function assessService(
   { view, router }: LaterOwner,
   hasLostOnlyVips: boolean,
 ): EndState {
-  // An SNAT rule has no protocol, because it only translates replies to its address.
+  // Ignore the entries without a protocol. These are SNAT rules, which accept no requests and only translate
+  // the replies to their address.
   const remaining =
     (router &&
       getServices(view, router)

@@ -31,7 +31,10 @@ export function findPartialLoss(
   return { space, arrived: unite(arrived), remaining: unite(remaining) };
 }
 
-/** Returns the results of the classes that consist of single ports or of ICMP, as a rule against Telnet creates. */
+/**
+ * Returns the results, in the later state, of the traffic classes that cover only ICMP or ports that a rule
+ * names. For example, an ACL that drops TCP port 23 creates such a class.
+ */
 export function findNarrowResults(
   space: PacketSpace,
   classes: readonly TrafficClass<StateResults>[],
@@ -69,7 +72,10 @@ export function divideByExtent(
   );
 }
 
-/** Returns the loss of a network as a whole, followed by the losses of its VMs that differ from it. */
+/**
+ * Restricts a loss to the addresses of one end. The first result is for the whole network. The others are for
+ * single VMs whose loss differs from that of the network.
+ */
 function restrictToEnd(loss: PartialLoss, field: PacketField, end: PathEnd): PartialLoss[] {
   const parts = [end.addresses, ...listVmIntervals(end).map((vm) => [vm])];
   return selectDistinct(

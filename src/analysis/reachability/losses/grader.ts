@@ -42,7 +42,8 @@ export class LossGrader {
       if (states.includes("retired")) return [withGrade("retired")];
       const removed = removal ?? states.find((state) => typeof state === "object");
       if (removed) return [withGrade("removed", { ...whole, causes: [describeRemoval(removed)] })];
-      // A damaged attachment stops the traffic whatever has happened in a peer.
+      // If a needed attachment has lost a port, the loss is certain even if the state of an end in a peer is
+      // unknown.
       if (change.effect === "unknown" || (states.includes("unknown") && !isDamaged))
         return [withGrade("unknown")];
       if (isTotal) return [withGrade("closed")];
@@ -71,11 +72,17 @@ export class LossGrader {
     return [...groupByKeys(ends, (end) => [getState(end)])];
   }
 
-  /** Finds an attachment that the traffic needed and that has lost all of its ports, or at least one. */
+  /**
+   * Checks the attachments that the lost traffic needed. `removal` is set if such an attachment has lost all
+   * of its ports, and `isDamaged` if it has lost at least one.
+   *
+   * @param isTotal whether all traffic is lost; if not, no attachment is reported
+   */
   #assessAttachments(change: ReachabilityChange, isTotal: boolean) {
     const [before, after] = this.#states;
     const used = isTotal ? listUsedAttachments(before, change.removedCrossings) : [];
-    // The attachments of a zone at one end back each other up. A zone in between needs all of its own.
+    // The zone of the source or destination needs only one of its attachments, because they back each other
+    // up. A zone that forwards the traffic between them needs every attachment that was used.
     const alternatives = groupByKeys<UsedAttachment, string | UsedAttachment>(used, (attachment) => [
       listEndZones(change).includes(attachment.zone) ? attachment.zone : attachment,
     ]);

@@ -128,8 +128,11 @@ export class PacketSpace {
   }
 
   /**
-   * Returns the values of the later fields that a set has for any value of a field within the intervals. The set must
-   * not depend on earlier fields.
+   * Restricts a field of a set to the intervals, and then removes the field (existential quantification). For
+   * `client`, the result has each server and service that the set contains for at least one client in the
+   * intervals.
+   *
+   * The set must not depend on the fields that precede `field` in `PACKET_FIELDS`.
    */
   project(set: PacketSet, field: PacketField, intervals: readonly Interval[]): PacketSet {
     const { start, end } = this.#fields[field];
@@ -157,7 +160,10 @@ export class PacketSpace {
     return intervals.reduce((sum, interval) => this.unite(sum, visit(set, start, 0n, last, interval)), NO_PACKETS);
   }
 
-  /** Returns a request of a set that is not empty. Each field has its first possible preferred value, or else the lowest. */
+  /**
+   * Picks one request from a set, which must not be empty. Each field in turn gets the first of its
+   * `preferred` values that the set allows, or else the lowest allowed value.
+   */
   pick(set: PacketSet, preferred: Readonly<Record<PacketField, readonly bigint[]>>): PacketValues {
     const values = { client: 0n, server: 0n, service: 0n };
     let rest = set;

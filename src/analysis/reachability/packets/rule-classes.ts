@@ -56,7 +56,7 @@ export class RuleClasses {
   readonly #rules: readonly MatchRule[];
   readonly #rulesByEffect: ReadonlyMap<string, readonly MatchRule[]>;
   readonly #rulesByPlace: ReadonlyMap<number, readonly MatchRule[]>;
-  /** The places whose level was not built yet, the last one first. */
+  /** The values of `MatchRule.place` for which no `Level` was built yet, in reverse order of evaluation. */
   readonly #pending: number[];
   readonly #levels = new Map<number, Level>();
   #decided = NO_PACKETS;
@@ -110,7 +110,9 @@ export class RuleClasses {
     }, NO_PACKETS);
   }
 
-  /** Builds the levels up to a place. */
+  /**
+   * Returns the level for a `MatchRule.place`. Builds the earlier levels first, because it depends on them.
+   */
   #getLevel(place: number): Level {
     for (;;) {
       const known = this.#levels.get(place);
