@@ -179,7 +179,8 @@ export function explainRoute(
   const own = explainInDomains(deployment, query, selected, allPrefixes);
   const tagged = named.flatMap(({ tenants }) => [...(tenants?.keys() ?? [])]);
   if (own.paths.length > 0 || own.aggregate !== null || tagged.length === 0) return own;
-  // Only another tenant can have the route, and the result then shows the tag rule that rejects it.
+  // The tenants that the query names do not have the route. Search the other tenants of their switches too,
+  // so that the result can show the tag rule that rejects the route.
   const whole = tagged.flatMap(
     (name) => findRoutingDomain(deployment, { kind: "transit-switch", name }) ?? [],
   );
@@ -296,8 +297,9 @@ const getOfferCache = memoizeByIdentity(
 );
 
 /**
- * Lists the tenant domains of the objects that a query names. The list is empty if it names none, or if the router
- * of `to` is in a zone that was not read and no other object is named.
+ * Lists the routing domains of the routers, the transit switch and the port that a query names. If route tags
+ * define tenants, the domain of a router or port is narrowed to its tenants. A router in `to` adds no domain
+ * if its zone was not read.
  */
 function listQueryDomains(
   deployment: DeploymentState,

@@ -128,7 +128,10 @@ function listUnattachedCandidates(
     .map(({ router }) => router);
 }
 
-/** Checks whether tags separate a router from a route's advertiser, which must have an `allow:` rule if it was read. */
+/**
+ * Checks whether route tags separate a router from the tenant that advertises a route. If the advertising
+ * router port was read, it counts as a separate tenant only if it has an `allow:` tag rule.
+ */
 function isOfSeparateTenant(deployment: DeploymentState, router: LogicalRouter, route: Route): boolean {
   if (!isForeignRoute(deployment, router._uuid, route)) return false;
   const name = findAdvertisingPort(deployment.ic, route)?.logical_port ?? "";

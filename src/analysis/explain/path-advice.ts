@@ -25,8 +25,12 @@ export function isTransitRoute({ loadedZones }: DeploymentState, { zone, source 
 }
 
 /**
- * Removes the fixes that would advertise or learn the prefix from a router that is not on the path: another owner of
- * the same prefix, or a router that forwards to the owner for a learner that has a direct link.
+ * Removes the suggested fixes that would not help the traffic to the destination. These are the fixes that
+ * would advertise or learn the prefix from:
+ *
+ * - a router that has the same prefix, but not the destination
+ * - a router that only forwards to the destination's router, if the learning router has a direct link to the
+ *   latter
  *
  * @param destination the port that has the address, if it is known
  */
@@ -55,7 +59,10 @@ export function omitUnrelatedFixes(
   });
 }
 
-/** Selects the paths from the network of the destination, or else from its zone. Without a match, all are possible. */
+/**
+ * Selects the route paths that originate at the network of the destination port. If there are none, selects
+ * those from the port's zone. If there are none either, returns all paths.
+ */
 function selectOwnerPaths(
   { loadedZones }: DeploymentState,
   paths: readonly Path[],

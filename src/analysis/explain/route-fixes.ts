@@ -167,7 +167,10 @@ function enableOption(admits: string): RejectionHandling["fix"] {
   return ({ option }) => optionChange(option, "true", admits);
 }
 
-/** Returns null for a zone that uses static routes, unless a drain has disabled the option. */
+/**
+ * Returns the change that enables route advertising or learning. Returns null for a zone that uses static
+ * routes instead. As an exception, advertising is always enabled again in a drained zone.
+ */
 function enableExchange({ view, option }: FixContext): ColumnChange | null {
   const isRestored = option === ADVERTISE_OPTION.name && isDrained(view);
   if (!isRestored && hasStaticTransitRoute(view)) return null;

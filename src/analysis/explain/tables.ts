@@ -76,8 +76,11 @@ export function selectRelatedPrefixes(
 }
 
 /**
- * Checks whether an explanation needs the routes to other networks. A limit on the number of learned routes counts
- * them, and they show whether a zone that exchanges no routes uses static routes instead.
+ * Checks whether the explanation of one network also needs the routes to all other networks. That is so in
+ * two cases:
+ *
+ * - A zone limits the number of learned routes, so all routes must be counted.
+ * - A zone has disabled advertising or learning. Its routes then show whether it uses static routes instead.
  */
 export function needsAllRoutes({ loadedZones }: DeploymentState): boolean {
   return [...loadedZones.values()].some(

@@ -12,9 +12,11 @@ export interface UnattachedLearner extends RouterSelector {
 }
 
 /**
- * Returns null if a selected router is on the transit switch of a path, or if the zone was not read.
+ * Returns the selected zone or router if it is on none of the transit switches of `paths`. Returns null if it
+ * is on one of them, or if the zone was not read.
  *
- * @param paths empty if the route was not found. A router then counts only if it cannot learn any route.
+ * @param paths empty if the route was not found. A named router is then returned only if it cannot learn any
+ * route, because it shares no transit switch with another port.
  */
 export function findUnattachedLearner(
   deployment: DeploymentState,
@@ -39,7 +41,8 @@ export function findUnattachedLearner(
   if (offered.size === 0 || learners.some(({ transits }) => transits.some((name) => offered.has(name))))
     return null;
   if (router !== null) return learners[0] ?? null;
-  // A router that is alone on its switch is probably on the wrong one. The remaining routers are other tenants.
+  // The query names only a zone. If exactly one of its routers is alone on its switch, name that router,
+  // because it is probably on the wrong switch. The remaining routers belong to other tenants.
   const [only, ...others] = learners.filter((learner) => learner.transits.length > 0 && isAlone(learner));
   return only !== undefined && others.length === 0 ? only : { zone, router, transits: [] };
 }

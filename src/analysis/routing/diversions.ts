@@ -140,7 +140,8 @@ function groupDestinations(
         const choices = lookupRoutes(view, router, buildProbePacket(destination), route.route_table);
         const transit = choices.filter(({ port }) => isOnTransitSwitch(view, port));
         if (transit.length === 0) continue;
-        // A destination that also has a local next hop does not represent the other routes.
+        // A destination that also has a next hop within the zone gets a class of its own, because its result
+        // does not hold for the other routes.
         const ownKey = transit.length === choices.length ? key : `${key} ${formatAddress(destination)}`;
         classes.set(ownKey, { destination, members: [member] });
       }

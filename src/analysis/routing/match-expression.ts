@@ -27,8 +27,8 @@ export interface MatchContext {
 type Tristate = boolean | null;
 
 /**
- * Evaluates an expression. One that OVN rejects is never true. It is unknown for the packets that it is meant to match,
- * so that a trace can name the rule.
+ * Evaluates a match expression for a packet. If OVN would reject the expression, a result of true becomes
+ * null (unknown), so that a trace can name the rule that was meant to match.
  * @example evaluateMatch("ip4.dst == 10.0.0.0/8 && tcp", context)
  */
 export function evaluateMatch(match: string | ParsedMatch, context: MatchContext): Tristate {

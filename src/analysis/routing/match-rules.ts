@@ -49,7 +49,9 @@ const isAllowRule = ({ action }: MatchRule) => action.startsWith("allow") || act
 
 /** Returns the members of a `MatchRule` that follow from a row's match and from the columns that define its effect. */
 export function compileRule(match: string, action: string, settings: readonly unknown[] = []) {
-  // Drops are reported with their row, so only those that differ in nothing but numbers are interchangeable.
+  // Rules with the same `effect` share a trace, which names only one of them. Drop rules therefore have the
+  // same effect only if their matches differ in nothing but addresses and numbers, such as `tcp.dst == 22`
+  // and `tcp.dst == 23`.
   const shape = DROP_ACTIONS.includes(action) ? omitAddressOperands(match).replace(/\d+/g, "") : "";
   return { match, parsed: parseMatch(match), action, effect: JSON.stringify([action, shape, settings]) };
 }

@@ -158,7 +158,10 @@ export const hasRouteTable = memoizePerPass((view: ZoneView, router: LogicalRout
   listStaticRoutes(view, router).some((route) => route.route_table === table),
 );
 
-/** Checks whether `table` is in use and `other` is another named table, so that their routes differ by intent. */
+/**
+ * Checks whether two route tables are meant to have different routes. They must have different names, neither
+ * may be the main table, and `table` must be in use on the router.
+ */
 export function isSeparateTable(
   view: ZoneView,
   router: LogicalRouter,

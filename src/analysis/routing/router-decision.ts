@@ -35,7 +35,11 @@ export const PROTOCOL_FIELDS = /^(?:ip\.proto|icmp|tcp|udp|sctp)/;
 /** The match fields that depend on the protocol or the source address. */
 export const PROTOCOL_AND_SOURCE_FIELDS = new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.src|^inport`);
 
-/** The match fields that can differ between the packets that a router sends to one host, and to one other router. */
+/**
+ * The match fields that can differ between packets with the same next hop. If the next hop is the destination
+ * (`host`), these are the protocol fields and the source. If it is a `router`, the destination can differ
+ * too.
+ */
 const VARYING_FIELDS = {
   host: new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.src`),
   router: new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.(?:src|dst)`),

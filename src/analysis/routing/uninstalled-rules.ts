@@ -33,7 +33,8 @@ export function markUninstalled<R extends MatchRule>(view: ZoneView, rule: R, ls
     (absent && `port group ${absent.name.slice(1)} has no port on ${ls?.name ?? "a router"}`);
   if (error === undefined) return rule;
   const marked = { ...rule, parsed: { ...parsed, error } };
-  // The description of a drop can name the rule, so its packets must not share a class with those of other rules.
+  // Give an ignored rule its own `effect`, so that its packets do not share a trace with those of other
+  // rules. The description of a drop can name the ignored rule.
   return parsed.error === null ? { ...marked, isIgnored: true, effect: `ignored ${rule.match}` } : marked;
 }
 

@@ -81,7 +81,10 @@ export function findTranslatingRow(before: TraceState, { connections }: TraceSta
 }
 
 /**
- * Returns a branch for the packets of a set that cannot create a connection, and so keep their addresses.
+ * Returns an extra branch in which a stateful translation does not apply. Only a trace of a set of packets
+ * (see `TracePacket.header`) needs it: the set includes packets that cannot create a connection, such as a
+ * TCP SYN-ACK, and these keep their addresses.
+ *
  * @param row the stateful NAT rule or the load balancer that translates the other packets, if any
  */
 export function bypassTranslation(before: TraceState, row: RowRef | null): TraceState[] {
@@ -105,7 +108,8 @@ export function translatePacket(trace: TraceState, { row, packet }: Translation)
         ? ({ kind: "load-balancer", ...step } as const)
         : ({ kind: "nat", side, ...step } as const);
     });
-  // The addressee owns only the original destination, so it cannot explain a missing route to the new one.
+  // Clear `addressee` if the destination changes. That port or router has only the original address, so it
+  // cannot explain a missing route to the new one.
   const addressee = isSameAddress(trace.packet.destination, packet.destination) ? trace.addressee : null;
   return updateTrace(addSteps(trace, ...steps), { packet, addressee });
 }

@@ -20,8 +20,9 @@ import type { TraceState } from "./trace-state.ts";
 import { addObstacle } from "./trace-state.ts";
 
 /**
- * Lists the ports of a switch that can have hosts, with a key that is equal for those that the ACLs treat alike. The
- * key is empty for a port that no ACL names. The list is empty if that is true of all ports.
+ * Lists the ports of a switch that can have hosts. Each port has a key, which is equal for the ports that the
+ * ACLs treat alike. The key is empty if no ACL names the port. If no ACL names any of the ports, the list is
+ * empty.
  */
 export const classifyHostPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) => {
   const terms = listSwitchAcls(view, ls)
@@ -38,8 +39,9 @@ export const classifyHostPorts = memoizePerPass((view: ZoneView, ls: LogicalSwit
 });
 
 /**
- * Returns a branch for each class of ports that can send from an address, or receive for it. A typical packet uses a
- * port that no ACL names, unless the trace has `usesHostAcls`.
+ * Selects the switch ports that stand for the host with an address, and returns one branch for each class of
+ * `classifyHostPorts`. A single packet (one without `header`) uses `ANY_HOST_PORT`, which no ACL names,
+ * unless the trace has `usesHostAcls`.
  */
 export function selectHostPorts(
   trace: TraceState,
@@ -58,7 +60,9 @@ export function selectHostPorts(
   const owners = hosts.filter(
     ({ port }) => port.type === "" && listPortAddresses(port).some((portAddress) => listed.includes(portAddress)),
   );
-  // A router resolves a listed address without ARP, but only port security limits the addresses of a sender.
+  // A set of packets must also cover the ports that do not list the address, because any port can use it
+  // unless port security forbids that. The exception is a destination that some port lists, which the router
+  // resolves without ARP.
   const others =
     isTypical || (side === "destination" && owners.length > 0)
       ? []

@@ -149,7 +149,11 @@ export function checkNeighborTemplates(
   return trace;
 }
 
-/** Reports a VIP that can translate some packets of a set, although `findMatchingVip` does not select it. */
+/**
+ * Makes the verdict for a set of packets (see `TracePacket.header`) unknown if a VIP that `findMatchingVip`
+ * does not select can translate some of them. Such a VIP is a template, uses SCTP, or duplicates the selected
+ * VIP with other backends.
+ */
 export function checkOtherVips(before: TraceState, owner: Owner): TraceState {
   const { packet, zone } = before;
   if (packet.header === undefined) return before;

@@ -57,7 +57,11 @@ export interface LookupContext extends Omit<Lookup, "table"> {
   readonly obstacles: readonly TraceObstacle[];
 }
 
-/** Checks whether a set of packets is stopped. Unlike for a typical packet, the rest of the path is of no interest. */
+/**
+ * Checks whether a trace stands for a set of packets (see `TracePacket.header`) and an obstacle certainly
+ * stops all of them. The rest of the path then does not matter, whereas the trace of a single packet
+ * continues to find further faults.
+ */
 export function isIsolated({ packet, obstacles }: LookupContext): boolean {
   return packet.header !== undefined && obstacles.some(({ certain }) => certain);
 }
@@ -69,7 +73,8 @@ export function isPacketIndependent({ table }: Lookup): boolean {
 
 export function recordLookup(trace: LookupContext, table: LookupTable): void {
   const { lookups, zone, packet } = trace;
-  // A crossing after a drop would attribute the drop to the other zone.
+  // Record nothing after a set of packets is stopped. A later `crossing` lookup would attribute the drop to
+  // the other zone.
   if (!isIsolated(trace)) lookups.push({ table, zone, packet });
 }
 

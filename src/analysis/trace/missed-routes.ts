@@ -24,7 +24,10 @@ import type { TraceState } from "./trace-state.ts";
 
 export type RouterStep = Extract<TraceStep, { kind: "router" }>;
 
-/** The causes that leave open where a route was meant to lead. */
+/**
+ * The obstacles at which a route leads to a missing port, router or neighbor. They do not show where the
+ * route was meant to lead.
+ */
 const DEAD_END_CAUSES: readonly FaultKind[] = ["no-switch-port", "no-router", "no-neighbor"];
 
 /**
@@ -52,7 +55,10 @@ function explainDeadEnds(deployment: DeploymentState, { steps, zone, obstacles }
   });
 }
 
-/** Finds the route that sends a peer's packet for a configured zone to a peer again. The peer's handling is not visible. */
+/**
+ * Reports a possible loop if a packet from a peer is addressed to a configured zone, but that zone routes it
+ * back to a peer. The loop is not certain, because the peer's routing is not visible.
+ */
 function findReturnToPeer(
   { steps, packet, deliveredTo }: TraceState,
   to: TraceEndpoint,

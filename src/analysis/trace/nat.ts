@@ -181,7 +181,8 @@ function reverseDnat(
   const isBackend = isFromBackend(trace, router);
   const row = findConnection(trace, table)?.row;
   if (row?.table === "Load_Balancer" && skipsLoadBalancerReplies(router)) return trace;
-  // The option moves the shared table, in which the reply is looked up, away from the table of the load balancers.
+  // `SNAT_ZONE_OPTION` changes the conntrack zone in which the reply is looked up, so the lookup may miss the
+  // load balancer's connection.
   if (row?.table === "Load_Balancer" && SNAT_ZONE_OPTION.has(router) && isOldRelease(zone.view)) {
     const text = `router ${router.name} may not translate the reply of load balancer ${row.name}, because it has options:${SNAT_ZONE_OPTION.name}`;
     return applyConnection(reportUnsupported(trace, routerRef(router), text), table);

@@ -93,7 +93,11 @@ export const getEdgeNetworks = memoizePerPass(
   },
 );
 
-/** Like `selectOutputPort`, but a next hop that only a transit port leads to overrides a wrong `output_port`. */
+/**
+ * Returns the port through which a route is meant to send packets. This is normally the result of
+ * `selectOutputPort`. If `output_port` names another port although only a transit port leads to the next hop,
+ * the transit port is returned.
+ */
 export function findIntendedPort(view: ZoneView, ports: readonly LogicalRouterPort[], route: NexthopColumns) {
   const named = selectOutputPort(ports, route);
   if (route.output_port === null) return named;

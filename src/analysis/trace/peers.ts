@@ -49,7 +49,11 @@ import { getPortMac } from "./zone-segments.ts";
 /** The transit ports from which a peer can send a packet. */
 export type PeerOrigin = Pick<PeerNetwork, "zone" | "ports">;
 
-/** Locates an address in a peer, by the longest prefix of the tenant at the trace's other end, or else of any tenant of its domain. */
+/**
+ * Locates an endpoint that has only an address in the networks of the peers, by longest prefix match. The
+ * tenant of `other`, the opposite end of the trace, is searched first, and then its whole routing domain.
+ * Without a match, the endpoint is returned unchanged.
+ */
 export function locateInPeer(
   deployment: DeploymentState,
   endpoint: TraceEndpoint,
@@ -181,7 +185,10 @@ function selectByAdvertisement(
   return [...new Set(accepted.map(({ port }) => port))];
 }
 
-/** Checks whether a transit port has sent the request of a reply, or leads to the network of the trace's target. */
+/**
+ * Checks whether a peer is expected to send the packet to the transit port `name`. For a reply, that is the
+ * port through which the request left. For a request, it is a port whose router leads to the trace's target.
+ */
 function isIntendedPort({ zone: { view }, target, packet, requestSteps }: TraceState, name: string): boolean {
   const crossing = requestSteps.findLast((step) => step.kind === "transit");
   if (crossing !== undefined) return crossing.from === name;

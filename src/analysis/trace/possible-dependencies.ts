@@ -193,7 +193,8 @@ export function getDomainLayout(deployment: DeploymentState, domain: RoutingDoma
       const home = locateHome(receiver, name);
       own.exits.push({ receiver, senders, to, home });
       if (to.chassis === null || to.chassis.name === home.chassis?.name) continue;
-      // The packet arrives on the chassis that the sender has selected, although no gateway port is there.
+      // The sending zone binds the port to another chassis than the receiving zone does. Packets arrive on
+      // that chassis, so it is a further location in the receiving zone.
       const other = zones.find(({ zone }) => zone === receiver);
       other?.locations.push({
         ...to,

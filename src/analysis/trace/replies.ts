@@ -49,7 +49,10 @@ function lacksConnection({ obstacles, zone }: TraceState, request: TraceState): 
   return isAtRouter && zone.name === request.steps[0]?.zone;
 }
 
-/** Checks whether a reply leaves OVN in the client's zone, after the zone that had to reverse a translation. */
+/**
+ * Checks whether a reply leaves OVN in the client's zone after another zone has translated the request, but
+ * has not reversed that translation for the reply.
+ */
 function leavesOvnUntranslated(reply: TraceState, request: TraceState): boolean {
   const zone = reply.zone.name;
   if (reply.obstacles.at(-1)?.cause !== "leaves-ovn" || zone !== request.steps[0]?.zone) return false;

@@ -157,8 +157,11 @@ function getVisitKey(
 }
 
 /**
- * Records a loop. Its subject is the most specific static route in the loop, wherever the packet has entered it.
- * It replaces the drop of a packet that has returned to a router with that router's source address.
+ * Records a routing loop. The obstacle names the most specific static route in the loop, so that it is the
+ * same wherever the packet enters the loop.
+ *
+ * Any `duplicate-address` obstacle is removed, because a loop also causes that drop when a packet returns to
+ * the router that has its source address.
  */
 function reportLoop(trace: TraceState, router: LogicalRouter, visitKey: string): TraceState {
   const hops = trace.steps.filter((step) => step.kind === "router").slice(trace.visited.indexOf(visitKey));
@@ -410,7 +413,7 @@ function reportOwnSource(trace: TraceState, router: LogicalRouter): TraceState {
  * not a request to a VIP.
  */
 function reportSkippedLoadBalancer(trace: TraceState, router: LogicalRouter): TraceState | null {
-  // No load balancer applies to the branch of `bypassTranslation`.
+  // This branch comes from `bypassTranslation`, so it is expected to skip all load balancers.
   if (trace.packet.header !== undefined && !trace.canCreateConnection) return null;
   const vip = findMatchingVip(trace, router);
   if (vip === null || trace.connections.some(({ row }) => row?.uuid === vip.row.uuid)) return null;

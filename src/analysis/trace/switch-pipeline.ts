@@ -246,7 +246,10 @@ const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
   listSwitchPorts(view, ls).some(({ type }) => type === ""),
 );
 
-/** Checks the port of a VM that is a next hop. A whole network depends on it, unlike on other VM ports. */
+/**
+ * Checks the port of a VM that is a route's next hop. A trace to a network ignores the state of single VM
+ * ports, but the whole network depends on this port.
+ */
 function checkForwardingHost(trace: TraceState, ls: LogicalSwitch, vm: LogicalSwitchPort, isOnLink: boolean) {
   const checked = applyPortSecurity(checkSwitchPort(trace, ls, vm), vm, trace.packet.destination);
   if (findBoundChassis(trace.zone.view, vm.name) === undefined) return reportUnboundPort(checked, vm);

@@ -252,8 +252,10 @@ function traceReplies(
 }
 
 /**
- * Returns the network to which a reply must return, with each chassis that has sent a request with this reply.
- * @param answered the branches among `requests` that have the reply
+ * Returns the client's network as the target of a reply. If only the requests from some chassis get this
+ * reply, the target is restricted to those chassis.
+ *
+ * @param answered the branches among `requests` that get this reply
  */
 function locateClient(
   { loadedZones }: DeploymentState,

@@ -50,7 +50,8 @@ export function walkPaths(
   origin: RowRef | PeerOrigin,
 ): TraceState[] {
   const { destination, header } = trace.packet;
-  // A proof of isolation covers only unicast frames, whatever their IP address is.
+  // A set of packets (`header`) is traced even for a multicast IP address, because it stands only for unicast
+  // Ethernet frames.
   if (header === undefined && isMulticast(destination)) {
     const text = `trace does not simulate multicast, and ${formatAddress(destination)} is a group address`;
     return [{ ...addObstacle(trace, { cause: "unsupported", text, certain: false }), isGuess: true }];

@@ -119,7 +119,8 @@ export function crossTransitSwitch(
       : [];
   const misdirected =
     findOutdated("gateway-mismatch") ?? own.find(({ cause }) => cause === "gateway-not-interconn") ?? null;
-  // A missing tunnel to an outdated or unusable gateway is not a fault of its own.
+  // If the packet was sent to an outdated or unusable gateway, discard the obstacles of the tunnel. They are
+  // only effects of that fault.
   const tunneled = misdirected === null ? sent : updateTrace(sent, { obstacles: ready.obstacles });
   const arrived =
     gateway === undefined
