@@ -101,7 +101,10 @@ export abstract class EvaluationUnit<Result extends object = object> {
     return true;
   }
 
-  /** Returns null if the result is otherwise valid and the search finds the same rows as before. */
+  /**
+   * Builds the state that contains the routing domains of `seeds`. Returns null if the previous result can be
+   * kept, because `isValid` is set and the domains have the same rows as before.
+   */
   #select(unscoped: DeploymentState, seeds: DomainSelector, isValid: boolean): DeploymentState | null {
     this.#searchReads = new ReadSet();
     const tracked = new DeploymentState(unscoped.dumps, this.#searchReads.track(unscoped.rows));

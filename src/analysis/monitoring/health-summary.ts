@@ -171,7 +171,8 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
     ({ zone }) => zone,
     byState,
   );
-  // The evidence of a zone's failure can be in one part only, such as a change that ovn-northd does not apply.
+  // Derive the unknown tenants again from the merged zones. The failure of a zone may be visible in only one
+  // part, for example as a change that ovn-northd does not apply.
   const doubtfulZones = new Set(zones.filter(isDoubtful).map(({ zone }) => zone));
   const isIcDoubtful = parts.some((part) => part.isIcDoubtful);
   const becomesUnknown = (tenant: TenantSummary) =>

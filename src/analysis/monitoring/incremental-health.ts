@@ -30,7 +30,10 @@ const MAX_ROUND_MS = 100;
 
 /** The pause between two evaluations of a shard, as a multiple of their CPU time. */
 const PAUSE_FACTOR = 2;
-/** The same for the checks that count all domains. They are expensive, and one domain rarely changes their result. */
+/**
+ * Like `PAUSE_FACTOR`, for the checks that set `needsAllDomains`. These checks are expensive, and a change in
+ * one domain rarely affects their result.
+ */
 const COUNTING_PAUSE_FACTORS = { likelyChanged: 20, otherwise: 200 } as const;
 
 const COUNTING_CHECKS = DOCTOR_CHECKS.filter(({ needsAllDomains }) => needsAllDomains === true);
@@ -48,14 +51,18 @@ export class IncrementalHealth {
   readonly #timeout: number;
   readonly #minSeedsToShard: number;
   #shards: Shard[] = [];
-  /** The checks that the shards skip: all without an IC database, and otherwise those that count all domains. */
+  /**
+   * Runs the checks that the other shards skip. Normally these are the checks that set `needsAllDomains`.
+   * While an IC database is unavailable, it runs all checks.
+   */
   #remainder: Shard | null = null;
   #mode: "whole" | "sharded" | "without-ic" | null = null;
   #inputs: SharedInputs | null = null;
   #needsAssignment = true;
   /**
-   * The shard that evaluates a change of a hypervisor on behalf of the shards that do not use it. All shards have the
-   * same findings about the hypervisor itself, so the others are outdated only if the findings of this one change.
+   * The shard that evaluates a changed hypervisor on behalf of all shards that do not use that hypervisor.
+   * Every shard has the same findings about the hypervisor itself. The other shards are therefore evaluated
+   * again only if this shard's findings change.
    */
   #representative: Shard | null = null;
   #merged: HealthSummary | null = null;
@@ -178,7 +185,8 @@ export class IncrementalHealth {
     if (!(yield* shard.evaluate(deployment, inputs, now))) return;
     this.evaluations++;
     this.#merged = null;
-    // An assignment visits all domains. Routers are assigned last, so at first only further switches require one.
+    // `#assign` visits all domains, so request it only if the shard's members have changed. After the first
+    // evaluation of a shard of switches, only additional switches count, because routers are assigned last.
     this.#needsAssignment ||=
       result === null && seeds?.routers.length === 0
         ? shard.members.switches.length > seeds.switches.length
@@ -258,7 +266,10 @@ export class IncrementalHealth {
     return isLarge && !exceedsSharedLimit(deployment) ? "sharded" : "whole";
   }
 
-  /** Removes the seeds that were deleted or that an earlier shard reaches. Returns the seeds that no shard has. */
+  /**
+   * Removes from each shard the seeds (see `DomainSeeds`) that no longer exist, or that are in the domains of
+   * an earlier shard. Returns the seeds that belong to no shard.
+   */
   #pruneSeeds(all: DomainSeeds): Record<keyof DomainSeeds, ReadonlySet<string>> {
     const free = { switches: new Set(all.switches), routers: new Set(all.routers) };
     const take = ({ switches, routers }: DomainSeeds): DomainSeeds => ({

@@ -19,7 +19,10 @@ function listMonitoredZones({ zones }: DeploymentState): ZoneState[] {
   return [...zones.values()].filter(({ kind }) => kind !== "ignored");
 }
 
-/** Lists the state of each zone. One routing domain can show a failure, but health needs all of them. */
+/**
+ * Lists the state of each zone. Until all routing domains are evaluated, a zone is `unknown` unless it has
+ * failed, because one domain can prove a failure but cannot prove health.
+ */
 export function listZoneStates({
   deployment,
   health,

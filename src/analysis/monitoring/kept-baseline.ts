@@ -13,7 +13,10 @@ import { listSeeds } from "./shard.ts";
 
 type Losses = Pick<BaselineComparison, "losses">;
 
-/** It selects its own rows, because a router or switch that is disconnected leaves its shard. */
+/**
+ * Compares a saved state with the current rows. The baseline selects these rows itself instead of using those
+ * of its shard, because a router or switch leaves the shard when it is disconnected.
+ */
 export class KeptBaseline extends EvaluationUnit<Losses> {
   override seeds: DomainSelector | null;
   readonly #saved: SavedState;

@@ -77,7 +77,10 @@ function listLossProblems(
   });
 }
 
-/** Lists the zones that a finding reports as cut off, unless their broken paths already page. */
+/**
+ * Lists the zones that a finding reports as cut off. A zone is omitted if an error of another check breaks
+ * its paths, because that error already raises an alert.
+ */
 export function listCutOffZones({ zones, problems }: HealthSummary): string[] {
   const reported = new Set(problems.flatMap(({ faults = [], causedBy = [] }) => [...faults, ...causedBy]));
   const broken = new Set(

@@ -36,11 +36,14 @@ interface TrackedLoss extends LostPaths {
 
 /** All times are in milliseconds, on the clock of `performance.now`. */
 export class PathMemory {
-  /** The caller evaluates them. The oldest is first. */
+  /** The kept baselines, oldest first. The caller must evaluate them. */
   baselines: readonly KeptBaseline[] = [];
   /** The confirmed losses, except for retired paths. */
   lost: readonly LostPaths[] = [];
-  /** How often a path was retired. A deleted end keeps no baseline, because VMs and VIPs are deleted all the time. */
+  /**
+   * How often a path got the grade `retired`. No baseline is kept for a path whose source or destination was
+   * deleted, because VMs and VIPs are deleted all the time.
+   */
   retiredCount = 0;
   /** When `update` has another result although no row changes. */
   dueAt = Number.POSITIVE_INFINITY;
@@ -114,7 +117,10 @@ export class PathMemory {
     for (const { result } of this.baselines) if (result !== null) this.#merged.add(result);
   }
 
-  /** Above the limit, the baselines with the least severe losses are dropped, and among those the oldest. */
+  /**
+   * Selects the baselines that show the given losses, up to `MAX_BASELINES_PER_SHARD` for each shard.
+   * Baselines with more severe losses are preferred, and then those with more recent losses.
+   */
   #selectBaselines(losses: readonly TrackedLoss[]): Set<KeptBaseline> {
     const ranked = losses.toSorted(
       (left, right) => LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade) || right.startedAt - left.startedAt,

@@ -21,8 +21,11 @@ export class SavedState {
   readonly #zones: readonly Record<"nb" | "sb", SavedDatabase>[];
 
   /**
-   * @param unscoped the source of the tables that belong to no domain. A scan of these tables in `deployment` would be
-   * recorded, and would make its result depend on all of their rows.
+   * Saves the rows of the first state, which has only the selected routing domains.
+   *
+   * The tables that belong to no domain are copied from the second state, which is the whole deployment.
+   * Reads of the first state are tracked, so scanning these tables there would make the shard's result depend
+   * on all of their rows.
    */
   constructor({ dumps, rows }: DeploymentState, { rows: all }: DeploymentState) {
     this.#dumps = dumps;

@@ -56,7 +56,8 @@ export class Shard extends EvaluationUnit<ShardResult> {
   protected override *analyze({ deployment, unscoped, inputs, now }: EvaluationInput): Steps<ShardResult> {
     if (this.seeds !== null) {
       const { switches, routers } = listSeeds(deployment);
-      // Another shard must evaluate the assertions of these switches.
+      // These switches were read only to decide the assertions of other switches. They must not become
+      // members, so that another shard evaluates their own assertions.
       const asserted = new Set(deployment.scope?.assertedTransits);
       this.members = { switches: switches.filter((name) => !asserted.has(name)), routers };
     }

@@ -14,7 +14,10 @@ export interface SharedInputs {
   readonly mutes: readonly Mute[];
   /** Identifies the databases that can be read. */
   readonly readable: string;
-  /** Also covers the mutes, schemas, liveness, outages and certificates, but no sequence number and no choice of a leader. */
+  /**
+   * Changes if `readable`, the mutes, the schemas, liveness, outages or certificates change. A new sequence
+   * number or another cluster leader does not change it.
+   */
   readonly key: string;
 }
 
@@ -43,7 +46,8 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
     zone.kind === "ignored" ? zone.reason : undefined,
     zone.liveness.activeController,
     zone.liveness.cronJob?.state,
-    // The port of one routing domain can decide whether the faults of all others count against the zone.
+    // Outages are a shared input, because a port in one routing domain can decide whether the faults in all
+    // other domains count against the zone.
     [...new Set(Array.from(findPortOutages(deployment, zone).values(), ({ id }) => id))].sort(),
     listZoneComponents(zone).map(({ chassis, liveness }) => [chassis, { ...liveness, text: "", hint: "" }]),
     listLateHypervisors(deployment, zone).map(({ name }) => name),
@@ -52,7 +56,8 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
     from !== undefined && Date.parse(from) > observedAt,
     Math.floor((Date.parse(until) - observedAt) / DAY_MS),
   ]);
-  // Each new tenant would otherwise invalidate all results.
+  // Round the number of datapaths that were not read. Otherwise, each new tenant would invalidate all
+  // results.
   const omitted = deployment.dumps.omittedDatapaths?.map((count) => Math.floor(count / DATAPATH_COUNT_STEP));
   return {
     mutes,

@@ -91,8 +91,13 @@ function isSharedFault(deployment: DeploymentState, problem: DoctorProblem): boo
 }
 
 /**
- * A row of a router counts against the router's own switches, unless a path or another row identifies one of them. A
- * misplaced port counts against the switch that it is missing from, because the tenant of its current switch works.
+ * Lists the transit switches and routers that a problem counts against.
+ *
+ * - For a port on the wrong switch, this is only the switch that the port was meant for, because the tenant
+ *   of its current switch still works.
+ * - Otherwise, the list has those that the problem's paths and rows name.
+ * - A row of a router adds the router's own transit switches and routers, unless one of them is already
+ *   named.
  */
 function listProblemTransits(deployment: DeploymentState, { zone, rows, paths }: DoctorProblem): string[] {
   const view = deployment.loadedZones.get(zone)?.view;
@@ -190,8 +195,9 @@ export function omitOtherTenants(
 }
 
 /**
- * A faulty port whose tag cannot be read may belong to any tenant of its switch, so none is known to be healthy. The
- * finding itself stays omitted, because its fix could change the rows of another tenant.
+ * Converts an omitted finding to skipped checks if it is about a port whose route tag cannot be read. The
+ * port may belong to any tenant of its switch, so no tenant is known to be healthy. The finding itself stays
+ * omitted, because its fix could change the rows of another tenant.
  */
 function listUnknownTagGaps(
   deployment: DeploymentState,

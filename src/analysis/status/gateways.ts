@@ -229,7 +229,8 @@ function judgeAttachedZones(
 ): PortVerdict | null {
   if (binding === undefined || state === "down") return null;
   const port = binding.logical_port;
-  // Other zones do not depend on the gateways of a transit router port's peer.
+  // The listed port is only the peer router port of a transit router port. Other zones do not depend on its
+  // gateways.
   if (binding.type === "transit-router-port" && name !== port) return null;
   const zones = listAttachedZones(deployment, binding.transit_switch);
   for (const zone of zones) {
@@ -370,7 +371,8 @@ function describeRegisteredPort(
   const { name, kind, transit, binding, active } = port;
   const isOnSwitch = kind !== "Transit_Router_Port";
   if (binding === undefined) return null;
-  // The port is also listed if the zone has registered a name that its NB has as a remote port.
+  // Skip a switch port that NB lacks, or that has the type `router`. Any other type is listed, even a
+  // `remote` port whose name the zone has registered in IC-SB.
   const type = findView(state)?.nbIndexes.switchPortByName.get(name)?.type;
   if (isLoaded(state) && isOnSwitch && (type === undefined || type === "router")) return null;
   const standby = !isLoaded(state) && isOnSwitch ? null : [];

@@ -29,7 +29,10 @@ const MAX_COMMAND_LENGTH = 480;
 const UNREACHABLE_IC_HINT =
   'check that the database servers are running. If the IC database files are lost, do not start the servers; follow "Restoring the IC databases" in docs/production.md';
 
-/** Returns the step for servers that may be down. Returns undefined if all errors have a cause on this side. */
+/**
+ * Returns the hint for IC database servers that may be down. Returns undefined if no error suggests that, for
+ * example if access to a socket was denied.
+ */
 export function findServerHint(failures: readonly { readonly reason: string }[]): string | undefined {
   const mayBeDown = failures.some(
     ({ reason }) =>
@@ -68,9 +71,9 @@ export function listIcHints({ ic: { databases } }: DeploymentStatus): string[] {
 }
 
 /**
- * Lists the fixes for the worst faults.
+ * Lists the fixes for the worst faults, at most `MAX_LISTED`.
  *
- * @param maxSteps a limit that omits only steps for a check that already has one
+ * @param maxSteps the preferred number of steps. It is exceeded if a check would otherwise get no step.
  */
 export function listRepairSteps(status: DeploymentStatus, maxSteps = MAX_LISTED): NextStep[] {
   const fixable = listFaults(status).filter(hasStep);

@@ -204,7 +204,8 @@ export function deriveStatus(
     ...unreachable.map((dump) => unknown(describeUnreachable(dump))),
   ];
   const icHealth = findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") };
-  // Like a finding, a domain with unknown paths counts against its zones only if it is not one of several tenants.
+  // If the deployment has several tenants, the skipped checks of one transit switch or router count against
+  // that tenant. Otherwise, they count against the zones, as findings do.
   const isTenantGap = skipped.some(({ transit }) => transit !== undefined) && hasTenants(deployment);
   const gaps = groupByKeys(
     [...skipped, ...listUndecidedOutages(unscoped, attributed)],
@@ -268,8 +269,8 @@ export function deriveStatus(
 }
 
 /**
- * Returns a skipped check for each gateway fault of a tenant, if only some routing domains were read. Their
- * ports do not show whether the gateway has failed for the other tenants too.
+ * Returns a skipped check for each gateway fault that is attributed to a tenant, if only some routing domains
+ * were read. The gateway may have failed for the unread tenants too, which would be a fault of the zone.
  */
 function listUndecidedOutages(
   { scope }: DeploymentState,

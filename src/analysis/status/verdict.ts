@@ -232,7 +232,8 @@ function describeTenantFaults(status: DeploymentStatus): Clause[] {
 
 /** Returns clauses such as "ts1 is healthy". */
 function describeSelectedTenants({ transits, detachedRouters }: DeploymentStatus): Clause[] {
-  // The tenants of a switch include its faults.
+  // Omit a switch on which route tags define tenants, because the states of these tenants include the faults
+  // of the switch.
   const divided = new Set(transits.map(({ transit }) => transit));
   const shown = [...transits, ...detachedRouters].filter(
     ({ kind, name }) => kind !== "transit-switch" || !divided.has(name),

@@ -25,7 +25,10 @@ export function buildDestinations(paths: readonly PathGroup[]): TopologyDestinat
   });
 }
 
-/** Divides a sorted group by router. Its cause can have an address of the first router, so later parts name that router. */
+/**
+ * Divides a sorted group by destination router, and describes the cause for each part. The cause was traced
+ * for the first router and can mention its addresses, so the other parts refer to that router.
+ */
 function splitWithCause(group: PathGroup): DescribedPaths[] {
   const [cause] = group.causes;
   const [traced] = group.destinations;
