@@ -32,7 +32,7 @@ const MAX_PERIOD_SECONDS = 14 * 86_400;
 /** The placeholder for a missing UUID in the record. */
 const NO_UUID = "none";
 
-/** The time in which a zone deletes nothing from its NB and SB. */
+/** The time in which a zone postpones deletions from its NB and SB. `held-rows.ts` defines the exceptions. */
 export interface IcSbGracePeriod {
   /**
    * - `recreated`: IC_SB_Global has a new UUID.
@@ -74,7 +74,8 @@ export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: numb
   if (reset === null) return null;
   const { cause, instance, record } = reset;
   const global = view.nb.NB_Global.first();
-  // No zone can register while a recreated IC-NB suspends the writes, so a new IC-NB also starts a new period.
+  // Include the UUID of IC-NB, so that recreating IC-NB restarts the period. A recreated IC-NB suspends the
+  // controllers' writes, and no zone can register in IC-SB during that time.
   const uuids = [getIcDatabaseIdentity(view, "icNb").current, getIcDatabaseIdentity(view, "icSb").current];
   const databases = [...uuids, instance].map((uuid) => uuid ?? NO_UUID).join(" ");
   const job = assessCronJob(global, now);
@@ -174,8 +175,9 @@ export function describeExpiredRows(view: ZoneView, rows: readonly string[]): Di
 /** @param interval the seconds between two runs; null if the zone has recorded no job or no valid interval */
 function getJobPeriodSeconds(interval: number | null, cause: IcSbGracePeriod["cause"]): number {
   const twoIntervals = interval === null ? DEFAULT_JOB_PERIOD_SECONDS : Math.ceil(2 * interval);
-  // The other zones may run less often than this one. A restart gets no such allowance: it rarely loses rows, and
-  // the period also delays real withdrawals.
+  // After IC-SB is recreated, use a long minimum, because the jobs of other zones may run less often than
+  // this zone's job. After a server restart, use a short minimum: a restart rarely loses rows, and the period
+  // also delays intended withdrawals.
   const minimum = cause === "recreated" ? DEFAULT_JOB_PERIOD_SECONDS : MIN_PERIOD_SECONDS;
   return Math.min(Math.max(twoIntervals, minimum), MAX_PERIOD_SECONDS);
 }

@@ -1,6 +1,11 @@
 /**
- * The rule by which the scheduler and dry runs hold deletions during the grace period of IC-SB. A row is held because
- * its zone may not have registered it again yet. If that zone has registered a replacement, the row is released.
+ * Decides which deletions from NB and SB are held (postponed) during the grace period of IC-SB. The scheduler
+ * and dry runs share this rule.
+ *
+ * After IC-SB is reset, a row may be missing only because its zone has not registered it again yet. The
+ * deletion of the local copy is therefore held, unless the copy has a replacement:
+ * - A learned route is replaced by another learned route; see `replacesRoute`.
+ * - A remote chassis or port is registered under a new name; see `isRenamed`.
  */
 
 import type { DatabaseName, ZoneView } from "#core/model/index";
@@ -16,8 +21,10 @@ import type { DeleteOperation, PlannedOperation } from "./operations.ts";
 import { getRowName } from "./operations.ts";
 
 /**
- * Splits the operations of a work item on one database. While a deletion is held, only replacements are written,
- * because a restored IC-SB can contain outdated rows of other zones.
+ * Splits the operations of a work item on one database into held and ready operations.
+ *
+ * If any deletion is held, the item's other writes wait too, because a restored IC-SB can contain outdated
+ * rows of other zones. Only the deletions of replaced rows, and the writes that replace them, are then ready.
  *
  * @returns the operations that need not wait, and the display names of the held rows
  */
@@ -41,7 +48,11 @@ export function holdDeletions(
   return { ready, heldRows };
 }
 
-/** Checks whether an operation writes a learned route from the port that was the next hop of a deleted one. */
+/**
+ * Checks whether an operation writes a learned route that replaces a deleted route in the same route table.
+ * Usually, both routes lead to the same remote port. For example, if a port changes its address from
+ * 169.254.100.2 to 169.254.100.9, the route via the new address replaces the route via the old one.
+ */
 function replacesRoute(
   view: ZoneView,
   operation: PlannedOperation,
@@ -52,21 +63,26 @@ function replacesRoute(
   const listPorts = (transitSwitch: string) => listFormerOwners(view, transitSwitch, String(old["nexthop"]));
   if (listPorts(route.transit_switch).includes(findAdvertisingPort(view, route)?.logical_port ?? ""))
     return true;
-  // No other zone is awaited if the next hop was a router of this zone, or a port that has lost its address to another.
+  // If no remote port had the old next hop, there is no other zone to wait for, so any inserted route is a
+  // replacement. The next hop was then a router of this zone, or a port that has lost its address to another
+  // port.
   return (
     operation.kind === "insert" &&
     [...listAttachedTransitSwitches(view, parent.uuid)].flatMap(listPorts).length === 0
   );
 }
 
-/** Returns the IC-SB route that an operation copies. A port that takes another port's address causes an update. */
+/**
+ * Returns the UUID of the IC-SB route from which an operation learns a route. Updates count too, because a
+ * learned route is updated in place if another port takes over its next hop address.
+ */
 function getWrittenRouteSource(operation: PlannedOperation): string | null | undefined {
   if (operation.kind === "update") return operation.keys["external_ids"]?.[LEARNED_ROUTE_KEY.name];
   const ids = operation.kind === "insert" ? operation.columns["external_ids"] : undefined;
   return ids instanceof Map ? String(ids.get(LEARNED_ROUTE_KEY.name)) : undefined;
 }
 
-/** Lists the names of the remote ports that had a next hop before the reset. */
+/** Lists the names of the remote ports that had the address `nexthop` before IC-SB was reset. */
 const listFormerOwners = memoizePerPass((view: ZoneView, transitSwitch: string, nexthop: string) => {
   const address = parseNexthop(nexthop);
   const keys = address === null ? [] : listRouterPortKeys(unmapIpv4(address));
@@ -85,9 +101,13 @@ const indexFormerAddresses = memoizePerPass((view: ZoneView, transitSwitch: stri
   );
 });
 
-/** Checks whether IC-SB has a gateway or a port with another name and the address of a deleted row. */
+/**
+ * Checks whether a chassis or switch port that is being deleted was renamed: IC-SB has a gateway or port with
+ * the same address, but another name.
+ */
 function isRenamed(view: ZoneView, { old }: DeleteOperation): boolean {
-  // In a database file from a backup, the other name can be the older one.
+  // Accept a rename only from a recreated IC-SB. A database file that was restored from a backup may have the
+  // old name while the local row has the new one.
   if (detectIcSbReset(view)?.cause !== "recreated") return false;
   const chassis = view.sb.Chassis.get(old._uuid);
   if (chassis !== undefined)
@@ -100,7 +120,7 @@ function isRenamed(view: ZoneView, { old }: DeleteOperation): boolean {
   const transitSwitch = port && findTransitSwitchOfPort(view, port);
   if (port === undefined || transitSwitch === undefined) return false;
   if (view.icSbIndexes.portByName.has(port.name)) return false;
-  // With the address check, a port keeps its addresses against every other port.
+  // With `ADDRESS_CHECK_OPTION`, no other port may take this port's addresses, so a match is not a rename.
   return (
     !ADDRESS_CHECK_OPTION.get(view) &&
     findRegisteredPorts(view, transitSwitch, hostKeys(port.addresses)).length > 0

@@ -15,7 +15,8 @@
  *   so each plan reflects all earlier commits. An independent reconciler is planned meanwhile. Its writes
  *   are staged (`staged-writes.ts`), and a full transaction may follow one that only inserts rows.
  * - A deletion is committed together with its replacements, or after them (`Reconciler.replacements`).
- * - Nothing is deleted from NB or SB during the grace period of IC-SB (`database-reset-guard.ts`).
+ * - During the grace period of IC-SB, deletions from NB and SB are held (`database-reset-guard.ts`). The
+ *   exception is a row that already has a replacement, such as a renamed gateway (`../plan/held-rows.ts`).
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, TableKey, ZoneSources } from "#core/model/index";
@@ -534,8 +535,9 @@ export class Scheduler {
       urgent.some(isUnplanned) ? [] : urgent,
       this.#queue.some(reconciler, isUnplanned),
     );
-    // If no other work can insert a row, every missing replacement is in this transaction. An ordinary
-    // withdrawal then needs no lookup, and a small replacement is atomic.
+    // Deletions need not wait if this transaction has all pending insertions, because it then has every
+    // missing replacement. This saves the search for replacements in an ordinary withdrawal, and commits a
+    // small change atomically.
     const hasAllInsertions =
       !this.#hasIncompleteTables(reconciler) &&
       !this.#queue.some(reconciler, (item) => !taken.has(item) && !staged.isDeletion(item));
