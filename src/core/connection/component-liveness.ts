@@ -1,13 +1,17 @@
 /**
  * The state of one process or database.
  *
- * - `working`: with `response` evidence, it responded during the probe. With `passive` evidence, it holds its
- *   lock and has acknowledged all earlier sequence numbers, but could be frozen.
+ * - `working`: with `response` evidence, the component responded during the probe. With `passive` evidence,
+ *   it holds its lock and has acknowledged all earlier sequence numbers, but could be frozen.
  * - `not-working`: `text` is the cause.
- * - `unknown`: `text` is the reason, and `hint` states what is needed to find out. With `isUntestable`, the
- *   probe itself succeeded, but the component offers no evidence, so another probe would have the same result.
- *   With `isOffline`, the state was read from database files. Like passive evidence, that counts as not tested.
- *   With `cause`, it has responded to an earlier probe but not to this one, which does not prove a failure.
+ * - `unknown`: `text` is the reason, and `hint` states what is needed to find out.
+ *
+ * An `unknown` state can have these details:
+ * - `isUntestable`: the probe succeeded, but the component offers no evidence. Another probe would have the
+ *   same result.
+ * - `isOffline`: the state was read from database files. The component counts as not tested, as it does with
+ *   passive evidence.
+ * - `cause`: the component responded to an earlier probe, but not to this one. That does not prove a failure.
  *
  * `text` is a phrase that follows the name of the component, as in "ovn-northd is not running".
  */

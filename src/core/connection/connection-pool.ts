@@ -35,7 +35,10 @@ export interface PoolLimits extends ProbeLimits {
 }
 
 interface PoolOptions extends Omit<ConnectionLimits, "pool"> {
-  /** Whether the timeout of a read applies to silence instead of the whole reply. Default: false. */
+  /**
+   * Whether the timeout of a read restarts whenever a part of the reply arrives (see `readUntilSilent`).
+   * Default: false, so the whole reply must arrive within the timeout.
+   */
   readonly measuresSilence?: boolean;
   /** The delay between the connection attempts of a data client. Default: that of the OVSDB client. */
   readonly backoff?: SessionOptions["backoff"];
@@ -52,7 +55,10 @@ interface DataClientOptions {
   readonly remotes?: readonly string[];
 }
 
-/** How much later than its leader a follower may respond, and still get the data client. */
+/**
+ * How long a data client waits for a follower after the cluster's leader has responded. The client prefers a
+ * follower, to keep large reads away from the leader.
+ */
 const LEADER_DELAY_MS = 100;
 
 type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;

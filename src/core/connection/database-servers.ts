@@ -6,7 +6,10 @@ import type { DatabaseEndpoint } from "./endpoints.ts";
 import type { ServerConnection } from "./server-connection.ts";
 import type { ProbedServer, ServerState } from "./server-status.ts";
 
-/** How long a server may stay silent after a majority has responded, and may lag behind the other members. */
+/**
+ * How long to wait for a slow server. The limit applies to a server that is silent although a majority has
+ * responded, and to a member whose Raft log is behind.
+ */
 const GRACE_PERIOD_MS = 1000;
 /** How often the local copies of the servers' status are evaluated while waiting. This sends no request. */
 const POLL_INTERVAL_MS = 10;
@@ -24,7 +27,10 @@ interface IdentifyOptions extends ProbeLimits {
   readonly required?: string | undefined;
   /** Whether to wait for a leader. By default, a member that can serve reads is enough. */
   readonly needsLeader?: boolean;
-  /** Whether the caller reports unreachable members, so that a distant one must not be mistaken for one. */
+  /**
+   * Whether to give a silent server half of the timeout instead of `GRACE_PERIOD_MS`. Set it if the caller
+   * reports unreachable members, so that a distant member is not reported as unreachable.
+   */
   readonly needsAll?: boolean;
 }
 
@@ -49,8 +55,10 @@ export class DatabaseServers {
   }
 
   /**
-   * Returns the status of all servers, after an election in progress has ended. The wait for a silent server counts
-   * from the unanswered request, so that it delays only one stage of a command.
+   * Returns the status of all servers, after an election in progress has ended.
+   *
+   * The wait for a silent server is measured from its unanswered request, not from this call. A command that
+   * calls this method several times therefore does not repeat the wait.
    */
   async identify(options: IdentifyOptions): Promise<ProbedServer[]> {
     const awaited = new Set(this.connections);
@@ -63,8 +71,9 @@ export class DatabaseServers {
   }
 
   /**
-   * Gives each silent server the longer grace period of `needsAll`. Another stage can give up on a server earlier,
-   * for example on a former leader to which the connection is being replaced.
+   * Waits for the servers that count as unreachable but still have a request pending, with the longer limit
+   * of `needsAll`. Another caller may have given up on such a server too early, for example on a former
+   * leader whose connection is being replaced.
    */
   waitForSilentServers(limits: ProbeLimits): Promise<void> {
     return this.#waitForResponses(({ result }) => result.reason !== null, { ...limits, needsAll: true });
@@ -87,12 +96,21 @@ export class DatabaseServers {
     );
   }
 
-  /** Waits until no command of these connections is queued for a start slot. */
+  /**
+   * Waits until the programs of all `command:` remotes have started. The OVSDB client limits how many of them
+   * start at once.
+   */
   waitForCommands(limits: ProbeLimits): Promise<void> {
     return this.#waitUntil(() => !this.#isQueued, limits);
   }
 
-  /** Waits briefly until the members have reached the highest log index among them or `minIndex`, and returns it. */
+  /**
+   * Waits briefly until all responding members have reached a target index in the Raft log. The target is the
+   * highest index that any member reports, but at least `minIndex`.
+   *
+   * @returns the target, even if a member has not reached it; null if the database is split or no member
+   * reports an index
+   */
   async waitForLog(minIndex = 0): Promise<number | null> {
     const indexes = this.#isSplit ? [] : this.#members.flatMap(({ index }) => index ?? []);
     if (indexes.length === 0) return null;
@@ -105,7 +123,12 @@ export class DatabaseServers {
     return index;
   }
 
-  /** Returns the remotes of the connected followers that catch up with all members, and with a status seen elsewhere. */
+  /**
+   * Waits briefly for the followers to catch up (see `waitForLog`), and returns the remotes of the connected
+   * followers that are up to date.
+   *
+   * @param seen a status from another connection. The followers must also reach its log index.
+   */
   async waitForFollowers(seen: DatabaseStatus | null): Promise<string[]> {
     const index = (await this.waitForLog(Number(seen?.index ?? 0))) ?? Number.POSITIVE_INFINITY;
     return this.servers.flatMap(({ remote, state }) =>
@@ -186,7 +209,10 @@ export class DatabaseServers {
     }, limits);
   }
 
-  /** The timeout starts when no command is queued. */
+  /**
+   * Polls until `isDone` returns true, the timeout expires or the signal aborts. The timeout does not start
+   * while the program of a `command:` remote is waiting to be started.
+   */
   async #waitUntil(isDone: (now: number) => boolean, { timeout, signal }: ProbeLimits): Promise<void> {
     let start = performance.now();
     for (let now = start; !isDone(now) && now < start + timeout && signal?.aborted !== true; ) {

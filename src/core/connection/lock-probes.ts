@@ -13,8 +13,9 @@ import { LeaderError } from "./leader-error.ts";
  * @throws OvsdbError if a request fails; LeaderError if the server accepts no lock requests
  */
 export async function isLockHeld(session: Session, name: string, limits: ProbeLimits): Promise<boolean> {
-  // Another probe may hold the lock for a moment. The server takes turns between its clients, so that probe's release
-  // precedes this one's, and the lock is granted by a notification.
+  // A refused request may only mean that another probe holds the lock for a moment. The server takes turns
+  // between its clients, so it handles the other probe's release before this probe's release. This probe then
+  // receives a `locked` notification, and treats the lock as free.
   let wasGranted = false;
   const detach = session.attach({
     up: () => {},

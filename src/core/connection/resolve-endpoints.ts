@@ -169,8 +169,10 @@ export class EndpointResolver {
   }
 
   /**
-   * Returns the NB of this host's zone if the config file's only zone was selected by default, and has other remotes.
-   * Only the names in the two databases show whether they are the same zone.
+   * Returns this host's NB if the config file may be hiding the host's own zone, and otherwise null. That is
+   * possible if the file's only zone was selected by default, and its remotes do not include the host's NB.
+   *
+   * Different remotes can lead to the same database, so the caller must compare `NB_Global.name` in both.
    */
   findUnlistedLocalNb(): DatabaseEndpoint | null {
     const { zone, addedZones = [] } = this.#options;
@@ -213,7 +215,8 @@ export class EndpointResolver {
   #findZoneByName(name: string): ZoneEndpoints {
     const named = this.#namedZones.find((zone) => zone.name === name);
     if (named !== undefined) return named;
-    // As in `resolveDeployment`, the config file's zones hide the local zone. The caller verifies its name.
+    // As in `resolveDeployment`, use this host's databases only if the config file lists no zone. The caller
+    // verifies that their `NB_Global.name` matches `name`.
     if (this.#config.zones.size === 0 && (this.#options.remotes?.nb !== undefined || this.#hasLocalZone()))
       return this.#getLocalZone(name);
     if (this.#namedZones.length === 0) throw this.#createMissingError("nb");
@@ -227,17 +230,20 @@ export class EndpointResolver {
   #findZoneByNb(nb: string): ZoneEndpoints {
     const named = this.#findNamedZoneAt(nb);
     const { addedZones = [], remotes } = this.#options;
-    // An inherited variable must not silently take the place of a zone that the caller has described.
+    // Fail if `$OVN_NB_DB` points to none of the zones that the caller has added. The variable may only be
+    // inherited from the shell, so it must not silently override those zones.
     if (remotes?.nb === undefined && addedZones.length > 0 && !addedZones.some((zone) => zone === named)) {
       const added = addedZones.map(({ name }) => name).join(", ");
       throw this.#createAmbiguityError(`${added}, and the zone of $${REMOTE_VARIABLES.nb}`);
     }
-    // The local SB socket may belong to one of the named zones, whose rows the controller would then change.
+    // Do not pair another NB with this host's SB socket if zones are configured. The socket may belong to one
+    // of those zones, and the controller would then write to the wrong SB.
     const isSbKnown = () =>
       Boolean(this.#environment[REMOTE_VARIABLES.sb]) ||
       this.#namedZones.length === 0 ||
       nb === this.#getHostEndpoint("nb").remotes;
-    // The remotes identify the zone, so its label may be out of date.
+    // Omit the name, so that an outdated label in the config file does not reject a zone that was selected by
+    // its remotes.
     return {
       name: null,
       nb: named?.nb ?? this.#getDefaultEndpoint("nb"),

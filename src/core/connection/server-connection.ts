@@ -14,7 +14,10 @@ import type { ProbedServer, ServerState } from "./server-status.ts";
  */
 export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
-/** How long a response shows that a server is alive. Successive stages of a command then share one response. */
+/**
+ * How long after a response `refresh` assumes that the server is still alive, and sends no request.
+ * Successive stages of a command can then share one response.
+ */
 const MAX_RESPONSE_AGE_MS = 500;
 /** The round trips of the TCP, TLS and OVSDB handshakes. */
 const HANDSHAKE_ROUND_TRIPS = 3;
@@ -38,7 +41,10 @@ export class ServerConnection {
   readonly remote: string;
   /** Since when a response is awaited, on the clock of `performance.now`; null if none is. */
   pendingSince: number | null = null;
-  /** Whether the command of the connection waits for a start slot. The server has then received no request. */
+  /**
+   * Whether the program of a `command:` remote is still waiting to be started. The server has then received
+   * no request.
+   */
   isQueued = false;
   /** An estimate of the round-trip time, in milliseconds; 0 before the first connection. */
   roundTripMs = 0;
@@ -49,7 +55,10 @@ export class ServerConnection {
   #status: DatabaseStatus | null | undefined;
   #identity: Pick<ServerState, "globalRow"> = {};
   #error: OvsdbError | null = null;
-  /** The result while a response is awaited, so that one stage does not see the request of another as a fault. */
+  /**
+   * The previous value of `result`, which stays in effect during a refresh. Without it, one caller's pending
+   * request would make the server look unreachable to the other callers.
+   */
   #lastResult: ProbedServer | null = null;
   #isRejected = false;
   #respondedAt = 0;
@@ -117,7 +126,7 @@ export class ServerConnection {
     try {
       const client = (await this.#ping()) ?? (await this.#connect());
       this.#identity = await this.#readIdentity(client);
-      // The new status can arrive together with the reply, and has then closed the client.
+      // If the leader stepped down just as it replied, `#updateStatus` has closed the client. Reconnect.
       if (this.#hasSteppedDown) return this.#awaitResponse();
       this.#error = null;
       this.#respondedAt = performance.now();
@@ -132,12 +141,16 @@ export class ServerConnection {
     [this.pendingSince, this.#lastResult] = [null, null];
   }
 
-  /** Returns null without a connection. The server closes it while this process is too busy to answer its probes. */
+  /**
+   * Sends an echo request, and returns the client, or null if a new connection is needed. For example, the
+   * server closes the connection if this process is too busy to answer its inactivity probes.
+   */
   async #ping(): Promise<OvsdbClient | null> {
     try {
       await this.#client?.session.request("echo", [], { timeout: this.#options.timeout, wait: true });
       if (!isFollower(this.#status ?? null) || !this.#options.leavesFollower) return this.#client;
-      // The server replies in order, so no request of another stage is still pending.
+      // It is safe to close the connection to the follower. The server replies in order, so the echo reply
+      // shows that the earlier requests of other callers have completed.
       void this.#client?.close();
       return null;
     } catch (error) {

@@ -45,7 +45,12 @@ export function requireMatchingLabel(
   throw new ProblemError(toPrintable(message), { code: "invalid-config", hints: [toPrintable(hint)] });
 }
 
-/** Checks that NB belongs to the selected zone, and that a default does not hide the zone of this host. */
+/**
+ * Checks that the NB of the selected zone has the expected zone name.
+ *
+ * Also rejects an ambiguous default. For example, if the config file lists only az1, but the local sockets
+ * belong to az2, the user must select a zone explicitly.
+ */
 export async function requireSelectedZone(resolver: EndpointResolver, limits: PoolLimits): Promise<void> {
   const label = resolver.selectZone().name;
   if (label === null) return;
