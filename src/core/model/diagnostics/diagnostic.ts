@@ -23,7 +23,10 @@ export interface RowRef {
 export type DecidingRow = RowRef & {
   readonly option?: string;
   readonly value?: string;
-  /** The tag of the advertising port, if the option is a tag rule; null if it has none. Either can be mistyped. */
+  /**
+   * The route tag of the advertising port, or null if the port has no tag. Set only if `option` is a tag
+   * rule, because the mistake can be in either the rule or the tag.
+   */
   readonly routeTag?: string | null;
 };
 

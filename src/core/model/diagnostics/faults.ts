@@ -66,8 +66,9 @@ export interface Fault {
   /** A description that starts in lower case and has no final period. */
   readonly text: string;
   /**
-   * The faults of which this one is an effect if they exist, the most specific first. For example, the rows show that
-   * a zone lacks its copy of a port, but only a check can find out whether the zone's controller has stopped.
+   * The possible causes of this fault, the most specific first. A listed fault need not exist. For example,
+   * if a zone lacks its copy of a port, the zone's controller may have stopped. The rows do not show that, so
+   * a check must confirm it.
    */
   readonly causedBy?: readonly FaultId[];
 }

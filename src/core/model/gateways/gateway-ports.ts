@@ -36,10 +36,12 @@ export function hasGatewayChassis(port: LogicalRouterPort): boolean {
 
 /**
  * Returns the ports at which ovn-northd applies a NAT rule. The list is empty if ovn-northd ignores the rule.
- * On a gateway router (`options:chassis`), a rule applies at every port. On other routers, a rule applies at
- * one distributed gateway port. The port in `gateway_port` is used if that column is set. Otherwise, if the
- * router has only one distributed gateway port, that port is used. If the router has several, the port whose
- * network contains the external address is used (ovn-nb(5), NAT table).
+ *
+ * On a gateway router (`options:chassis`), a rule applies at every port. On other routers, it applies at one
+ * distributed gateway port (ovn-nb(5), NAT table):
+ * 1. If the rule has a `gateway_port`, that port is used.
+ * 2. Otherwise, if the router has only one distributed gateway port, that port is used.
+ * 3. Otherwise, the port whose network contains the rule's external address is used.
  *
  * @param ports all ports of the router
  */

@@ -123,8 +123,9 @@ export function findPreferredGateway({ candidates }: PortGateways): GatewayCandi
 }
 
 /**
- * Returns the usable gateways with a higher priority than the active one. Unless the port is about to move, OVN cannot
- * reach them. The list is empty while a drain is moving the port.
+ * Returns the usable gateways that have a higher priority than the active gateway. Such a gateway should have
+ * claimed the port, so either OVN cannot reach it or the port is about to move. The list is empty if the
+ * active gateway is drained, because a move is then expected.
  */
 export function listBypassedGateways(gateways: PortGateways): GatewayCandidate[] {
   const active = gateways.candidates.find(({ chassis }) => chassis === gateways.active);
@@ -173,10 +174,11 @@ export function predictFailover(gateways: PortGateways, gateway?: string): Failo
 }
 
 /**
- * Compares the priority of a drained gateway with the priorities of the port's gateways that are in service. A
- * drain makes it `last`, and a client that resets the priorities can make it `first` or `middle` again. An equal
- * priority counts as higher. The result is also `last` if no other chassis can claim the port, because no change
- * of priorities could move such a port.
+ * Ranks a drained gateway by priority among the port's gateways that are in service. A drain makes the
+ * gateway `last`, but a client that resets the priorities can undo that. The drained gateway wins a tie. For
+ * example, if the others have the priorities 10 and 20, then 5 is `last`, 10 is `middle` and 20 is `first`.
+ *
+ * The result is also `last` if no gateway is in service, because no change of priorities could move the port.
  */
 export function rankDrainedGateway(
   { candidates }: PortGateways,

@@ -66,11 +66,12 @@ export function getCronIntervalSeconds(global: GlobalIds): number | null {
 }
 
 /**
- * Returns the values that record a successful run, or null if the existing record still covers it. A null
- * resolution removes the key.
+ * Returns the values to store in NB after a successful run, or null if no write is needed. A null
+ * `cronResolution` removes that key.
  *
  * @param now the end of the run, in milliseconds since the epoch
- * @param limitsWrites whether a write makes the zone's ovn-northd recompute
+ * @param limitsWrites whether to record at most one run per `LIMITED_RESOLUTION_SECONDS`. Set it if each
+ * write makes the zone's ovn-northd recompute.
  */
 export function buildCronRunRecord(
   global: GlobalIds,

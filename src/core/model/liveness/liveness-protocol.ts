@@ -36,16 +36,20 @@ function nameChallengeLocks(prefix: string): ChallengeLocks {
 export const SB_CHALLENGE_LOCKS = nameChallengeLocks("ovn_ic");
 
 /**
- * The challenge locks in a zone's SB for the instances that wait for the zone lock. They wait for the request lock
- * in the same order, and release it only after they have requested the one of `SB_CHALLENGE_LOCKS`. An instance
- * that is granted the zone lock while it is frozen therefore keeps this lock, and is not mistaken for OVN's
- * controller.
+ * The challenge locks of the standby instances, in a zone's SB.
+ *
+ * These locks reveal a frozen standby that has been granted the zone lock. Such an instance never requests
+ * `SB_CHALLENGE_LOCKS.request`, so it would look like OVN's controller. It holds the standby request lock
+ * instead, for two reasons:
+ * - Standbys queue for the standby request lock in the same order as for the zone lock.
+ * - A standby that becomes active releases that lock only after requesting `SB_CHALLENGE_LOCKS.request`.
  */
 export const STANDBY_CHALLENGE_LOCKS = nameChallengeLocks("ovn_ic_waiting");
 
 /**
- * The SB lock that the active controller holds while the problem in NB is its current one. Without the lock, the
- * problem may be that of an earlier instance, or may have ended.
+ * The SB lock by which the active controller confirms that the problem published in NB
+ * (`CONTROLLER_PROBLEM_KEY`) still applies. If the lock is free, the problem may have ended, or may have been
+ * published by an earlier instance.
  */
 export const CURRENT_PROBLEM_LOCK = "ovn_ic_problem";
 
@@ -65,9 +69,10 @@ export function getBacklogLock(zone: string): string {
 }
 
 /**
- * Returns the IC-SB lock that shows that a zone's SB has not bound all ports of a remote gateway to that gateway.
+ * Returns the name of the IC-SB lock by which a zone's controller signals a pending move. A move is pending
+ * if IC-SB binds a port to the remote gateway, but the zone's SB does not yet.
  *
- * @param gateway null for any gateway, while the controller is loading the bindings
+ * @param gateway null for the lock that stands for all gateways while the controller is loading the bindings
  */
 export function getPendingMoveLock(zone: string, gateway: string | null): string {
   return `ovn_ic_${hashName(zone)}_move_${gateway === null ? "any" : hashName(gateway)}`;

@@ -83,7 +83,8 @@ export const RBAC_POLICIES: Readonly<Record<string, DatabasePolicy>> = {
       "external_ids",
     ),
     Address_Set: ownRows("addresses", "external_ids"),
-    // The server has one list of updatable columns per table, which applies to the target zone too.
+    // Only `status` is updatable. The server has one list of updatable columns per table, so the target zone
+    // could also change any column that was listed for the owner.
     Service_Monitor: {
       authorization: [OWNER_COLUMN, "target_availability_zone"],
       insertDelete: true,

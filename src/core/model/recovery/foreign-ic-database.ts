@@ -30,10 +30,13 @@ export const FOREIGN_IC_REASON = "ic-database-foreign";
 type IcRemotes = Readonly<Record<IcDatabaseName, string>>;
 
 /**
- * Returns the zone's resources that IC-NB lacks, if that database is not the one that the zone has used.
+ * Detects an IC-NB other than the one that the zone has used. Returns the zone's resources that this IC-NB
+ * lacks, or null.
  *
- * OVN's controller does not record its IC-NB. Without a record, IC-NB must lack all transit switches of the zone, or
- * all transit routers if the zone has no transit switch. The zone must also have rows from other zones.
+ * If NB records the UUID of IC-NB, `findOrphans` decides. OVN's controller records no UUID. In that case,
+ * IC-NB is foreign if both of these conditions hold:
+ * - IC-NB lacks all of the zone's transit switches. For a zone without any, the transit routers are compared.
+ * - The zone has chassis, routes or ports from other zones.
  */
 export function detectForeignIcNb(view: ZoneView): OrphanedResources | null {
   if (getRecordedIcNbUuid(view) !== null) return findOrphans(view);
@@ -79,8 +82,11 @@ export function describeForeignIcDatabase(view: ZoneView, remotes: IcRemotes): D
 }
 
 /**
- * Checks whether a first reconciliation would delete a working interconnection. A zone that IC-SB lists is on its
- * own databases, so its transit switches were deleted on purpose.
+ * Checks whether the controller's first reconciliation would delete a working interconnection, because the IC
+ * databases belong to another deployment.
+ *
+ * Returns false if the zone is registered in IC-SB. The databases are then the right ones, so any missing
+ * transit switches were deleted on purpose.
  */
 export function isOnForeignInterconnection(view: ZoneView): boolean {
   const global = view.nb.NB_Global.first();
@@ -103,8 +109,11 @@ export function describeForeignInterconnection(view: ZoneView, remotes: IcRemote
 }
 
 /**
- * Checks whether a controller that has refused the IC databases may test them again. Databases and switches are
- * restored one after the other, and the first of them must not cause the deletion of the rest.
+ * Checks whether a controller that has refused the IC databases may evaluate them again. It may if IC-NB has
+ * all of the zone's transit switches, routers and declared ports, or if `IC_NB_UUID_KEY` is set in NB.
+ *
+ * A partial restore is not enough. For example, a controller that resumed as soon as ts1 was restored would
+ * delete the zone's copy of ts2.
  */
 export function mayResume(view: ZoneView): boolean {
   return (

@@ -20,9 +20,13 @@ export function hasOnlyForeignDatapaths({ nb, sb }: ZoneView): boolean {
 }
 
 /**
- * Explains why SB belongs to another zone than NB, or returns null. A false positive stops a controller, so both the
- * datapaths and the gateways must show it. A restored NB has foreign datapaths until ovn-northd has caught up.
- * A zone's gateways are remote in its own SB if it has taken the name of another zone.
+ * Explains why SB belongs to another zone than NB, or returns null.
+ *
+ * A false positive would stop the controller, so both of these signs are required:
+ * - No datapath in SB matches a switch or router in NB. On its own, this also happens after NB is restored,
+ *   until ovn-northd has caught up.
+ * - SB has one of the zone's IC-SB gateways as a remote chassis, and none as a local chassis. On its own,
+ *   this also happens if the zone has taken the name of another zone.
  */
 export function describeForeignSb(
   view: ZoneView,

@@ -7,8 +7,11 @@
  */
 
 /**
- * The first version with a change on each stable branch, oldest first. All branches after the last entry have the
- * change, and the other branches lack it. An empty list means that no version has the change.
+ * The first version that has a change on each stable branch, oldest first. An unlisted branch has the change
+ * only if it is newer than the last entry. An empty list means that no version has the change.
+ *
+ * For example, with `["24.03.8", "25.03.3"]`, the versions 24.03.9 and 25.09.0 have the change, but 24.09.1
+ * and 25.03.2 do not.
  */
 export type FirstVersions = readonly `${number}.${number}.${number}`[];
 

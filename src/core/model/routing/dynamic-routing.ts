@@ -9,8 +9,9 @@ export function hasDynamicRouting(router: LogicalRouter): boolean {
 }
 
 /**
- * Checks whether a zone has an IC-SB route from a routing protocol. The origin is not conclusive, because it is
- * `connected` in OVN 26.03. Only such a route has its router as the source row.
+ * Checks whether an IC-SB route comes from a routing protocol. Only such a route names its router as its
+ * source row, so that `nb-id` equals `lr-id`. The `origin` column is not conclusive, because OVN 26.03 sets
+ * it to `connected`.
  */
 export function isDynamicIcRoute(route: Route): boolean {
   return ROUTE_SOURCE_KEY.has(route) && ROUTE_SOURCE_KEY.get(route) === ROUTE_ROUTER_KEY.get(route);

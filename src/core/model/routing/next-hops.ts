@@ -267,7 +267,8 @@ const isJoinSwitch = memoizePerPass((view: ZoneView, ls: LogicalSwitch) => {
     if (peer === undefined) return false;
     routers.add(view.nbIndexes.routerByPort.get(peer._uuid));
   }
-  // One router can have a port for each subnet of a switch that has no VM yet.
+  // Count routers instead of ports. A switch that has no VM yet can have several ports of one router, one for
+  // each subnet, and is not a join switch.
   return routers.size > 1;
 });
 

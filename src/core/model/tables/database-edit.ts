@@ -52,8 +52,9 @@ export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
    */
   fill(transaction: Transaction<Schemas[D]>): void;
   /**
-   * @internal The edit that is shown and committed instead. `fill` then only predicts the effects on the zones. A
-   * change can have one such edit per database.
+   * @internal An edit with access to all of the server's tables. If it is set, it is shown and committed
+   * instead of `fill`, and `fill` only predicts the effects on the zones. A change can have one such edit per
+   * database.
    */
   readonly complete?: CompleteEdit;
   /**

@@ -41,7 +41,11 @@ export function listMisownedRows({ unfilteredIcSb, sources }: OwnerView): Misown
   return found;
 }
 
-/** Checks whether a row has an owner and refers to a zone or an Encap that does not belong to that owner. */
+/**
+ * Checks whether a row contradicts its RBAC owner. For example, a route is misowned if its owner is az1 but
+ * its `availability_zone` is az2. A gateway is also misowned if it uses another zone's Encap. A row without
+ * an owner is never misowned.
+ */
 export function isMisowned(icSb: IcSbRows, row: ZoneTableRow): boolean {
   const owner = row[OWNER_COLUMN];
   if (owner === "") return false;
