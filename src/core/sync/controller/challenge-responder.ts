@@ -13,7 +13,10 @@ export class ChallengeResponder {
     readonly unsubscribe: () => void;
   } | null = null;
   #isPreparing = false;
-  /** The connection on which this responder reached the head of the queue, and so regains the lock after a theft. */
+  /**
+   * The connection on which the server granted the request lock in the normal way, without a steal. On that
+   * connection, the responder automatically regains the lock after each challenge.
+   */
   #grantedOn: Connection | null = null;
   #overtaking: "idle" | "checking" | "stealing" = "idle";
 
@@ -45,9 +48,12 @@ export class ChallengeResponder {
   }
 
   /**
-   * Steals the request lock if this responder is queued behind another client, whose host may have died. That
-   * client regains the lock with each challenge, so call this periodically. A live responder at the head of the
-   * queue does not steal the lock back. Never rejects.
+   * Steals the request lock if this responder is queued behind another client, such as a former controller
+   * whose host has died. Never rejects.
+   *
+   * Call this method periodically, because the server returns the lock to the other client after each
+   * challenge. Two live responders do not keep stealing from each other, because the first in the queue never
+   * steals.
    */
   async overtakeHolder(): Promise<void> {
     const { connection } = this.#session;

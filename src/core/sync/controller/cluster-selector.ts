@@ -38,7 +38,11 @@ export class ClusterSelector {
   readonly #states = new WeakMap<ServerConnection, ServerState | null>();
   /** The identity that was recorded when the probes were started. */
   #recordedUuid: string | null = null;
-  /** The identity that was recorded when the controller accepted another one without a reply from all remotes. */
+  /**
+   * The identity of the database that the zone used before. It is set if the controller accepts a new
+   * identity while a remote is unreachable, so that the controller can switch back if the old cluster
+   * returns.
+   */
   #previousUuid: string | null = null;
   /** The warning that was last reported; null if the remotes agree. */
   #warning: string | null = null;
@@ -95,7 +99,10 @@ export class ClusterSelector {
     await Promise.all(probes.map((probe) => probe.close()));
   }
 
-  /** Discards all results, because those from before a new identity was recorded would look like a split. */
+  /**
+   * Replaces all probes and discards their results. A result from before NB recorded a new identity could
+   * still have the old identity, which would look like a split.
+   */
   #restartPolling(recorded: string | null): void {
     void this.stopPolling();
     this.#recordedUuid = recorded;
@@ -129,8 +136,10 @@ export class ClusterSelector {
   }
 
   /**
-   * Whether the replica shows nothing about the server that receives transactions. A client without a usable
-   * relay selects a server for reading independently. With a relay, the client compares the two itself.
+   * Whether the client reads from one server and writes to another, so that the replica's identity may not be
+   * that of the written database. This can happen if no configured relay is usable, because the client then
+   * selects a server for reading independently. The value is false while a relay is in use, because the
+   * client itself compares the relay with the server.
    */
   get #writesToAnotherServer(): boolean {
     const { replicationSource: source, session } = this.#connection.client;
@@ -138,9 +147,13 @@ export class ClusterSelector {
   }
 
   /**
-   * Lists the remotes whose identity is known and matches. A member counts as having the identity of its
-   * leader, because it may not have received the restore of a backup yet. Until the leader has replied, a
-   * cluster has the recorded identity if any of its members has it.
+   * Lists the remotes whose state is known and satisfies `matches`.
+   *
+   * A cluster member may lag, for example just after a backup was restored. Each member is therefore tested
+   * with the first of these states that is available:
+   * 1. The state of its cluster's leader.
+   * 2. The state of a member of its cluster that has the recorded identity.
+   * 3. Its own state.
    */
   #listRemotes(matches: (state: ServerState) => boolean): string[] {
     const known = this.#probes.flatMap((probe) => {

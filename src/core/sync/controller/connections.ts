@@ -60,7 +60,10 @@ export class DatabaseConnection<S extends OvsSchema> {
   /** The remotes that do not lead to a usable server. */
   readonly #unusableRemotes = new Set<string>();
   readonly #remoteCount: number;
-  /** Unlike the session's error, this one outlasts a reconnection, because the next dump may fail in the same way. */
+  /**
+   * The last connection error. Unlike `session.lastError`, it is kept after a reconnect until the replica is
+   * complete, because the next dump may fail in the same way.
+   */
   #lastError: OvsdbError | null = null;
   #schema: DatabaseSchema | null = null;
   /** The tables and columns that the server had when `schemaChanged` was last called. */

@@ -47,7 +47,7 @@ import type { ZoneLockLease } from "./zone-lock-lease.ts";
  */
 const NORTHBOUND_WAIT_MS = 1000;
 
-/** How long an administrative controller that is never idle postpones the search for misowned rows. */
+/** The longest time that `#updateOwnedRowMonitoring` waits for the scheduler to become idle. */
 const MAX_OWNED_ROWS_DELAY_MS = 60_000;
 
 /**
@@ -98,7 +98,10 @@ export class Controller {
   #rbacErrors: readonly string[] = [];
   #lostRbac: readonly string[] = [];
   #foreignDatabase: Diagnostic | null = null;
-  /** The result for the IC databases, as of the last time that all replicas were complete. */
+  /**
+   * Why the IC databases belong to another deployment, or null if they do not. It is updated only while all
+   * replicas are complete.
+   */
   #foreignInterconnection: Diagnostic | null = null;
   #tickScheduled = false;
   #timer: NodeJS.Timeout | null = null;
@@ -667,8 +670,11 @@ export class Controller {
   }
 
   /**
-   * Extends the monitor conditions of an administrative controller to the rows of all zones, so that it can
-   * delete misowned rows. The additional rows are requested after the initial work, which they would delay.
+   * Extends the monitor conditions to the IC-SB rows of all zones, so that the controller can delete misowned
+   * rows (see `isMisowned`). This applies only to an administrative controller: one whose connection is
+   * unrestricted although IC-SB has RBAC.
+   *
+   * The additional rows would delay the initial work, so they are requested after it.
    */
   #updateOwnedRowMonitoring(): void {
     const { view, scheduler } = this;

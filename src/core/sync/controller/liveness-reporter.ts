@@ -31,7 +31,10 @@ const CHECK_INTERVAL_MS = 1000;
 /** The number of checks for which an outage must last until it is published. This outlasts a restart or an election. */
 const OUTAGE_CHECKS_UNTIL_PUBLISHED = 6;
 
-/** The same for other problems. A setup script often fixes them with its next command. */
+/**
+ * The number of checks for which a `blocked` problem must last until it is published. A setup script often
+ * fixes such a problem with its next command.
+ */
 const BLOCKED_CHECKS_UNTIL_PUBLISHED = 2;
 
 /** The maximum length of one published reason, which can quote a server. */
@@ -68,7 +71,7 @@ export class LivenessReporter {
   readonly #publisher: StatusPublisher;
   readonly #tracked = new Map<string, TrackedProblem>();
   #challenge: { readonly zone: string; readonly locks: ChallengeLocks } | null = null;
-  /** Whether the instance was only loading rows at the last check, and has been since. */
+  /** Whether loading rows has been the instance's only problem ever since the last periodic check. */
   #isLoadingSlowly = false;
   /** Updated only by the periodic check, which limits the writes to NB. */
   #writeConflict: string | null = null;
@@ -95,7 +98,8 @@ export class LivenessReporter {
     );
     this.#publisher = new StatusPublisher(nb, () => host.wake(), onStatusError);
     this.#problemLock = sb.client.lock(CURRENT_PROBLEM_LOCK);
-    // A frozen IC-SB delivers no challenge, so the challenge in SB must also test the connections.
+    // A challenge in SB also pings all databases. A frozen IC-SB server delivers no challenges, so the ping
+    // of the IC-SB responder would never detect it.
     this.#sbResponder = new ChallengeResponder(sb.client.session, () => void this.pingDatabases());
     this.#standbyResponder = new ChallengeResponder(sb.client.session, () => {});
     host.locks.zoneLock.onChange(() => this.#updateSbResponders());
@@ -158,7 +162,8 @@ export class LivenessReporter {
     for (const key of this.#tracked.keys())
       if (!problems.some((problem) => problem.key === key)) this.#tracked.delete(key);
     this.#isLoadingSlowly &&= isOnlyLoading(problems);
-    // A large dump is a backlog like any other. A small one ends at once, and may reveal a problem.
+    // Respond during a long load, because the instance is only busy. Wait for a short load to finish, because
+    // its rows may reveal a problem.
     const canWork = isActive && (problems.length === 0 || this.#isLoadingSlowly);
     this.#icSbResponder.setLocks(canWork ? this.#getChallengeLocks() : null);
     if (!canWork) this.#setWorkLocks([]);
@@ -206,7 +211,8 @@ export class LivenessReporter {
     this.#writeConflict = conflict?.name ?? null;
     for (const key of new Set(problems.filter(({ kind }) => kind !== "loading").map(({ key }) => key)))
       this.#track(key).checks++;
-    // In SB, a previous instance has lost the request lock together with the zone lock.
+    // Only the responder in IC-SB can be queued behind a previous instance. In SB, that instance has lost the
+    // request lock together with the zone lock.
     void this.#icSbResponder.overtakeHolder();
     this.update();
   }
@@ -219,7 +225,7 @@ export class LivenessReporter {
   #publish(problems: readonly InstanceProblem[]): string | null {
     // The write would wait for the frozen server, and would be outdated when it is committed.
     if (this.#echoProbes.nb.isSilent || this.#echoProbes.sb.isSilent) return null;
-    // A run from cron exits as soon as it is blocked.
+    // A run from cron exits as soon as it is blocked, so it must publish the problem without a delay.
     const blocked = this.#mode === "cron" ? 0 : BLOCKED_CHECKS_UNTIL_PUBLISHED;
     const requiredChecks = {
       loading: Number.POSITIVE_INFINITY,
@@ -232,7 +238,8 @@ export class LivenessReporter {
       return tracked.publishedText ?? [];
     });
     const reason = joinReasons(reasons);
-    // The lock may be that of another zone. Only a lasting outage is published before that is decided.
+    // Until the databases are checked, SB and its zone lock may belong to another zone than NB. During that
+    // time, write to NB only to publish a lasting problem.
     if (reason === null && !this.#host.areDatabasesChecked()) return null;
     const [firstExpiry] = Array.from(this.#certificates.values(), ({ expiry }) => expiry).sort();
     this.#publisher.publish(
@@ -261,7 +268,11 @@ export class LivenessReporter {
   }
 }
 
-/** Returns the gateways that have a port in IC-SB whose copy in SB is bound elsewhere, or may be. */
+/**
+ * Returns the gateways with a pending move: IC-SB binds a port to the gateway, but the zone's SB does not
+ * yet. A port whose SB binding is still being fetched also counts. Returns `[null]`, which stands for all
+ * gateways, while a Port_Binding table is incomplete.
+ */
 function findPendingGateways(view: ControllerView): Iterable<string | null> {
   if ([...view.incompleteTables].some((table) => table.endsWith("Port_Binding"))) return [null];
   const gateways = new Set<string>();

@@ -24,8 +24,9 @@ const CHECK_INTERVAL_MS = 1000;
 const ECHO_CHECKS_PER_ANNOUNCEMENT = 3;
 
 /**
- * The number of checks for which the holder of the zone lock may use an IC database with another identity. This
- * is enough to switch to a reachable cluster, and shorter than the time to give up on an unreachable one.
+ * The number of checks until the holder of the zone lock hands over because an IC database lacks the identity
+ * that NB records. `ClusterSelector` needs less time to switch to a reachable cluster, and more time to give
+ * up on an unreachable one.
  */
 const FOREIGN_CHECKS_UNTIL_LOST = 3;
 
@@ -53,7 +54,10 @@ const RECONCILIATION: Capability = {
   description: "use all databases",
 };
 
-/** This capability is separate, because a standby must also be able to take over on a recreated database. */
+/**
+ * The capability to reconcile on the IC databases that NB records. `RECONCILIATION` does not require those
+ * databases, because a standby must also be able to take over after a database was recreated.
+ */
 const RECONCILIATION_WITHOUT_RESET: Capability = {
   ...RECONCILIATION,
   signalLock: "ovn_ic_standby_identity",
@@ -169,7 +173,8 @@ export class ZoneHandover {
       const { failure } = host.connections[name];
       return failure === null ? [] : [`${SCHEMAS[name].name} is unreachable (${failure})`];
     });
-    // The disconnect suspends the scheduler, so that no transaction is in flight at a later announcement.
+    // A transaction that waits for a silent server prevents the handover below. Dropping the connection
+    // suspends the scheduler, so that no transaction is in flight at the standby's next announcement.
     if (missing.length > 0) for (const name of lost) this.#health[name].reconnectIfSilent();
     const certificateProblem = needsZoneCertificate ? host.describeCertificateProblem() : null;
     if (certificateProblem !== null) problems.push(certificateProblem);

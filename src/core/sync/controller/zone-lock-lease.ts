@@ -16,8 +16,11 @@ const LEASE_DURATION_MS = 1000;
  */
 const RENEWAL_AGE_MS = 250;
 /**
- * The number of consecutive late replies that permit one write. After one late reply, the process may have been
- * suspended. Another one shows that the connection is still open, and that SB is too distant for a lease.
+ * The number of consecutive late echo replies after which one write is allowed without a lease. A reply is
+ * late if the lease that it grants has already expired.
+ *
+ * One late reply may mean that this process was suspended. A second one shows that the connection is still
+ * open, and that a round trip to SB takes longer than the lease.
  */
 const MAX_LATE_REPLIES = 2;
 

@@ -68,7 +68,8 @@ async function findSilentInstance(sb: Session, limits: ProbeLimits): Promise<str
     const [isLocked, hasResponder, hasStandby] = await Promise.all(
       locks.map((name) => isLockHeld(sb, name, limits)),
     );
-    // OVN's controller holds neither request lock. An instance that froze as a standby holds only the second one.
+    // OVN's controller holds neither request lock, so it cannot be challenged. An instance that froze as a
+    // standby holds only `STANDBY_CHALLENGE_LOCKS.request`.
     if (!isLocked || !(hasResponder || hasStandby) || sb.connection !== connection) return null;
     const state = await (hasResponder ? ofHolder : ofStandby).poll(sb, limits);
     if (state !== "waiting") return null;

@@ -216,8 +216,11 @@ class SyncPass {
   }
 
   /**
-   * Reads the rows that a controller reads. If the simulated writes extend a monitor condition, as the port of a new
-   * router does, the simulation has lacked rows. It is then repeated without that condition.
+   * Runs a dry run on the rows that the monitor conditions select.
+   *
+   * A simulated write can widen a condition, as the port of a newly attached router does. The simulation has
+   * then missed rows that a real controller would fetch. In that case, the dry run is repeated without that
+   * condition, so that it reads the whole table.
    */
   async simulate(conditions = CONTROLLER_RULES.conditions): Promise<SyncResult> {
     const rules = { ...CONTROLLER_RULES, conditions };

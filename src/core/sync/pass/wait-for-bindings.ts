@@ -22,7 +22,9 @@ function listUnboundPorts(view: ZoneView): string[] {
 
 /** Describes the bindings that another process has yet to create. Returns null if all of them exist. */
 export function describeMissingBindings({ view }: Controller): string | null {
-  // A restricted controller never gets the lock, and a holder that lacks a free key reports that itself.
+  // Wait for tunnel keys only if this controller is queued for the IC-SB lock. A controller that RBAC
+  // restricts never gets that lock. If this controller holds the lock and finds no free key, it reports that
+  // separately.
   const datapaths = view.leader || view.restricted ? null : summarizeMissingDatapaths(view);
   if (datapaths !== null)
     return `the controller that holds the IC-SB lock has not allocated a tunnel key for ${datapaths}; check the other zones' controllers`;

@@ -75,7 +75,8 @@ function planAll(
     else if (!hasChanges())
       view.withContext({ icSbReset: { holdsRows: heldRows.length > 0 } }, () => planItems(reconciler));
   }
-  // The zone's own changes can make held rows desired again.
+  // Warn about held rows only if no other change is planned. After such a change, the rows may no longer need
+  // to be deleted.
   if (period !== null && heldRows.length > 0 && !hasChanges())
     options.warn?.(describeHeldRows(view, period, heldRows));
   return DATABASE_NAMES.flatMap((database) => {

@@ -35,7 +35,10 @@ interface GraceTimer {
 const MAX_LATENESS_MS = 100;
 const EXTENSION_MS = 1000;
 
-/** If a healthy subject has a fault by now, its grace period starts with the next update. */
+/**
+ * The timer of a subject that was healthy at the last `update`. Its state is `running`, so that a new fault
+ * is tolerated until the next `update` starts the grace period.
+ */
 const HEALTHY: GraceTimer = { state: "running", deadline: Number.POSITIVE_INFINITY };
 const EXPIRED: GraceTimer = { state: "expired", deadline: Number.POSITIVE_INFINITY };
 

@@ -36,9 +36,11 @@ export const ALL_KEYS: unique symbol = Symbol("all keys");
 export type WorkKeys = readonly (string | Iterable<string> | NewRowKey)[] | typeof ALL_KEYS;
 
 /**
- * The key of a work item that is affected by a new row, where the item may have inserted that row itself. If it
- * has, the scheduler does not plan the item again. The reconciler must be `independent`, and its plan must be
- * empty once all planned insertions are applied.
+ * A work key that a watch returns for an inserted row, together with that row. If the work item inserted the
+ * row itself, the scheduler does not plan the item again (see `insertion-tracker.ts`).
+ *
+ * Only an `independent` reconciler may return such a key. Its plan must be empty once all planned insertions
+ * are applied.
  */
 export interface NewRowKey {
   readonly key: string;

@@ -128,7 +128,8 @@ export class CommitOutcomeHandler {
     const { status, text = status } = outcome;
     if (status === "unavailable") this.#writeFailures.set(database, { text, items: new Set(items) });
     else if (status === "committed") this.#writeFailures.delete(database);
-    // The server validates a transaction before it writes, so a rejection shows nothing about other items.
+    // Any other outcome clears the failure only for this transaction's items. The server validates a
+    // transaction before it writes, so a rejection does not show that the server can write again.
     else for (const item of items) this.#writeFailures.get(database)?.items.delete(item);
   }
 

@@ -47,8 +47,10 @@ function listRequestedKeys({ nb, sbIndexes }: ZoneView): RequestedKeys {
 }
 
 /**
- * Returns the new keys of rows that share a key space. A row loses its key to a request, unless that row has
- * requested the key itself.
+ * Returns the new tunnel keys of rows whose keys must be distinct.
+ *
+ * For example, if row A newly requests the key 5, and row B has that key, then A gets 5 and B gets a free
+ * key. If B also requests 5, B keeps it, and the request of A is ignored.
  */
 function assignKeys<U extends Uuid>(
   rows: readonly { readonly _uuid: U; readonly tunnel_key: number | bigint }[],

@@ -64,7 +64,8 @@ export const addressSetReconciler: Reconciler = {
     icSb: { Address_Set: (change) => oldAndNewRows(change).map(({ name }) => name) },
   },
   *keys(view) {
-    // With a table scan, the monitor's result for every tenant would depend on the sets of all others.
+    // Use indexes instead of table scans. The `monitor` command records which rows each result has read, so a
+    // scan would make every tenant's result depend on the address sets of all tenants.
     const advertised = view.sb.Address_Set.indexBy(
       "advertised",
       (set) => ADVERTISED_ADDRESS_SET_OPTION.has(set) || undefined,

@@ -44,12 +44,15 @@ export const icNbUuidReconciler: Reconciler = {
 };
 
 /**
- * Records the grace period of IC-SB while rows are held. The new identity hides the reset, so it is recorded only
- * after all other work, including the held deletions, is complete. The same applies to the period that other zones
- * request, because a recreated IC-SB has lost their requests.
+ * Records the identity of IC-SB in NB. While deletions are held after a reset, it records only the grace
+ * period.
  *
- * Until the identity is recorded, every run detects the reset again. A run that is killed therefore cannot
- * shorten the grace period.
+ * A reset is detected by a difference from the recorded identity. The new identity is therefore recorded only
+ * after all other work, including the held deletions, is complete. Until then, every run detects the reset
+ * again, so a run that is killed cannot shorten the grace period.
+ *
+ * The period that other zones request (`PEER_GRACE_KEY`) is not updated earlier either, because a recreated
+ * IC-SB has lost their requests.
  */
 export const icSbUuidReconciler: Reconciler = {
   name: "ic-sb-uuid",
@@ -86,8 +89,11 @@ const getIcNbUuid = ({ icNb }: ZoneView) => icNb.IC_NB_Global.first()?._uuid;
 const getIcSbUuid = ({ icSb }: ZoneView) => icSb.IC_SB_Global.first()?._uuid;
 
 /**
- * Gives IC-SB an identity. A recreated database would otherwise count as recreated forever, and the peers of a cron
- * job could not detect a reset. With newer schemas, the reconciler of the sequence numbers inserts the row.
+ * Inserts the missing IC_SB_Global row, whose UUID is the identity of IC-SB. The row is needed in two cases:
+ * - IC-SB was recreated. Without a new identity to record, it would count as recreated forever.
+ * - This zone runs from cron. Without an identity, the other zones could not detect a reset.
+ *
+ * If the schemas have `nb_ic_cfg`, the reconciler of the sequence numbers inserts the row instead.
  */
 function insertGlobalRow(view: ControllerView, plan: Plan): void {
   if (view.zone === null || view.restricted || view.supports(SEQUENCE_NUMBERS_FEATURE)) return;

@@ -30,7 +30,10 @@ export function listReaddressedPorts({ nb }: ZoneView): string[] {
     .map(({ name }) => name);
 }
 
-/** Lists the names of the held ports whose address a port with another name may have taken. */
+/**
+ * After a reset of IC-SB, lists the names of the remote ports in NB that share an address with `binding` on
+ * its transit switch. `binding` may be such a port under a new name, which releases the port's held deletion.
+ */
 export function listReplaceablePorts(view: ZoneView, binding: PortBinding | null): string[] {
   if (binding === null || detectIcSbReset(view) === null) return [];
   const ls = findSwitchForTransitSwitch(view, binding.transit_switch);

@@ -65,11 +65,14 @@ function isAdministrative(view: ZoneView): boolean {
 }
 
 /**
- * Decides whether a row needs an owner or must be deleted. A misowned row of this zone is deleted, because
- * every controller ignores the row and no other restricted zone may delete it. Such a row results when OVN's
- * controller takes over a port and leaves the owner unchanged.
- *
- * An administrative controller also evicts the misowned rows of other zones, even without the IC-SB lock.
+ * Selects the action for an IC-SB row under RBAC, or null if none is needed:
+ * - `claim`: set the owner of a row that belongs to this zone and has no owner. This needs an unrestricted
+ *   connection.
+ * - `delete`: delete a misowned row whose owner is this zone. Every controller ignores the row, and no other
+ *   restricted zone may delete it. Such a row results when OVN's controller takes over a port and leaves the
+ *   owner unchanged.
+ * - `evict`: delete a misowned row of another owner. This needs an unrestricted connection, but not the IC-SB
+ *   lock.
  */
 function selectAction(view: ZoneView, row: ZoneTableRow): "claim" | "delete" | "evict" | null {
   if (!view.hasRbac || view.zone === null) return null;
@@ -84,9 +87,11 @@ function selectAction(view: ZoneView, row: ZoneTableRow): "claim" | "delete" | "
 }
 
 /**
- * Checks that a misowned row is not merely the result of renaming an Availability_Zone row by hand, which
- * `ovn-icctl az adopt` repairs without deleting rows. After such a rename, no zone has the owner's name, and no
- * gateway has the zone's new name as its owner.
+ * Checks whether a row is misowned because its owner is wrong, and not because its Availability_Zone row was
+ * renamed by hand. `ovn-icctl az adopt` repairs such a rename without deleting rows.
+ *
+ * For example, after az1 is renamed to az9, its rows still have the owner az1. The result is then false,
+ * because no zone is named az1, and no gateway has the owner az9.
  */
 function isOwnerWrong(view: ZoneView, row: ZoneTableRow): boolean {
   const { zoneByName, gatewayByZone } = view.icSbIndexes;

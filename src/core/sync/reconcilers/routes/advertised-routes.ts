@@ -279,7 +279,8 @@ function* scanOwnIcRoutes(view: ZoneView): Generator<Route, void, void> {
 
 /** Returns the work keys of the prefixes that satisfy a condition. */
 function keysForMatchingPrefixes(view: ZoneView, matches: (prefix: string) => boolean): string[] {
-  // A route without a source may still be waiting for its replacement, and a filter ends the wait.
+  // Include the existing IC-SB routes. A route whose NB source was deleted can remain there until its
+  // replacement exists, but must be withdrawn at once if a filter now rejects it.
   const existing = [...scanOwnIcRoutes(view)];
   return [...view.nb.Logical_Router]
     .flatMap((router) =>
@@ -484,7 +485,8 @@ function buildDesiredRoutes(
     const key = getIcRouteKey(candidate, nexthop);
     const winner = winners.get(key);
     if (winner === undefined) winners.set(key, { candidate, nexthop });
-    // Several ports can have the same aggregate, and a routing protocol can return it. Neither is a mistake.
+    // Do not warn about a duplicate of an aggregate. Several ports can have the same aggregate, and the
+    // router can learn its own aggregate back from a routing protocol.
     else if (candidate.kind !== "aggregate" && winner.candidate.kind !== "aggregate")
       warnDuplicate(plan, candidate, winner.candidate, text);
   }

@@ -109,8 +109,11 @@ const LOAD_BALANCER_RULES: readonly RejectionRule<AdvertiseContext>[] = [
 const SUPPRESSION_RULE: RejectionRule<AdvertiseContext> = { name: "aggregate", check: checkNotAggregated };
 
 /**
- * The rules for an aggregate. The filters apply to its contributors instead. An aggregate with a contributor
- * must not be rejected unless another route covers the same network, because the contributor is suppressed.
+ * The advertising rules for an aggregate. They omit the prefix filters, which apply to the aggregate's
+ * contributors instead: the more specific routes that it replaces.
+ *
+ * Contributors are not advertised themselves, so they depend on the aggregate. An aggregate that has a
+ * contributor must therefore not be rejected, unless another route covers the same network.
  */
 const AGGREGATE_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   { name: "advertising-enabled", check: ({ view }) => checkAdvertisingEnabled(view) },

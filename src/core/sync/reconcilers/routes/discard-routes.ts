@@ -115,9 +115,12 @@ export const discardRouteReconciler: Reconciler = {
 };
 
 /**
- * Returns the route tables of the transit ports on which a router advertises an aggregate. The result is
- * empty if the router is connected to the same network. A dynamic route does not replace the discard route,
- * because it may be the aggregate itself, which would send the packets back to another zone.
+ * Returns the route tables that need a discard route for the aggregate `network`. These are the tables of the
+ * transit ports on which the router advertises the aggregate.
+ *
+ * No discard route is needed if the router is directly connected to the same network. A dynamic route to the
+ * network is not enough: it may be the aggregate itself, learned back from a routing protocol, and would send
+ * the packets back to another zone.
  */
 function listUnprotectedTables(view: ZoneView, router: LogicalRouter, network: string): string[] {
   const prefix = parsePrefix(network);
@@ -129,8 +132,9 @@ function listUnprotectedTables(view: ZoneView, router: LogicalRouter, network: s
     const table = ROUTE_TABLE_OPTION.get(routerPort) ?? "";
     const aggregate = findCoveringAggregate({ router, routerPort }, prefix);
     if (aggregate?.text !== network) {
-      // Any zone can write to IC-SB, so an IC-SB row must not be sufficient to create a discard route. An
-      // existing discard route stays, because a removed aggregate is advertised until its replacements exist.
+      // IC-SB has the aggregate, but NB does not configure it. Create no discard route, because any zone
+      // could have written the IC-SB row. Keep an existing discard route, because a removed aggregate stays
+      // advertised until its replacements exist.
       const routes = STATIC_ROUTES_BY_NETWORK.find(view, router, network);
       if (routes.some((row) => isDiscardRoute(row) && row.route_table === table)) tables.add(table);
       continue;

@@ -123,7 +123,8 @@ function keysForChangedZoneOptions(change: RowChange<NBGlobal>, view: ZoneView):
     // within the quota.
     if (ROUTE_QUOTA.isSet(view)) return ALL_KEYS;
     const routes = [...view.icSb.Route].filter((route) => isAffected(route.ip_prefix));
-    // A withdrawn route may still be waiting for its replacement, and a filter ends the wait.
+    // Include the learned routes that are no longer advertised. Such a route can remain in NB until its
+    // replacement exists, but must be deleted at once if a filter now rejects it.
     const withdrawn = [...view.nb.Logical_Router]
       .flatMap((router) => [...keysForOrphanRoutes(view, router._uuid)])
       .filter((key) => key !== null)

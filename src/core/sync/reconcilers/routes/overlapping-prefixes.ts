@@ -1,9 +1,12 @@
 /**
  * Finds the prefixes of a table that contain a network or are inside it, without scanning the table.
  *
- * The level of a prefix is its length, rounded down to whole bytes, and its block is the prefix truncated to
- * that level. A block has at most 255 distinct networks of its own level, and a network is inside one block of
- * each level. The indexes are built on first use.
+ * The indexes, which are built on first use, group prefixes by level and block:
+ * - The level of a prefix is its length, rounded down to whole bytes. 10.1.16.0/20 has level 16.
+ * - Its block is the prefix truncated to that level, here 10.1.0.0/16.
+ *
+ * A search for the prefixes that contain a network reads only one block per level. Each block has at most 255
+ * distinct networks of its own level.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { CountedTable, ZoneView } from "#core/model/index";

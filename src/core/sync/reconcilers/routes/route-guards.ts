@@ -58,7 +58,8 @@ export const ROUTE_QUOTA = new Quota<Route, "routes">({
   countRows: (view, zone) => view.icSbIndexes.routeByZone.count(zone),
   listRows: (view, zone) => {
     const routes = view.icSbIndexes.routeByZone.find(zone);
-    // Normally, the monitor condition already excludes the other transit switches.
+    // The monitor condition normally excludes the routes on switches without a local router. With
+    // `monitorsOwnedRows`, the replica has those routes too, so they must be filtered here.
     if (!(view instanceof ControllerView && view.monitorsOwnedRows)) return routes;
     const attached = new Set(listAttachedSwitchNames(view));
     return routes.filter((route) => attached.has(route.transit_switch));

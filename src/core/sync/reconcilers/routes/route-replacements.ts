@@ -61,7 +61,11 @@ const findOverlappingIcPrefixes = createOverlapFinder(
   (route) => (NON_REPLACING_ORIGINS.has(route.origin) ? [] : [route.ip_prefix]),
 );
 
-/** Checks whether the deletion of a route may wait. A dynamic route may, because it can be a returned aggregate. */
+/**
+ * Checks whether the deletion of a route may wait for a replacement. Default routes and routes to VIPs never
+ * wait. A dynamic route may wait, because it can be an aggregate that was learned back from a routing
+ * protocol.
+ */
 function isReplaceable(prefix: Prefix, origin: string | undefined): boolean {
   return !isDefaultRoute(prefix) && origin !== "loadbalancer";
 }
@@ -139,7 +143,8 @@ export const LEARNED_ROUTE_REPLACEMENTS: ReplacementRule = {
     const rejects = (port: TransitPort) =>
       findFirstRejection(LEARNING_FILTERS, { view, plan: DISCARD_WARNINGS, prefix, port }) !== null;
     if (ports.length > 0 && ports.every(rejects)) return;
-    // If the network stays reachable through another next hop, a shorter prefix would not get its traffic.
+    // If the router keeps a route to this network through another next hop, do not wait for a shorter prefix.
+    // The remaining route is the longer match, so the shorter prefix would not get the traffic.
     const hasOtherPath = listLearnableTables(view, router, network).has(row.route_table);
     const minLength = hasOtherPath ? prefix.length : MIN_REPLACEMENT_LENGTH;
     for (const text of findOverlappingIcPrefixes(view, prefix, minLength))
@@ -147,7 +152,10 @@ export const LEARNED_ROUTE_REPLACEMENTS: ReplacementRule = {
   },
 };
 
-/** Returns the IC-SB routes that equal a learned route. Each deleted ECMP member asks, so this must not scan. */
+/**
+ * Returns the IC-SB routes that equal a learned route. The lookup must not scan the routes, because it runs
+ * once for each deleted member of an ECMP group.
+ */
 export function findEqualIcRoutes(view: ZoneView, router: LogicalRouter, row: LogicalRouterStaticRoute) {
   return groupIcRoutes(view, router, networkKey(row.ip_prefix)).get(getRouteKey(row)) ?? [];
 }

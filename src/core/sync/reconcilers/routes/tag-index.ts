@@ -31,7 +31,10 @@ import { ROUTE_ROUTER_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import { isLearningEnabled } from "./learning-rules.ts";
 import { getTagRules } from "./tag-rules.ts";
 
-/** The label of the routes that every router evaluates. */
+/**
+ * A label is an index key that matches routes with routers: a router with `allow:` rules evaluates only the
+ * routes that share a label with it. Malformed routes have this label, and so does every such router.
+ */
 const MALFORMED_LABEL = "malformed";
 
 const toTagLabel = (tag: string) => joinKey("tag", tag);
@@ -120,7 +123,9 @@ export function listAffectedRouters(view: ZoneView, route: Route): readonly stri
   if (!usesAllowRules(view)) return listAttachedRouters(view, route.transit_switch);
   const { unrestricted, restricted, byLabel } = groupAttachedRouters(view, route.transit_switch);
   if (restricted.size === 0) return unrestricted;
-  // A withdrawn route stops waiting for its replacement if it is advertised again, even with a rejected tag.
+  // Include the routers that still have a learned copy, even if they reject the route's tag. A copy of a
+  // withdrawn route may be waiting for its replacement, and that wait ends when the route is advertised
+  // again.
   const holders = STATIC_ROUTES_BY_NETWORK.findForRouters(view, restricted, networkKey(route.ip_prefix))
     .filter(({ row }) => row.nexthop === route.nexthop && isLearnedRoute(row))
     .map(({ router }) => router._uuid);

@@ -20,7 +20,11 @@ export function isNearVxlanKeyLimit(view: ZoneView): boolean {
   return upperBound >= threshold && countDatapaths(view).localKeys >= threshold;
 }
 
-/** Returns the names of the transit switches that must lose `VXLAN_MODE_KEY`, because the zone has grown. */
+/**
+ * Returns the names of the transit switches from which `VXLAN_MODE_KEY` must be removed. Even the value
+ * `false` limits ovn-northd to `MAX_VXLAN_DATAPATH_KEYS` datapaths. The result is empty unless a switch has
+ * that value and the zone is near the limit.
+ */
 export const listLimitingSwitches = memoizePerPass((view: ZoneView): ReadonlySet<string> => {
   const index = view.nb.Logical_Switch.indexBy("VXLAN mode off", (ls) =>
     TRANSIT_SWITCH_KEY.has(ls) && VXLAN_MODE_KEY.has(ls) && !VXLAN_MODE_KEY.get(ls) ? "off" : undefined,
@@ -29,11 +33,14 @@ export const listLimitingSwitches = memoizePerPass((view: ZoneView): ReadonlySet
 });
 
 /**
- * Returns the value of `VXLAN_MODE_KEY` for a transit switch that is new, changes its mode or limits a grown zone.
- * Returns null if the key must be absent.
+ * Returns the value of `VXLAN_MODE_KEY` for a transit switch, or null if the key must be absent. Call it for
+ * a switch that is new, changes its mode, or is in `listLimitingSwitches`.
  *
- * Since 25.03, OVN's controller always writes the key. This controller omits `false` if the zone is near the
- * limit, or if an administrator has lifted the limit by removing the key from all other transit switches.
+ * Since 25.03, OVN's controller always writes the key. However, even `false` limits the number of datapaths,
+ * so this controller omits that value in these cases:
+ * - The NB schema is older than 25.03.
+ * - The zone is near the limit.
+ * - An administrator has lifted the limit by removing the key from all other transit switches.
  */
 export function selectVxlanModeValue(view: ZoneView, transitSwitch: string): "true" | "false" | null {
   if (view.vxlanMode) return "true";
