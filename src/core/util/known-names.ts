@@ -66,7 +66,10 @@ export function formatCreationHint(name: string, known: Iterable<string>, create
   return `${check} To create ${toPrintable(name)} instead, run ${shellQuote(create)}`;
 }
 
-/** Finds a known name that is similar to `name`, or else a part of it, as `ts1` is of the tenant `ts1/red`. */
+/**
+ * Finds the known name that the user probably meant. A similar name is preferred. Otherwise, each part of
+ * `name` between slashes is tried, so that `ts1/red` finds `ts1`.
+ */
 export function findIntendedName(name: string, known: Iterable<string>): string | undefined {
   const names = [...known];
   return findClosestMatch(name, names) ?? name.split("/").find((part) => names.includes(part));

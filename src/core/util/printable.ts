@@ -76,7 +76,8 @@ export function formatCommandLine(command: {
   const pattern = new RegExp(`(?<![\\w-])(${placeholders.join("|")})(?![\\w-])`);
   const formatPart = (part: string, i: number) => (i % 2 === 1 ? `<${part}>` : part && shellQuoteWord(part));
   const line = argv.map((word) => word.split(pattern).map(formatPart).join("") || "''").join(" ");
-  // fish still truncates the file that follows the ">", so that must not be a path.
+  // fish truncates the file that follows ">" even though it does not run the command. Insert an empty word,
+  // so that a path after a placeholder is not taken as that file.
   return line.replaceAll("> /", ">'' /");
 }
 
