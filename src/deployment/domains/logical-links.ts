@@ -53,7 +53,10 @@ export class LogicalLinks {
   readonly #readZones = new Map<string, LoadedZone>();
   /** The names of the zones that were not read. */
   readonly #unreadZones = new Set<string>();
-  /** A cache, because each tenant of a shared switch is a separate part of the domain and asks again. */
+  /**
+   * The results of `listUnreadZones` for transit switches. They are cached, because the lookup is repeated
+   * for each tenant of a shared switch.
+   */
   readonly #unreadZonesBySwitch = new Map<string, readonly string[]>();
 
   constructor(deployment: DeploymentState) {

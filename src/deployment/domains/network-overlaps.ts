@@ -39,9 +39,11 @@ export const listNetworkOverlaps = memoizePerPass((view: ZoneView, router: Logic
 });
 
 /**
- * Finds the overlap that explains why a router port does not reach a next hop: the address belongs on the other link.
+ * Finds two overlapping networks of a router that explain why a packet did not reach its next hop. The packet
+ * was sent to the link of one network, but the address belongs to the link of the other.
  *
- * @param isHost whether the next hop is the destination. It need not be in NB, and can be behind another zone's router.
+ * @param isHost whether the next hop is the packet's destination. Such a host need not have a port in NB. If
+ * the packet was sent to a transit switch, the overlap can be on a router of any zone.
  */
 export function findDivertingOverlap(
   { loadedZones }: DeploymentState,

@@ -68,7 +68,11 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
   return [...found.values()];
 }
 
-/** Lists the prefix and the next port of each of a router's own routes over a transit switch or transit router port. */
+/**
+ * Lists a router's configured routes that lead over a transit switch or through a transit router port. Each
+ * entry has the route's prefix and the IC-SB port that receives the traffic. The policies of
+ * `listPolicyRoutes` count as routes. Learned routes and `src-ip` routes are omitted.
+ */
 export const listStaticTransitRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   [...listOwnStaticRoutes(view, router), ...listPolicyRoutes(view, router)].flatMap(
     (route): [string, PortBinding][] => {

@@ -107,8 +107,11 @@ function getDomain(deployment: DeploymentState, start: LinkNode): RoutingDomain 
 }
 
 /**
- * Returns a function like `findRoutingDomain` for the parts into which some transit switches and routers divide the
- * domains. A part lists the boundaries that it is attached to. A boundary itself has no part.
+ * Cuts the routing domains into parts at their boundaries: the transit switches and transit routers that
+ * satisfy `isBoundary`. Returns a function like `findRoutingDomain` that finds the part of a member.
+ *
+ * For example, if only the boundary ts1 connects lr1 and lr2, the routers are in different parts, and both
+ * parts list ts1. For ts1 itself, the function returns null.
  */
 export function divideRoutingDomains(
   deployment: DeploymentState,

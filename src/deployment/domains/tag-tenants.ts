@@ -90,8 +90,11 @@ export function listTenantPorts(
 }
 
 /**
- * Lists the tenants with which a port is meant to exchange routes: its own, those whose routes it learns, and those
- * with a port that names its tag in an `allow:` rule. A port that learns every tag is not listed for the other ports.
+ * Lists the tenants with which a port is meant to exchange routes. For a port of the tenant red, these are:
+ * - red itself;
+ * - the tenants whose routes the port learns;
+ * - the tenants that have a port with red in its `allow:` rule. A port that learns red only because it
+ *   accepts every tag does not count.
  */
 export function listRelatedTenants(deployment: DeploymentState, port: TenantPort): TagTenant[] {
   const { transit, tag: own, routerPort } = port;

@@ -16,7 +16,10 @@ import type { TagTenant, TenantPort } from "./tag-tenants.ts";
 import { findTagTenants, formatTenant, listRelatedTenants, listTenantPorts } from "./tag-tenants.ts";
 
 const getCache = memoizeByIdentity((deployment: DeploymentState) => ({
-  /** Finds the routers and switches that are linked to a member without a switch that has tenants by tag. */
+  /**
+   * Finds the routers and switches that a member reaches without crossing a transit switch on which tags
+   * define tenants.
+   */
   findPart: divideRoutingDomains(deployment, (name) => findTagTenants(deployment, name) !== null),
   portsByPart: new Map<RoutingDomain, TenantPort[]>(),
   domainByPart: new Map<RoutingDomain, RoutingDomain | null>(),
@@ -31,7 +34,10 @@ export function listDomainTenantPorts(deployment: DeploymentState, domain: Routi
   });
 }
 
-/** Lists the ports through which a member reaches switches that have tenants by tag. Such a switch itself has none. */
+/**
+ * Lists the ports through which a member reaches the transit switches on which tags define tenants. The ports
+ * can belong to other routers on the path. The list is empty if the member is itself such a switch.
+ */
 export function listMemberTenantPorts(
   deployment: DeploymentState,
   member: RoutingDomainMember,
@@ -124,8 +130,12 @@ export function listRowTenantDomains(deployment: DeploymentState, row: RowRef): 
 }
 
 /**
- * Lists the ports that determine the tenants of a row: the port that the row describes, or that advertises it, or else
- * the ports of the row's routers. The list is empty for a row that all tenants share, such as the switch.
+ * Lists the transit ports that determine which tenants a row belongs to:
+ * - For the row of a transit port, that port.
+ * - For an IC-SB route, the port that advertises it.
+ * - For another row, such as a static route, the ports of the routers that contain the row.
+ *
+ * The list is empty for a row that all tenants share, such as their transit switch.
  */
 export function listRowTenantPorts(deployment: DeploymentState, row: RowRef): TenantPort[] {
   return listRowMembers(deployment, row).flatMap((member) => {

@@ -17,7 +17,10 @@ export function listTransits(
   return domain === null ? [] : [...domain.transitSwitches, ...domain.transitRouters];
 }
 
-/** Checks whether the transit switch or router with a name is marked as shared. */
+/**
+ * Checks whether the named transit switch or transit router is a hub: one that is marked as shared, so that
+ * other tenants may attach to it.
+ */
 export function isHub({ ic: { icNbIndexes } }: DeploymentState, name: string): boolean {
   const row = icNbIndexes.transitSwitchByName.get(name) ?? icNbIndexes.transitRouterByName.get(name);
   return row !== undefined && isSharedTransit(row);
@@ -27,7 +30,10 @@ const getLocalParts = memoizeByIdentity((deployment: DeploymentState) =>
   divideRoutingDomains(deployment, () => true),
 );
 
-/** Returns the part of a domain that is linked to a member within its zone; null for a transit switch or router. */
+/**
+ * Returns the routers and switches that a member reaches without crossing a transit switch or transit router.
+ * Returns null if the member is itself a transit switch or transit router.
+ */
 export function findLocalPart(
   deployment: DeploymentState,
   member: RoutingDomainMember,
@@ -36,8 +42,8 @@ export function findLocalPart(
 }
 
 /**
- * Lists the transit switches and routers that a router is attached to, directly or through other routers of its zone.
- * A zone's copy of a transit router has all those of its domain.
+ * Lists the transit switches and transit routers that a router is attached to, directly or through other
+ * routers of its zone. For a zone's copy of a transit router, the list covers the whole routing domain.
  */
 export function listNearestTransits(deployment: DeploymentState, router: RoutingDomainMember): string[] {
   return listTransits(findLocalPart(deployment, router) ?? findRoutingDomain(deployment, router));
@@ -66,7 +72,7 @@ export function listAttachedRouters(deployment: DeploymentState, member: RouterM
   return own.length > 0 ? own : select(listLinkedRouters(deployment, member));
 }
 
-/** Omits the hubs, unless the list has nothing else. */
+/** Removes the hubs (see `isHub`) from a list of names. A list that has only hubs is returned unchanged. */
 export function preferPrivate(deployment: DeploymentState, transits: readonly string[]): readonly string[] {
   const own = transits.filter((name) => !isHub(deployment, name));
   return own.length > 0 ? own : transits;

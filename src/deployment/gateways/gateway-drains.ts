@@ -32,7 +32,8 @@ export function listGatewayDrains(deployment: DeploymentState, zone: LoadedZone)
     .flatMap((router) => listInterconnectionPorts(view, router))
     .map((port) => ({ port, gateways: resolvePortGateways(view, port) }));
   return names.map((name) => {
-    // A drain changes only the priorities of ports on transit switches, which have no peer.
+    // Skip the ports that have a `peer`. They are not on a transit switch, so a drain does not change their
+    // priorities.
     const preferred = ports.filter(
       ({ port, gateways }) => port.peer === null && rankDrainedGateway(gateways, name) === "first",
     );

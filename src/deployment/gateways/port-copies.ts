@@ -52,8 +52,11 @@ export function listUnpublishedChanges(owner: FaultZone, name: string): PortFaul
 }
 
 /**
- * Lists the faults that make a zone send a port's traffic to the wrong place. A fault belongs to the owner if IC-SB is
- * outdated too. If the owner's databases were not read, IC-SB is taken to be current.
+ * Lists the faults that make the zone `sender` send a remote port's traffic to the wrong place.
+ *
+ * If only the sender's copy of the port is outdated, the fault belongs to the sender. If IC-SB is outdated
+ * too, the fault belongs to `owner`, the port's own zone. If the owner's databases were not read, IC-SB is
+ * assumed to be current.
  */
 export function listOutdatedCopies(
   sender: FaultZone,
@@ -84,7 +87,10 @@ export function listOutdatedCopies(
   return own.map((fault) => unpublished.find(({ cause }) => cause === fault.cause) ?? fault);
 }
 
-/** A port cannot refer to a gateway that the controller of `zone` has not copied. */
+/**
+ * Sets the possible causes of a port's faults when a database lacks the port's gateway: the gateway is not
+ * registered, or the controller of `zone` has not copied it yet.
+ */
 function attributeToGateway(
   faults: readonly PortFault[],
   { gateway }: PortLocation,
@@ -137,7 +143,10 @@ function getPortRef({ icSbIndexes, nbIndexes }: ZoneView, name: string): RowRef 
   return { database: "nb", table: "Logical_Switch_Port", uuid, name };
 }
 
-/** Returns null unless only this zone has the port, and an interconnection gateway has claimed its router port. */
+/**
+ * Reads the location of a port from the databases of its own zone. Returns null if no interconnection gateway
+ * has claimed the router port, or if every zone has its own instance of the port.
+ */
 const readOwnLocation = memoizePerPass((view: ZoneView, name: string): PortLocation | null => {
   if (isPortInEveryZone(view, name)) return null;
   const routerPort = findConnectedRouterPort(view, name);

@@ -85,7 +85,8 @@ export function findUnreadPortFault(zone: ZoneState, port: ResolvedTransitPort):
 
 const getOutages = memoizeByIdentity((deployment: DeploymentState) =>
   memoizeByIdentity((zone: ZoneState) => {
-    // The ports of some routing domains do not show that all ports are down.
+    // A state that is restricted to some routing domains lacks the other ports. It cannot show that all ports
+    // of a zone or gateway are down.
     const isComplete = deployment.scope === null;
     const ofZone = isComplete ? findZoneOutage(deployment, zone) : [];
     if (!isLoaded(zone)) return new Map([...ofZone, ...findUnregisteredGateways(deployment, zone)]);
@@ -126,10 +127,15 @@ function findFirstFault(
   return listPortFaults(deployment, zone, switchPort)[0] ?? null;
 }
 
-/** Finds out whether all ports of a zone are down, and most for one reason. A few may have been down before. */
+/**
+ * Detects an outage of a whole zone: all of its transit ports are down, and more than half have the same kind
+ * of fault. The other ports may have failed earlier for unrelated reasons, so they are not part of the
+ * outage.
+ */
 function findZoneOutage(deployment: DeploymentState, zone: ZoneState): OutageEntry[] {
   const { name, row } = zone;
-  // The monitor calls this after every change, and one working port saves the resolution of all others.
+  // Stop at the first working port, without resolving the others. The `monitor` command runs this function
+  // after every change.
   const registered = deployment.ic.icSbIndexes.portByZone.find(row?._uuid);
   if (
     registered.some(
@@ -149,7 +155,7 @@ function findZoneOutage(deployment: DeploymentState, zone: ZoneState): OutageEnt
   const outage = { id: createFaultId(first.cause, name, "*"), text: ports.length > 1 ? text : null };
   return common.map((fault) => {
     const id = findGatewayCause(deployment, fault);
-    // Two gateways that have stopped, or that are misconfigured, remain two causes.
+    // Report each stopped or misconfigured gateway separately, instead of merging it into the zone's outage.
     if (id !== null && !isFaultOfKind(id, "gateway-not-bound")) return [id, { id, text: null }];
     return [id ?? getFaultId(fault), outage];
   });
@@ -162,7 +168,10 @@ interface GatewayPort {
   readonly gateways: readonly string[];
 }
 
-/** Finds the gateways that have claimed no port, if no other gateway has taken over the ports that prefer them. */
+/**
+ * Finds the gateways that have claimed no transit port, although they have the highest priority on some. A
+ * gateway is omitted if another gateway has taken over any of those ports.
+ */
 function findIdleGateways(zone: LoadedZone, ports: readonly GatewayPort[]): OutageEntry[] {
   const { name, view } = zone;
   const active = new Set(ports.map(({ row }) => findActiveGateway(view, row)?.name));
@@ -177,9 +186,11 @@ function findIdleGateways(zone: LoadedZone, ports: readonly GatewayPort[]): Outa
 }
 
 /**
- * Finds the assigned chassis that are missing or are not gateways. A chassis counts only if several tenants use it,
- * because it is otherwise one tenant's mistake. Tenants that share a hub differ in their other transit switches,
- * or in their tags.
+ * Finds the chassis that are assigned to transit ports, but are missing or are not interconnection gateways.
+ * A chassis counts only if several tenants use it. Otherwise, the assignment is one tenant's mistake.
+ *
+ * Two routers count as different tenants if they differ in their transit switches, transit routers or route
+ * tags. For example, a router on ts-hub and ts-red differs from a router on ts-hub and ts-blue.
  */
 function findUnusableGateways(
   deployment: DeploymentState,
@@ -201,8 +212,9 @@ function findUnusableGateways(
 }
 
 /**
- * Finds the gateways that the ports of an unread zone name, but that the zone has not registered. A chassis that only
- * one of several routers uses is that tenant's mistake.
+ * For a zone that was not read, finds the gateways that its IC-SB ports refer to, but that are not
+ * registered. A gateway counts only if several routers, or all ports of the zone, use it. Otherwise, the
+ * reference is one tenant's mistake.
  */
 function findUnregisteredGateways({ ic, scope }: DeploymentState, { name, row }: ZoneState): OutageEntry[] {
   const { portByZone, gatewayByName } = ic.icSbIndexes;

@@ -82,7 +82,13 @@ function listCauses(problem: TunnelProblem, zones: readonly string[]): FaultId[]
   }
 }
 
-/** If the ends disagree, selects the one whose settings fewer gateways share, or else the one that is not the default. */
+/**
+ * Selects the end of a tunnel to which a fault is attributed. Some problems identify the chassis themselves.
+ * If the two ends merely have different settings, the first rule that distinguishes them applies:
+ * 1. The end whose settings fewer gateways share.
+ * 2. The end whose settings are not the defaults.
+ * 3. The end whose chassis name sorts first.
+ */
 function selectFaultyEnd(
   view: ZoneView,
   from: ChassisEnd,
@@ -91,7 +97,8 @@ function selectFaultyEnd(
 ): ChassisEnd {
   const { reason } = problem;
   const named = reason === "chassis-missing" ? problem.missing : problem.chassis;
-  // Transport zones are not copied between zones, so only the chassis that has them can find a difference.
+  // Controllers do not copy `transport_zones` to other availability zones. Across zones, a mismatch is
+  // therefore visible only at the chassis that sets the column, and the fault belongs to that chassis.
   const isOneSided = reason === "no-common-transport-zone" && from.zone.name !== to.zone.name;
   const isNamed = ["not-gateway", "chassis-missing", "ipsec-mismatch", "address-unusable"].includes(reason);
   if (isOneSided || isNamed) return named === from.chassis.name ? from : to;

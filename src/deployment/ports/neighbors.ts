@@ -27,7 +27,10 @@ import { findOriginalPort, walkLinkedSwitches } from "./switch-links.ts";
 
 /** The result of looking up an address on a logical switch. */
 export type Neighbor =
-  /** `port` is `owner`, or leads to the linked switch of `owner`. */
+  /**
+   * `owner` has the address. `port` is the port of the searched switch that receives the packet: either the
+   * owner itself, or the port that leads to the owner's switch.
+   */
   | { readonly state: "found"; readonly port: LogicalSwitchPort; readonly owner: ZoneSwitchPort }
   /** No port is known to have the address, but `via` can have addresses that are not in the readable databases. */
   | { readonly state: "unknown"; readonly via: LogicalSwitchPort }
@@ -96,8 +99,11 @@ function findStaticBindingPort(
 }
 
 /**
- * Finds a port that leads to a running VM that may use an address which its port does not list, as with a secondary
- * address or VRRP. On a transit switch and outside the sender's networks, only a port that lists no IP address counts.
+ * Finds a running VM that may answer ARP or neighbor discovery for an address that its port does not list,
+ * such as a secondary or VRRP address. Returns the port of `ls` that leads to the VM.
+ *
+ * If `ls` is a transit switch, or the address is outside the sender's networks, a VM counts only if its port
+ * lists no IP address at all.
  */
 function findAnsweringVm(
   deployment: DeploymentState,

@@ -39,7 +39,8 @@ function isReachedOnActiveGateway(deployment: DeploymentState, { name }: Logical
   const binding = deployment.ic.icSbIndexes.portByName.get(name);
   if (binding === undefined) return false;
   const { active, published, declaration } = resolveRegisteredPort(deployment, binding);
-  // The controller is about to clear a gateway in IC-SB, unless IC-NB declares it.
+  // For a gateway router, the gateway in IC-SB must be the chassis that IC-NB declares, or else empty. The
+  // controller is about to remove any other value.
   return active !== null && active === published && binding.gateway === (declaration?.chassis ?? "");
 }
 

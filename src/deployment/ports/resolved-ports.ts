@@ -312,8 +312,11 @@ function resolveTransitSwitchPort(deployment: DeploymentState, rows: PortRows): 
 }
 
 /**
- * Returns the gateway of a port's zone to which all other loaded zones on the transit switch pin their remote port, or
- * null. They can reach a gateway router only in this way, because IC-SB has no gateway for its port.
+ * Returns the gateway to which the other zones pin their copies of a port with `requested-chassis`. This is
+ * how they reach a gateway router, because IC-SB has no gateway for its port.
+ *
+ * Returns null unless all other loaded zones on the transit switch use the same gateway, and that gateway
+ * belongs to the port's zone.
  */
 function findRequestedGateway(deployment: DeploymentState, { name, zone, transit, binding }: PortRows) {
   const [first, ...others] = [...deployment.loadedZones.values()]

@@ -54,6 +54,7 @@ export async function identifyController(sb: Session, limits: ProbeLimits): Prom
   );
   if (!wasActive) return null;
   if (hasResponder) return "ovn-ic-tools";
-  // This project's controller also lacks the request lock if it has just exited, as `sync --once` does.
+  // A zone lock without a request lock indicates OVN's controller, but only if the zone lock is still held.
+  // This project's controller may have exited between the first two tests, as `sync --once` does.
   return isActive ? "ovn" : null;
 }

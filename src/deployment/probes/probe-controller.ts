@@ -39,7 +39,10 @@ export interface ControllerDemands {
   readonly awaitsBacklog?: boolean | undefined;
   /** The remote gateways to which it must have bound their ports in its zone's SB. Default: none. */
   readonly awaitedGateways?: readonly string[] | undefined;
-  /** Whether a peer that publishes that it runs from cron may miss an increment. Default: false. */
+  /**
+   * Whether to excuse a peer that does not acknowledge a new `nb_ic_cfg`, if IC-SB shows that the peer runs
+   * from cron. Default: false.
+   */
   readonly allowsCronPeers?: boolean | undefined;
 }
 
@@ -122,13 +125,17 @@ class ControllerProbe {
     return holder === "ovn" ? this.#observeOvnController() : this.#observeResponder();
   }
 
-  /** Returns null unless a frozen standby of this project may have been granted the zone lock. */
+  /**
+   * Challenges the first standby, to detect an instance that was granted the zone lock while it was frozen
+   * (see `STANDBY_CHALLENGE_LOCKS`). Returns null if that is ruled out.
+   */
   async #observeStandby(): Promise<LivenessObservation | null> {
     const { sb } = this.#context;
     if (!(await this.#isSbLockHeld(STANDBY_CHALLENGE_LOCKS.request))) return null;
     const state = await sb.run(({ session }) => this.#standbyChallenge.poll(session, sb.limits));
     if (state !== "waiting") return state === "blocked" ? BLOCKED : null;
-    // Only an acknowledgement shows whether the frozen instance still waits behind OVN's controller.
+    // The standby is silent, but the locks do not show whether it holds the zone lock or waits behind OVN's
+    // controller. If the zone acknowledges a new `nb_ic_cfg`, a working controller holds the lock.
     const { liveness } = (await this.#observeAcknowledgement()) ?? {};
     if (liveness?.state === "working" && liveness.evidence === "response") return null;
     const frozen =
@@ -166,12 +173,16 @@ class ControllerProbe {
       return (await this.#observeIcSbResponse()) ?? pendingFault("unresponsive", "is not responding");
     }
     if (viaIcSb !== null || error.isTransient) return observeLeaderError(error);
-    // An earlier number proves nothing: the zone may run from cron, or run a release that ignores the number.
+    // Use `nb_ic_cfg` only if this probe has incremented it. The state of an earlier value proves nothing,
+    // because the zone may run from cron, or run a release that ignores `nb_ic_cfg`.
     const acknowledgement = this.#context.increment ? await this.#observeAcknowledgement() : null;
     return acknowledgement ?? observeLeaderError(error);
   }
 
-  /** Only a missed increment is a fault of a peer, because OVN's controller never responds to a challenge. */
+  /**
+   * Observes a peer's controller through IC-SB. Without `increment`, silence is never a fault, because the
+   * peer may run OVN's controller, which does not respond to challenges.
+   */
   async #observePeer(): Promise<LivenessObservation> {
     const viaIcSb = await this.#viaIcSb;
     if (typeof viaIcSb === "string") this.activeController = "ovn-ic-tools";
@@ -186,7 +197,10 @@ class ControllerProbe {
     return response ?? pendingFault("unresponsive", "is not responding");
   }
 
-  /** Observes a peer that holds no lock in IC-SB. Its silence counts only if it is known to be able to respond. */
+  /**
+   * Observes a peer that does not hold its request lock in IC-SB, and so cannot be challenged. A missing
+   * acknowledgement is a fault only if the peer has responded in the past (see `peer-history.ts`).
+   */
   async #observePeerWithoutResponder(): Promise<LivenessObservation> {
     const acknowledgement = await this.#observeAcknowledgement();
     if (acknowledgement?.liveness.state === "working") return acknowledgement;
@@ -206,7 +220,8 @@ class ControllerProbe {
       const cron = history.runsFromCron ? "; it may have stopped, or may run from cron" : "";
       return pendingFault("unresponsive", acknowledgement.liveness.text + cron);
     }
-    // The peer may have returned to OVN's controller, which cannot respond with these schemas.
+    // Do not report a fault. The peer may have switched back to OVN's controller, which cannot respond if the
+    // schemas lack `nb_ic_cfg`.
     const text = "did not respond through IC-SB, but has responded to an earlier probe";
     const hint = "if it now runs OVN's ovn-ic, see ovn-icctl-status(8)";
     return { liveness: { state: "unknown", cause: "unresponsive", text, hint }, isPending: true };
@@ -258,7 +273,10 @@ class ControllerProbe {
     );
   }
 
-  /** Reads the locks that accompany a response. Returns null if no awaited work remains. */
+  /**
+   * Checks whether a controller that has responded has also finished the work in `ControllerDemands`. The
+   * controller signals unfinished work by holding locks in IC-SB. Returns null if no awaited work remains.
+   */
   async #observeUnfinishedWork(
     acknowledgement: LivenessObservation | null,
   ): Promise<LivenessObservation | null> {
@@ -273,7 +291,10 @@ class ControllerProbe {
     const moves = await Promise.all(
       [null, ...awaitedGateways].map((gateway) => isHeld(getPendingMoveLock(zone, gateway))),
     );
-    // The first response may have been sent to another challenger before the move. An exit releases all locks.
+    // Free move locks prove that the ports have moved only under two conditions:
+    // - A second challenge was answered. The first response may have been meant for another challenger, and
+    //   sent before the move.
+    // - The controller still holds the request lock. A controller that exits also releases its move locks.
     if (this.#hasRepeatedChallenge && !moves.includes(true) && (await isHeld(locks.request))) return null;
     this.#hasRepeatedChallenge = true;
     this.#icSbChallenge.end();

@@ -122,8 +122,11 @@ async function probeChassis(
 }
 
 /**
- * Returns the chassis among `names` that have had the timeout to acknowledge the last number that ovn-northd has
- * passed on. Unless `waits` is set, a more recent number is no evidence. Only the rows that are behind are read.
+ * Returns the chassis among `names` that have not acknowledged `NB_Global.sb_cfg` in time. Only the
+ * Chassis_Private rows that are behind are read.
+ *
+ * With `waits`, the function waits up to the timeout for the acknowledgements. Without it, a chassis is late
+ * only if ovn-northd set `sb_cfg` at least one timeout ago.
  */
 async function findLateChassis(
   nb: LeaderClient<"nb">,

@@ -104,7 +104,8 @@ async function probeDeployment(
   const openIc = <D extends IcDatabaseName>(database: D) => {
     const servers = pool.getServers(database, targets[database]);
     const probed = probeDatabase(servers, limits);
-    // A split database has several leaders, and one without quorum would be awaited a second time.
+    // Do not look for a leader if the probe finds the database unusable. A split database has several
+    // leaders. For a database without quorum, the search would only repeat the probe's wait.
     const leader = new LeaderClient(database, targets[database], limits, probed.then(getUnusableReason));
     const result = (selected === undefined ? probeDatabase(servers, limits, true) : probed).then((liveness) =>
       increment ? testDatabaseWrite(database, servers, leader, liveness, limits) : liveness,

@@ -66,8 +66,11 @@ async function readReportedState(
 }
 
 /**
- * Opens another connection only if the handshake has failed, or if a certificate is due for renewal: an established
- * connection keeps the old one.
+ * Returns a server's certificate chain, normally from the existing connection. A new connection is opened in
+ * two cases:
+ * - The connection has failed with a socket or TLS error.
+ * - A certificate that was already reported is due for renewal. It may have been renewed since, but an
+ *   established connection keeps the old certificate.
  */
 async function readServerCertificates(
   { remote, connection, hasSocketError }: ServerConnection,

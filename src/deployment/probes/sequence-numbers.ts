@@ -11,7 +11,10 @@ import { LeaderClient } from "./leader-client.ts";
 import type { LivenessObservation } from "./settle.ts";
 import { observeLeaderError, readFromLeader, settle } from "./settle.ts";
 
-/** Larger acknowledgements are invalid. Skipping past one could make the sequence number overflow. */
+/**
+ * The largest acknowledged value that `requestSequenceNumber` skips past. Larger values are ignored as
+ * invalid, because the sequence number could otherwise overflow.
+ */
 const MAX_SKIPPED_NUMBER = 2 ** 52;
 
 /** A sequence number that a component must acknowledge. */

@@ -29,7 +29,8 @@ export async function catchUp(
       const index = Number(client.session.status?.index ?? 0);
       if (isFollower(client.session.status)) leaderIndex ??= readLeaderIndex(servers, timeout / 2);
       await client.sync(remaining());
-      // The reply follows the update in which a leader reports that it has stepped down.
+      // Check the server's role again. A leader that has stepped down reports that before it replies to
+      // `sync`, so the status is now current.
       if (leaderIndex === undefined ? !isFollower(client.session.status) : index >= (await leaderIndex))
         return;
     } catch (error) {

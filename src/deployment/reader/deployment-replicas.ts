@@ -235,7 +235,8 @@ export class ReplicatedDatabase implements DatabaseId {
     ]);
     this.#client = client;
     this.#uuidReplicas.clear();
-    // The server answers in order, so these replicas are complete when the main one is.
+    // Request the UUIDs of the switches and routers first. The server answers in order, so they have arrived
+    // by the time the main replica is complete.
     for (const table of DATAPATH_TABLES) if (this.#partialTables.includes(table)) this.#count(table);
     this.#uuidReplicas.get("Logical_Switch")?.subscribe(() => this.#listener.switchesChanged?.());
     const hasBindings =
@@ -326,7 +327,11 @@ export class ReplicatedDatabase implements DatabaseId {
       this.#uuidReplicas.set(table, this.#client.replica({ [table]: { columns: [] } }));
   }
 
-  /** Lists all rows of a table that is counted, or whose parent table is replicated in full. Otherwise returns null. */
+  /**
+   * Lists the UUIDs of all rows of a table, including the rows that are not replicated. They come from the
+   * table's UUID-only replica, or else from its parent table (`PARENT_COLUMNS`) if that is replicated in
+   * full. Returns null if neither source is available.
+   */
   listUuids(table: string): Uuid[] | null {
     const counted = this.#uuidReplicas.get(table);
     if (counted !== undefined)

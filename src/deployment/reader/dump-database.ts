@@ -105,7 +105,8 @@ export async function dumpServers(group: DatabaseServers, options: ServerDumpOpt
   if (probe === null) return result;
   if (!isDatabaseDump(result)) return { ...result, probe };
   const server = probe.servers.find(({ remote }) => remote === result.remote)?.state ?? null;
-  // Only the full probe waits for a distant server, which may belong to another cluster.
+  // Check for a split now that `probeServers` has finished. Unlike the dump, it waits for distant servers,
+  // and one of those may belong to another cluster.
   return { ...(describeSplitDatabase(group) ?? { ...result, server }), probe };
 }
 

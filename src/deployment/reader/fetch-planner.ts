@@ -14,20 +14,36 @@ import { DATAPATH_TABLES, DOMAIN_TABLES, PARENT_COLUMNS } from "../scope/scoped-
 import type { DatabaseLookups, RowLookup } from "../state/row-lookups.ts";
 import { toClause } from "../state/row-lookups.ts";
 
-/** A table with at most this many rows costs less than the round trips of a search. */
+/**
+ * A table with at most this many rows is replicated in full, which costs less than the round trips of a
+ * search.
+ */
 const MAX_SMALL_TABLE_ROWS = 500;
-/** The same for switches and routers. Each of their rows lists all of its ports or routes. */
+/**
+ * Replaces `MAX_SMALL_TABLE_ROWS` for switches and routers. Their rows are large, because each lists all of
+ * its ports or routes.
+ */
 const MAX_SMALL_TABLE_DATAPATHS = 64;
-/** A row costs the server about twice as much with a clause of its own. */
+/**
+ * The ratio of lookups to rows at which a table is replicated in full. A row that has its own clause costs
+ * the server about twice as much as a row of a whole table.
+ */
 const MAX_LOOKUPS_PER_ROW = 0.5;
-/** Each change of a condition resends all clauses. Unless all are `==`, the server compares each row with each clause. */
+/**
+ * The number of lookups above which a table is replicated in full, because each change of a condition resends
+ * all clauses. `hashed` applies if all clauses use `==`. Otherwise, the limit is lower, because the server
+ * compares each row with each clause.
+ */
 const MAX_LOOKUPS = { hashed: 10_000, unhashed: 500 };
 /**
  * The maximum number of new lookups per table in one request, which keeps each reply small. A lookup by UUID
  * matches one row, whereas other lookups can match several.
  */
 const MAX_NEW_LOOKUPS = { byUuid: 2000, other: 250 };
-/** The rows of whole tables in one request. Further tables are loaded in parts. */
+/**
+ * The maximum total number of rows of the tables that one request fetches in full. A table that does not fit
+ * is loaded in parts.
+ */
 const MAX_ROWS_PER_REQUEST = 5000;
 
 /** The next requests to one database. */
@@ -78,7 +94,10 @@ export class FetchPlanner implements FetchedRows {
     return found !== undefined;
   }
 
-  /** Requests only these rows of some tables, and lets a search take them for the whole tables. */
+  /**
+   * Limits some tables to the rows that match the given lookups. A search treats those tables as complete,
+   * and so requests no other rows from them.
+   */
   restrict(restrictions: DatabaseLookups): void {
     this.#restrictions = restrictions;
     this.#hasNewRestrictions = Object.keys(restrictions).length > 0;
@@ -92,7 +111,10 @@ export class FetchPlanner implements FetchedRows {
     if (parent !== undefined) this.requestTable(parent);
   }
 
-  /** Records that a search is complete. After a full search, later conditions omit the lookups of deleted rows. */
+  /**
+   * Records that a search is complete. After a full search, the lookups that are no longer used, such as
+   * those of deleted rows, are dropped from later monitor conditions.
+   */
   endSearch(isFull: boolean): void {
     this.pendingDatapaths = null;
     if (!isFull) return;
@@ -102,10 +124,11 @@ export class FetchPlanner implements FetchedRows {
   }
 
   /**
-   * Plans the requests for some of `missing`; the next search reports the others again. Returns null if there is
-   * nothing to request.
+   * Plans the next requests. They may cover only some of `missing`, and the next search then reports the rest
+   * again. Returns null if there is nothing to request.
    *
-   * @param hasAllPorts whether the switch ports of the zone are replicated in full, as its other tables will probably be
+   * @param hasAllPorts whether the zone's Logical_Switch_Port table is replicated in full. If so, the other
+   * tables will probably be needed in full too, so their sizes are requested at once.
    */
   plan(missing: readonly MissingLookup[], hasAllPorts: boolean): FetchPlan | null {
     const byTable = groupByKeys(missing, ({ table }) => [table]);
@@ -129,7 +152,8 @@ export class FetchPlanner implements FetchedRows {
         continue;
       }
       const [parent] = PARENT_COLUMNS[name] ?? [];
-      // The bindings of a zone are too many to count only for a comparison.
+      // With many lookups, count the table's rows to find out whether a full read is cheaper. Port_Binding is
+      // exempt, because it is too large to list only for that decision.
       const hasManyLookups = added.size > MAX_NEW_LOOKUPS.other && name !== "Port_Binding";
       const isCounted = size === undefined && !parent && (wanted.has(name) || countsAll || hasManyLookups);
       if (isCounted) counted.push(name);
@@ -161,7 +185,8 @@ export class FetchPlanner implements FetchedRows {
       : MAX_SMALL_TABLE_ROWS;
     const isCheaper = size !== undefined && (size <= maxSmall || all.length >= size * MAX_LOOKUPS_PER_ROW);
     const isTooLong = all.length > MAX_LOOKUPS[isHashed ? "hashed" : "unhashed"];
-    // A lookup without a value can match the rows of many others, as that for learned routes does, so it goes first.
+    // Before falling back to the whole table, try the lookups without a value on their own. Such a lookup can
+    // make many others unnecessary. For example, one lookup matches all learned routes.
     const broad = [...added].filter(([, { value }]) => value === undefined);
     if (isTooLong && !isCheaper && broad.length > 0 && added.size <= MAX_ROWS_PER_REQUEST)
       return new Map(broad);
@@ -182,7 +207,10 @@ function addLookups(known: Map<string, RowLookup>, added: ReadonlyMap<string, Ro
   return clauses;
 }
 
-/** A search for a Neutron name is not hashed, so it is left out of the later, longer conditions. */
+/**
+ * Checks whether a lookup stays in later monitor conditions. A lookup by Neutron port name is sent only once.
+ * Its clause does not use `==`, so it would slow down the whole condition (see `MAX_LOOKUPS`).
+ */
 function isRepeated({ key }: RowLookup): boolean {
   return key !== NEUTRON_PORT_NAME_KEY.name;
 }

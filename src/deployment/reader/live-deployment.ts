@@ -31,7 +31,10 @@ interface LiveDeploymentOptions extends FetchLimits {
   readonly listsRows?: boolean;
   /** Whether the caller takes only one state, so that later changes need no bookkeeping. Default: false. */
   readonly isSingleRead?: boolean;
-  /** Whether changes of VMs wait for another change, or for `includeWorkloadChanges`. Default: false. */
+  /**
+   * Whether a change that concerns only VMs (see `isWorkloadChange`) is deferred. It then enters the state
+   * with the next other change, or after `includeWorkloadChanges`. Default: false.
+   */
   readonly defersWorkloadChanges?: boolean;
   /** Called when a needed row may have changed. */
   readonly onChange?: () => void;
@@ -41,7 +44,10 @@ interface LiveDeploymentOptions extends FetchLimits {
 
 type MissingRows = ReadonlyMap<ReplicatedDatabase, readonly MissingLookup[]>;
 
-/** The replicas of a deployment. A search of their rows reports the rows that it lacks, until it is complete. */
+/**
+ * Keeps the rows of a `Need` replicated. It searches the replicas for the needed rows (`row-collector.ts`),
+ * fetches the missing ones, and repeats both steps until no row is missing.
+ */
 export class LiveDeployment {
   readonly watcher: DeploymentWatcher;
   readonly replicas: DeploymentReplicas;
@@ -138,7 +144,11 @@ export class LiveDeployment {
     return this.#queue;
   }
 
-  /** Like `update`, but the state then equals that of a new read, apart from routers that were attached earlier. */
+  /**
+   * Like `update`, but also removes the rows that are no longer needed, so that the state equals that of a
+   * new read. As an exception, a router that was detached stays in the state, so that it does not appear
+   * deleted.
+   */
   updateExactly(): Promise<void> {
     if (this.#tracker.hasChanges) {
       this.#tracker.reset();

@@ -10,9 +10,15 @@ export interface Need {
    * evaluated on their own. Default: false.
    */
   readonly fallsBack?: boolean;
-  /** Omits the rows of `ROUTE_TABLES` with other prefixes, exactly as they are stored. Default: no route is omitted. */
+  /**
+   * Reads only the routes in `ROUTE_TABLES` whose `ip_prefix` is exactly one of these strings. Default: all
+   * routes.
+   */
   readonly routePrefixes?: readonly string[] | undefined;
-  /** Returns a wider need if a state cannot answer the question, and otherwise null. Only for a single read. */
+  /**
+   * Called with the state that was read. Returns a wider need if the caller requires more rows, and otherwise
+   * null. Only `readDeployment` calls it; `LiveDeployment` does not.
+   */
   readonly widen?: (deployment: DeploymentState) => Need | null;
 }
 

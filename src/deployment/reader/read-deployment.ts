@@ -31,7 +31,10 @@ interface ServerSource extends ConnectionLimits {
   readonly endpoints: DeploymentEndpoints;
   /** Default: `passive`. With `identify`, the servers are not probed either. */
   readonly liveness?: LivenessMode | undefined;
-  /** An earlier read. Its liveness is kept if it has any, and the databases that it lacks are not tried again. */
+  /**
+   * The result of an earlier read. If it includes a liveness result, that result is reused. A database that
+   * was unreadable then is not retried.
+   */
   readonly before?: DeploymentDumps | undefined;
   /** Whether an IC database whose remotes belong to different clusters is unreadable, instead of an error. */
   readonly diagnosesSplit?: boolean | undefined;
@@ -40,7 +43,10 @@ interface ServerSource extends ConnectionLimits {
 /** The contents of files. */
 interface StoredSource {
   readonly dumps: DeploymentDumps;
-  /** Has the rows that it has taken from `dumps`. They cannot be restricted by `Need.routePrefixes`. */
+  /**
+   * The loader that moved rows out of `dumps` while the snapshot was parsed. `Need.routePrefixes` does not
+   * filter those rows.
+   */
   readonly loader?: IncrementalLoader | undefined;
 }
 

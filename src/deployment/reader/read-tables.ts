@@ -23,7 +23,10 @@ interface TableRead extends PoolLimits {
   readonly onlyIfSmall: boolean;
 }
 
-/** Returns the reply to the last transaction, or undefined if a table is too large for `onlyIfSmall`. */
+/**
+ * Reads the selected rows into `read.tables`, and returns the reply to the last transaction. If
+ * `read.onlyIfSmall` is set and a table would have to be read in parts, stores no rows and returns undefined.
+ */
 export async function readTables(session: Session, read: TableRead): Promise<JsonValue | undefined> {
   const { pool, timeout, tables, selects } = read;
   const request = (method: string, params: readonly JsonValue[]) =>

@@ -15,7 +15,8 @@ export function isWorkloadChange(source: ReplicatedDatabase, change: Change): bo
       return !old?.type && !row?.type;
     case "nb Logical_Switch":
     case "nb Port_Group": {
-      // A replica of the interconnection has all ports that lead to other datapaths.
+      // A port that is missing from the replica counts as a VM port, because all ports that lead to other
+      // datapaths are replicated (see `listAttachedRows`).
       const ports = source.rows("nb").table("Logical_Switch_Port");
       // The cast is safe because the column is a set of references.
       const [before, after] = [old?.ports, row?.ports] as [readonly string[], readonly string[]];

@@ -12,7 +12,10 @@ import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
 import { listExternalPorts } from "./scoped-zone.ts";
 
-/** Lists the ports of those routers in a zone, unless they are already selected. */
+/**
+ * Lists the unselected router ports on a zone's external networks whose router owns an address that the
+ * selected rows use. The address can be that of the port, a NAT address or a VIP.
+ */
 export function* listExternalNeighbors(
   zone: ScopedZone,
   allZones: readonly ScopedZone[],
@@ -29,7 +32,8 @@ export function* listExternalNeighbors(
     ...listUsedAddresses(zone),
     ...allZones.flatMap(listBackendAddresses),
   ]);
-  // The search for VIPs would make each domain that the monitor evaluates depend on all load balancers.
+  // Search for VIPs only if necessary, because that reads all load balancers. The `monitor` command would
+  // then evaluate every routing domain again whenever a load balancer changes.
   const includesVips = isInterconnection || endpoints.length > 0;
   for (const ports of networks) {
     const subnetPorts = selectDistinct(ports.filter(isSelected), (port) =>

@@ -45,7 +45,7 @@ function isDecommissioned({ zones }: DeploymentState, zone: ConfiguredZone): boo
   const { row, dumps, liveness } = zone;
   if (row !== undefined || dumps.name === null) return false;
   if (dumps.ignored === "decommissioned") return true;
-  // Any peer could be this zone under another name.
+  // If IC-SB has a peer, this zone may still be registered under that peer's name.
   if ([...zones.values()].some(isPeer)) return false;
   if (!isLoaded(zone)) return !isDatabaseDump(dumps.nb);
   const { controller } = liveness;

@@ -15,7 +15,10 @@ import type { ScopedDatabase } from "./scoped-database.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
 import { isDisconnected, listPorts } from "./scoped-zone.ts";
 
-/** The keys of the interconnection, including misspelled ones. A requested tunnel key can block ovn-northd. */
+/**
+ * Matches the map keys that suggest that a row belongs to the interconnection, including misspelled keys.
+ * `requested-tnl-key` is included, because a wrong value can block ovn-northd.
+ */
 const KEY_PATTERN = /^(?:(?:ovn-)?ic[-_]|interconn|requested-tnl-key$)/i;
 
 /** The types of the switch ports through which packets reach another datapath or network. */
@@ -30,11 +33,16 @@ export function listTransitNames(icNb: ScopedDatabase<"icNb">, icSb: ScopedDatab
   return [...new Set([...declared.map(({ name }) => name), ...registered.map((row) => row.transit_switch)])];
 }
 
-/** Lists the rows of a zone that belong to the interconnection, or only look as if they did, unless an earlier search has them. */
+/**
+ * Lists the rows of a zone that belong to the interconnection or appear to, such as a router with an `ic-`
+ * option but no transit port. Omits the switches, routers and service monitors that an earlier search has
+ * selected.
+ */
 export function listAttachedRows(zone: ScopedZone) {
   const { nb, sb } = zone;
   const datapaths = new Set(listPendingDatapaths(zone));
-  // With these rows, a reader can recognize a new port that it has not read as a VM port.
+  // Replicate all ports that lead to other datapaths or networks. `isWorkloadChange` can then treat any port
+  // that is missing from the replica as a VM port.
   for (const type of LINK_PORT_TYPES) nb.request("Logical_Switch_Port", { column: "type", value: type });
   nb.request("Logical_Switch", { column: "other_config" });
   nb.request("Logical_Router_Static_Route", { column: "external_ids" });

@@ -68,8 +68,9 @@ export class RowCollector {
   /** In the order of `DeploymentDumps.zones`. */
   readonly zones: readonly ScopedZone[];
   /**
-   * The transit switches and routers that are selected only because an assertion names a router in their domain. Their
-   * own assertions are not followed, which would chain all tenants together.
+   * The transit switches and routers that are selected only because an assertion names a router in their
+   * domain. The search does not follow the assertions that are stored on them, because it could otherwise
+   * spread from tenant to tenant until all are selected.
    */
   readonly assertedTransits = new Set<string>();
   /** The `ZONE/ROUTER` ends of the assertions that have yet to be followed; null after that. */
@@ -242,7 +243,10 @@ export class RowCollector {
       for (const row of nb.list(table, "_uuid", uuid)) this.#selectWithReferences(nb, table, row);
   }
 
-  /** Adds the ports, switches and HA chassis groups with a name that a change uses, and the users of such a group. */
+  /**
+   * Adds the ports, switches and HA chassis groups that have the given name. For a group, also adds the
+   * routers that use it.
+   */
   #addNamesakes(name: string): void {
     this.#addPortName(name);
     for (const zone of this.zones) {
@@ -440,7 +444,11 @@ export class RowCollector {
     });
   }
 
-  /** Adds the transit switches that a port without a link is named after, or on which its router has a reservation. */
+  /**
+   * Adds the transit switches to which a disconnected router port may have belonged. A switch qualifies if
+   * the port is named after it, as `lrp-lr1-ts1` is after ts1, or if the router has an address reservation on
+   * it.
+   */
   #addFormerTransits(zone: ScopedZone, router: LogicalRouter, port: LogicalRouterPort): void {
     const implied = listImpliedSwitchNames(port.name, [router.name, zone.name]);
     const owner = `${zone.name}/${router.name}`;

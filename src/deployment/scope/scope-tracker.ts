@@ -38,7 +38,10 @@ export class ScopeTracker {
   #last: { readonly state: DeploymentState; readonly reads: ReadSet } | null = null;
   readonly #changes = new Map<string, TrackedRowChange>();
   #added: DomainSelector = {};
-  /** The routers and switches that were attached. A router that is detached must not appear to be deleted. */
+  /**
+   * The routers and switches that any earlier search found attached to the interconnection. Later searches
+   * keep selecting them, so that a detached router does not appear to be deleted.
+   */
   readonly #attached = new Map<string, NonNullable<DomainSelector["rows"]>[number]>();
 
   constructor(findFetched: PartialRows["findFetched"], followsChanges: boolean) {
@@ -115,7 +118,9 @@ export class ScopeTracker {
     });
     if (missing.length > 0) return { missing };
     const state = buildScopedState(deployment, selector, rows, { shared: deployment.rows });
-    // An unselected row can match the lookup of an unchanged domain, for example by the name of a port.
+    // A changed row can become relevant to a domain that was not searched again, for example by taking the
+    // name of one of its ports. Such a row is unselected, and matches a lookup of an earlier search but none
+    // of this search. It requires a full search.
     const isUnexamined = (change: TrackedRowChange) => {
       const isLookedUp = (set: ReadSet) => set.match(change, change.table, [change.row]) === "key";
       return findRow(state, change) === null && isLookedUp(reads) && !isLookedUp(repeated);

@@ -54,15 +54,19 @@ export function isDomainTable(database: DatabaseName, table: string): boolean {
 }
 
 /**
- * ovsdb-server evaluates a monitor condition with one hash lookup per row only if all of its clauses are `==`. The
- * largest table therefore gets this clause instead of one `includes` for each `options:router-port`.
+ * The lookup of all switch ports of type `router`. It is sent instead of each lookup by
+ * `options:router-port`, which would need an `includes` clause on NB's largest table. ovsdb-server evaluates
+ * a monitor condition with one hash lookup per row only if all of its clauses are `==`.
  */
 export const ROUTER_LINKS: RowLookup = { column: "type", value: "router" };
 
 /** The tables of NB whose rows have a datapath in SB. */
 export const DATAPATH_TABLES = ["Logical_Switch", "Logical_Router"] as const;
 
-/** The tables of NB whose rows are listed by one column of another table, and exist only as long as they are. */
+/**
+ * Maps non-root tables of NB to the parent table and column that refer to their rows. A non-root row exists
+ * only while it is referenced, so the parent table lists the UUIDs of all rows.
+ */
 export const PARENT_COLUMNS: Readonly<Record<string, readonly [table: TableOf<"nb">, column: string]>> = {
   Gateway_Chassis: ["Logical_Router_Port", "gateway_chassis"],
   HA_Chassis: ["HA_Chassis_Group", "ha_chassis"],
@@ -152,7 +156,10 @@ export class ScopedDatabase<D extends DatabaseName> {
         this.request(table, { column: "_uuid", value: uuid });
   }
 
-  /** Reports a lookup as missing unless its rows were read. The search does not depend on those rows. */
+  /**
+   * Adds a lookup to `missing` unless its rows were already fetched. Unlike `find`, it reads no rows, so it
+   * does not make the result of the search depend on them.
+   */
   request(table: string, lookup: RowLookup): void {
     if (this.#fetched?.covers(table, lookup) === false) this.missing.push({ table, lookup });
   }
@@ -205,8 +212,9 @@ export class ScopedDatabase<D extends DatabaseName> {
   }
 
   /**
-   * Returns the first list that was passed since the last complete search. A search that followed each new switch
-   * would not end while ovn-northd lags behind a busy CMS.
+   * Freezes the list of switches and routers that have no SB datapath yet. The first call stores `uuids`, and
+   * later calls return that list until the search is complete. Otherwise, the search might never end while a
+   * busy CMS creates switches faster than ovn-northd processes them.
    */
   keepPendingDatapaths(uuids: readonly string[]): readonly string[] {
     if (this.#fetched === undefined) return uuids;
@@ -270,7 +278,10 @@ export class ScopedDatabase<D extends DatabaseName> {
   }
 }
 
-/** A closure inside `ScopedDatabase` would keep the search, and with it all earlier searches, in memory. */
+/**
+ * Returns `source` with some tables replaced. This is not a method of `ScopedDatabase`, because the returned
+ * closure would then keep that search and all earlier searches in memory.
+ */
 function replaceTables<S extends OvsSchema>(
   source: RowSource<S>,
   tables: ReadonlyMap<string, ReplicaTable>,

@@ -57,9 +57,11 @@ export function restrictToDomains(deployment: DeploymentState, selector: DomainS
 }
 
 /**
- * Lists the routing domains that contain the selected switches and routers. Unlike `selectDomains`, it omits the
- * domains that are related to them only through a fault, such as a duplicate tunnel key. Of a switch with tenants by
- * tag, it includes only the tenants of the selected routers.
+ * Lists the routing domains that contain the selected switches and routers. The result differs from
+ * `selectDomains` in two ways:
+ * - It omits the domains that are related only through a fault, such as a duplicate tunnel key.
+ * - If route tags define tenants on a selected router's transit switch, only that router's tenants are
+ *   included.
  *
  * @throws ProblemError if a switch or router is unknown
  */
@@ -80,7 +82,10 @@ export function requireKnownDomains(deployment: DeploymentState, selector: Domai
   if (error !== undefined) throw error;
 }
 
-/** Lists the routers that a selector names, and a transit switch and a transit router for each of its other names. */
+/**
+ * Lists the domain members that a selector names. A name in `selector.switches` can stand for a transit
+ * switch or a transit router, so both are listed, whether or not they exist.
+ */
 export function listSelectedMembers(
   deployment: DeploymentState,
   selector: DomainSelector,
@@ -148,9 +153,11 @@ export function collectRows(deployment: DeploymentState, selector: DomainSelecto
 }
 
 /**
- * Builds the state from the result of a complete search. Analyses report the first of several equivalent rows, so
- * the rows keep their order by default. This requires a scan of each table. `shared` is a copy of the searched
- * rows, for a state that must outlive their next change.
+ * Builds the state from the result of a complete search. The options are:
+ * - `keepsOrder`: whether the rows keep their order, at the cost of a scan of each table. It is true by
+ *   default, because analyses report the first of several equivalent rows.
+ * - `shared`: a copy of the searched rows from which to build the state. Pass it if the state must stay valid
+ *   after the searched rows change.
  */
 export function buildScopedState(
   deployment: DeploymentState,

@@ -14,7 +14,10 @@ function readFirstRow(dump: DumpResult, table: string, column: string) {
   return isDatabaseDump(dump) ? getJsonMember(dump.tables[table]?.[0], column) : undefined;
 }
 
-/** Checks whether two snapshots have an IC database in common. The other one may have been recreated. */
+/**
+ * Checks whether two snapshots have the same IC-NB or the same IC-SB, by the UUID of the global row. One
+ * match is enough, because the other database may have been recreated between the snapshots.
+ */
 export function isSameDeployment(a: DeploymentDumps, b: DeploymentDumps): boolean {
   return IC_DATABASES.some((database) => {
     const [uuid, otherUuid] = [a, b].map((dumps) =>

@@ -18,7 +18,10 @@ export interface DomainSelector {
    * no `scope`, and the selected switches and routers need not exist.
    */
   readonly isInterconnection?: boolean | undefined;
-  /** @internal Selects the routers with an internal network that contains an address, and has at least this length. */
+  /**
+   * @internal Selects the routers with an internal network that contains `address`. The prefix length of the
+   * network must be at least `minLength`.
+   */
   readonly network?: { readonly address: string; readonly minLength: number } | undefined;
   /** @internal The chassis whose port bindings a reader must replicate. They select no domain. */
   readonly chassis?: readonly string[] | undefined;
@@ -61,6 +64,9 @@ export interface DeploymentScope {
   readonly selector: DomainSelector;
   /** The number of transit switches and transit routers in the whole deployment. */
   readonly transitCount: number;
-  /** @internal The transit switches that were read only for the assertions of others. Their own are not evaluated. */
+  /**
+   * @internal The transit switches that were read only because an assertion of another domain names a router
+   * in their domain. The assertions that are stored on these switches are not evaluated.
+   */
   readonly assertedTransits?: readonly string[];
 }

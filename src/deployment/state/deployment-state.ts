@@ -347,7 +347,8 @@ export function withMemoizationInSteps<R>({ loadedZones }: DeploymentState, step
 /** Returns the liveness of an IC database. It is `unknown` if the servers were not probed. */
 export function getDatabaseLiveness({ dumps }: DeploymentState, database: "icNb" | "icSb"): DatabaseLiveness {
   const [probed, { probe }] = [dumps.liveness?.[database], dumps[database]];
-  // The dump's probe is the one that `doctor` evaluates, but it includes no write test.
+  // Prefer the server status in the dump, because `doctor` evaluates that status too. Use the result of the
+  // liveness analysis if the dump has no status, or if the analysis included a write test.
   if (probed !== undefined && (probe === undefined || dumps.liveness?.incremented === true)) return probed;
   return assessDatabase(probe?.servers ?? []);
 }
@@ -359,7 +360,10 @@ export interface UnavailableDatabase {
   readonly reason: string;
 }
 
-/** Lists the databases whose contents are missing. Those of peers count only if no zone is configured. */
+/**
+ * Lists the databases that could not be read, except those of ignored zones. A peer's NB and SB are not
+ * expected to be readable, so peers are listed only if no zone is configured at all.
+ */
 export const listUnavailableDatabases = memoizeByIdentity(
   ({ dumps, zones }: DeploymentState): readonly UnavailableDatabase[] => {
     const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnavailableDatabase[] =>

@@ -82,7 +82,8 @@ function trackTable(table: ReplicaTable, reads: TableReads): ReplicaTable {
   const record = (name: string, getKeys: KeyFunction, key: unknown) =>
     getOrCreate(reads.lookups, name, () => ({ getKeys, keys: new Set() })).keys.add(key);
   const trackIndex = (index: Index<AnyRow>, name: string, getKeys: KeyFunction): Index<AnyRow> => {
-    // The first column of an index matches a superset of the rows.
+    // For an index of several columns, record only the key of the first column. That key matches every row
+    // that the full lookup matches, so no relevant change is missed.
     const use = ([key]: readonly IndexKey[]) => {
       record(name, getKeys, key);
       return index;
