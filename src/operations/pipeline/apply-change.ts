@@ -102,7 +102,8 @@ export function applyUndo(
   const deployment = session.deployment();
   const waived = listWaivedZones(options.allow);
   const isAwaited = (other: ZoneState) => isPeer(other) && !waived.includes(other.name);
-  // The undo can move a port, and no zone can follow without IC-SB.
+  // The undo can move a port to another gateway. The move counts as pending if IC-SB is unavailable, because
+  // other zones learn of it only there. It is also pending if a peer would have to confirm it.
   const isPending =
     !deployment.isAvailable("icSb") || listConnectedZones(deployment, zone ?? "").some(isAwaited);
   const problems = [{ zone, text: `the outcome is unverified: ${outage}`, hints }];
@@ -161,7 +162,8 @@ async function preparePlan(
     ...(request.detachments ?? []),
     ...(outcome ? listDetachments(deployment, outcome.diff) : []),
   ];
-  // If an earlier run has deleted the ports, the plan consists of the routes that it has left behind.
+  // If the requested edits change nothing, an earlier run may have deleted the ports but not their routes.
+  // Plan the removal of those routes instead.
   const simulated = outcome
     ? requested
     : await planChange(deployment, {
@@ -190,7 +192,8 @@ async function preparePlan(
   const errors = refusals.filter((error) => !isWaived(error, allow));
   const warnings = [
     ...refusals.filter((error) => isWaived(error, allow)),
-    // A repeated command has no steps, and therefore none of the errors that it waives.
+    // Do not warn about unused waivers if the plan is empty. A command that is run a second time has no
+    // steps, and therefore none of the errors that it had to waive the first time.
     ...(steps.length === 0 ? [] : listUnusedWaivers(refusals, allow)),
     ...simulated.warnings,
     ...risks.warnings,
@@ -229,7 +232,8 @@ async function prepareRecheck(
   options: { readonly timeout: number; readonly signal: AbortSignal | undefined },
 ): Promise<ExpectedChange> {
   const remaining = await predictRemainingWork(session.deployment(), request);
-  // The wait for the flows increments nb_cfg. This probe only avoids a long wait for a stopped ovn-northd.
+  // This probe does not increment nb_cfg, because `waitForFlows` does that later. Its only purpose is to
+  // avoid a long wait for an ovn-northd that has stopped.
   const faults = await new ComponentProbe(session, options).findFaults(remaining.components);
   return { ...remaining, request, faults, isWritten: false };
 }

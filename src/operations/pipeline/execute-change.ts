@@ -124,7 +124,8 @@ class ChangeRun<Plan extends PreparedPlan> {
 
   #canReplanAfter(error: unknown): boolean {
     const isPlanFixed = this.#options.expectedDigest !== undefined;
-    // The loss of the lock does not imply a different plan, unless steps have been written.
+    // After the loss of the lock, a new plan can still match `expectedDigest`. That is impossible once a step
+    // has been written, because the new plan omits that step.
     if (error instanceof LockLostError) return !isPlanFixed || this.#written.size === 0;
     return error instanceof ConflictError && this.#driver.canReplan && !isPlanFixed;
   }
@@ -147,7 +148,12 @@ class ChangeRun<Plan extends PreparedPlan> {
     }
   }
 
-  /** @throws LockLostError unless the change is forced and has already been planned again for this reason */
+  /**
+   * Checks that the writer lock is still held. If a forced change loses the lock for the second time, it
+   * continues without the lock.
+   *
+   * @throws LockLostError after any other loss of the lock
+   */
   async #confirmLock(): Promise<void> {
     const { force = false, reporter } = this.#options;
     try {

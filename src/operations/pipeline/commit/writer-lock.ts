@@ -27,7 +27,10 @@ import { ProblemError } from "#core/util/problem";
 /** The name of the lock in IC-NB. */
 export const WRITER_LOCK = "ovn_ic_writer";
 
-/** One lock for each waiting client. Further clients wait without noticing any progress. */
+/**
+ * The locks that notify waiting clients when the queue advances. Each waiting client holds one. If all are
+ * taken, a further client still waits, but is not notified.
+ */
 const PROGRESS_LOCKS = Array.from({ length: 64 }, (_, i) => `${WRITER_LOCK}_progress_${i}`);
 
 /** How long to look for the leader. This covers an election, and limits the delay if only followers are listed. */
@@ -59,7 +62,10 @@ export interface WriterLockOptions extends ConnectionLimits {
   /** The time limit for waiting behind one holder, and for each confirmation, in milliseconds. */
   readonly timeout: number;
   readonly signal?: AbortSignal | undefined;
-  /** Whether `timeout` limits the whole wait. Any client can signal that the queue has advanced. */
+  /**
+   * If true, `timeout` limits the whole wait, and does not restart when the queue advances. Otherwise, any
+   * client can prolong the wait by stealing the progress locks.
+   */
   readonly isUrgent?: boolean;
   /** Called if another client holds the lock. */
   readonly onWaiting: () => void;
@@ -119,7 +125,7 @@ class QueueTurn {
   readonly #readTime: () => number;
   readonly #timeout: number;
   #start = performance.now();
-  /** The limit keeps the total wait finite. */
+  /** How many more times the timeout may restart. This limit keeps the total wait finite. */
   #restartsLeft: number;
 
   constructor({ timeout, isUrgent }: WriterLockOptions, clock: Clock) {
@@ -166,7 +172,8 @@ async function waitInQueue(
 ): Promise<void> {
   const { timeout, signal, isUrgent, onWaiting } = options;
   const progress = isUrgent ? null : await acquireProgressLock(session, options);
-  // A disconnect also counts, because it resets the queue.
+  // Restart the timeout when the progress lock is lost. Either the queue has advanced, or a disconnect has
+  // reset the queue.
   const unsubscribe = progress?.onChange((held) => held || turn.restart());
   turn.isQueued = true;
   onWaiting();
@@ -200,7 +207,8 @@ async function acquireProgressLock(
 }
 
 function watchLock(session: Session, lock: Lock, timeout: number, release: () => Promise<void>): WriterLock {
-  // The client regains the lock after a theft, so `held` alone would miss an interruption.
+  // Record every loss of the lock. If another client steals and then releases the lock, this client gets it
+  // back, so `lock.held` alone would not show the interruption.
   let wasLost = !lock.held;
   const unsubscribe = lock.onChange((held) => {
     wasLost ||= !held;

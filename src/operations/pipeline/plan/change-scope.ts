@@ -29,8 +29,11 @@ interface EditedRow extends Pick<DatabaseEdit, "database" | "zone"> {
 }
 
 /**
- * Returns the routing domains of a change, and makes the session read them. Returns null if the change needs all rows
- * of the session, and `outdated` if the session now has so many more rows that the request must be built again.
+ * Determines the routing domains that a change affects, and makes the session read them. The result is:
+ * - a selector, if the change can be planned on those domains alone
+ * - null, if the change must be planned on all rows of the session
+ * - `outdated`, if the request was built from too few rows. The session has now read more, and the caller
+ *   must build the request again.
  *
  * @throws PreconditionError if an edit cannot be applied
  */
@@ -56,7 +59,8 @@ export async function readChangeScope(
   const seeds = selectEditedRows(edited);
   const scope = isShared ? null : selectLinkedDomains([before, simulation.getState()], seeds);
   await live.include(scope ?? seeds);
-  // A row that `before` lacks is new, or is created by an edit's prerequisite.
+  // If `isOwned` cannot assign an edited row to routing domains, the session must already have the row. A row
+  // that `before` lacks is exempt, because an edit or its prerequisite creates that row.
   if (edited.every((row) => !hasRow(before, row) || hasRow(session.deployment(), row) || isOwned(row)))
     return scope;
   live.setNeed(EVERYTHING);
@@ -77,7 +81,10 @@ function isOwned({ database, change: { table } }: EditedRow): boolean {
   return database === "nb" ? OWNED_TABLES.has(table) : database === "icNb" && isDomainTable(database, table);
 }
 
-/** All domains share the options and the gateways of a zone, its limits, and the tunnel keys. */
+/**
+ * Checks whether a change must be planned on all routing domains. That is necessary if it depends on
+ * something that the domains share: the options, gateways and limits of a zone, or the tunnel keys.
+ */
 function affectsAllDomains(
   deployment: DeploymentState,
   request: ChangeRequest,
@@ -97,7 +104,10 @@ function affectsAllDomains(
   return added > 0 && (isNearLimit || deployment.scope !== null);
 }
 
-/** The evidence that the databases belong to different zones or deployments can be in any domain. */
+/**
+ * Checks for signs that the databases belong to different zones or deployments. All routing domains must then
+ * be read, because the evidence for a mismatch can be in any of them.
+ */
 function mayBeMismatched(deployment: DeploymentState): boolean {
   if (findInconsistentZones(deployment).size > 0) return true;
   const { ic, loadedZones, scope } = deployment;
@@ -130,8 +140,9 @@ function selectEditedRows(edited: readonly EditedRow[]): DomainSelector {
 }
 
 /**
- * Adds everything that `seeds` reaches before or after the edits, so that the scope is the same in both states. Also adds
- * the transit switches that have an assertion about one of those routers.
+ * Extends `seeds`, which selects the edited rows, to everything that is connected to those rows. `states` has
+ * the states before and after the edits, so that the result covers both. A transit switch is also added if it
+ * stores an assertion about a selected router.
  */
 function selectLinkedDomains(states: readonly DeploymentState[], seeds: DomainSelector): DomainSelector {
   const selectors = states.map((state): DomainSelector => {

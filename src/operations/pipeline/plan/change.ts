@@ -33,11 +33,12 @@ export interface InvolvedComponent extends LocatedComponent {
 }
 
 /**
- * A part of the deployment that a request configures:
+ * A part of the deployment that a request configures. If the plan is empty, this part is still verified. The
+ * properties that are set determine what is verified:
  * - `zone`: the zone's own rows, and its ports and routes in all other zones
- * - `transit`: the copies of a transit switch or transit router
- * - `zone` and `transit`: the removal of ports, and the logical flows of the attached zones
- * - all three: the attachment of a router, with its errors
+ * - `transit`: each zone's copy of the transit switch or transit router
+ * - `zone` and `transit`: the removal of deleted ports, and the logical flows of the attached zones
+ * - all three: the router's attachment, including any errors that the checks report for its ports
  */
 export interface ChangeScope {
   readonly zone?: string;
@@ -88,14 +89,21 @@ export interface ChangeRequest {
    * do not have to be readable.
    */
   readonly retiredZones?: readonly string[];
-  /** Whether the edits can destroy rows of other zones, so that an affected peer counts as unreachable. Default: false. */
+  /**
+   * Whether an affected peer causes the same error as an unreachable zone. Set this if the edits can destroy
+   * rows of other zones. Default: false.
+   */
   readonly requiresPeers?: boolean;
   /**
    * Selects the components whose failure is only a warning, because the change is a repair or causes no loss
    * without them. Default: none.
    */
   readonly isOptional?: (component: Component) => boolean;
-  /** Whether the change reverses a move. Peers and cron then cannot refuse it, and it is not rolled back. Default: false. */
+  /**
+   * Whether the change moves ports back to their gateway, as `gateway undrain` does. A peer that does not
+   * respond or a zone that runs from cron then causes only a warning. The move is never rolled back. Default:
+   * false.
+   */
   readonly isUndo?: boolean;
   /** Reverses the moves of ports. Default: the previous gateway settings of each port are restored. */
   readonly reversal?: {
@@ -168,8 +176,8 @@ export interface PredictedOutcome {
    */
   readonly listKnownProblems: (() => readonly DoctorProblem[]) | null;
   /**
-   * The UUIDs of the ports that an empty plan configures. An earlier run may have caused their errors, so each of
-   * them is reported.
+   * If the plan is empty, the UUIDs of the ports that the request configures. Verification reports every
+   * error of these ports, because an earlier run of the same request may have caused it.
    */
   readonly configuredRows: ReadonlySet<string>;
 }

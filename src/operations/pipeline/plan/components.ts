@@ -56,7 +56,8 @@ export function classifyComponents(
       const { zone } = component;
       const configIndex = deployment.getConfigIndex(zone);
       if (configIndex < 0 || retiredZones.includes(zone)) return [];
-      // A zone is configured before its processes start for the first time.
+      // Do not require the components of an unregistered zone. An operator sets up a new zone before its
+      // processes start for the first time.
       const isRegistered = deployment.zones.get(zone)?.row !== undefined;
       const isRequired = isRegistered && affected.includes(zone) && isOptional?.(component) !== true;
       return { ...component, configIndex, isRequired, changesFlows: rerouted.has(zone) };

@@ -1,7 +1,15 @@
 /**
- * Detects changes that connect tenants to each other. A join is a newly routed request or permitted route between routers
- * of different tenants. A new link between private switches and a port that learns every tag are joins even without
- * either, because the tenants may have no networks yet, or may be in zones that were not read.
+ * Detects changes that connect tenants to each other. Such a connection is called a join.
+ *
+ * A hub is a transit switch or transit router that is marked as shared. Any other one is private. A change
+ * can join tenants in these ways:
+ * - Packets start to be routed between routers of different tenants.
+ * - The route filters start to let a router learn the routes of another tenant.
+ * - The private switches of different tenants become linked, for example by a router that is on both.
+ * - A port starts to learn every route tag on a switch whose tenants are defined by tags.
+ *
+ * The last two count even if no packet or route is affected, because the tenants may have no networks yet, or
+ * may be in zones that were not read.
  */
 
 import { formatIdentity } from "#analysis/doctor/index";
@@ -32,7 +40,10 @@ import { listPermittedPairs } from "./permitted-pairs.ts";
 import { divideAtHubs, isIntendedPair, listRouterOwners, listRouterTags } from "./router-tenancy.ts";
 import { JOIN_DOMAINS_WAIVER } from "./waivers.ts";
 
-/** A routing domain, or one tenant behind a hub, as it is before a change joins it with another. */
+/**
+ * One side of a join, as it is before the change. This is a routing domain, or one tenant's part of a domain
+ * that has a shared transit switch.
+ */
 export interface JoinedDomain {
   readonly transitSwitches: readonly string[];
   readonly transitRouters: readonly string[];
@@ -56,14 +67,18 @@ export interface DomainJoin {
   readonly waiver: string;
 }
 
-/** A join that the configuration shows. Its waiver also accepts the requests that result from it. */
+/**
+ * A join that is found from the configuration alone: a new link, or a port that learns every tag. `causes`
+ * checks whether this join explains a newly connected pair of routers. Such a pair needs no waiver of its
+ * own.
+ */
 interface ConfiguredJoin {
   readonly join: DomainJoin;
   readonly causes: (pair: RouterPair) => boolean;
 }
 
 /**
- * Lists the joins of a change, with those that the configuration shows first.
+ * Lists the joins of a change. New links and ports that learn every tag come first.
  *
  * @param routed the pairs of routers whose requests are routed after the change
  * @param recovering the zones that the change only reconnects to the IC databases
@@ -130,8 +145,9 @@ export function describeJoin({ kind, text, waiver }: DomainJoin): Problem {
 }
 
 /**
- * Finds the tenants that span zones and get a link other than a hub, even if they have no networks. A router that moves
- * from one tenant to another counts as a link, although its old link is removed.
+ * Finds the groups of tenants that a change links other than through a hub, even if they have no networks.
+ * Only tenants that span several zones count. Moving a router from one tenant to another also counts as
+ * linking the two, although the router's old link is removed.
  */
 function findLinkedTenants(before: DeploymentState, after: DeploymentState, routed: readonly RouterPair[]) {
   const isShared = (name: string) => isHub(after, name);
@@ -178,7 +194,8 @@ function findOpenTagPorts(
   recovering: readonly string[],
 ): ConfiguredJoin[] {
   return [...after.ic.icNb.Transit_Switch].flatMap(({ name: transit }) => {
-    // The change can remove the last rule that makes the tags define tenants.
+    // Fall back to the earlier tenants. Tags define tenants only while a port has a rule that allows specific
+    // tags, and the change may remove the last such rule.
     const tenants = findTagTenants(after, transit) ?? findTagTenants(before, transit);
     if (tenants === null) return [];
     return [...tenants.ports.values()].flatMap((port): ConfiguredJoin[] => {
@@ -196,7 +213,11 @@ function findOpenTagPorts(
   });
 }
 
-/** Lists the other tenants' tags that a port starts to learn, unless its rule selects only some of the tenants. */
+/**
+ * Lists the tags of other tenants that a port starts to learn. The list is empty if the port's rule allows
+ * only some of those tenants. For example, if the other tenants are red and blue, `allow:red` lists nothing,
+ * but `allow:red,blue` can list both.
+ */
 function listOpenedTags(
   before: DeploymentState,
   after: DeploymentState,
@@ -210,7 +231,8 @@ function listOpenedTags(
   if (now === undefined || now === old) return [];
   const others = [...portsByTenant.keys()].flatMap((tag) => (tag === null || tag === port.tag ? [] : tag));
   const learned = others.filter((tag) => learnsTag(now, tag));
-  // With only one earlier tenant, such as a service, a rule that names it cannot be more selective.
+  // If the switch had only one tenant before, such as a shared service, a rule that names this tenant allows
+  // all other tenants. Accept that rule, because it cannot be more selective.
   const hasChoice = listTagTenants(before, port.transit).filter(({ tag }) => tag !== null).length > 1;
   if (listAllowedTags(now) !== null && (learned.length < others.length || !hasChoice)) return [];
   const toRouter = ({ zone, router = "" }: TenantPort) => ({ kind: "router", zone, uuid: router }) as const;
@@ -226,7 +248,8 @@ function findSeparateSwitches(
   after: DeploymentState,
   { from, to }: RouterPair,
 ): DomainJoin | null {
-  // A router without a private switch becomes a part of the tenant that the change attaches it to.
+  // If the change puts both routers into the same tenant, compare the switches that they had before. A router
+  // that had no private switch then simply becomes a part of that tenant, which is not a join.
   const state = divideAtHubs(after)(from) === divideAtHubs(after)(to) ? before : after;
   const listPrivate = (router: RouterMember) =>
     listNearestTransits(state, router).filter((name) => !isHub(after, name));
@@ -255,7 +278,7 @@ function findSeparateTenants(
     text,
     waiver: formatIdentity(JOIN_DOMAINS_WAIVER, key),
   });
-  // One waiver accepts a peering, however many routers its two tenants have.
+  // Identify the join by the tags, so that one waiver covers all routers of the two tenants.
   const tags = findDifferent(listRouterTags)?.sort(compareNatural);
   if (tags !== undefined)
     return createJoin(
@@ -270,7 +293,10 @@ function findSeparateTenants(
   );
 }
 
-/** Checks whether two lists have no common item. An empty list does not distinguish a router from another. */
+/**
+ * Checks whether two lists have no common item. Returns false if either is empty: a router without tags, for
+ * example, is not known to belong to a different tenant.
+ */
 function areDisjoint(a: readonly string[], b: readonly string[]): boolean {
   return a.length > 0 && b.length > 0 && !a.some((item) => b.includes(item));
 }

@@ -83,7 +83,8 @@ function planWithdrawal(
     .filter(({ transit }) => !attached.has(transit))
     .flatMap((detachment) =>
       view.icSbIndexes.routeBySwitch.find(detachment.transit).filter((route) => {
-        // The router may have been deleted, and releases before 23.09 do not record it.
+        // Also delete a route whose router is unknown. The router may have been deleted, and releases before
+        // 23.09 do not record the router in the route.
         const router = view.nb.Logical_Router.get(ROUTE_ROUTER_KEY.get(route));
         return view.isOwnRow(route) && (router === undefined || includesRouter(detachment, router));
       }),

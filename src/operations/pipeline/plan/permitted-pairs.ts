@@ -19,7 +19,8 @@ type RoutePort = NonNullable<ReturnType<typeof resolvePort>>;
 export function listPermittedPairs(before: DeploymentState, after: DeploymentState, transit: string) {
   const ports = after.ic.icSbIndexes.portBySwitch.find(transit).flatMap(({ logical_port: name }) => {
     const [old, now] = [before, after].map((state) => resolvePort(state, transit, name));
-    // A new port on a private switch is a link, which is judged regardless of its filters.
+    // Skip a new port unless the switch is marked as shared. On any other switch, `findLinkedTenants` checks
+    // the new port regardless of its filters.
     return now && (old || isHub(after, transit)) ? { old, now } : [];
   });
   const changed = ports.filter(({ old, now }) => old?.filters !== now.filters);
@@ -28,7 +29,8 @@ export function listPermittedPairs(before: DeploymentState, after: DeploymentSta
       const [from, to, own] = [a.now.id, b.now.id, listPrefixes(b.now)];
       const isOpened = (prefixes: readonly Prefix[]) =>
         permits(a.now, b.now, prefixes) && !permits(a.old, b.old, [...own, ...prefixes]);
-      // The private ranges stand for future networks. A narrower allow list is taken to select a service.
+      // Test the prefixes of `to`, and also the private address ranges, which stand for networks that it may
+      // get later. An allow list that accepts only a part of such a range is assumed to select a service.
       if (a === b || ![own, PRIVATE_NETWORKS].some(isOpened)) return [];
       const findBarrier = () => (a.old && b.old ? "filter" : "other");
       return { from, to, networks: [], isDelivered: false, wasDelivered: false, findBarrier };
@@ -55,7 +57,10 @@ function resolvePort(deployment: DeploymentState, transitSwitch: string, name: s
   return { id, local, tag, filters: JSON.stringify([denied, options]) };
 }
 
-/** Lists the prefixes of a port's router, and the entries of its allow lists, which announce future networks. */
+/**
+ * Lists the prefixes that a port's router can advertise. Also lists the entries of `ic-route-filter-adv` on
+ * the router and the port, because they can name networks that do not exist yet.
+ */
 const listPrefixes = memoizeByIdentity(({ local }: RoutePort) => {
   if (local === undefined) return [];
   const { router, routerPort } = local.port;

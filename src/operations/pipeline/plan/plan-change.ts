@@ -108,8 +108,8 @@ export async function planChange(
   const unchanged = await simulateUnchanged(deployment, retiredZones, current);
 
   const { added, removed } = diffForwarding(unchanged.forwarding, forwarding);
-  // The unchanged state does not include stale entries, but those entries may carry traffic until the change deletes
-  // them.
+  // Count the entries that the edits themselves delete. The comparison above misses a stale entry, because
+  // the simulated controllers also delete it without the change. Yet that entry may still carry traffic.
   const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
   const work = omitUnusedCopies(after, {
     diff: { added, removed: new Map([...removed, ...deletedDirectly]) },
@@ -122,11 +122,13 @@ export async function planChange(
   const recovering = isIcOnly
     ? [...listDisconnectedZones(unscoped), ...listRecreatedZones(deployment, edited)]
     : [];
-  // The unchanged state omits the databases of a retired zone, and therefore the paths that it loses.
+  // If the change retires a readable zone, compare with the current state. `unchanged.state` omits the
+  // databases of that zone, so it lacks the paths that the zone is about to lose.
   const before = retiredZones.some((name) => deployment.loadedZones.has(name)) ? deployment : unchanged.state;
   await yieldToIo();
   const isMove = movesOnlyPorts(request, diff);
-  // The databases of a retired zone are omitted, although their rows are the same.
+  // If a zone is retired, treat all domains as affected. The zone's rows do not change, so a comparison of
+  // rows would miss that its databases are now omitted.
   const isAffected = retiredZones.length > 0 ? () => true : selectAffectedDomains(before, after, isMove);
   // The analysis matches networks by the name of their zone, and a name does not affect traffic.
   const paths =
@@ -151,10 +153,13 @@ export async function planChange(
     isControllerOptional: (zone) => request.isOptional?.({ zone, kind: "controller" }) === true,
   });
   const routed = paths?.routed ?? [];
-  // A move changes no link and no filter, so it can join domains only by delivering requests that were lost.
+  // Moving ports to other gateways changes no link and no filter. It can join domains only if packets that
+  // used to be lost now arrive.
   const mayJoin = !isMove || routed.some(({ wasDelivered }) => !wasDelivered);
   let domainJoins = mayJoin ? findDomainJoins(unchanged.state, after, routed, recovering) : [];
-  // An undrain needs no waiver for the paths that it restores, so a drain must neither hide a join nor look like a filter.
+  // If a zone is drained, look for joins as if it were undrained. A drain withdraws the zone's routes, which
+  // has two misleading effects. It can hide a join until the undrain, which needs no waiver. It can also look
+  // like a filter that separates tenants, so that the undrain itself would count as a join.
   const drained = listDrainedZones(before);
   const mayHideJoin =
     !request.changesOnlyPriorities && listDrainedZones(after).some((zone) => drained.includes(zone));

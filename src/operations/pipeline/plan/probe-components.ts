@@ -58,7 +58,10 @@ export async function probeComponents<C extends LocatedComponent>(
   });
 }
 
-/** Counts an overdue cron job as a stopped controller, because the zone would fail with a pending change. */
+/**
+ * Returns the state of a zone's controller or ovn-northd. An overdue cron job counts as a stopped controller,
+ * because the zone would be reported as failed as soon as a change is pending.
+ */
 function getProcessLiveness(
   zone: ZoneLiveness | undefined,
   kind: "controller" | "northd",
@@ -89,8 +92,10 @@ export class ComponentProbe {
   }
 
   /**
-   * Returns the components that are not working or unknown. An unknown gateway is omitted: either it has no
-   * ovn-controller, which its unclaimed port shows, or the cause is the zone's ovn-northd.
+   * Returns the components that are not working or whose state is unknown.
+   *
+   * A gateway in an unknown state is omitted, because both possible causes are reported elsewhere. If it has
+   * no ovn-controller, its port remains unclaimed. Otherwise, the cause is the zone's ovn-northd.
    */
   async findFaults(components: readonly InvolvedComponent[]): Promise<Probed[]> {
     const getKey = ({ configIndex, kind, chassis = "" }: LocatedComponent) =>
@@ -107,7 +112,8 @@ export class ComponentProbe {
       probeComponents(this.#session, outdated, { ...this.#options, increment: false }),
     ]);
     if (isOutdated) this.#probedAt = performance.now();
-    // Without an increment, a probe can reveal a new fault, but cannot confirm an unknown component.
+    // Ignore the result `working` from a repeated probe. That probe increments no sequence number, so it can
+    // reveal a new fault, but cannot prove that a component works.
     for (const probed of [...first, ...repeated.filter(({ liveness }) => liveness.state !== "working")]) {
       const { liveness, runsFromCron, isIcSbFault } = probed;
       this.#results.set(getKey(probed), { liveness, runsFromCron, isIcSbFault });

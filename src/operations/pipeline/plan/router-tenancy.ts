@@ -39,13 +39,18 @@ export function listRouterTags(deployment: DeploymentState, id: RouterMember): s
     .flatMap(({ zone, tag }) => (zone === id.zone ? (tag ?? []) : []));
 }
 
-/** Returns a function that finds the part of a routing domain that a member reaches without crossing a hub. */
+/**
+ * Returns a function that finds the part of a routing domain that a router or switch reaches without crossing
+ * a hub. A hub is a transit switch or transit router that is marked as shared.
+ */
 export const divideAtHubs = memoizeByIdentity((deployment: DeploymentState) =>
   divideRoutingDomains(deployment, (name) => isHub(deployment, name)),
 );
 
 /**
- * Checks whether one of two routers belongs to the manifest of the other's hub, or a `reachable` assertion names both.
+ * Checks whether two routers are meant to reach each other. That is true in either of these cases:
+ * - One router is a shared service: its manifest owns a shared transit switch that the other router uses.
+ * - A `reachable` assertion names both routers.
  *
  * @param getNetworks lists the networks of the routers. An assertion can select a router of a peer only by a prefix.
  */

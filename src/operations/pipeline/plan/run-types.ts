@@ -143,8 +143,8 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    */
   readonly expectedDigest?: string;
   /**
-   * The time limit for each earlier holder of the writer lock, for each transaction and for verification, in
-   * milliseconds. Default: that of the session.
+   * The time limit in milliseconds. It applies separately to the wait for each client that is ahead in the
+   * queue for the writer lock, to each transaction, and to verification. Default: the session's timeout.
    */
   readonly timeout?: number | undefined;
   /**

@@ -8,7 +8,10 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const JOIN_DOMAINS_WAIVER = "join-domains";
 const ZONE_PREFIX = "unreachable-zone=";
-/** A longer list would fill the screen. Each error also shows its own identity. */
+/**
+ * The maximum number of finding identities in a suggested `--allow` option. A longer list would fill the
+ * screen, and each error already shows its own identity.
+ */
 const MAX_SUGGESTED_IDENTITIES = 6;
 
 /** Returns the reason that lets a change proceed without a zone. */
@@ -41,7 +44,12 @@ function isWaivableByCode(code: string): boolean {
   return getCheck(code).requiresIdentity !== true;
 }
 
-/** @throws ProblemError if a reason, its code or its zone is unknown, or if a code needs an identity */
+/**
+ * Validates the entries of `allow`.
+ *
+ * @throws ProblemError if an entry has an unknown form, check code or zone
+ * @throws ProblemError if an entry is the code of a check whose findings must be waived individually
+ */
 export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly string[]): void {
   for (const reason of allow) {
     const reject = (why: string, hint: string) =>

@@ -27,7 +27,11 @@ export interface ControllerWork {
 /** The columns that refer to child rows. All tenants share them, and the child rows are tracked anyway. */
 const CHILD_COLUMNS = new Set(["ports", "static_routes"]);
 
-/** Returns the writes that are not in `unchanged`, without the updates that only add or remove child rows. */
+/**
+ * Returns the controller writes that a change causes. Omits updates that only add or remove child rows.
+ *
+ * @param unchanged the writes that the controllers would make even without the change
+ */
 export function subtractWrites(writes: ControllerWrites, unchanged: ControllerWrites): ControllerWrite[] {
   return [...writes].flatMap(([zone, rows]) =>
     [...rows].flatMap(([signature, row]) =>
@@ -94,7 +98,10 @@ export function findPendingWrites(
 
 type RowChange = Omit<RowDescription, "database">;
 
-/** The keys omit the values, because the real tunnel keys and UUIDs differ from the simulated ones. */
+/**
+ * Returns a key for each written column, with which predicted writes are matched. The keys omit the values,
+ * because the real tunnel keys and UUIDs differ from the simulated ones.
+ */
 function listWriteKeys(zone: string, row: RowChange): string[] {
   const name = normalizeRouteName(row.name);
   return listTrackedColumns(row).map((column) => joinKey(zone, row.table, name, row.action, column));

@@ -33,7 +33,7 @@ export type ControllerWrites = ReadonlyMap<string, ReadonlyMap<string, RowDescri
 /**
  * In-memory copies of all databases, used to simulate edits and every zone's controller. The copies share
  * unchanged rows with the original databases, so the originals must not change while the copies are in use.
- * `converge` yields to the event loop, so use `ChangeSession.snapshot` for live databases.
+ * `converge` yields to the event loop, so use `ChangeSession.deployment` for live databases.
  */
 export class SimulatedDeployment {
   readonly #original: DeploymentState;

@@ -1,8 +1,12 @@
 /**
- * Guards the moves of bound ports. The previous gateway drops the traffic of a zone that does not follow a move. The
- * SB of a peer cannot be read, so its controller must respond before the move and confirm it afterwards.
+ * Protects traffic when a change moves a bound transit port to another gateway.
  *
- * If a zone does not follow the move, the guard restores the port's gateway settings.
+ * A zone follows a move when its SB binds the port to the new gateway. Until then, the zone sends its traffic
+ * to the previous gateway, which drops it. If a zone does not follow, the guard restores the port's gateway
+ * settings.
+ *
+ * The SB of a peer cannot be read. Instead, the peer's controller must respond before the move, and confirm
+ * the move afterwards.
  */
 
 import { OvsdbError } from "ovsdb-client-ts";
@@ -49,9 +53,12 @@ export class MoveGuard {
   }
 
   /**
-   * Reports the zones that may not follow the moves of a plan. They are errors only if they would lose working traffic.
+   * Reports the zones that may not follow the moves of a plan: peers that are waived or do not respond, and
+   * zones that run from cron. Such a zone causes an error only if it would lose working traffic. For example,
+   * a move off a failed gateway causes only a warning.
    *
-   * @returns also `faults`, in which the components that cannot prevent the moves are no longer required
+   * @returns the errors, the warnings and a copy of `faults`. In that copy, `isRequired` is false for the
+   * components whose failure need not block the moves.
    */
   async check(
     deployment: DeploymentState,
@@ -80,7 +87,8 @@ export class MoveGuard {
       faults.some(isAvoidable) || risks.some(({ zone }) => !this.#waivedZones.includes(zone));
     const working = isUndo ? [] : mayBeRefused ? await this.#selectWorkingMoves(moves, faults) : moves;
     const endangered = new Set([...listMovePeers(working), ...(working.length > 0 ? this.#cronZones : [])]);
-    // A dry run does not increment nb_ic_cfg, which is the only test of OVN's controller.
+    // In a dry run, a peer that does not respond causes only a warning. The peer may run OVN's controller,
+    // which can be tested only by incrementing nb_ic_cfg, and a dry run does not do that.
     const isUntested = (risk: ZoneProblem) =>
       this.#options.dryRun === true &&
       deployment.ic.schemas.has("icNb", "IC_NB_Global", "nb_ic_cfg") &&
@@ -115,7 +123,7 @@ export class MoveGuard {
     const peers = [...new Set([...listMovePeers([...this.#moves.values()]), ...awaited])];
     if (peers.length > 0)
       this.#options.reporter?.onVerifying?.("the controllers of the peers have not confirmed the move");
-    // If IC-SB does not show an earlier run's move, a peer could only confirm the previous gateway.
+    // Ask the peers only if IC-SB shows the move. Until then, they could only confirm the previous gateway.
     const isVisible = isOwn ? this.#isPublished() : result !== "pending";
     const failures = isVisible
       ? await this.#probePeers(peers, signal, this.#listNewGateways(request))
@@ -168,7 +176,7 @@ export class MoveGuard {
     const { timeout } = this.#options;
     const moves = [...this.#moves.values()];
     const keep = (text: string) => ({ isRestored: false, problems: [{ zone: null, text }] });
-    // The rows of a database disappear when it fails to catch up.
+    // Check this before `catchUp`, because the session discards the rows of IC-SB if it fails to catch up.
     const wasPublished = this.#isPublished();
     const outage = await session.catchUp(timeout).then(() => null, getErrorMessage);
     if (wasPublished && !session.deployment().isAvailable("icSb"))
@@ -235,7 +243,10 @@ export class MoveGuard {
     );
   }
 
-  /** Omits the moves off a gateway that has failed, or that the other zones do not use. */
+  /**
+   * Selects the moves whose previous gateway can carry traffic. Omits a move if that gateway has failed or
+   * was removed from SB, or if IC-SB did not bind the port to it.
+   */
   async #selectWorkingMoves(
     moves: readonly PortMove[],
     faults: readonly Probed[],

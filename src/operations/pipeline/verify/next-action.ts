@@ -52,7 +52,11 @@ export interface VerificationProgress extends VerificationPolicy {
   /** The expectations that were unmet in the last comparison, and when they last changed. */
   readonly unmet: { readonly key: string; readonly since: number };
   readonly probedAt: number;
-  /** The last revision: the version of the databases, and whether the time was up. */
+  /**
+   * The last time that the prediction was simulated again from the live state. `version` is the version of
+   * the databases at that time, and `isLast` is true if the time was already up. `nextAt` is the earliest
+   * time for the next simulation.
+   */
   readonly revision: { readonly version: number; readonly isLast: boolean; readonly nextAt: number };
 }
 

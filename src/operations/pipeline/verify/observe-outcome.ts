@@ -123,7 +123,10 @@ export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome)
   };
 }
 
-/** Returns the new errors within the footprint or, for an empty plan, all errors of the configured ports. */
+/**
+ * Returns the errors that the change may have caused: the new errors about rows and ports that it has
+ * touched. If the plan is empty, returns all errors of the ports that the request configures.
+ */
 function findOwnErrors(
   deployment: DeploymentState,
   { listKnownProblems, configuredRows }: PredictedOutcome,

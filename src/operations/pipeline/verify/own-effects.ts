@@ -34,7 +34,8 @@ export class ChangeFootprint {
       if (kind === "port" || kind === "gateway") this.#ports.add(name);
       if (transitSwitch !== undefined) this.#transits.add(transitSwitch);
     }
-    // The prediction alone is not sufficient: a loss matters most where the simulation has expected no effect.
+    // Also add the transit switches and routers to which the written rows apply. The predicted effects alone
+    // would miss a loss of routes where the simulation has expected no effect.
     for (const { edit, rows } of steps)
       for (const transit of listConfiguredTransits(deployment, edit.zone, rows)) this.#transits.add(transit);
   }
@@ -101,7 +102,8 @@ export async function revisePrediction(
   const expected = summarizeForwarding(state);
   const ports = new Set([...expected.values()].flatMap(({ kind, name }) => (kind === "port" ? name : [])));
   const isUnreadable = (zone: string) => state.isUnloaded(zone) && !retiredZones.includes(zone);
-  // A second simulation does not predict again which gateway claims a port.
+  // Keep expecting a gateway entry as long as its port exists. This second simulation does not predict again
+  // which gateway claims a port.
   const isExpected = ([key, { kind, name, zone }]: [string, ForwardingEntry]) =>
     kind === "gateway" ? ports.has(name) : expected.has(key) || isUnreadable(zone);
   const added = new Map([...diff.added].filter(isExpected));

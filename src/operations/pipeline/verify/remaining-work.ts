@@ -29,7 +29,8 @@ export async function predictRemainingWork(
   if (scopes.length === 0) return { outcome: null, unknownZones: [], components: [] };
   const resolved = resolveScopes(deployment, scopes);
   const { zones, attachments } = resolved;
-  // Another zone that is configured but not registered has been removed, or has not been started yet.
+  // Do not simulate the controller of an unregistered zone outside the scopes. Such a zone has been removed,
+  // or has not been started yet.
   const absent = [...deployment.zones.values()].filter(
     ({ name, row }) => row === undefined && !zones.includes(name),
   );
@@ -119,7 +120,10 @@ function resolveScopes(deployment: DeploymentState, scopes: readonly ChangeScope
   return { scopes, zones: [...zones].sort(), attachments, ports: [...attachments, ...zonePorts] };
 }
 
-/** Selects the part of the controllers' backlog that belongs to the scopes. Other tenants share the switches. */
+/**
+ * Selects the part of the controllers' pending work that belongs to the scopes. Selecting by transit switch
+ * would not be enough, because other tenants can use the same switch.
+ */
 function selectWork(
   { ic }: DeploymentState,
   { scopes, ports }: ResolvedScopes,
@@ -133,7 +137,8 @@ function selectWork(
   const isPort = ({ kind }: ForwardingEntry) =>
     kind === "port" || kind === "remote-port" || kind === "gateway";
   const names = new Set(ports.map(({ name }) => name));
-  // A deleted port no longer shows which router it belonged to.
+  // Include every deleted port on the transit switches of the scopes that name no router. A deleted port no
+  // longer shows which router it belonged to.
   const kept = new Set([...after.values()].flatMap(({ kind, name }) => (kind === "port" ? name : [])));
   const removed = [...diff.removed.values()].filter(({ transitSwitch }) =>
     scopes.some(({ transit = transitSwitch, router }) => router === undefined && transit === transitSwitch),

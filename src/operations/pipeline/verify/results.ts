@@ -108,7 +108,10 @@ export function hasLaggingPeer({ move }: VerificationFacts): boolean {
   return move !== undefined && move.lagging.length > 0;
 }
 
-/** Checks whether the pending rows will not appear. A drain has a goal, and stays pending until traffic has moved. */
+/**
+ * Checks whether the pending rows will not appear, because a controller is not expected to continue. Returns
+ * false while the request's own goal is unmet. For example, a drain stays pending until traffic has moved.
+ */
 function isStopped({ stall, isGoalPending }: Comparison): boolean {
   return stall?.isFinal === true && !isGoalPending;
 }
