@@ -215,7 +215,8 @@ function addRouterPort(
       `router port ${name} already exists but is not on ${spec.transitSwitch}; choose another name`,
       { code: "already-exists" },
     );
-  // ovn-controller would learn the uplink's BGP routes at this port too, which loses about half of their flows.
+  // Disable dynamic route learning on the new port. Otherwise, ovn-controller would learn the uplink's BGP
+  // routes at this port too, and about half of the flows to those routes would be lost.
   const options = new Map<string, string>(
     hasDynamicRouting(router) ? [[NO_DYNAMIC_LEARNING_OPTION.name, "true"]] : [],
   );

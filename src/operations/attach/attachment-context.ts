@@ -24,10 +24,10 @@ export interface AttachmentContext {
 }
 
 /**
- * Finds a router's zone and its name in NB.
+ * Finds a router's zone and its name in NB. If `link` names no zone, `inferZone` selects it.
  *
- * @param selectZone selects the zone if `link` has none, and the router is in none of several configured zones;
- * by default, that is an error
+ * @param selectZone called if `inferZone` searches several zones and finds the router in none of them, as for
+ * a deleted router. Without this function, that case is an error.
  * @throws ProblemError if the zone is unknown, ambiguous or unreadable
  */
 export async function resolveAttachmentContext(
@@ -60,7 +60,10 @@ export async function resolveAttachmentContext(
   };
 }
 
-/** Removes `ZONE/` from the names of ports and gateways, unless a port has the whole name. */
+/**
+ * Removes the prefix `ZONE/` from the names of ports and gateways. For example, `az1/gw1` becomes `gw1` in
+ * zone az1. A name is left unchanged if a port has exactly that name, including the prefix.
+ */
 export function toLocalNames({ zone, nb }: AttachmentContext, spec: AttachRouterSpec): AttachRouterSpec {
   const isPort = (name: string) =>
     nb.table("Logical_Router_Port").index(["name"]).count(name) > 0 ||

@@ -156,7 +156,8 @@ function findTransitRouterLeftovers(
   const unconnected = listOwnTransitRouterPorts(context, transit).filter(
     (name) => listPeerPorts(nb, name).length === 0,
   );
-  // For a router, `routerPort` is its own deleted port, and the port of the transit router has the default name.
+  // Try both names. If a router was deleted, `routerPort` names that router's own port, and the transit
+  // router port that remains has the default name.
   const own = [routerPort, defaultName].find((name) => name !== undefined && unconnected.includes(name));
   if (own === undefined) return { edits: [], otherPorts: unconnected };
   const removal: DatabaseEdit<"icNb"> = {

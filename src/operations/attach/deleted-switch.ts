@@ -24,8 +24,12 @@ export function isMissingSwitch({ session, nb }: AttachmentContext, name: string
 }
 
 /**
- * Plans the removal of a router's ports on a transit switch or transit router that does not exist. A port must still
- * be connected to the zone's copy, or be unconnected and have the default name or the name `link.routerPort`.
+ * Plans the removal of a router's ports on a transit switch or transit router that does not exist in IC-NB.
+ * Two kinds of ports are removed:
+ * - a port that is still connected to the zone's copy of the transit switch or transit router
+ * - an unconnected port that has the expected name: `link.routerPort`, or else the default name
+ *
+ * If `link.routerPort` is set, no other port is removed. Each remaining unconnected port gets a warning.
  */
 export function planMissingSwitchDetach(context: AttachmentContext, link: RouterLink): ChangeRequest {
   const { zone, nb, icNb } = context;

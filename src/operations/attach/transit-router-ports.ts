@@ -51,8 +51,10 @@ export function listPeerPorts(nb: Pick<OpenDatabase<"nb">, "table">, port: strin
 }
 
 /**
- * Returns the zones to which a transit router port belongs: the zone of its chassis or, if that is unknown, the zones
- * in which the port is connected. Without either, the port belongs to the unreadable zones that it is named after.
+ * Returns the zones to which a transit router port belongs. The first rule that finds a zone applies:
+ * 1. The zones that have the port's chassis.
+ * 2. The zones in whose NB another port is connected to this port.
+ * 3. The zones that were not read, if the port's name starts like a default port name of that zone.
  */
 function listPortZones(
   context: AttachmentContext,
@@ -76,8 +78,8 @@ function listPortZones(
 }
 
 /**
- * Lists the names of the transit router ports that belong only to the router's zone. The router's default name decides
- * only for a port that belongs to no zone.
+ * Lists the names of the transit router ports that belong only to `context.zone`. If `listPortZones` finds no
+ * zone for a port, the port is listed only if it has the default name for `context.router`.
  */
 export function listOwnTransitRouterPorts(context: AttachmentContext, tr: string): string[] {
   const defaultName = getDefaultTransitRouterPortName(context.zone, context.router, tr);

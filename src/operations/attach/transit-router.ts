@@ -49,7 +49,8 @@ export function addTransitRouterPort(txn: IcNbTransaction, spec: TransitRouterPo
   const others = router.ports.flatMap((uuid) => txn.get("Transit_Router_Port", uuid) ?? []);
   for (const other of others) {
     const taken = networks?.find((text) => other.name !== name && overlaps(text, other.networks));
-    // The check of the plan refuses an explicit network that overlaps.
+    // Retry only if the network was allocated automatically. If the user has specified an overlapping
+    // network, the validation of the plan refuses it.
     if (taken !== undefined && spec.isAnyNetwork)
       throw new ConflictError(`${taken} was just allocated to port ${other.name} on ${transitRouter}`);
   }

@@ -72,9 +72,11 @@ export function listGatewayTransits(view: ZoneView, chassis: string): string[] {
 function findPinnedPorts(deployment: DeploymentState, zone: ZoneState, chassis: string): Problem[] {
   const pins = [...listZoneTransitPorts(deployment, zone), ...listDeclaredPorts(deployment)]
     .flatMap((port) => [...listPortPins(deployment, port)])
-    // The simulation finds the paths that a pin in another zone breaks, and the operator can waive that error.
+    // Skip the settings that are stored in another zone. The simulation reports the paths that they break,
+    // with an error that the operator can waive.
     .filter((pin) => pin.chassis === chassis && (pin.fix.zone ?? zone.name) === zone.name);
-  // A router can have several ports, and a declared port can be in both lists.
+  // Remove duplicates. A pinned router is found once for each of its ports, and a port that IC-NB declares
+  // can be in both lists above.
   return [...new Map(pins.map(({ text, fix }) => [text, fix]))].map(([text, fix]) => ({
     zone: fix.zone ?? zone.name,
     text: `${text} and cannot fail over`,

@@ -80,7 +80,8 @@ export async function drainGateway(
       findPendingReason: (deployment) =>
         describePendingDrain(deployment, zone.name, chassis, listWaivedZones(options.allow)),
       findRevert: (deployment) => findDrainRevert(deployment, zone.name, chassis),
-      // The gateway must stay in service until the next runs, so the operator gets the whole timeout to run sync.
+      // A zone that runs `sync` from cron keeps using the gateway until its next run. Wait for the whole
+      // timeout, so that the operator has time to run `sync` there.
       waitsForCron: true,
     };
   };
@@ -145,7 +146,11 @@ export async function undrainGateway(
   return undo() ?? applyUndrain(session, name, options).catch(retry);
 }
 
-/** Finds a gateway without the IC databases, and prefers a drained one. The chassis name of that one needs only NB. */
+/**
+ * Finds a gateway by its chassis name or hostname, without using the IC databases. Drained gateways take
+ * precedence over other matches. NB records their chassis names, so those names are found even if SB is
+ * unreadable. Returns undefined if there is no match, or if the name is ambiguous.
+ */
 function findLocalGateway(session: ChangeSession, name: string) {
   const all = [...session.deployment().zones.values()].flatMap((state) => {
     if (isPeer(state)) return [];
@@ -265,7 +270,8 @@ function resolveGateway(
     });
   }
   if (match === undefined) {
-    // The list is incomplete without the IC databases, so report that they cannot be read.
+    // These getters throw if an IC database cannot be read. The list of gateways is then incomplete, so
+    // "unknown gateway" would be the wrong error.
     void [session.icSb, session.icNb];
     const closest = findClosestMatch(
       name,

@@ -26,11 +26,13 @@ export async function isReservationDenied({ icNb, timeout }: ChangeSession): Pro
 }
 
 /**
- * Returns a warning for each reservation that the change omits because it is denied.
+ * Returns a warning for each reservation that the change cannot add or release, because RBAC denies the
+ * write.
  *
- * @param planned IC-NB with the changes of the reservations
+ * @param planned IC-NB as it would be if the reservations could be written
  * @param isExplicit checks whether the caller has specified an address
- * @throws PreconditionError for any other new address, because all zones would choose the same free address
+ * @throws PreconditionError if a new address was allocated automatically. Without a reservation, all zones
+ * would choose the same free address.
  */
 export function describeDeniedReservations(
   { icNb }: ChangeSession,

@@ -13,9 +13,11 @@ import type { ObjectNames } from "./validate.ts";
 import { summarizeObjects } from "./validate.ts";
 
 /**
- * Plans the adoption of the claimed objects and their declared keys, and warns about the objects that cannot be
- * adopted. Global and zone options are never adopted, because all manifests depend on them. Apply the edits after
- * those that change keys, so that the earlier values are recorded.
+ * Plans the edits that make the manifests the owners of the existing objects and keys that they list. Warns
+ * about the objects that cannot be adopted. Global and zone options are never adopted, because all manifests
+ * depend on them.
+ *
+ * Apply these edits after the edits that change keys, so that the earlier values of the keys are recorded.
  */
 export function planAdoption(
   deployment: DeploymentState,
@@ -52,7 +54,10 @@ export function planAdoption(
   return { edits: [icEdit, ...zoneEdits], warnings };
 }
 
-/** Separates the objects that their manifests own or can adopt from the others, which are grouped by the reason. */
+/**
+ * Divides the claims into two groups. `adoptable` has the objects that their manifest owns or can adopt.
+ * `obstacles` has the other objects, grouped by a reason such as `managed by Incus`.
+ */
 function classifyClaims(claims: readonly Claim[]) {
   const adoptable: Claim[] = [];
   const blocked: { obstacle: string; claim: Claim }[] = [];
@@ -71,7 +76,10 @@ function classifyClaims(claims: readonly Claim[]) {
   return { adoptable, obstacles };
 }
 
-/** Lists the routers whose options concern only one manifest, because it owns all of their transit ports. */
+/**
+ * Lists the routers whose options a manifest can adopt. The manifest must own or adopt all transit ports of
+ * the router, because the options affect each of those ports.
+ */
 function listExclusiveRouters(
   deployment: DeploymentState,
   { zone, specs }: ZoneRequest,

@@ -76,8 +76,9 @@ export function allocateAddresses(
   }
   const fill = (txn: IcNbTransaction): void => {
     edit.fill(txn);
-    // A reservation is released before its port is deleted. After an interruption, only the port shows that the
-    // address belonged to the manifest, and the port itself keeps the address from being allocated.
+    // Release a reservation before its port is deleted. Only the port shows that the address belongs to the
+    // manifest, so in the opposite order an interrupted run would leave the reservation behind. The early
+    // release is safe, because an address is not allocated while a port has it.
     for (const entry of released) updateReservations(txn, entry, "release");
     for (const entry of reserved) updateReservations(txn, entry, "reserve");
   };
@@ -131,7 +132,8 @@ class AddressAllocator {
     for (const list of [this.allocations, this.#bySwitch.get(transitSwitch), this.#byRouter.get(owner)])
       list?.push(allocation);
     pool.markUsed(networks);
-    // The first address on a switch without a subnet determines the network of the next pool.
+    // The switch had no subnet, so this first address defines its network. Discard the cached pool, so that
+    // the next address is allocated in that network.
     if (pool.networks.length === 0) this.#pools.delete(transitSwitch);
     return { ...attachment, spec: { ...spec, networks } };
   }

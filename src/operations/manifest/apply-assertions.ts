@@ -19,7 +19,10 @@ import { formatAssertionOwner, parseAssertionOwner } from "./ownership.ts";
 import type { ZoneSelection } from "./zone-part.ts";
 import { canRemoveAssertion } from "./zone-part.ts";
 
-/** Checks whether an entry only refers to a transit switch, which its manifest therefore does not adopt. */
+/**
+ * Checks whether `assertions` is the only key of a manifest's entry. Such an entry merely refers to a transit
+ * switch, so the manifest does not adopt the switch.
+ */
 export function hasOnlyAssertions(spec: TransitSwitchManifest | TransitRouterManifest | null): boolean {
   return Object.keys(spec ?? {}).join() === "assertions";
 }
@@ -46,7 +49,8 @@ export function applyAssertions(
       lists.set(owner, assertions.filter(isKept));
     }
     for (const [name, assertions] of declared) {
-      // The export of a whole deployment has no name, and lists the assertions of all manifests.
+      // For a manifest without a name, skip the assertions that any manifest has stored. The export of a
+      // whole deployment has no name and lists all assertions, so applying it would otherwise duplicate them.
       const existing = name === DEFAULT_MANIFEST_NAME ? [...lists.values()].flat() : lists.get(name);
       const known = new Set(existing?.map(describeAssertion));
       for (const assertion of assertions.filter((candidate) => !known.has(describeAssertion(candidate)))) {

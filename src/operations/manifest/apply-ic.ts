@@ -71,7 +71,11 @@ export function planIcApply(manifests: readonly Manifest[], selection: ZoneSelec
   });
 }
 
-/** If several manifests list a new row, its owner is the one that shares it, or else the first. */
+/**
+ * Creates the missing transit switches or transit routers. If several manifests list a new row, the first
+ * manifest that declares it as `shared` becomes its owner. If none does, the first manifest becomes the
+ * owner.
+ */
 function createTransits(
   txn: AnyTransaction,
   manifests: readonly Manifest[],
@@ -93,7 +97,12 @@ export function isTransitSettingKey(key: string): boolean {
   return key === SHARED_TRANSIT_KEY.name || key.startsWith(ASSERTIONS_KEY_PREFIX);
 }
 
-/** Returns the keys that an entry declares. `shared` has no effect on the row of another manifest. */
+/**
+ * Returns the keys of `other_config` and `external_ids` that a manifest's entry declares. The setting
+ * `shared` is stored as one of these keys.
+ *
+ * @param isForeign whether another manifest owns the row. `shared` is then ignored.
+ */
 export function selectTransitKeys(
   spec: Omit<TransitRouterManifest, "ports"> | null,
   isForeign = false,

@@ -218,7 +218,10 @@ function addSourceHint({ location, ...problem }: LocatedProblem, { locate }: App
   return locate ? { ...problem, hints: [...(problem.hints ?? []), `see ${locate(...location)}`] } : problem;
 }
 
-/** The objects of these owners are never pruned, because their manifests can be in another repository. */
+/**
+ * Lists the manifests that own rows or keys, but are neither in `manifests` nor matched by `ignore_owners`.
+ * Their objects are never pruned, because their files can be in another repository.
+ */
 function listOtherOwners(deployment: DeploymentState, manifests: readonly Manifest[]): string[] {
   const names = new Set(manifests.map(getManifestName));
   const patterns = manifests.flatMap(({ ignore_owners = [] }) => ignore_owners);
@@ -236,7 +239,7 @@ function describeOtherOwners(owners: readonly string[], zones: readonly string[]
   return owners.map((name) => ({
     zone: null,
     text: `manifest "${name}" owns objects or settings, but has no file here`,
-    // Standard input stays free for the confirmation.
+    // The command uses `<(...)` instead of a pipe, because the confirmation prompt needs standard input.
     hints: [
       `to remove them: ${command} <(${shellQuote(["echo", JSON.stringify({ version: 1, name })])})`,
       "if the file is in another repository, add the name to ignore_owners in a manifest here",
@@ -260,7 +263,11 @@ function findUnusedNames(deployment: DeploymentState, manifests: readonly Manife
   });
 }
 
-/** A pruned port leaves no record of its router, so any router may have been on one of the manifest's switches. */
+/**
+ * Lists the connections that an earlier run may have pruned, so that their leftover routes are deleted. A
+ * pruned port leaves no record, so the result pairs each zone of the manifest with each of its transit
+ * switches.
+ */
 function listPossibleDetachments({ transit_switches = {}, zones = {} }: Manifest): Detachment[] {
   return Object.keys(zones).flatMap((zone) =>
     Object.keys(transit_switches).map((transit) => ({ zone, transit })),

@@ -138,7 +138,12 @@ function requireOwnPort(
 
 type NamedRow = Readonly<Record<string, unknown>> & { readonly _uuid: Uuid; readonly name: string };
 
-/** @param related further rows whose platform also manages the object */
+/**
+ * Builds the claim of a manifest on an existing row.
+ *
+ * @param related further rows to check for the mark of a platform, such as the transit switch of a port. If a
+ * platform manages one of them, it also manages `row`.
+ */
 function createClaim(
   subject: Pick<Claim, "manifest" | "zone" | "kind" | "keys">,
   table: string,

@@ -97,7 +97,10 @@ export function listOwners(table: string, row: Readonly<Record<string, unknown>>
   });
 }
 
-/** Returns the owner of assertions. Each zone can have its own manifest without a name, so that owner includes the zone. */
+/**
+ * Returns the name under which a manifest's assertions are stored. This is usually the manifest's name. Each
+ * zone can have its own manifest without a name, so the zone is appended in that case, as in `default@az1`.
+ */
 export function formatAssertionOwner(name: string, zone: string | undefined): string {
   return name === DEFAULT_MANIFEST_NAME && zone !== undefined ? `${name}@${zone}` : name;
 }

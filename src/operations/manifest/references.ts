@@ -19,7 +19,8 @@ import { getManifestName } from "./manifest.ts";
 import { getCreator } from "./ownership.ts";
 
 /**
- * A suggestion never names an object of another tenant, because following it would connect the two.
+ * Checks that the routers and transit switches in a zone's sections exist. The hint for a misspelled name
+ * never suggests an object of another tenant, because following it would connect the two tenants.
  *
  * @throws ManifestError if a zone's sections refer to a nonexistent router or transit switch
  */
@@ -59,7 +60,11 @@ export function requireKnownReferences(
   }
 }
 
-/** Omits the routers that other manifests list or have attached, and those that are only on other transit switches. */
+/**
+ * Lists the routers that may belong to the tenant of the manifest `owner`, as suggestions for a misspelled
+ * name. Omits the routers that appear to belong to another tenant, such as a router that only another
+ * manifest has attached.
+ */
 function listTenantRouters(
   owner: string,
   { specs, attachments }: ZoneRequest,

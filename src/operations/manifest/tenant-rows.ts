@@ -47,7 +47,7 @@ export function selectTenantRows(
   domains: readonly RoutingDomain[],
 ): Set<Uuid> {
   const transits = domains.flatMap(({ transitSwitches, transitRouters, tenants }) => [
-    // A switch with tenants by tag belongs to none of them.
+    // If route tags divide a switch among several tenants, the switch belongs to none of them.
     ...transitSwitches
       .filter((name) => !tenants?.has(name))
       .flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []),
@@ -91,9 +91,12 @@ function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
 }
 
 /**
- * Returns the name of the manifest that already owns `rows`, or else a name derived from the first transit switch or tag.
- * The name of a manifest that also owns other rows or keys is never used, because applying the export under that name
- * would remove them. If several manifests divide the rows, the export cannot replace any of them and gets an unused name.
+ * Chooses the name of a manifest that exports `rows`.
+ *
+ * If one manifest already owns the rows, its name is reused. Otherwise, the result is an unused name that is
+ * derived from the first transit switch or route tag. An unused name is also chosen in these cases:
+ * - The owner also has rows or keys outside `rows`. Applying the export under its name would remove them.
+ * - The rows are divided among several manifests, so the export cannot replace any of them.
  */
 export function chooseManifestName(
   deployment: DeploymentState,
@@ -109,7 +112,9 @@ export function chooseManifestName(
       const creator = isInside && table.endsWith("_Port") ? getCreator(table, row) : undefined;
       if (creator !== undefined) portOwners.add(creator);
     }
-  // A tenant can use the transit switch of a shared manifest, but cannot list the ports of that manifest.
+  // Ignore a manifest that also owns other rows, such as one that creates the transit switches of all
+  // tenants. It still counts if it owns one of this tenant's ports, because two manifests cannot list the
+  // same port.
   const [owner, ...others] = [...inside].filter((name) => !outside.has(name) || portOwners.has(name));
   if (owner !== undefined && others.length === 0 && !outside.has(owner)) return owner;
   const [first = ""] = [

@@ -146,8 +146,11 @@ function listNewKeys(declared: KeyValues = {}, current?: ReadonlyMap<string, str
 
 /**
  * Reports route options that are set in the database but are neither listed in the manifests nor owned by any
- * manifest. The function checks the routers and ports that the manifests list. It checks the zone's options only if
- * a manifest has such options and is not limited to some of the attached routers, as a tenant's manifest is.
+ * manifest. The function checks the routers and ports that the manifests list.
+ *
+ * It checks NB_Global only if a manifest describes the whole zone. Such a manifest has `options` for the
+ * zone, and either omits `routers` or lists every attached router. For example, a manifest that lists the
+ * routers of only one of several tenants does not count.
  */
 export function findUnmanagedOptions({ zone, specs, attachments }: ZoneRequest, view: ZoneView): Problem[] {
   const sections = [...specs.values()];

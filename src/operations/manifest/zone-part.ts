@@ -19,8 +19,10 @@ export interface ZoneSelection {
 }
 
 /**
- * @param requested default: the readable zones. That default is also responsible for a list of which no zone exists,
- * so that the assertions of deleted zones can be removed.
+ * Selects the zones on whose behalf manifests are applied.
+ *
+ * @param requested default: the readable zones. With the default, `includesAny` also returns true if none of
+ * the given zones exists, so that the assertions about deleted zones can be removed.
  */
 export function selectZones(deployment: DeploymentState, requested?: readonly string[]): ZoneSelection {
   const zones = requested ?? [...deployment.loadedZones.keys()];
@@ -41,7 +43,11 @@ export function canRemoveAssertion(selection: ZoneSelection, owner: string, asse
   return selection.isCentral || selection.includesAny(listAssertedZones(assertion));
 }
 
-/** Adds a manifest that lists the transit switches with assertions of other zones. The result must not be applied. */
+/**
+ * Protects a transit switch from pruning if it has an assertion that the caller may not remove. Returns
+ * `manifests` with an additional manifest that lists those switches. Use the result only to decide what to
+ * prune, and never apply it.
+ */
 export function retainAssertedSwitches(
   { ic }: DeploymentState,
   manifests: readonly Manifest[],
@@ -69,8 +75,11 @@ export function omitOtherZones(manifest: Manifest, zones: readonly string[]): Ma
 }
 
 /**
- * Adds a manifest that lists the IC-NB rows that other zones use, so that these rows are not obsolete. The last zone
- * that leaves a transit switch or transit router therefore prunes it. The result must not be applied.
+ * Protects the IC-NB rows that other zones use from pruning. A transit switch or transit router is therefore
+ * pruned only by the last zone that leaves it.
+ *
+ * Returns `manifests` with an additional manifest that lists those rows. Use the result only to decide what
+ * to prune, and never apply it.
  */
 export function retainSharedRows(
   { ic }: DeploymentState,

@@ -83,12 +83,16 @@ export async function applyRbacChange(
     verify,
   };
   const result = await executeChange(driver, options);
-  // A dry run without steps still reports a listener that does not work, because verification writes nothing.
+  // If a dry run has no steps, verify it anyway, so that it reports a listener that does not work. This is
+  // safe because verification writes nothing.
   const isUnverified = result.status === "unchanged" && result.verification === null;
   return isUnverified ? { ...result, verification: await verify() } : result;
 }
 
-/** Omits the steps that set owners, because OVN's controller can add rows without an owner at any time. */
+/**
+ * Omits the steps that set the owners of rows. OVN's controller can add a row without an owner at any time,
+ * so these steps must neither change the digest nor count as unfinished during verification.
+ */
 const omitOwnerSteps = (steps: readonly RbacStep[]) => steps.filter(({ action }) => action !== "owners");
 
 function computeDigest({ steps, errors }: RbacSteps): string {

@@ -129,8 +129,9 @@ export class IcDatabase {
     await this.#connect("convert", (request) =>
       request("convert", [this.name, JSON.parse(JSON.stringify(schema))]),
     );
-    // When the column Connection.role appears or disappears, the server reopens its listeners and closes their
-    // connections, just after its reply. This request fails in place of the next step, which then reconnects.
+    // If the conversion adds or removes the column Connection.role, the server reopens its listeners just
+    // after its reply, which closes their connections. Send a request whose failure is harmless, so that the
+    // next step reconnects instead of failing.
     await this.#connect("read", (request) => request("get_schema", [this.name])).catch((error: unknown) => {
       if (!(error instanceof ProblemError)) throw error;
     });

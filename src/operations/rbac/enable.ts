@@ -207,7 +207,8 @@ function planRole(state: RbacState): RbacStep[] {
   if (!hasOption) {
     const table = database.globalTable;
     const option = ["map", [[RBAC_ENABLED_OPTION.name, "true"]]];
-    // Zones cannot insert the global row. It is looked up again because a controller may have inserted it.
+    // Insert the global row if it is missing, because a restricted zone cannot do that. Read the database
+    // again first, because a controller may have inserted the row since planning.
     const apply = async () =>
       database.commit([
         ...(state.hasGlobalRow || (await database.read()).hasGlobalRow
@@ -239,9 +240,12 @@ function buildRoleReplacement(schema: OvsSchema, roles: RbacState["roles"]): Jso
 type OwnerFilter = (row: UnownedRow) => boolean;
 
 /**
- * Selects the rows that get an owner. OVN's controller renames a zone without updating the owners, and other
- * zones would then ignore the zone's rows. A zone whose controller is unknown therefore gets owners only if it
- * may be about to become restricted, because it could then no longer set the owners itself.
+ * Selects the rows that get an owner, depending on the controller of their zone:
+ * - With this project's controller, the rows get an owner.
+ * - With OVN's controller, they do not. That controller renames a zone without updating the owners, and other
+ *   zones would then ignore the zone's rows.
+ * - If the controller is unknown, they get an owner only if `restrictsClients` is true. The zone may then be
+ *   about to become restricted, and could no longer set the owners itself.
  *
  * @param support the result of `readOwnerSupport`
  * @param restrictsClients whether a listener that is already in use becomes restricted

@@ -37,8 +37,10 @@ export function parseListener(target: string): Extract<PassiveRemote, { port: nu
 const isLoopback = (host: string): boolean => /^(127\.|::1$|localhost$)/.test(host);
 
 /**
- * Lists the addresses of a listener on the configured servers. The list is empty if the listener is bound to
- * the loopback address of another machine, or to all addresses of a server behind a command.
+ * Lists the addresses at which this host can probe a listener on the configured servers. The list is empty in
+ * these cases:
+ * - The listener is bound to the loopback address of another machine.
+ * - The listener is bound to all addresses, but the remotes are commands, which name no server address.
  */
 export function listAddresses({ endpoint }: IcDatabase, target: string): ListenAddress[] {
   const listener = parseListener(target);

@@ -75,7 +75,8 @@ export async function readZoneAccess(
     };
   });
   if (reports.every((report) => report.connection !== "restricted")) return reports;
-  // The report remains in NB after OVN's controller has taken over the zone.
+  // Check which controller each zone runs. If OVN's controller has taken over a zone, NB still has the
+  // outdated report of the previous controller.
   const { loadedZones } = await readDeployment(
     { ...connection, liveness: "identify", diagnosesSplit: true },
     needInterconnection(),

@@ -138,7 +138,7 @@ export function listUnsupportedData(
   server: DatabaseSchema,
   isWanted: (table: string) => boolean,
 ): Problem[] {
-  // RBAC has its own manual step, which also covers the owners.
+  // Skip the tables and columns of RBAC, including the owner column. `listRbacSteps` reports their loss.
   const tables = [...schema.tables.values()].filter(
     ({ name }) => isWanted(name) && !RBAC_TABLES.includes(name),
   );

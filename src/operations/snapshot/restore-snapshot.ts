@@ -195,7 +195,8 @@ async function supportsClientUuids({ replica }: RestoreTarget, timeout: number):
   const trial = replica.transaction();
   trial.insert("Connection", {}, { uuid: randomUUID() });
   const result = await trial.commit({ dryRun: true, timeout });
-  // The server parses the UUID before it checks the row, so other errors do not matter.
+  // Only a syntax error shows that the server rejects the UUID. The server parses the UUID before it checks
+  // the row, so other errors do not matter.
   return result.status !== "error" || result.error.error !== "syntax error";
 }
 

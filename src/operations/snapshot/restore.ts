@@ -230,8 +230,9 @@ class Restorer {
   #listRevertedColumns({ name, columns }: CommonTable, row: AnyRow, now: AnyRow): readonly ColumnSchema[] {
     if (this.#source.saved.database === "icNb") return columns;
     if (name === IC_GLOBAL_TABLES.icSb) return columns.filter((column) => column.name !== "nb_ic_cfg");
-    // A controller that recreates a row sets only the columns that it supports, and an earlier restore has set only
-    // the columns that the server had at that time.
+    // In the other tables of IC-SB, restore only empty columns that this package does not declare, and the
+    // owner. A column can be empty because a controller that does not support it has recreated the row, or
+    // because the server lacked the column during an earlier restore.
     const declared = parseConstantSchema(SCHEMAS.icSb).tables.get(name)?.columns;
     // Other zones would ignore the row if its owner were the former name of a renamed zone.
     const isOwnerValid = () =>

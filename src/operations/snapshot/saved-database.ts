@@ -11,7 +11,10 @@ import { requireSchema } from "../rbac/schema-file.ts";
 /** An IC database in a snapshot. */
 export interface SavedDatabase {
   readonly database: IcDatabaseName;
-  /** The tables and columns that can be restored. A declared one that the saved schema lacks counts as empty. */
+  /**
+   * The tables and columns that can be restored. If this package declares a table or column that the saved
+   * schema lacks, it is included and counts as empty.
+   */
   readonly schema: DatabaseSchema;
   readonly rows: MemoryDatabase<OvsSchema>;
   /** The tables and `TABLE.COLUMN` names that the server had, but that the dump omits. */

@@ -42,9 +42,13 @@ export const NO_ACCESS_CHANGES: AccessPlan = {
 };
 
 /**
- * Selects the missing rows that are safe to restore. A listener is safe if it authenticates its clients, and if it
- * either has a role that the server enforces or the database has lost all of its listeners. Any other listener may
- * have been closed on purpose, or would expose the database on another host.
+ * Selects the missing listeners, TLS settings and RBAC rows that are safe to restore.
+ *
+ * A listener is restored only if it uses TLS, which authenticates its clients. In addition:
+ * - A restricted listener needs a server that can enforce its role.
+ * - An unrestricted listener is restored only if the database has lost all of its listeners.
+ *
+ * Any other listener may have been closed on purpose, or would expose the database on another host.
  */
 export function planAccess(
   saved: SavedDatabase,

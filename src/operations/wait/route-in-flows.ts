@@ -11,7 +11,12 @@ const REPORT_DELAY_MS = 5000;
 /** The pause before `nb_cfg` is incremented again after an error. */
 const RETRY_INTERVAL_MS = 2000;
 
-/** Returns a condition that is met when `inNb` is met and the barrier has been passed since then. */
+/**
+ * Returns a condition that is met when a route is in NB, and ovn-northd has processed NB since then.
+ *
+ * @param inNb the condition that the route is in NB
+ * @param barrier waits until the zone's ovn-northd has processed all earlier changes
+ */
 export function requireLogicalFlows(
   inNb: WaitCondition,
   zone: string,

@@ -105,7 +105,8 @@ export class ZoneReadiness implements ZoneResults {
       const fault = judgeComponents(zone.name, liveness);
       const obstacle = fault ?? (await this.#judgeCronZone(endpoints, liveness));
       if (obstacle !== null) {
-        // The changes that a restarted component or the next run from cron makes need a new confirmation.
+        // Discard the earlier increment if the zone waits for a run from cron, or if a component has stopped.
+        // That run or the restarted component will make changes, which a new increment must confirm.
         if (fault === null || !isAwaitingResponses(liveness)) zone.increment = null;
         this.#publish(zone, obstacle);
       } else if (zone.increment !== null)
@@ -149,7 +150,11 @@ export class ZoneReadiness implements ZoneResults {
     return located;
   }
 
-  /** Only a probe with an increment can judge a peer. The probes without writes detect that a responder has changed. */
+  /**
+   * Probes the controllers of peers. A peer can be judged reliably only by incrementing nb_ic_cfg. Each round
+   * first probes without writes. It then probes with an increment those peers that are not ready yet, or
+   * whose active controller has changed.
+   */
   async #probePeers(peers: readonly AwaitedZone[], increment = false): Promise<void> {
     if (peers.length === 0 || !this.#isActive) return;
     const options = {
@@ -206,8 +211,9 @@ export class ZoneReadiness implements ZoneResults {
   }
 
   /**
-   * Tests a write to the IC databases if a running controller has failed, because a probe without writes cannot
-   * distinguish that from a database that cannot write. The test is repeated only while it fails.
+   * Tests a write to the IC databases if a controller is running but does not work. A probe without writes
+   * cannot distinguish a faulty controller from a database that cannot commit. The test is repeated only
+   * while it fails. Returns the fault of the database, or null.
    */
   async #findWriteFault({ zones }: DeploymentLiveness): Promise<WaitResult | null> {
     if (
@@ -226,7 +232,10 @@ export class ZoneReadiness implements ZoneResults {
     return fault;
   }
 
-  /** Returns null unless the zone runs `sync` from cron, and its job is overdue or changes may be pending. */
+  /**
+   * Returns why a zone that runs `sync` from cron is not ready: its job is overdue, or changes may be
+   * pending. Returns null if neither applies, or if the zone does not use cron.
+   */
   async #judgeCronZone(
     zone: ZoneEndpoints,
     { activeController, cronJob }: ZoneLiveness,
@@ -249,7 +258,7 @@ export class ZoneReadiness implements ZoneResults {
       const reason = listUnavailableDatabases(deployment)[0]?.reason ?? "its name has changed";
       return { state: "unknown", text: `cannot check zone ${zone.name} for pending changes: ${reason}` };
     }
-    // A restricted zone never holds the IC-SB lock.
+    // If RBAC restricts the zone, ignore the changes that need the IC-SB lock. Such a zone never holds it.
     const { length } = dryRunZone(loaded).changes.filter(
       ({ needsLeader }) => !(needsLeader && loaded.view.restricted),
     );
@@ -268,7 +277,10 @@ function scheduleNextIncrement(zone: AwaitedZone): void {
   zone.backoffMs = Math.min(2 * zone.backoffMs, MAX_INCREMENT_BACKOFF_MS);
 }
 
-/** A peer is ready unless its controller is known to be able to respond, and does not. */
+/**
+ * Decides whether a peer is ready. A controller that does not respond keeps the peer from being ready only if
+ * it is known to be able to respond. Otherwise, the peer counts as ready, with a warning.
+ */
 function judgePeer(zone: string, liveness: ComponentLiveness): WaitResult {
   const text = `peer ${zone} is registered; its NB and SB were not checked`;
   if (liveness.state === "working") return { state: "reached", text: `${text}; its controller responded` };

@@ -95,8 +95,10 @@ export function listBackendRenameCommands(
 }
 
 /**
- * Describes the working paths and the load balancers that depend on the zone. Learned routes are listed only for a
- * zone without such a path, because they can carry traffic from outside OVN, or again after a repair.
+ * Describes the working paths, learned routes and load balancers that depend on the zone `name`.
+ *
+ * Another zone's learned routes are listed only if that zone has no working path that depends on `name`. The
+ * routes still matter then: they can carry traffic from outside OVN, or be used again after a repair.
  */
 export function describeDependents(
   { learned, backends }: ZoneDependents,

@@ -176,7 +176,8 @@ function describeRemainingRoutes(deployment: DeploymentState, name: string): str
   if (advertised > 0) return `${name} still advertises ${formatCountedNoun(advertised, "route")}`;
   const [zone] = learned.keys();
   if (zone !== undefined) return `${zone} still has learned routes`;
-  // While the zone is registered, its ports identify its routes, so a stale route belongs to another zone.
+  // A stale route has a next hop that no registered port has. Count such routes only after the zone has been
+  // removed. Until then, its ports are registered, so a stale route must come from another zone.
   return hasStaleRoutes && !deployment.ic.icSbIndexes.zoneByName.has(name)
     ? "a zone still has learned routes"
     : null;

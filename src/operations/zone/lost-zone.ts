@@ -17,7 +17,10 @@ function createRbacWarning(): Problem {
   };
 }
 
-/** Checks whether a zone's controller responds to the challenge in IC-SB or, except in a dry run, to `nb_ic_cfg`. */
+/**
+ * Checks whether a zone's controller responds to a probe. The probe sends a challenge through OVSDB locks in
+ * IC-SB, which writes nothing. Except in a dry run, it also increments `nb_ic_cfg`.
+ */
 export async function isControllerResponding(
   session: ChangeSession,
   zone: string,

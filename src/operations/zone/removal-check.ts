@@ -44,7 +44,8 @@ export async function checkZoneRemoval(deployment: DeploymentState, name: string
     ...describeLayer2Dependents(deployment, name),
   ];
   const connected = listConnectedZones(deployment, name);
-  // Without ports, IC-SB does not show which zones used to share a transit switch with this one.
+  // If no zone is connected to this one, check all registered zones. Once the ports are deleted, IC-SB does
+  // not show which zones used to share a transit switch.
   const peers =
     connected.length === 0
       ? [...deployment.zones.values()].filter((zone) => zone.row !== undefined)
@@ -55,7 +56,8 @@ export async function checkZoneRemoval(deployment: DeploymentState, name: string
   const unchecked = new Set([...dependents.unknown, ...failed.map(({ zone }) => zone)]);
   const doubtful = [...paths.unknown].filter(([zone]) => !unchecked.has(zone));
   const unknown = [...unchecked, ...doubtful.map(([zone]) => zone)].sort();
-  // Otherwise the errors of the plan would repeat the reasons.
+  // Simulate the removal only if nothing has been found so far. Otherwise, the errors of the plan would
+  // repeat the reasons above.
   if (reasons.length === 0 && unknown.length === 0)
     for (const { zone, text } of (await planChange(deployment, buildZoneRemoval(name))).errors)
       reasons.push(`decommission would be refused: ${zone === null ? "" : `${zone}: `}${text}`);
