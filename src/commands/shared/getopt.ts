@@ -31,7 +31,10 @@ export interface ParsedOption<S extends OptionSpec = OptionSpec> {
   readonly consumedNext: boolean;
 }
 
-/** Describes an option of `ovn-icctl` that is followed by another option. The next argument may be a private key. */
+/**
+ * Returns the error for an option of `ovn-icctl` that is followed by another option instead of its value. The
+ * message does not quote the next argument, because that may be a private key, which also begins with "--".
+ */
 export function describeMissingValue(flag: string): string {
   return `option '${flag}' requires a value, but the next argument begins with "--" (for such a value, use ${flag}=VALUE)`;
 }

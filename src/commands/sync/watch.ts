@@ -29,7 +29,8 @@ export async function runSyncWatch(options: SyncCommandOptions, signals: Termina
     timeout: toTimeoutMs(options.timeout),
     maxMessageSize: options.maxMessageSize,
     signal: signals.abortSignal,
-    // The controller must keep running, and selects the cluster that the zone has used before.
+    // Only warn if the remotes of a database lead to different clusters. The controller must keep running,
+    // and selects the cluster that the zone has used before.
     onSplit: ({ message }) => printSyncWarning(message),
   });
   const limit = new LogRateLimiter(60, 20);

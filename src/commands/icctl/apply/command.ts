@@ -32,7 +32,9 @@ async function runApply(paths: readonly string[], options: ApplyOptions): Promis
     const { result, exitStatus } = await runOperation("apply", options, (run) =>
       applyManifest(session, manifests, { ...run, ...sourceOptions, ...(zones && { zones }), prune, adopt }),
     );
-    // The objects of a deleted file are drift, although the plan does not delete them.
+    // If a manifest's file was deleted, its objects remain, and the plan does not delete them. They are still
+    // a difference between the files and the databases, so a dry run with --prune must not exit with status
+    // 0.
     return options.dryRun && prune && result.otherOwners.length > 0 ? EXIT_STATUS.findings : exitStatus;
   });
 }

@@ -45,9 +45,11 @@ import type { SelectionOptions } from "../shared/format/selection.ts";
 import { describeSelection, hasSelection } from "../shared/format/selection.ts";
 import { formatContactLines, formatFixLines } from "../shared/format/shell-command.ts";
 
-/** The number of problems up to which a report that cannot fit on a screen shows all of them. */
+/** If no layout fits on a screen, a report with at most this many problems shows all of them. */
 const MAX_PROBLEMS = 10;
-/** The number of lines that the checks of a longer report share. */
+/**
+ * The total number of lines for the problems of a report that exceeds `MAX_PROBLEMS` and fits on no screen.
+ */
 const MAX_PROBLEM_LINES = 38;
 /** The number of commands of a fix that are shown in any layout. */
 const MIN_COMMANDS = 3;
@@ -341,7 +343,13 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
   return [...verified, ...summarizeUntested({ peers, zones, others })];
 }
 
-/** Selects the problem to repair first: among the most severe, one that breaks paths, or else that one's cause. */
+/**
+ * Selects the problem to repair first. Only the problems with the highest severity are considered, in this
+ * order of preference:
+ * 1. The cause of the first problem that breaks paths.
+ * 2. The first problem that breaks paths.
+ * 3. The first problem.
+ */
 function selectMostUrgent(problems: readonly DoctorProblem[]): DoctorProblem | undefined {
   const worst = problems.filter(({ severity }) => severity === problems[0]?.severity);
   const harmful = worst.find(({ paths }) => paths !== undefined);

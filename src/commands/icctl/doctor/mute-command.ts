@@ -58,7 +58,8 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
     code === check.code &&
     (row === null || row === id || rows.some(({ uuid, name }) => uuid === row || name === row));
   const ids = selectWithEffects(deployment, problems, isSelected).map(({ id }) => id);
-  // Only a running monitor has the findings about the paths that it has seen working.
+  // Accept the identity of a lost path even if no finding matches here. A running monitor also reports the
+  // loss of paths that it has seen working, and this command cannot reproduce those findings.
   if (ids.length === 0 && row !== null && findIdentityCode(row) === pathLost.code) ids.push(row);
   if (ids.length === 0)
     throw new CommandError(`nothing to mute: no current finding matches ${formatMuteTarget({ check, row })}`);

@@ -16,7 +16,9 @@ import { describeSelection, formatFollowUp } from "../shared/format/selection.ts
 const LABEL_COLUMNS = 11;
 /** The maximum width of the output. The limit also applies to output that is written to a file or pipe. */
 const MAX_COLUMNS = 80;
-/** The number of transit ports up to which each is listed under its gateways. More ports are counted. */
+/**
+ * The maximum number of transit ports to list under their gateways. With more ports, only counts are shown.
+ */
 const MAX_LISTED_PORTS = 15;
 /** The number of lines for the ports that have a problem, if the ports are counted. */
 const MAX_PROBLEM_LINES = 8;

@@ -39,7 +39,8 @@ const INTERVALS_PER_SERVER_PROBE = 6;
 const MAX_SHARE_OF_PROBE_TIME = 0.2;
 
 /**
- * Writes nothing to any database.
+ * Follows the databases of a deployment, probes its components periodically, and evaluates its health after
+ * each change. It writes nothing to any database.
  *
  * @example await new HealthMonitor(endpoints, options).run(signal, ({ health }) => console.log(health.zones));
  */
@@ -138,7 +139,8 @@ export class HealthMonitor {
         await interruptibleSleep(this.#options.interval, signal, (wake) => {
           this.#wakeProbes = wake;
         });
-      // A flapping database must not keep a probe running at all times, which would postpone long evaluations.
+      // Pause even after a state change. Otherwise, a flapping database would keep a probe running at all
+      // times, which would postpone long evaluations.
       await interruptibleSleep(2 * BATCH_WINDOW_MS, signal);
       // A step of a long evaluation could make the probe miss a response.
       await this.#evaluation;
@@ -177,7 +179,11 @@ export class HealthMonitor {
     this.#wakeEvaluation();
   }
 
-  /** Converts each time only once, because an alert treats any change of the result as progress. */
+  /**
+   * Records the time of the latest analysis, and converts it from the monotonic clock to the system clock.
+   * Converting the same time again could give a slightly different result, which an alert would mistake for a
+   * new analysis.
+   */
   #advanceAnalysisTime(monotonic: number): void {
     if (monotonic > this.#analyzedAt.monotonic)
       this.#analyzedAt = { monotonic, epoch: Date.now() - (performance.now() - monotonic) };
@@ -185,7 +191,8 @@ export class HealthMonitor {
 
   async #runEvaluations(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
     while (!signal.aborted) {
-      // A pending finding must not be confirmed on rows whose deferred changes have already cleared it.
+      // Before a pending finding is confirmed, include the row changes that have been deferred. They may
+      // already have cleared the finding.
       if (this.#incremental.expiresAt <= performance.now()) this.#live.includeWorkloadChanges();
       this.#evaluation = this.#live.update().then(() => runInTimeSlices(this.#evaluate(), signal));
       await this.#evaluation;

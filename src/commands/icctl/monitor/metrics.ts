@@ -137,7 +137,8 @@ function registerInfrastructureMetrics(series: MonitorSeries, read: () => Monito
       ({ zone, role, certificate: { subject, until } }) =>
         [{ az: zone ?? "", role, subject }, Date.parse(until) / 1000] as const,
     );
-    // Several servers can present a subject. The last entry of a map wins, which is the earliest expiry.
+    // Several servers can present certificates with the same subject. Report the earliest expiry: sort it
+    // last, because a map keeps the last entry for each key.
     samples.sort(([, a], [, b]) => b - a);
     return new Map(samples.map((sample) => [JSON.stringify(sample[0]), sample])).values();
   });

@@ -108,7 +108,10 @@ function formatZoneTable({ counts, zonePairs }: ReachabilityReport, palette: Ter
   return formatTextTable(["FROM", ...titles, "TO"], rows, palette);
 }
 
-/** Lists the destination zones by their worst verdict. Paths that are stopped by intent count only if all are. */
+/**
+ * Lists the destination zones, grouped by the worst verdict of their paths. Paths that are stopped on purpose
+ * decide the verdict only if all paths to the zone are stopped on purpose.
+ */
 function describeDestinations(pairs: readonly ZonePairPaths[]): string {
   const byVerdict = groupByKeys(pairs, ({ counts }) => [
     VERDICT_ORDER.find((verdict) => counts[verdict] > 0),
@@ -129,7 +132,10 @@ function formatCauseLines(cause: CausePaths, options: PathListOptions, palette: 
   ];
 }
 
-/** An audit needs every network, and also the paths on which only some traffic works. */
+/**
+ * Lists the paths on which all or some traffic works. The list is not shortened, because an audit needs every
+ * network.
+ */
 function formatWorkingPaths({ working = [] }: ReachabilityReport, palette: TerminalPalette): string[][] {
   const byTitle = groupByKeys(working, ({ verdict }) => [
     verdict === "reachable" || verdict === "peer" ? nameVerdict(verdict) : "reachable for some traffic",

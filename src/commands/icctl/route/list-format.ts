@@ -39,9 +39,9 @@ function formatDetails(route: ListedRoute): string {
   return [...(route.isAggregate ? ["aggregate"] : []), ...cause].join(", ");
 }
 
-/** The number of transit switches up to which all routes are listed, however many there are. */
+/** If the routes are on at most this many transit switches, all of them are listed. */
 const MAX_LISTED_SWITCHES = 10;
-/** The number of rows for the routes of more transit switches. */
+/** The maximum number of table rows if the routes are on more than `MAX_LISTED_SWITCHES` transit switches. */
 const MAX_LISTED_ROUTES = 50;
 const SHORT_LIST_RANKS: Partial<Record<ListedRoute["state"], number>> = { pending: -2, filtered: -1 };
 

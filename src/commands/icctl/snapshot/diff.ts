@@ -88,7 +88,10 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   );
 }
 
-/** A tenant that is selected in one state is selected in both. */
+/**
+ * Checks whether the selections of both compared states exclude an item. A tenant that is selected in only
+ * one state therefore remains in the comparison.
+ */
 function isExcluded(
   selections: readonly TenantSelection[],
   excludes: (selection: TenantSelection) => boolean,

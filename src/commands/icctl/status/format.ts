@@ -64,7 +64,10 @@ interface FormatOptions {
   readonly otherZonesAtFault?: readonly string[];
 }
 
-/** The limit of the lists next to the stages of `--zone`, which are not meant to fit on a screen. */
+/**
+ * The maximum number of items in each list of the detailed output of `--zone`, which need not fit on a
+ * screen.
+ */
 const MAX_DETAILED_ITEMS = 10;
 
 /** Formats the verdict, a table of zones and the suggested next commands. */
@@ -174,7 +177,11 @@ interface HealthRow extends Health {
 
 const hasFault = ({ state }: Health) => state !== "healthy" && state !== "peer";
 
-/** Formats the rows with the worst states, in their given order. Each check keeps a row, whatever the limit. */
+/**
+ * Formats a table of zones or tenants. If there are too many rows, keeps those with the worst states, in
+ * their given order. At least one row is kept for each check that has found a fault, even if that exceeds
+ * `maxItems`.
+ */
 function formatHealthTable(
   title: string,
   rows: readonly HealthRow[],

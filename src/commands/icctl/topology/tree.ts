@@ -9,7 +9,10 @@ import { describePeers, describeUnavailableIc } from "../shared/format/coverage.
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { formatFollowUp } from "../shared/format/selection.ts";
 
-/** The number of transit switches and routers up to which all are shown, and the number of lines for more of them. */
+/**
+ * Up to this many transit switches and routers are all shown. With more, the trees must fit in
+ * `MAX_TREE_LINES`.
+ */
 const MAX_TREES = 10;
 const MAX_TREE_LINES = 45;
 

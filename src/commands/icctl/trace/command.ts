@@ -84,7 +84,12 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   return reportUnreadableDatabases("trace", deployment.dumps, isUnknown ? EXIT_STATUS.unknown : status);
 }
 
-/** A trace needs the routing domains of named endpoints if both are found there, and otherwise all that can matter. */
+/**
+ * Selects the rows to read for a trace. The selection is widened until the endpoints are found:
+ * 1. If the source has a name, the routing domains of the named endpoints are read.
+ * 2. If that is not enough, or if the source is only an address, all interconnected domains are read.
+ * 3. If an address is still not found, domains that are not interconnected are read too.
+ */
 function needEndpoints(source: string, target: string): Need {
   // An address cannot be looked up on a server, but the router or port after `%` can.
   const toNames = (text: string) =>
@@ -108,7 +113,11 @@ function needEndpoints(source: string, target: string): Need {
   return isNamed ? { domains: { endpoints }, fallsBack: true, widen } : interconnection;
 }
 
-/** Such an address is a VIP or is unused, and any number of other tenants can have the same network. */
+/**
+ * Checks whether an address is in the network of a router port that was read. If no port has such an address,
+ * it is a VIP or is unused. A wider search would not help, because any number of other tenants can have the
+ * same network.
+ */
 function isOnRouterNetwork({ loadedZones }: DeploymentState, text: string): boolean {
   const address = parseAddress(text);
   const ports = [...loadedZones.values()].flatMap(({ view }) => [...view.nb.Logical_Router_Port]);

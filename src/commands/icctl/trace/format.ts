@@ -149,7 +149,10 @@ function formatHeadline(
   }
 }
 
-/** Whether the paths differ only because of equal flows, so that either all connections work or none does. */
+/**
+ * Checks whether the paths differ only because of tied routes that do not form an ECMP group. OVN uses one
+ * unspecified route of such a tie, so either all connections work or none does.
+ */
 function isDecidedByUnspecifiedRoute({ paths }: TraceDirection): boolean {
   const steps = paths.flatMap((path) => path.steps);
   const ties = new Set(steps.map(getRouteTie));

@@ -28,7 +28,7 @@ export function findControllerEndpoint(
     const { remotes, tls } = parseParams(readFileSync(source, "utf8"), database);
     if (remotes === undefined) return undefined;
     requireValidRemotes([remotes]);
-    // A service starts in the root directory.
+    // Resolve relative TLS paths against "/", because that is the working directory of a service.
     return {
       remotes: resolveRemotePaths(remotes, getRunDirectory(environment)),
       tls: resolveTlsPaths(tls, "/"),

@@ -25,7 +25,7 @@ const ACTION_SIGNS = { insert: "+", update: "~", delete: "-" } as const;
 /** The number of rows up to which a plan is shown in full. */
 const MAX_PLAN_ROWS = 40;
 
-/** The number of lines that the rows of a larger plan share. */
+/** The total number of lines for the rows of a plan that exceeds `MAX_PLAN_ROWS`. */
 const MAX_PLAN_LINES = 18;
 
 /**
@@ -89,7 +89,7 @@ export function formatPlanSummary(rows: readonly RowDescription[], effects: read
 
 export const MAX_IMPACT_ITEMS = 3;
 
-/** The number of effects up to which each has its own line, and the number of lines for more effects. */
+/** Up to `maxItems` effects get one line each. A longer list is grouped, and cut to `maxLines` lines. */
 const IMPACT_LIMITS = { maxItems: 20, maxLines: 8 };
 
 /**

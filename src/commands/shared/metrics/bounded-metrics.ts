@@ -79,7 +79,10 @@ function truncateLabels<L extends string>(labels: Record<L, string>): Record<L, 
   return { ...labels, ...Object.fromEntries(short) };
 }
 
-/** Returns one sample for each state, with the number of items in that state. One item gives a state set (OpenMetrics). */
+/**
+ * Returns one sample for each state, with the number of items in that state. For a single item, its state has
+ * the value 1 and all others have 0, which OpenMetrics calls a state set.
+ */
 export function countByState<L extends object, S extends string>(
   labels: L,
   states: readonly S[],

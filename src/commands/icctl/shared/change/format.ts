@@ -27,7 +27,7 @@ import { buildCtlCommandLine } from "./ctl-command-line.ts";
 import type { WriteOptions } from "./options.ts";
 import { formatPlanEffects } from "./plan-effects.ts";
 
-/** The number of errors or warnings up to which all are shown, and the number of lines for more of them. */
+/** Up to `maxItems` errors or warnings are shown in full. A longer list is cut to `maxLines` lines. */
 const PROBLEM_LIMITS = { maxItems: 10, maxLines: 6 };
 
 /** A step of a plan, as it is shown and saved. */

@@ -39,7 +39,10 @@ export function formatPlanEffects(
   ];
 }
 
-/** Like the limits in `formatImpact`, for the effects on paths. A drain has a separate cause in every zone. */
+/**
+ * Up to `maxItems` effects on paths are shown in full. A longer list is cut to `maxLines` lines. For example,
+ * the list for a drain can be long, because it has a separate cause in every zone.
+ */
 const PATH_IMPACT_LIMITS = { maxItems: 10, maxLines: 6 };
 
 /** Formats the most severe effects on paths. A loss is followed by its first few paths. */

@@ -18,7 +18,8 @@ export function baselineOption(
   help = "Report the paths that worked in this snapshot or backup directory and are lost",
 ): Option {
   return new Option("--baseline <FILE>", help).argParser((file, previous: string | undefined) => {
-    // `--from` is repeatable, and ignoring the first baseline could hide a loss.
+    // Reject a second --baseline. A user may expect it to be repeatable like --from, and silently ignoring
+    // the first baseline could hide a loss.
     if (previous !== undefined)
       throw new InvalidArgumentError("only one baseline is allowed; put several OVSDB files in a directory");
     return file;
@@ -62,7 +63,10 @@ export async function readWithBaseline(options: ComparisonOptions): Promise<Depl
   };
 }
 
-/** A baseline without paths would make every comparison succeed. */
+/**
+ * Returns why `saved` cannot be used as a baseline, or null. A baseline that has none of the readable zones
+ * is rejected, because it has no paths to compare and every comparison would succeed.
+ */
 function describeDefect(saved: DeploymentState, current: DeploymentState): string | null {
   const mismatch = describeDeploymentMismatch(saved, current);
   if (mismatch !== null) return `it appears to belong to another deployment: ${mismatch}`;

@@ -48,7 +48,7 @@ export async function readDumpFiles(
   if (!isDatabase.includes(true)) return combineSnapshots(paths, loader);
   const other = paths.find((_, i) => !isDatabase[i]);
   if (other !== undefined) {
-    // An unreadable or invalid file has a more specific error.
+    // Read the file first, so that an unreadable or invalid file causes a more specific error.
     await readSnapshotFile(other);
     throw new CommandError(`cannot combine the snapshot ${other} with OVSDB files`, {
       hints: ["pass only snapshots, or only OVSDB files"],

@@ -79,13 +79,19 @@ export async function readSelected(
   return deployment;
 }
 
-/** Returns the need of `--switch` and `--router`, or null without these options. */
+/**
+ * Returns a request for the routing domains that `--switch` and `--router` select, or null without these
+ * options.
+ */
 export function getSelectedNeed(options: ScopeOptions): Need | null {
   const domains = toDomainSelector(options);
   return domains && { domains };
 }
 
-/** Returns the need for a comparison: the interconnection, the selected domains, and those that were attached earlier. */
+/**
+ * Returns a request for the rows that a comparison with `earlier` needs. These are the interconnected routing
+ * domains, the domains that the options select, and the domains that were interconnected in `earlier`.
+ */
 export function needComparison(options: ScopeOptions, earlier: DeploymentState): Need {
   return needInterconnection(uniteSelectors(toDomainSelector(options) ?? {}, selectCompared(earlier)));
 }

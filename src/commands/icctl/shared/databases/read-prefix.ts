@@ -87,7 +87,10 @@ function findWiderNeed(
   return { domains: { ...domains, network: { address: text, minLength: length + 1 } }, routePrefixes };
 }
 
-/** Checks whether a state lacks the router at an end of the query. An end without a name needs any router. */
+/**
+ * Checks whether the router that `from` or `to` names is missing from the rows that were read. If only a zone
+ * is named, any router of that zone is sufficient. A zone that was not read is ignored.
+ */
 function lacksRouter(deployment: DeploymentState, { from, to }: RouteQuery): boolean {
   const { loadedZones } = deployment;
   const isMissing = (end: RouterSelector) => {

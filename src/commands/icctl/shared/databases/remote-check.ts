@@ -24,12 +24,14 @@ export function formatRemoteCheck(
     return [palette.heading(`Next: ${SOCKET_OWNER_HINT}`)];
   const unread = IC_DATABASES.filter((name) => !deployment.isAvailable(name));
   const isForeign = unread.length === 0 && detectForeignIcDatabases(deployment).length > 0;
-  // A cluster that responds without a quorum has steps of its own.
+  // Do not doubt the remotes if a server has responded. For example, a cluster without a quorum is
+  // unreadable, but needs different next steps.
   const missing = unread.filter(
     (name) => !deployment.dumps[name].probe?.servers.some(({ state }) => state !== null),
   );
   const suspects = isForeign ? IC_DATABASES : missing;
-  // The other zones come from the config file or from `--az`, under their names.
+  // Check only the local zone, which has no name here. The user has named each other zone explicitly, in the
+  // config file or with `--az`.
   const local = zones
     .filter(({ name }) => name === null)
     .flatMap(({ nb, sb }) => [nb, sb])

@@ -57,7 +57,10 @@ function listUnreadableMessages(dumps: ReportedDumps): string[] {
   });
 }
 
-/** Returns the rows of a screen that remain for the result, if each message of `reportUnreadableZones` takes two. */
+/**
+ * Returns the number of screen rows that remain for the result. Each message of `reportUnreadableZones` is
+ * assumed to take two rows.
+ */
 export function countRemainingRows({ zones }: ReportedDumps): number {
   return SCREEN_ROWS - 2 * listUnreadableMessages({ zones }).length;
 }

@@ -11,7 +11,10 @@ export function addZoneEndpointOptions(command: Command): Command {
   return addEndpointOptions(command).hook("preAction", (_, action) => keepLocalZone(action, process.env));
 }
 
-/** Adds the local zone to `--az` if it belongs to the same deployment, and would be used without that option. */
+/**
+ * Makes `--az` add to the zone of this host instead of replacing it. This applies only if the command would
+ * use the local zone without `--az`. The local zone must also belong to the same deployment.
+ */
 async function keepLocalZone(command: Command, environment: Environment): Promise<void> {
   const { az, ...options } = command.opts<EndpointOptions>();
   if (az === undefined || "from" in options) return;

@@ -54,7 +54,7 @@ export class DomainMembers {
     return this.#transitNames.has(name) || this.#tenantKeys.has(joinKey(name, tag));
   }
 
-  /** Checks whether a transit switch has a member among its tenants by tag. */
+  /** Checks whether the set has one of the tenants that route tags define on a transit switch. */
   hasTenantOn(name: string): boolean {
     return [...this.#tenantKeys].some((key) => key.startsWith(joinKey(name, "")));
   }

@@ -132,7 +132,8 @@ export class EventFilter {
     const isIn = (members: DomainMembers) =>
       (transit !== undefined && members.hasTransit(transit, tag)) ||
       (router !== undefined && members.hasRouter(zone ?? "", router));
-    // The switch itself, and a port with an unknown tag, can concern each of its tenants.
+    // A change without a tag can concern every tenant of its transit switch, so it matches if any of them is
+    // selected. Examples are a change of the switch itself, and of a port whose tag is unknown.
     const isShared = transit !== undefined && tag === undefined && this.#included.hasTenantOn(transit);
     return (
       (this.#included.isEmpty || isShared || isIn(this.#included)) &&

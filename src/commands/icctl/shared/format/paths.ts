@@ -8,7 +8,7 @@ import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
 
 const MAX_LISTED_SETS = 3;
-/** The number of causes up to which all are shown, and the number of lines for more of them. */
+/** Up to `maxItems` causes are shown in full. A longer list is cut to `maxLines` lines. */
 const CAUSE_LIMITS = { maxItems: 10, maxLines: 30 };
 
 export interface PathListOptions {

@@ -63,7 +63,11 @@ function describeVerdict(found: RouteExplanation): string {
   }
 }
 
-/** Names the transit switches of a learner and of the route's first advertiser. */
+/**
+ * Explains that a router cannot learn a route because it shares no transit switch with the advertising
+ * router. The text names the switches of both. If several routers advertise the route, only the first is
+ * named.
+ */
 function describeUnattached({ router, transits }: UnattachedLearner, paths: readonly RoutePath[]): string {
   const attached = paths.filter(({ transitSwitch }) => transitSwitch !== null);
   const [advertiser] = attached.map(formatRouterName);
@@ -180,7 +184,8 @@ function describeRejection({ paths, routers }: RouteExplanation): string {
     .filter(
       ({ to }) => to.state === "rejected" && !prefersDynamicRoute(to) && missing.has(formatRouterName(to)),
     );
-  // Behind a hub, the route is also on private switches that the router is not meant to use.
+  // Prefer any reason to `no-transit-port`. A route on a shared transit switch is also advertised on its
+  // tenant's private switches, where this router is not meant to have a port.
   const shown = rejections.find(({ cause }) => cause?.reason !== "no-transit-port") ?? rejections[0];
   if (shown !== undefined)
     return `from ${formatRouterName(shown.path)} is not ${shown.to.learned === null ? "learned" : "usable"} by ${formatRouterName(shown.to)}: ${formatCause(shown.cause ?? {})}`;

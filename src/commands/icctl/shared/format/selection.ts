@@ -22,7 +22,8 @@ export function describeSelection(options: SelectionOptions): string[] {
     names.length === 0
       ? []
       : `the ${noun}${names.length === 1 ? "" : "s"} of ${toPrintable(formatNameList(names))}`;
-  // A router can select less than its routing domain, which it may share with other tenants.
+  // For --router, the text has "tenant". That option can select less than a routing domain, because several
+  // tenants can share a domain.
   const parts = [describe("routing domain", options.switch), describe("tenant", options.router)].flat();
   return parts.length === 0 ? [] : [`Checked only ${parts.join(" and ")}.`];
 }
