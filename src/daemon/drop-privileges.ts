@@ -45,8 +45,13 @@ export function dropPrivileges({ uid, gid, groups }: UserIds, logFile: number | 
 }
 
 /**
- * Some builds of Node.js with a shared libuv disable all functions that change IDs (CVE-2024-22017). The manual
- * also forbids the system calls in that case, and `spawn` has no option for supplementary groups.
+ * Checks that this process can change its user.
+ *
+ * Some builds of Node.js with a shared libuv disable all functions that change IDs (CVE-2024-22017). There is
+ * no workaround: the manual also forbids the direct system calls in that case, and `spawn` has no option for
+ * supplementary groups.
+ *
+ * @throws DaemonError if the process does not run as root, or runs on such a build
  */
 function requireUserSwitching(): void {
   if (process.geteuid?.() !== 0) throw new DaemonError("only root can use --user option");

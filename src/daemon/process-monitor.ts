@@ -96,13 +96,17 @@ function forwardSignal(child: ChildProcess, signal: NodeJS.Signals): boolean {
     process.kill(child.pid, signal);
   } catch (error) {
     if (getErrno(error) !== "EPERM") return false;
-    // The first daemon runs as root until it has loaded its code.
+    // Retry later. The first daemon runs as root until it has loaded its code, and the unprivileged monitor
+    // cannot signal it during that time.
     setTimeout(forwardSignal, SIGNAL_RETRY_INTERVAL_MS, child, signal);
   }
   return true;
 }
 
-/** The monitor may have been started in a directory that only root can enter. */
+/**
+ * Checks whether the current user can enter a directory. The monitor may have been started in a directory
+ * that only root can enter, and may have switched to another user since then.
+ */
 function canEnter(directory: string): boolean {
   try {
     accessSync(directory, constants.X_OK);
