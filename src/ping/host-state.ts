@@ -84,7 +84,10 @@ async function readKernelStates(tunnels: readonly TunnelPort[]): Promise<Map<Tun
   return states;
 }
 
-/** Returns null if this process sees the datapath's device. A container can have unrelated routes. */
+/**
+ * Checks that this process is in the network namespace of the kernel datapath. In another namespace, such as
+ * that of a container, the routes are unrelated to the tunnels. Returns null on success, or else the reason.
+ */
 async function checkNetworkNamespace(): Promise<UnreadableState | null> {
   try {
     if (/^ *ovs-system:/m.test(await readFile("/proc/self/net/dev", "utf8"))) return null;

@@ -126,8 +126,9 @@ export async function pingTargets(
 }
 
 /**
- * Sends one request of the size of `gateway_mtu` on each path that has the option, and returns the paths without a
- * reply. Only a measurement distinguishes a small MTU from random loss and from working path MTU discovery.
+ * Sends one request of the size of `gateway_mtu` on each path that has the option, and returns the paths
+ * without a reply. The caller must measure the MTU of these paths. A missing reply alone does not prove a
+ * fault: the packet may have been lost at random, or may have caused an ICMP error to which a sender adapts.
  */
 async function findFullSizeLosses(
   gatewayMtus: ReadonlyMap<EchoPath, number | null>,

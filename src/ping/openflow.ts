@@ -72,7 +72,10 @@ const MULTIPART_FLOW_DESCRIPTIONS = 1;
 const CONTROLLER_PORT = 0xfffffffd;
 const REASON_ACTION = 1;
 const NO_BUFFER = 0xffffffff;
-/** Keeps the responses from ovn-controller, which has ID 0. All probers share this ID, because their flows overlap. */
+/**
+ * The OpenFlow controller ID to which responses are copied. It is not 0, so that ovn-controller does not
+ * receive them. All probers share this ID, because one prober's flow can match the responses of another.
+ */
 const CONTROLLER_ID = 0x1c1c;
 const MAX_COPIED_BYTES = 128;
 
@@ -130,7 +133,8 @@ export function encodeInjection(fields: FlowFields, table: number, frame: string
  * @param owner the upper 32 bits of the cookie, which OVN does not use
  */
 export function encodeResponseFlow(owner: number, fields: FlowFields): Buffer {
-  // The mask keeps this flow from replacing that of another owner. Any mask matches, because reg0 starts as zero.
+  // Use `owner` as the mask of reg0, so that the flows of two probers differ and do not replace each other.
+  // The mask does not affect which packets match, because reg0 starts as zero.
   const match = encodeTlv("match", encodeField("reg0", 0, owner), ...encodeFields(fields));
   const instruction = encodeTlv(
     "applyActions",

@@ -17,8 +17,9 @@ import { SwitchConnection } from "./switch-connection.ts";
 /** The IP packet size of an ordinary echo request, in bytes. */
 export const ECHO_REQUEST_BYTES = 84;
 /**
- * A code point for local use (RFC 2474). It keeps the flows from copying a tenant's pings, to which SNAT can give
- * the same addresses. The remote router repeats it in a reply, but not in an ICMP error.
+ * The DSCP of the echo requests, a code point for local use (RFC 2474). It distinguishes the probes from a
+ * tenant's pings, which can have the same addresses after SNAT. The remote router copies the DSCP to a reply,
+ * but not to an ICMP error.
  */
 export const PROBE_DSCP = 3;
 /** Each flow change makes ovs-vswitchd revalidate its datapath flows, so all flows are renewed together. */

@@ -11,11 +11,20 @@ export const TUNNEL_STATES = ["up", "down", "unknown"] as const;
 
 /** The number of consecutive attempts without a reply after which a tunnel is no longer up. */
 const MAX_MISSES = 3;
-/** The limit for a tunnel that was not up. After a failover, the remote zone needs time to update its flows. */
+/**
+ * Replaces `MAX_MISSES` while a tunnel's state is unknown. It is higher because, after a failover, the remote
+ * zone needs time to update its flows.
+ */
 const MAX_INITIAL_MISSES = 10;
-/** The number of other targets in a retry. They distinguish a broken tenant from a broken tunnel. */
+/**
+ * The maximum number of alternates in one retry. An alternate is another target behind the same remote
+ * gateway. A reply from an alternate shows that the fault is in a tenant, and not in the tunnel.
+ */
 const MAX_ALTERNATES_PER_RETRY = 4;
-/** Shared by all tunnels, though each gets at least one. Each alternate needs a trace, which delays the round. */
+/**
+ * The number of alternates that the retrying tunnels share in one round. Each tunnel gets at least one. The
+ * number is limited because each alternate needs a trace, which delays the round.
+ */
 const MAX_ALTERNATES_PER_ROUND = 32;
 
 /** A state, its cause, and the next things to check. */
@@ -25,7 +34,10 @@ export interface WatchStatus<State> {
   readonly hints: readonly Hint[];
 }
 
-/** The responses to a small and a large request. The small one distinguishes a size limit from a filter. */
+/**
+ * The responses to a small and a large echo request. If only the small request gets a response, the cause is
+ * a size limit. If neither does, the cause can be a filter.
+ */
 interface SizeTest {
   readonly target: PingTarget;
   hasSmallReply?: boolean;

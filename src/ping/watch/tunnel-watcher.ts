@@ -45,7 +45,10 @@ export class TunnelWatcher {
   readonly tunnels = new Map<string, WatchedTunnel>();
   #view: GatewayView | null = null;
   #prober: Prober | null = null;
-  /** For each tunnel of the previous round, its reply count before, and the measurements if no reply arrives. */
+  /**
+   * The tunnels that were probed in the previous round. `received` is the tunnel's reply count before that
+   * round. `measurements` are used for the diagnosis if the count has not increased.
+   */
   #attempts: { tunnel: WatchedTunnel; received: number; measurements: readonly PingMeasurement[] }[] = [];
   /** The last trace through each tunnel, and the inputs of that trace. */
   readonly #traces = new WeakMap<WatchedTunnel, { readonly inputs: string; readonly trace: TracedTarget }>();
@@ -118,7 +121,8 @@ export class TunnelWatcher {
   async #recordMisses(view: GatewayView, { connection }: Prober): Promise<void> {
     const listMissed = () => this.#attempts.filter(({ tunnel, received }) => tunnel.received === received);
     if (listMissed().length === 0) return;
-    // A tunnel keeps the diagnosis with which it went down, so the host is read only once per outage.
+    // Read this host's routes and IPsec state only for the tunnels that are about to go down. Once per outage
+    // is enough, because a tunnel keeps the diagnosis with which it went down.
     const decisive = listMissed()
       .filter(({ tunnel }) => tunnel.isOneFailureFromDown)
       .flatMap(({ measurements }) => measurements);
@@ -164,7 +168,10 @@ export class TunnelWatcher {
     await prober.send(probes);
   }
 
-  /** Traces a new path. After a miss it traces every probe, because the bridge may have lost OVN's flows. */
+  /**
+   * Traces a probe through the bridge. The last trace is reused while the tunnel replies and the path is the
+   * same. After a missing reply, every probe is traced, because the bridge may have lost OVN's flows.
+   */
   async #trace({ connection }: Prober, tunnel: WatchedTunnel, target: PingTarget): Promise<TracedTarget> {
     const inputs = JSON.stringify([getInjectionFields(target.local), target.addresses]);
     const cached = this.#traces.get(tunnel);
