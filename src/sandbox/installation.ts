@@ -121,7 +121,8 @@ export function chooseDefaultRoot(programs: readonly OvnProgram[], schemas?: str
   if (IS_STANDALONE_EXECUTABLE || !existsSync(script)) return undefined;
   const bin = dirname(realpathSync(script));
   const unpacked = join(bin, "../.cache/ovn-host");
-  // The parent directory of any other script, such as /tmp, may be writable by other users.
+  // Trust `../.cache` only if the script is next to this project's launch.js. For any other script, the
+  // parent directory could be one that other users can write, such as /tmp.
   if (!existsSync(join(bin, "launch.js")) || !existsSync(unpacked)) return undefined;
   return listMissingFiles(findInstallation(undefined, schemas), programs).length > 0 ? unpacked : undefined;
 }
