@@ -284,7 +284,10 @@ interface RenderedSection {
   readonly markup: string;
 }
 
-/** Sections can be replaced in place only while this value stays the same. The summary narrows the diagram. */
+/**
+ * Returns a key for the structure of a view. Sections can be replaced in place only while the key stays the
+ * same. The key includes whether there is a summary, because a summary makes the diagram narrower.
+ */
 function describeLayout(view: WebView | null): string {
   return [Boolean(view?.summary), Boolean(view?.diagram), view?.sections.filter(Boolean).length].join();
 }

@@ -8,7 +8,10 @@ import { renderOccurrences } from "./findings.ts";
 import { renderLink } from "./link.ts";
 import { HEALTH_ICONS } from "./zone-checks.ts";
 
-/** Further items of a list are collapsed, so that the lists below it stay on the first screen. Main causes never are. */
+/**
+ * The number of visible items in each list. Further items are collapsed, so that the following lists stay on
+ * the first screen. Causes with `isMain` are always visible.
+ */
 const MAX_VISIBLE_ITEMS = { causes: 3, steps: 2, assertions: 3 };
 
 /** Renders the next steps after the first list of causes. Returns null if there is no cause and no next step. */

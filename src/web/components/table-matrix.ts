@@ -58,14 +58,15 @@ export class TableMatrix implements Diagram {
 function renderZoneHeader(index: TopologyIndex, zone: TopologyZone): HTMLElement {
   const { name, state, change } = zone;
   const found = renderFindingsBadge(index, zone);
-  // The badge has the icon of a degraded zone, but must not replace that of a failed or unknown zone.
+  // Omit the state icon of a degraded zone if there is a findings badge, which has the same icon. A failed or
+  // unknown zone always needs its own icon.
   const isStateImplied = state === "healthy" || (state === "degraded" && found !== null);
   const content = h(
     "div",
     {},
     renderLink({ view: "zone", zone: name }, name),
     isStateImplied ? null : icon(HEALTH_ICONS[state], state),
-    // Such a zone has no finding that would explain its icon.
+    // Spell out the state "affected", because such a zone has no finding that would explain its icon.
     state === "affected" ? h("small", { "aria-hidden": "true" }, state) : null,
     found,
     renderChangeBadge(change),

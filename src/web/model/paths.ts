@@ -7,8 +7,9 @@ import { parsePrefix, prefixContains } from "#core/net/prefix";
 export type VerdictCounts = ReadonlyMap<PathVerdict, number>;
 
 /**
- * Finds the destinations that have a prefix. For an aggregate or another summary route, these are the networks
- * that it covers in the zones of `routes`.
+ * Finds the destinations whose prefix is `network`. If there are none, `network` may be an aggregate or
+ * another summary route. The result then has the networks that it covers in the zones of `routes`, such as
+ * 10.1.1.0/24 for 10.1.0.0/16.
  */
 export function findDestinations(
   { destinations }: Topology,

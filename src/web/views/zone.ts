@@ -30,7 +30,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
   const ports = index.getPorts(name);
   const summary = renderZoneSummary(index, zone);
   const state = verdict.state === "healthy" && zone.state === "affected" ? zone.state : verdict.state;
-  // A verdict about the faults of tenants omits the zone.
+  // Append the zone's name if the verdict lacks it, as a verdict about the faults of tenants does.
   const title = verdict.text.includes(name) ? verdict.text : `${verdict.text} (zone ${name})`;
   return {
     kind: "Availability zone",
@@ -55,7 +55,12 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
   };
 }
 
-/** Shows the causes in the zone, on its paths, of its tenants' faults, and in the IC databases. */
+/**
+ * Renders the summary of a zone. It lists a cause in any of these cases:
+ * - The cause is in this zone, or affects its paths.
+ * - The cause concerns a faulty transit switch or transit router on which the zone has a port.
+ * - The cause belongs to no zone, like a fault of an IC database, and this zone is not healthy.
+ */
 function renderZoneSummary(
   index: TopologyIndex,
   { name, verdict, nextSteps }: TopologyZone,
