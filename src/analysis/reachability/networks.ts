@@ -305,7 +305,7 @@ function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean 
   const own = listTenantPorts(network);
   const others = listTenantPorts(other);
   if (own.length === 0 || others.length === 0) return true;
-  return own.some((port) => others.some((otherDomain) => includesTenant(findPortDomain(deployment, port), otherDomain)));
+  return own.some((port) => others.some((otherPort) => includesTenant(findPortDomain(deployment, port), otherPort)));
 }
 
 function listTenantPorts({ domain: { deployment }, zone, owner, peer }: NetworkState): TenantPort[] {
