@@ -36,7 +36,9 @@ try {
     console.log(`${"".padEnd(34)}elapsed        CPU  (ms, median of ${RUNS})`);
     for (const name of Object.keys(visits[0] ?? {})) {
       const median = (which: keyof Timing) => {
-        const times = visits.map((timings) => timings[name]?.[which] ?? Number.NaN).sort((left, right) => left - right);
+        const times = visits
+          .map((timings) => timings[name]?.[which] ?? Number.NaN)
+          .sort((left, right) => left - right);
         return times[times.length >> 1]?.toFixed(0) ?? "";
       };
       console.log(`${name.padEnd(34)}${median("elapsed").padStart(7)}${median("cpu").padStart(11)}`);

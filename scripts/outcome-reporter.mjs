@@ -43,7 +43,9 @@ export default class OutcomeReporter {
         failures.push(describe(`${file}: ${test.fullName}`, test.result().errors));
       }
     }
-    const seconds = Object.fromEntries(modules.map((module) => [module.relativeModuleId, measureSeconds(module)]));
+    const seconds = Object.fromEntries(
+      modules.map((module) => [module.relativeModuleId, measureSeconds(module)]),
+    );
     writeFileSync(
       this.path,
       JSON.stringify({ passed: count("passed"), skipped: count("skipped"), failures, seconds }, null, 2),

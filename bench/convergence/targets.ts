@@ -24,7 +24,12 @@ export function formatTargets(targets: readonly Target[]): string {
     const [ownMedian, referenceMedian] = [own, reference].map(({ samples }) => findMedian(samples, metric));
     if (ownMedian === undefined || referenceMedian === undefined) return [];
     const ratio = ownMedian.value / referenceMedian.value;
-    const cells = [scenario, metric, formatSample(ownMedian), `${formatSample(referenceMedian)} (${reference.name})`];
+    const cells = [
+      scenario,
+      metric,
+      formatSample(ownMedian),
+      `${formatSample(referenceMedian)} (${reference.name})`,
+    ];
     return [
       [...cells, formatRatio(ratio), `≤ ${formatRatio(maxRatio)}`, ratio <= maxRatio ? "met" : "missed"],
     ];

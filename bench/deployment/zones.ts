@@ -105,7 +105,9 @@ export class BenchDeployment {
 
   async stop(): Promise<void> {
     await Promise.all(this.#all.map(({ client }) => client.close()));
-    await Promise.all([...this.#relays, ...this.#all.map(({ server }) => server)].map((server) => server.stop()));
+    await Promise.all(
+      [...this.#relays, ...this.#all.map(({ server }) => server)].map((server) => server.stop()),
+    );
   }
 }
 

@@ -228,7 +228,11 @@ function* routerRows(dataset: Dataset, n: number): Generator<RowInsert> {
     };
     yield { database, table: "Logical_Router_Static_Route", uuid: makeUuid("ownRoute", routeNumber), row };
   }
-  const router = { name: `lr${n}`, ports, static_routes: own.map((routeNumber) => makeUuid("ownRoute", routeNumber)) };
+  const router = {
+    name: `lr${n}`,
+    ports,
+    static_routes: own.map((routeNumber) => makeUuid("ownRoute", routeNumber)),
+  };
   yield { database, table: "Logical_Router", uuid: makeUuid("lr", n), row: router };
 }
 
@@ -295,7 +299,9 @@ function* unrelatedRows(dataset: Dataset): Generator<RowInsert> {
     yield { database: "sb", table: "Datapath_Binding", uuid: makeUuid("unrelatedDp", n), row: dp };
     for (const portNumber of own) {
       const name = `vm${portNumber}`;
-      const addresses = [`${mac(0x3000000 + portNumber)} 10.0.${(portNumber >> 8) & 255}.${portNumber & 255}`];
+      const addresses = [
+        `${mac(0x3000000 + portNumber)} 10.0.${(portNumber >> 8) & 255}.${portNumber & 255}`,
+      ];
       yield {
         database: "nb",
         table: "Logical_Switch_Port",

@@ -114,7 +114,9 @@ function selectRouterNetworks({ expect }: Assertion, end: RouterLocation, other:
     // The addresses of a route for which no network exists are omitted if the route also covers some hosts.
     // If it covers none, they are kept, because all traffic to that route is lost.
     if (role === "unassigned")
-      return isOffered(block) && !all.some((network) => network.role === "hosts" && isWithin(network, prefix));
+      return (
+        isOffered(block) && !all.some((network) => network.role === "hosts" && isWithin(network, prefix))
+      );
     if (kind === "service") return !network.isIdle && isOffered(block) && !isOnOmittedUplink(block);
     if (isOffered(block)) return true;
     // Other zones have no route to this network. A `reachable` assertion omits it if it is only for local
@@ -142,7 +144,9 @@ function isUplink({ network: { owner, kind, prefix }, port }: AddressBlock): boo
   if (owner === null || kind !== "external") return false;
   const { view, router } = owner;
   return (
-    [...getEdgeNetworks(view, router).values()].some((network) => network.kind === "routed" && network.port === port) ||
+    [...getEdgeNetworks(view, router).values()].some(
+      (network) => network.kind === "routed" && network.port === port,
+    ) ||
     view.nb.NAT.follow(router.nat)
       .flatMap(({ external_ip }) => parseNetwork(external_ip) ?? [])
       .some((address) => prefixContains(prefix, address))

@@ -177,7 +177,8 @@ export function traceForbiddenTraffic(
     assertion,
   );
   const exposed = translations.filter((translation) => isExposedTranslation(translation, switches));
-  const isExposedAlias = (address: Address) => exposed.some((translation) => prefixContains(translation.address, address));
+  const isExposedAlias = (address: Address) =>
+    exposed.some((translation) => prefixContains(translation.address, address));
   const locateTarget = ({ packet }: TraceState, probe: Probe, isDirect: boolean): ForbiddenTarget => {
     const block = findBlock(packet.destination);
     const port = packet.service?.port;
@@ -355,7 +356,10 @@ function selectTranslatedRequests(space: PacketSpace, family: 4 | 6, translation
   return translations
     .filter(({ address }) => address.family === family)
     .map((translation) =>
-      space.intersect(space.fromIntervals("server", [encodePrefix(translation.address)]), selectServices(space, translation)),
+      space.intersect(
+        space.fromIntervals("server", [encodePrefix(translation.address)]),
+        selectServices(space, translation),
+      ),
     )
     .reduce((sum, set) => space.unite(sum, set), NO_PACKETS);
 }

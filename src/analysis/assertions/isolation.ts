@@ -68,10 +68,17 @@ function listExamples({ service }: Probe, terms: readonly MatchTerm[]): [string,
   if (service === null) {
     const protocols = new Set([...listConstants("ip.proto"), IP_PROTOCOLS.sctp, IP_PROTOCOLS.gre]);
     return [...protocols]
-      .filter((protocolNumber) => Number.isInteger(protocolNumber) && protocolNumber !== IP_PROTOCOLS.tcp && protocolNumber !== IP_PROTOCOLS.udp)
+      .filter(
+        (protocolNumber) =>
+          Number.isInteger(protocolNumber) &&
+          protocolNumber !== IP_PROTOCOLS.tcp &&
+          protocolNumber !== IP_PROTOCOLS.udp,
+      )
       .map((ipProtocol) => [`of IP protocol ${ipProtocol}`, { ipProtocol }]);
   }
-  const ports = new Set(listConstants(`${service.protocol}.src`).flatMap((port) => [port, port - 1, port + 1]));
+  const ports = new Set(
+    listConstants(`${service.protocol}.src`).flatMap((port) => [port, port - 1, port + 1]),
+  );
   return [...ports]
     .filter((port) => port >= 1 && port <= 0xffff)
     .map((sourcePort) => [`from ${service.protocol.toUpperCase()} port ${sourcePort}`, { sourcePort }]);

@@ -151,7 +151,10 @@ function listRouterEntries(domain: DomainState, owner: DomainRouter): PrefixEntr
   return [
     ...networks
       .filter((network) => !isConnected(network))
-      .map((network): PrefixEntry => (isOnlyAdvertised(network) ? [network.prefix, "unassigned"] : toEntry(network))),
+      .map(
+        (network): PrefixEntry =>
+          isOnlyAdvertised(network) ? [network.prefix, "unassigned"] : toEntry(network),
+      ),
     ...listInnerRoutes(domain, owner).map((route): PrefixEntry => [route.prefix, route]),
     ...reserved.map((prefix): PrefixEntry => [prefix, "reserved"]),
     ...networks.filter(isConnected).map((network) => toEntry(network)),

@@ -35,7 +35,9 @@ export function listTranslations(
   const indexes = [...new Set(domains)].map(indexRules);
   const found = new Map<string, Translation>();
   const prepend = (rules: readonly TranslationRule[], { protocol, port }: Service) => {
-    for (const rule of rules.filter((candidate) => agree(candidate.protocol, protocol) && agree(candidate.hostPort, port))) {
+    for (const rule of rules.filter(
+      (candidate) => agree(candidate.protocol, protocol) && agree(candidate.hostPort, port),
+    )) {
       const own = { ...rule, protocol: rule.protocol ?? protocol, port: rule.port ?? port };
       const owner = rule.owner?.router._uuid ?? "";
       found.set(joinKey(formatPrefix(own.address), owner, `${own.protocol} ${own.port}`), own);
@@ -63,12 +65,16 @@ const indexRules = memoizeByIdentity(({ deployment, domain, routers }: DomainSta
     return view && ls ? listLoadBalancers(view, ls) : [];
   });
   const ofRouters = routers.flatMap((owner) => [
-    ...listLoadBalancers(owner.view, owner.router).flatMap((loadBalancer) => listBackendRules(loadBalancer, owner)),
+    ...listLoadBalancers(owner.view, owner.router).flatMap((loadBalancer) =>
+      listBackendRules(loadBalancer, owner),
+    ),
     ...owner.view.nb.NAT.follow(owner.router.nat).flatMap((nat) =>
       nat.type === "snat" ? [] : parseRule(nat.external_ip, nat.logical_ip, null, owner),
     ),
   ]);
-  const rules = [...new Set(ofSwitches)].flatMap((loadBalancer) => listBackendRules(loadBalancer, null)).concat(ofRouters);
+  const rules = [...new Set(ofSwitches)]
+    .flatMap((loadBalancer) => listBackendRules(loadBalancer, null))
+    .concat(ofRouters);
   return { rules, byHost: groupByKeys(rules, ({ host }) => (host === null ? [] : [formatPrefix(host)])) };
 });
 

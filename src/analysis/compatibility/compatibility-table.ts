@@ -253,7 +253,9 @@ export function subtractIncompatibilities(
   before: readonly Incompatibility[],
 ): Incompatibility[] {
   return after.filter((incompatibility) => {
-    const known = before.find(({ name, zone }) => name === incompatibility.name && zone === incompatibility.zone);
+    const known = before.find(
+      ({ name, zone }) => name === incompatibility.name && zone === incompatibility.zone,
+    );
     if (known === undefined || (isHarmful(incompatibility) && !isHarmful(known))) return true;
     const uses = new Set(known.uses);
     return incompatibility.uses.some((use) => !uses.has(use));

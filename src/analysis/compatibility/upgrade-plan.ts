@@ -68,7 +68,10 @@ export function planUpgrade(rawDeployment: DeploymentState, target: string): Upg
     const next = applyStep(mix, zone, target);
     const found = evaluate(next);
     const added = subtractIncompatibilities(found, known);
-    const step = { zone, problems: added.map((incompatibility) => toStepProblem(deployment, incompatibility)) };
+    const step = {
+      zone,
+      problems: added.map((incompatibility) => toStepProblem(deployment, incompatibility)),
+    };
     if (added.some(isHarmful)) {
       blocked.push(step);
       continue;

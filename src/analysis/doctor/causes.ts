@@ -40,7 +40,8 @@ export function createCauseFinder(
   // sorted last, so that the first reporter of a fault is the finding that describes the fault itself.
   const ranked = problems.toSorted(
     (left, right) =>
-      Number(left.causedBy !== undefined) - Number(right.causedBy !== undefined) || left.code.localeCompare(right.code),
+      Number(left.causedBy !== undefined) - Number(right.causedBy !== undefined) ||
+      left.code.localeCompare(right.code),
   );
   const reporters = groupByKeys(ranked, ({ faults = [] }) => faults);
   // A finding about lost paths names no fault if a filter stops the paths, or if they no longer exist. Such a

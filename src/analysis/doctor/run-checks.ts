@@ -291,7 +291,9 @@ function completeProblem(
       problem.text + (job === undefined ? delay : cronDelay) + describeLimitsOfFiles(deployment, detection),
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
   };
-  const fix = gateFixes(deployment, assessed).map((command) => completeExplainFix(deployment, detection, command));
+  const fix = gateFixes(deployment, assessed).map((command) =>
+    completeExplainFix(deployment, detection, command),
+  );
   return { ...assessed, fix };
 }
 

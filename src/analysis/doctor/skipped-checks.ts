@@ -47,7 +47,10 @@ export function findUnreachableIcDatabase(
  * @internal Returns an entry for each unreadable database. It makes a report incomplete, even if no selected
  * check requires it.
  */
-export function listUnreadDatabases(deployment: DeploymentState, checks: readonly CheckCode[]): SkippedChecks[] {
+export function listUnreadDatabases(
+  deployment: DeploymentState,
+  checks: readonly CheckCode[],
+): SkippedChecks[] {
   const away = findUnreachableIcDatabase(deployment, IC_DATABASES);
   if (away !== undefined) return [{ zone: null, reason: describeUnreachable(away), failed: true, checks }];
   return [...deployment.zones.values()]
@@ -60,7 +63,10 @@ export function listUnreadDatabases(deployment: DeploymentState, checks: readonl
  * entry for each zone. If route tags define tenants on a switch, each tenant is judged separately. Paths to
  * or from a configured zone that was not read are ignored.
  */
-export function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
+export function listUnknownDomains(
+  deployment: DeploymentState,
+  groups: readonly PathGroup[],
+): SkippedChecks[] {
   const { zones, loadedZones } = deployment;
   const checks = [registry.brokenPath.code];
   const listZones = (group: PathGroup) => listEndZones(group).filter((zone) => !isPeer(zones.get(zone)));
@@ -98,7 +104,10 @@ export function listUnknownDomains(deployment: DeploymentState, groups: readonly
  * @internal Returns an entry for each zone whose databases the baseline lacks. The comparison cannot detect
  * that a network of such a zone was removed.
  */
-export function listUncomparedZones({ zones }: DeploymentState, { baseline }: BaselineComparison): SkippedChecks[] {
+export function listUncomparedZones(
+  { zones }: DeploymentState,
+  { baseline }: BaselineComparison,
+): SkippedChecks[] {
   return [...zones.values()].flatMap((zone) => {
     const missing = findMissingDatabases(baseline, zone);
     if (missing === null) return [];
@@ -117,7 +126,10 @@ function findMissingDatabases(baseline: DeploymentState, { name, kind }: ZoneSta
  * @internal Returns an entry for each zone and transit datapath with a path that may have been lost since the
  * baseline. Such a zone or tenant is not known to be healthy.
  */
-export function listUnknownLosses({ zones }: DeploymentState, { losses }: BaselineComparison): SkippedChecks[] {
+export function listUnknownLosses(
+  { zones }: DeploymentState,
+  { losses }: BaselineComparison,
+): SkippedChecks[] {
   const unknown = losses.filter(({ grade }) => grade === "unknown");
   const gaps = unknown.flatMap(({ transits, causes: [cause], ...paths }) => {
     const ends = listEndZones(paths);

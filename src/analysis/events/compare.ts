@@ -98,7 +98,8 @@ export function diffResources(
 
 const compareStrings = (left: string, right: string) => (left === right ? 0 : left < right ? -1 : 1);
 const byName = (left: Resource, right: Resource) => compareStrings(left.name, right.name);
-const byNameAndValue = (left: Resource, right: Resource) => byName(left, right) || compareStrings(left.value, right.value);
+const byNameAndValue = (left: Resource, right: Resource) =>
+  byName(left, right) || compareStrings(left.value, right.value);
 
 /**
  * Matches each old resource with a new resource that is equal according to the comparator `by`. Returns the

@@ -49,7 +49,9 @@ export function isWithinConfiguredAggregate(domain: DomainRows, text: string): b
   const asked = parsePrefix(text);
   const covers = (row: LogicalRouter | LogicalRouterPort) =>
     asked !== null &&
-    parseAggregates(AGGREGATE_OPTION.get(row) ?? "").prefixes.some((aggregate) => prefixContains(aggregate, asked));
+    parseAggregates(AGGREGATE_OPTION.get(row) ?? "").prefixes.some((aggregate) =>
+      prefixContains(aggregate, asked),
+    );
   return domain
     .listRouters()
     .some(({ view, router }) => [router, ...listRouterPorts(view, router)].some(covers));
@@ -67,7 +69,8 @@ export function evaluateSuppressingAggregates(
     if (zone === undefined || suppressedBy === undefined || found.has(key)) continue;
     const domain = getSwitchDomainRows(deployment, transitSwitch ?? "");
     const candidates = evaluateAdvertising(deployment, zone, suppressedBy, domain).filter(
-      ({ advertisement: candidate }) => candidate.router === router && candidate.transitSwitch === transitSwitch,
+      ({ advertisement: candidate }) =>
+        candidate.router === router && candidate.transitSwitch === transitSwitch,
     );
     // If the router has an ordinary route to the aggregate's prefix, that route is advertised instead.
     const passing = candidates.filter(({ advertisement: { checks } }) =>

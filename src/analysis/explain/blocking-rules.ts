@@ -34,6 +34,8 @@ export const PARTICIPATION_RULES: readonly string[] = ["registered", "transit-po
 export function isPropagationPending({ paths }: Pick<RouteExplanation, "paths">): boolean {
   return paths.some(({ advertised, checks, learnResults }) => {
     const checkLists = advertised === null ? [checks] : learnResults.map((learnResult) => learnResult.checks);
-    return checkLists.some((checkList) => PARTICIPATION_RULES.includes(listFailedRules(checkList)[0]?.rule ?? ""));
+    return checkLists.some((checkList) =>
+      PARTICIPATION_RULES.includes(listFailedRules(checkList)[0]?.rule ?? ""),
+    );
   });
 }

@@ -199,7 +199,8 @@ function acceptTag({ view, uuid, route: { tag = "" } }: FixContext): ColumnChang
   // With an `allow:` rule, each tag is a tenant, and the rejection of another tenant's route is not a fault.
   const ownTag = ROUTE_TAG_OPTION.get(port) || tag;
   if (rules.action === "allow" && ownTag !== tag) return null;
-  const tags = rules.action === "allow" ? [...rules.tags, tag] : [...rules.tags].filter((otherTag) => otherTag !== tag);
+  const tags =
+    rules.action === "allow" ? [...rules.tags, tag] : [...rules.tags].filter((otherTag) => otherTag !== tag);
   if (tags.length > 0) return optionChange(TAG_RULES_OPTION.name, `${rules.action}:${tags.join()}`, admits);
   // Without the rules, the deprecated option would apply again.
   return FILTER_TAG_OPTION.has(port) ? null : optionChange(TAG_RULES_OPTION.name, null, admits);

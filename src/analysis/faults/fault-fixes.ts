@@ -77,7 +77,10 @@ export function claimPortFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[]
     .filter(({ canClaim }) => canClaim)
     .map(({ chassis }) => liveness.gateways.find((gateway) => gateway.name === chassis)?.liveness);
   const usesBfd = states.length > 1;
-  if (usesBfd && states.every((gatewayState) => gatewayState?.state === "working" && gatewayState.evidence === "response"))
+  if (
+    usesBfd &&
+    states.every((gatewayState) => gatewayState?.state === "working" && gatewayState.evidence === "response")
+  )
     return [showBfd];
   const fixes = [startChassisFix(name, assigned)];
   if (usesBfd && !states.some((gatewayState) => gatewayState?.state === "not-working"))

@@ -44,7 +44,9 @@ export function findFormerSwitch(view: ZoneView, port: LogicalRouterPort): strin
   if (router === undefined) return undefined;
   const bindings = view.icSbIndexes.portByRouter.find(router._uuid);
   const names = new Set([
-    ...bindings.filter((binding) => isBindingOfPort(view, binding, port)).map((binding) => binding.transit_switch),
+    ...bindings
+      .filter((binding) => isBindingOfPort(view, binding, port))
+      .map((binding) => binding.transit_switch),
     ...listReservingSwitches(view, router, port),
     ...listSwitchesOfLearnedRoutes(view, router, port),
     ...listSwitchesInPortName(view, router, port),
@@ -101,7 +103,9 @@ function listSwitchesInPortName(view: ZoneView, router: LogicalRouter, port: Log
 
 /** Lists the declared subnets of a switch and the addresses of its ports, except those of `omitted`. */
 function listKnownAddresses(view: ZoneView, row: TransitSwitch, omitted?: string) {
-  const ports = view.icSbIndexes.portBySwitch.find(row.name).filter((binding) => binding.logical_port !== omitted);
+  const ports = view.icSbIndexes.portBySwitch
+    .find(row.name)
+    .filter((binding) => binding.logical_port !== omitted);
   const used = hostKeys(ports.map(({ address }) => address));
   return [...listDeclaredSubnets(row), ...used.flatMap((key) => parseAddress(key) ?? [])];
 }
@@ -124,7 +128,9 @@ export function findIntendedSwitch(view: ZoneView, port: LogicalRouterPort): str
   const attached = listAttachedTransitSwitches(view, router._uuid);
   const taken = hostKeys(port.networks).flatMap((key) => view.icSbIndexes.portByAddress.find(key));
   const [only, ...others] = [...view.icNb.Transit_Switch]
-    .filter(({ name }) => !attached.includes(name) && !taken.some((binding) => binding.transit_switch === name))
+    .filter(
+      ({ name }) => !attached.includes(name) && !taken.some((binding) => binding.transit_switch === name),
+    )
     .filter((row) => listKnownAddresses(view, row).some((address) => isOnPortNetwork(port, address)));
   return others.length === 0 ? only?.name : undefined;
 }

@@ -28,7 +28,10 @@ export function buildMonitorTopology(report: MonitorReport): Topology {
   const states = listZoneStates(report);
   const status = {
     ...described,
-    zones: described.zones.map((zoneStatus) => ({ ...zoneStatus, ...states.find(({ zone }) => zone === zoneStatus.zone) })),
+    zones: described.zones.map((zoneStatus) => ({
+      ...zoneStatus,
+      ...states.find(({ zone }) => zone === zoneStatus.zone),
+    })),
     transits: health.tenants.filter(({ kind }) => kind !== "router"),
     detachedRouters: health.tenants.filter(({ kind }) => kind === "router"),
   };

@@ -123,7 +123,9 @@ export class PathMemory {
    */
   #selectBaselines(losses: readonly TrackedLoss[]): Set<KeptBaseline> {
     const ranked = losses.toSorted(
-      (left, right) => LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade) || right.startedAt - left.startedAt,
+      (left, right) =>
+        LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade) ||
+        right.startedAt - left.startedAt,
     );
     const needed = new Set(ranked.map(({ baseline }) => baseline));
     const byShard = groupByKeys(needed, ({ seeds }) => [seeds?.switches?.[0]]);

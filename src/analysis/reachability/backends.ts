@@ -186,7 +186,9 @@ function createNetworkLookup<T extends Pick<LocatedNetwork, "key" | "prefix">>(
   networks: readonly T[],
 ): NetworkLookup<T> {
   const byKey = groupByKeys(networks, ({ key }) => [key]);
-  const lengths = [...new Set(networks.map(({ prefix }) => prefix.length))].sort((left, right) => right - left);
+  const lengths = [...new Set(networks.map(({ prefix }) => prefix.length))].sort(
+    (left, right) => right - left,
+  );
   return (address) =>
     lengths.map((length) => byKey.get(formatSupernet(address, length))).find((found) => found) ?? [];
 }
@@ -284,7 +286,8 @@ function traceVip(client: Client, zone: string, { _uuid }: LoadBalancer, vip: Vi
       .map((obstacle) => ({ ...common, direction: "replies", obstacle }));
   });
   const works = traced.verdict === "reachable" || traced.verdict === "peer";
-  const isConclusive = (works || losses.length > 0) && vip.networks.every((vipNetwork) => tried.has(vipNetwork));
+  const isConclusive =
+    (works || losses.length > 0) && vip.networks.every((vipNetwork) => tried.has(vipNetwork));
   const lost = new Set(losses.map(({ direction, backendZone }) => `${direction} ${backendZone}`));
   return { losses, outcome: isConclusive ? [owner.router._uuid, ...[...lost].sort()].join() : null };
 }

@@ -35,7 +35,10 @@ export const listBroadcastDomains = memoizeByIdentity(
       const switches = new Map(copies.map((copy) => [copy.ls, copy]));
       // Iteration over a Map also visits the entries that are added meanwhile.
       for (const zoneSwitch of switches.values())
-        for (const next of [...listPeerSwitches(zoneSwitch), ...listCopies(TRANSIT_SWITCH_KEY.get(zoneSwitch.ls))])
+        for (const next of [
+          ...listPeerSwitches(zoneSwitch),
+          ...listCopies(TRANSIT_SWITCH_KEY.get(zoneSwitch.ls)),
+        ])
           switches.set(next.ls, next);
       found.push(switches);
     }

@@ -80,7 +80,9 @@ export function findRouteFilter(paths: readonly RoutePath[]): RouteRejection | n
 
 /** Checks whether a fault withholds a route on a path that no filter rejects. */
 export function hasRouteFault(paths: readonly RoutePath[]): boolean {
-  return listRouteRejections(paths).some((rejection) => typeof rejection !== "string" && getVerdict(rejection) === "broken");
+  return listRouteRejections(paths).some(
+    (rejection) => typeof rejection !== "string" && getVerdict(rejection) === "broken",
+  );
 }
 
 export function describeRouteRejection(rejection: RouteRejection): string {
@@ -214,7 +216,8 @@ function isOnNoNetwork({ explanation }: TraceObstacle): boolean {
 function classifyDiscard({ zone, row }: TraceObstacle, target: LocatedNetwork): Classification {
   const { deployment, routers } = target.domain;
   const holder = routers.find(
-    (candidate) => candidate.zone === zone && candidate.router.static_routes.some((uuid) => uuid === row?.uuid),
+    (candidate) =>
+      candidate.zone === zone && candidate.router.static_routes.some((uuid) => uuid === row?.uuid),
   );
   if (holder === undefined || !isAggregateDiscardRow(holder.view, row)) return "blocked";
   // The unused part of an aggregate does not belong to a less specific network, such as a default route.

@@ -66,7 +66,9 @@ const getStateCache = memoizeByIdentity((_: DeploymentState) => new Map<RoutingD
 
 /** Adds the names to a router. It can be in another domain, if a physical network connects the two. */
 export function findDomainRouter(state: DomainState, zoneRouter: ZoneRouter): DomainRouter {
-  return getOrCreate(getRouterCache(state), zoneRouter.router, () => identifyRouter([state.deployment], zoneRouter));
+  return getOrCreate(getRouterCache(state), zoneRouter.router, () =>
+    identifyRouter([state.deployment], zoneRouter),
+  );
 }
 
 const getRouterCache = memoizeByIdentity(
@@ -96,7 +98,10 @@ function createDomainState(
     deployment,
     domain,
     routers: routers.map((router) => identifyRouter(deployments, router)),
-    lostAttachments: lost.map((attachment) => ({ ...attachment, ...identifyRouter(deployments, attachment) })),
+    lostAttachments: lost.map((attachment) => ({
+      ...attachment,
+      ...identifyRouter(deployments, attachment),
+    })),
   };
 }
 
@@ -113,5 +118,7 @@ function identifyRouter(
 
 /** Checks whether a port on one of the domain's transit switches has an address. */
 export function isTransitAddress({ deployment, domain }: DomainState, address: string): boolean {
-  return domain.transitSwitches.some((transitSwitch) => findPortByAddress(deployment, transitSwitch, address, undefined));
+  return domain.transitSwitches.some((transitSwitch) =>
+    findPortByAddress(deployment, transitSwitch, address, undefined),
+  );
 }

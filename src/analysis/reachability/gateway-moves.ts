@@ -160,7 +160,8 @@ function isBetweenWorkingGateways(deployment: DeploymentState, rebindings: reado
   );
   return rebindings.every(({ zone: { view }, binding, chassis }) =>
     [view.sb.Chassis.follow(binding.chassis), view.sbIndexes.chassisByName.get(chassis)].every(
-      (chassisRow) => chassisRow && !failed.has(chassisRow.name) && (binding.type === "remote" || isIcGateway(chassisRow)),
+      (chassisRow) =>
+        chassisRow && !failed.has(chassisRow.name) && (binding.type === "remote" || isIcGateway(chassisRow)),
     ),
   );
 }

@@ -49,7 +49,9 @@ interface LocatedHost extends LocatedNetwork {
 
 function listHosts(domain: DomainState, switches: readonly ZoneSwitch[]): LocatedHost[] {
   const getLink = createLinkLookup(switches);
-  const all = switches.flatMap(listVmAddresses).sort((left, right) => compareAddresses(left.prefix, right.prefix));
+  const all = switches
+    .flatMap(listVmAddresses)
+    .sort((left, right) => compareAddresses(left.prefix, right.prefix));
   const byAddress = groupByKeys(all, ({ key }) => [key]);
   return all.map(({ zone, prefix, key, chassisClass, ...vm }) => {
     const host = { ...vm, ...getLink(prefix) };

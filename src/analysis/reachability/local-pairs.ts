@@ -81,7 +81,9 @@ function compareRouter({ loadedZones }: DeploymentState, now: ZoneRouter) {
  * Returns a test for whether a router may receive packets for a group from one of `routers`. That is so if a
  * route to the group has the router as its next hop. If there is any reroute policy, the test is always true.
  */
-function createReceiverTest(routers: readonly ZoneRouter[]): (sender: ZoneRouter) => (to: EndGroup) => boolean {
+function createReceiverTest(
+  routers: readonly ZoneRouter[],
+): (sender: ZoneRouter) => (to: EndGroup) => boolean {
   if (routers.some(({ view, router }) => hasReroutePolicy(view, router))) return () => () => true;
   const routes = routers.flatMap(({ view, router }) => listStaticRoutes(view, router));
   const byNexthop = groupByKeys(routes, ({ nexthop }) => hostKeys([nexthop]));

@@ -31,7 +31,9 @@ export function listLostAttachments(deployment: DeploymentState, domain: Routing
   const all = [...domain.transitSwitches, ...domain.transitRouters].flatMap(
     (name) => byTransit.get(name) ?? [],
   );
-  return [...new Map(all.map((attachment) => [attachment.networks ?? attachment.router, attachment])).values()];
+  return [
+    ...new Map(all.map((attachment) => [attachment.networks ?? attachment.router, attachment])).values(),
+  ];
 }
 
 /** @internal Returns a fault unless the chassis of a declared port is one gateway, whether or not the port is bound. */
@@ -93,7 +95,11 @@ function listWithoutChassis(deployment: DeploymentState, port: ResolvedTransitPo
       ? view.nbIndexes.routerPortByName.get(declaration.peer)
       : view.nb.Logical_Router_Port.index("peer").get(name);
   if (peer !== undefined)
-    return listSeparatedRouters(deployment, zone, peer._uuid).map((separated) => ({ ...separated, transit, fault }));
+    return listSeparatedRouters(deployment, zone, peer._uuid).map((separated) => ({
+      ...separated,
+      transit,
+      fault,
+    }));
   const router = view.nbIndexes.routerByTransitRouter.get(transit);
   if (router === undefined || !view.nbIndexes.switchPortByRouterPort.has(name)) return [];
   return [{ zone: zone.name, view, router, transit, fault, networks: port.addresses }];

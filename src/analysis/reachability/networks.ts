@@ -228,7 +228,9 @@ function createShadowTest(own: readonly NetworkState[]): (service: NetworkState)
   const byKey = groupByKeys(connected, ({ key }) => [key]);
   const lengths = [...new Set(connected.map(({ prefix }) => prefix.length))];
   return ({ zone, prefix }) =>
-    lengths.some((length) => byKey.get(formatSupernet(prefix, length))?.every((network) => network.zone !== zone));
+    lengths.some((length) =>
+      byKey.get(formatSupernet(prefix, length))?.every((network) => network.zone !== zone),
+    );
 }
 
 /** Lists the connected networks, and the other networks that are advertised or that another zone routes to. */
@@ -245,7 +247,8 @@ function listNetworks(
   for (const { key } of own) space.setRole(key, "local");
   // A floating IP or a VIP is reached through an uplink that the zones share, unless it has a route of its own.
   const internal = services.filter(({ zone, owner, prefix, key }) => {
-    if (!external.some((network) => network.zone !== zone && prefixContains(network.prefix, prefix))) return true;
+    if (!external.some((network) => network.zone !== zone && prefixContains(network.prefix, prefix)))
+      return true;
     return owner !== null && getEdgeNetworks(owner.view, owner.router).get(key)?.kind === "routed";
   });
   const isOffered = getOfferTest(domain);
@@ -305,7 +308,9 @@ function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean 
   const own = listTenantPorts(network);
   const others = listTenantPorts(other);
   if (own.length === 0 || others.length === 0) return true;
-  return own.some((port) => others.some((otherPort) => includesTenant(findPortDomain(deployment, port), otherPort)));
+  return own.some((port) =>
+    others.some((otherPort) => includesTenant(findPortDomain(deployment, port), otherPort)),
+  );
 }
 
 function listTenantPorts({ domain: { deployment }, zone, owner, peer }: NetworkState): TenantPort[] {
@@ -345,8 +350,18 @@ function listIgnoredNetworks(domain: DomainState, known: readonly NetworkState[]
   if (domain.domain.unreadZones.length > 0) return [];
   return domain.routers.flatMap((owner) =>
     listIgnoredDestinations(domain, owner)
-      .filter((destination) => !known.some(({ prefix }) => prefix.length > 0 && prefixesOverlap(prefix, destination.prefix)))
-      .map((destination) => ({ ...destination, domain, zone: owner.zone, owner, kind: "routed", services: [] })),
+      .filter(
+        (destination) =>
+          !known.some(({ prefix }) => prefix.length > 0 && prefixesOverlap(prefix, destination.prefix)),
+      )
+      .map((destination) => ({
+        ...destination,
+        domain,
+        zone: owner.zone,
+        owner,
+        kind: "routed",
+        services: [],
+      })),
   );
 }
 

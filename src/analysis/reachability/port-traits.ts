@@ -75,7 +75,9 @@ function describeSwitch(view: ZoneView, ls: LogicalSwitch, port: LogicalRouterPo
   // A path ends at the switch, so a VM port matters only if it duplicates an address of the router port, and
   // can therefore receive the router's packets.
   const others = ports.filter(
-    (switchPort) => switchPort !== link && (switchPort.type !== "" || listPortAddresses(switchPort).some((key) => own.includes(key))),
+    (switchPort) =>
+      switchPort !== link &&
+      (switchPort.type !== "" || listPortAddresses(switchPort).some((key) => own.includes(key))),
   );
   const acls = listSwitchAcls(view, ls).map((acl) => JSON.stringify(describeAcl(view, ls, acl, link?.name)));
   return [

@@ -226,7 +226,11 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     return { ...probed, delivery, isStoppedAtSource: false };
   };
   for (const state of states) result.push(evaluate(state));
-  return { result, lookups, getKey: () => result.map((probeResult) => probeResult && getResultKey(probeResult)).join() };
+  return {
+    result,
+    lookups,
+    getKey: () => result.map((probeResult) => probeResult && getResultKey(probeResult)).join(),
+  };
 }
 
 /** Groups the paths whose traffic consists of the same classes. */

@@ -160,7 +160,8 @@ export function runProbe(
   const isStoppedEarly = (paths: readonly PacketPath[]) =>
     paths.every(
       (path) =>
-        !path.steps.some(seeksHost) && assessRequest(path).every((cause) => cause !== null && isIntended(cause)),
+        !path.steps.some(seeksHost) &&
+        assessRequest(path).every((cause) => cause !== null && isIntended(cause)),
     );
   const traced = tracePacket(
     deployment,
@@ -307,7 +308,8 @@ function recordNamedNetwork(
   if (causes.length === 0 || owner === null) return;
   const port = getEdgeNetworks(owner.view, owner.router).get(key)?.port;
   const isNamed = causes.some(({ row }) => port && row && isRowOfPort(owner.view, port, row.uuid));
-  const lookup = isNamed && lookups.find((candidate) => candidate.zone.name === zone && candidate.packet.isArp !== true);
+  const lookup =
+    isNamed && lookups.find((candidate) => candidate.zone.name === zone && candidate.packet.isArp !== true);
   if (lookup) lookups.push({ ...lookup, table: { kind: "network", field, prefix: key } });
 }
 
@@ -379,7 +381,8 @@ function findCauses(
     found.verdict === "broken" &&
     !all.some(({ cause }) => cause === "no-route" || cause === "policy-diverts");
   const routes = all.filter(
-    (cause) => cause !== found && cause.verdict === "broken" && cause.row?.table === "Logical_Router_Static_Route",
+    (cause) =>
+      cause !== found && cause.verdict === "broken" && cause.row?.table === "Logical_Router_Static_Route",
   );
   return [found, ...(isOnCourse ? routes : [])].map((cause) => ({ ...cause, trace: getArguments() }));
 }

@@ -340,7 +340,9 @@ function hasExtraBranch(result: ProbeResult, other: ProbeResult): boolean {
   const getPortsKey = ({ transit, from, to }: PathCrossing) =>
     joinKey(transit, from.zone, from.port, to.zone, to.port);
   const moved = new Set(subtractCrossings(other.crossings, result.crossings).map(getPortsKey));
-  return subtractCrossings(result.crossings, other.crossings).some((crossing) => !moved.has(getPortsKey(crossing)));
+  return subtractCrossings(result.crossings, other.crossings).some(
+    (crossing) => !moved.has(getPortsKey(crossing)),
+  );
 }
 
 function hasCertainFailure({ causes }: ProbeResult): boolean {

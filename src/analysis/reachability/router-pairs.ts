@@ -61,7 +61,8 @@ export function listRoutedPairs(probed: readonly ProbedPair[]): RouterPair[] {
     if (!from || !to || routed.length === 0) return [];
     const hadFault = ({ old, probes }: ComparedRequests) =>
       // A change that repairs a fault can also remove a filter that the fault has hidden.
-      (old?.delivery === "interrupted" && probes.some((probe) => !isFiltered(probe, 0) || isFiltered(probe, 1))) ||
+      (old?.delivery === "interrupted" &&
+        probes.some((probe) => !isFiltered(probe, 0) || isFiltered(probe, 1))) ||
       isRouted(old) ||
       (startsAtPeer && old?.causes.some(({ verdict }) => verdict === "broken")) ||
       probes.some(usesRepairedRoute);

@@ -78,7 +78,11 @@ export class StoppedPairs {
     const similar = getOrCreate(this.#results, destination.key, () => []);
     if (similar.push(shared) > MAX_COMPARED_RESULTS) similar.shift();
     const { otherDestinations, networks } = shared;
-    return { ...pair, otherDestinations, paths: paths.map((probed) => ({ ...probed, destinations: networks })) };
+    return {
+      ...pair,
+      otherDestinations,
+      paths: paths.map((probed) => ({ ...probed, destinations: networks })),
+    };
   }
 
   #createTest(classifier: TrafficClassifier, { from, to, classes }: ProbedPair): (to: EndGroup) => boolean {

@@ -131,6 +131,7 @@ function groupByCause(groups: readonly PathGroup[]): CausePaths[] {
     .map(({ cause, paths }) => ({ ...cause, pathCount: countAllPaths(paths), paths }))
     .sort(
       (left, right) =>
-        PATH_VERDICTS.indexOf(left.verdict) - PATH_VERDICTS.indexOf(right.verdict) || right.pathCount - left.pathCount,
+        PATH_VERDICTS.indexOf(left.verdict) - PATH_VERDICTS.indexOf(right.verdict) ||
+        right.pathCount - left.pathCount,
     );
 }

@@ -233,7 +233,8 @@ export class TrafficClassifier {
         if (isPacketIndependent(lookup)) continue;
         // The rule that has translated a field has already fixed its value.
         const translated = listTranslatedFields(packet, probe);
-        for (const partition of listPartitions(lookup, domain)) if (!translated.includes(partition[0])) narrow(partition);
+        for (const partition of listPartitions(lookup, domain))
+          if (!translated.includes(partition[0])) narrow(partition);
         if (table.kind !== "rules") continue;
         const actual = encodeRequest(packet);
         const same = this.#findRuleClass(table.rules, table.ports, lookup, actual);
@@ -310,7 +311,9 @@ function listTranslatedFields(packet: TracePacket, probe: Probe): PacketField[] 
  */
 function findOutsideAddress({ source }: Probe, crossings: readonly Lookup[]): Address {
   const [first = source, ...others] = crossings.map(({ packet }) => getConnectionEnds(packet).client);
-  return !isSameAddress(first, source) && others.every((address) => isSameAddress(address, first)) ? first : source;
+  return !isSameAddress(first, source) && others.every((address) => isSameAddress(address, first))
+    ? first
+    : source;
 }
 
 function describeCrossing({ table, packet }: Lookup, probe: Probe): string {

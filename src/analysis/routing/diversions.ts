@@ -62,7 +62,9 @@ export function findDiversions(
   const sourceRoutes = groupSourceRoutes(view, router);
   if (sourceRoutes.length === 0 && policies.every(({ action }) => action === "allow")) return [];
   const listGroups = (field: "src" | "dst") =>
-    policies.flatMap(({ match }) => listAddressComparisons(view, match, field).map((comparison) => comparison.prefixes));
+    policies.flatMap(({ match }) =>
+      listAddressComparisons(view, match, field).map((comparison) => comparison.prefixes),
+    );
   let sources: TrafficSource[] | undefined;
   const found = new Map<string, Omit<Diversion, "routes"> & { readonly routes: Set<TransitRoute> }>();
   for (const { destination, members } of groupDestinations(view, router, routes, listGroups("dst"))) {

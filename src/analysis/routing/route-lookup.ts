@@ -57,7 +57,8 @@ export function lookupRoutes(
 
 /** Indexes the result of `lookupRoutes` by the UUID of the route. */
 export const indexChoices = memoizeByIdentity(
-  (choices: readonly ForwardingChoice[]) => new Map(choices.map((choice) => [choice.route?.row.uuid, choice])),
+  (choices: readonly ForwardingChoice[]) =>
+    new Map(choices.map((choice) => [choice.route?.row.uuid, choice])),
 );
 
 /** Returns the prefix length that a src-ip route needs to take precedence over the best route to a destination. */
@@ -122,7 +123,9 @@ function listPrefixLengths(view: ZoneView, router: LogicalRouter) {
   if (router.static_routes.length + router.ports.length + dynamic.length > MAX_SCANNED_ROUTES)
     return { source: ALL_LENGTHS, destination: ALL_LENGTHS };
   const toLengths = (prefixes: readonly string[]) =>
-    [...new Set(prefixes.map((text) => parseRoutePrefix(text)?.length ?? 0))].sort((left, right) => right - left);
+    [...new Set(prefixes.map((text) => parseRoutePrefix(text)?.length ?? 0))].sort(
+      (left, right) => right - left,
+    );
   const routes = listStaticRoutes(view, router);
   return {
     source: toLengths(routes.filter(({ policy }) => policy === "src-ip").map((route) => route.ip_prefix)),

@@ -41,7 +41,9 @@ function buildIndex(rules: readonly ParsedRule[], context: MatchContext): FieldI
   return [...groupByKeys(required.keys(), (i) => [required[i]?.field ?? ""])].map(([field, positions]) => ({
     field,
     positions,
-    find: indexPrefixGroups(required.map((requirement) => (requirement?.field === field ? requirement.prefixes : []))),
+    find: indexPrefixGroups(
+      required.map((requirement) => (requirement?.field === field ? requirement.prefixes : [])),
+    ),
   }));
 }
 

@@ -127,5 +127,7 @@ function listHostAddresses(view: ZoneView, { name }: LogicalRouterPort): Address
  */
 function listExampleAddresses(network: Prefix, groups: readonly PrefixGroup[]): Address[] {
   const subnets = groups.flat().filter((prefix) => prefixContains(network, prefix));
-  return [network, ...subnets].flatMap(listProbeAddresses).filter((address) => !isSameAddress(address, network));
+  return [network, ...subnets]
+    .flatMap(listProbeAddresses)
+    .filter((address) => !isSameAddress(address, network));
 }

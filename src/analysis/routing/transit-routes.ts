@@ -52,7 +52,10 @@ export function listProbeAddresses(network: Prefix): Address[] {
     from.map((word, i) => (i === bit >> 5 ? (word | (0x80000000 >>> (bit & 31))) >>> 0 : word));
   // Host number 2 avoids the network address and the usual router address.
   const first = length < bits - 1 ? setBit(words, bits - 2) : words;
-  return (length < bits ? [first, setBit(words, length)] : [first]).map((addressWords) => ({ family, words: addressWords }));
+  return (length < bits ? [first, setBit(words, length)] : [first]).map((addressWords) => ({
+    family,
+    words: addressWords,
+  }));
 }
 
 /** Builds an ICMP echo request. The default source is the unspecified address. */

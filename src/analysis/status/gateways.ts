@@ -185,7 +185,10 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
 /** Omits the gateways that OVN cannot reach, because they cannot take over. */
 function omitBypassed(gateways: PortGateways): PortGateways {
   const bypassed = listBypassedGateways(gateways);
-  return { ...gateways, candidates: gateways.candidates.filter((candidate) => !bypassed.includes(candidate)) };
+  return {
+    ...gateways,
+    candidates: gateways.candidates.filter((candidate) => !bypassed.includes(candidate)),
+  };
 }
 
 function findFailover(port: ResolvedTransitPort): PortFailover | null {
@@ -291,7 +294,10 @@ function listZoneGateways(
         .sort((left, right) => (`${left.type} ${left.ip}` < `${right.type} ${right.ip}` ? -1 : 1)),
       ipsec: view === undefined ? null : usesIpsec(view),
       problem: view === undefined ? (gateway ? null : NOT_REGISTERED) : describeUnusableGateway(view, name),
-      drain: view === undefined ? "unknown" : (drained.find((candidate) => candidate.name === name)?.state ?? "none"),
+      drain:
+        view === undefined
+          ? "unknown"
+          : (drained.find((candidate) => candidate.name === name)?.state ?? "none"),
       liveness: findGatewayLiveness(state, name),
     };
   });

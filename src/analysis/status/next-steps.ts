@@ -89,7 +89,9 @@ function listFaults(status: DeploymentStatus): NamedHealth[] {
     { ...status.ic, zone: "the IC databases" },
     ...status.zones,
     // All transit datapaths of a routing domain have the same findings.
-    ...new Map(listTenantFaults(status).map((fault) => [fault.text, { ...fault, zone: fault.name }])).values(),
+    ...new Map(
+      listTenantFaults(status).map((fault) => [fault.text, { ...fault, zone: fault.name }]),
+    ).values(),
   ];
   return HEALTH_STATES.flatMap((state) => all.filter((fault) => fault.state === state));
 }

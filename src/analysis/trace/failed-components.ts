@@ -25,7 +25,8 @@ export function listFailedComponentsOnPath(
     ...steps.flatMap((step) => (step.kind === "transit" ? [step.zone, step.to] : step.zone)),
   ]);
   return failed.filter(
-    (component) => zones.has(component.zone) && (component.chassis === null || findDependentStep(steps, component) >= 0),
+    (component) =>
+      zones.has(component.zone) && (component.chassis === null || findDependentStep(steps, component) >= 0),
   );
 }
 

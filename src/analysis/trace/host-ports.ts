@@ -58,7 +58,8 @@ export function selectHostPorts(
   const hosts = classifyHostPorts(view, ls);
   const listed = isTypical && side === "source" ? [text, ...listReturnHops(trace, table.gateway)] : [text];
   const owners = hosts.filter(
-    ({ port }) => port.type === "" && listPortAddresses(port).some((portAddress) => listed.includes(portAddress)),
+    ({ port }) =>
+      port.type === "" && listPortAddresses(port).some((portAddress) => listed.includes(portAddress)),
   );
   // A set of packets must also cover the ports that do not list the address, because any port can use it
   // unless port security forbids that. The exception is a destination that some port lists, which the router

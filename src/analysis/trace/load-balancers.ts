@@ -50,7 +50,9 @@ export const indexLoadBalancers = memoizePerPass((view: ZoneView, owner: Owner) 
 
 const buildIndex = memoizePerPass(({ nb }: ZoneView, uuids: string) => {
   const all = nb.Load_Balancer.follow(uuids.split(","));
-  const distinct = groupEqualRows(all, ({ vips }) => [...vips.keys()][0]).flatMap((copies) => copies.slice(0, 1));
+  const distinct = groupEqualRows(all, ({ vips }) => [...vips.keys()][0]).flatMap((copies) =>
+    copies.slice(0, 1),
+  );
   const index = (list: (loadBalancer: LoadBalancer) => string[]) =>
     groupByKeys(
       distinct.flatMap((loadBalancer) =>

@@ -121,7 +121,10 @@ export function selectNatRule(
     const results = evaluate(flow);
     if (results.includes(false)) continue;
     const tied = (trace.packet.header === undefined ? [] : flows).find(
-      (otherFlow) => otherFlow.rank === rank && getResult(otherFlow.rule) !== getResult(rule) && !evaluate(otherFlow).includes(false),
+      (otherFlow) =>
+        otherFlow.rank === rank &&
+        getResult(otherFlow.rule) !== getResult(rule) &&
+        !evaluate(otherFlow).includes(false),
     );
     if (tied !== undefined) {
       const text = `NAT rules ${rule.row.name} and ${tied.rule.row.name} have the same priority`;

@@ -255,7 +255,9 @@ function checkGatewayPortCount(trace: TraceState, router: LogicalRouter, { row }
 export const listLoadBalancerPorts = memoizePerPass(
   (view: ZoneView, router: LogicalRouter): readonly LogicalRouterPort[] => {
     const ports = listRouterPorts(view, router).filter(hasGatewayChassis);
-    return isOldRelease(view) ? ports.sort((left, right) => (left._uuid < right._uuid ? -1 : 1)).slice(0, 1) : ports;
+    return isOldRelease(view)
+      ? ports.sort((left, right) => (left._uuid < right._uuid ? -1 : 1)).slice(0, 1)
+      : ports;
   },
 );
 

@@ -103,7 +103,8 @@ const COLOCATION_CONDITIONS: Record<Exclude<ColocationSubject, "remote-port">, Z
     translatesAddresses(own) ||
     own.routers.some(isGatewayRouter) ||
     own.switchPorts.some((port) => hasRouterPortAcls(own.zone.view, port)),
-  "load-balancer": ({ zone, routers }) => routers.some((router) => listLoadBalancers(zone.view, router).length > 0),
+  "load-balancer": ({ zone, routers }) =>
+    routers.some((router) => listLoadBalancers(zone.view, router).length > 0),
   delivery: ({ routers, gatewayPorts }) => routers.length > 1 || gatewayPorts.length > 1,
 };
 

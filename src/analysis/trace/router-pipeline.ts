@@ -74,7 +74,8 @@ export function traverseRouter(
   const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
   return (isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin)).flatMap((branch) => {
     if (lacksBackend(branch)) return endTrace(branch);
-    return isRouterAddress(view, router, branch.packet.destination) && isDestinationTranslated(checked, branch)
+    return isRouterAddress(view, router, branch.packet.destination) &&
+      isDestinationTranslated(checked, branch)
       ? endTrace(reportTranslationToRouter(branch, router))
       : routePacket(deployment, branch, router, port);
   });
@@ -170,7 +171,8 @@ function reportLoop(trace: TraceState, router: LogicalRouter, visitKey: string):
     .flatMap(({ zone, route }) => (route?.kind === "static" ? { zone, row: route.row } : []))
     .sort(
       (left, right) =>
-        getLength(right.row) - getLength(left.row) || compareNatural(left.zone + left.row.uuid, right.zone + right.row.uuid),
+        getLength(right.row) - getLength(left.row) ||
+        compareNatural(left.zone + left.row.uuid, right.zone + right.row.uuid),
     );
   const obstacles = trace.obstacles.filter(({ cause }) => cause !== "duplicate-address");
   const text = `routing loop at router ${router.name}`;

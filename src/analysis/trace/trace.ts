@@ -104,7 +104,9 @@ export function tracePacket(
   const forward = summarizeDirection(packet, buildPacketPaths(deployment, requests, from, to));
   const reply = reversePacket(packet);
   // After SNAT, the real reply has another destination than the hypothetical one.
-  const isGuess = requests.some((request) => request.isGuess || !isSameAddress(request.packet.source, source));
+  const isGuess = requests.some(
+    (request) => request.isGuess || !isSameAddress(request.packet.source, source),
+  );
   const traceBack = () =>
     deliveries.length === 0
       ? traceHypotheticalReply(deployment, from, to, { packet: reply, lookups, isGuess })

@@ -103,7 +103,8 @@ export function checkDatapathSettings(
 export function checkProxySettings(trace: TraceState, ls: LogicalSwitch): TraceState {
   let checked = checkSettings(trace, switchRef(ls), ls, "unresolved-nexthop");
   for (const port of listSwitchPorts(trace.zone.view, ls))
-    if (port.type === "router") checked = checkSettings(checked, switchPortRef(port), port, "unresolved-nexthop");
+    if (port.type === "router")
+      checked = checkSettings(checked, switchPortRef(port), port, "unresolved-nexthop");
   return checked;
 }
 

@@ -72,7 +72,8 @@ function followStages(deployment: DeploymentState, first: readonly NextStage[]):
       const cut = updateTrace(current.trace, { openSegment: null });
       return [...ended, ...endTrace(addObstacle(cut, { cause: "too-many-paths", text, certain: false }))];
     } else {
-      const stages = current.to === "switch" ? traverseSwitch(deployment, current) : traverseRouter(deployment, current);
+      const stages =
+        current.to === "switch" ? traverseSwitch(deployment, current) : traverseRouter(deployment, current);
       for (const stage of stages.reverse()) open.push(stage);
     }
   }

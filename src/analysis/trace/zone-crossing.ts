@@ -150,7 +150,8 @@ function endInUnreadZone(deployment: DeploymentState, trace: TraceState, port: s
   const binding = deployment.ic.icSbIndexes.portByName.get(port);
   if (isPeer(owner) && binding !== undefined) return updateTrace(trace, { deliveredTo: icPortRef(binding) });
   const zone = owner?.name ?? null;
-  const reason = listUnavailableDatabases(deployment).find((database) => database.zone === zone)?.reason ?? "";
+  const reason =
+    listUnavailableDatabases(deployment).find((database) => database.zone === zone)?.reason ?? "";
   const text = `cannot read the databases of zone ${zone}: ${reason}`;
   return addObstacle(trace, { cause: "zone-unavailable", text, certain: false, zone });
 }

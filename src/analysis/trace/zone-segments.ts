@@ -94,6 +94,7 @@ export function closeSegment(open: OpenZoneSegment, rewritten: number, port: str
   const isStopped = own.some(({ certain }) => certain);
   // ovn-trace(8) cannot reproduce the reverse translation that connection tracking applies to a reply.
   const isReverseTranslated = isReply && rewritten > open.rewritten;
-  const certain = !isReverseTranslated && own.every((obstacle) => obstacle.certain) && (isStopped || port !== null);
+  const certain =
+    !isReverseTranslated && own.every((obstacle) => obstacle.certain) && (isStopped || port !== null);
   return { zone, microflow: buildMicroflow(entry), isReply, port: isStopped ? null : port, certain };
 }

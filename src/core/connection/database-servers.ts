@@ -172,7 +172,8 @@ export class DatabaseServers {
   /** Extends a short wait, in milliseconds, by the time that a few requests to the most distant server take. */
   allowForDistance(milliseconds: number): number {
     return (
-      milliseconds + Math.round(4 * this.connections.reduce((max, connection) => Math.max(max, connection.roundTripMs), 0))
+      milliseconds +
+      Math.round(4 * this.connections.reduce((max, connection) => Math.max(max, connection.roundTripMs), 0))
     );
   }
 

@@ -63,7 +63,9 @@ export function findDivertingOverlap(
         })
       : [...loadedZones.values()]
           .flatMap((zone) =>
-            [...zone.view.nb.Logical_Router].flatMap((zoneRouter) => listNetworkOverlaps(zone.view, zoneRouter)),
+            [...zone.view.nb.Logical_Router].flatMap((zoneRouter) =>
+              listNetworkOverlaps(zone.view, zoneRouter),
+            ),
           )
           .filter(({ transit, other }) => transit.link === link || other.link === link);
   return candidates.find(({ inner }) => prefixContains(inner.prefix, nexthop));

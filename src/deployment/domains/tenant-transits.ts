@@ -92,7 +92,9 @@ const getTenancy = memoizeByIdentity((deployment: DeploymentState) => {
     hasTenants:
       hasUnreadDomains ||
       domains.length > 1 ||
-      domains.some((domain) => hasSeparateRouters(deployment, domain) || domain.transitSwitches.some(hasSeveralTags)),
+      domains.some(
+        (domain) => hasSeparateRouters(deployment, domain) || domain.transitSwitches.some(hasSeveralTags),
+      ),
   };
 });
 

@@ -33,7 +33,8 @@ export function findDatapathLocality(
   const reached = new Set([datapath]);
   // The loop also visits the datapaths that it adds.
   for (const current of reached) {
-    const { hosts, peers } = "static_routes" in current ? inspectRouter(view, current) : inspectSwitch(view, current);
+    const { hosts, peers } =
+      "static_routes" in current ? inspectRouter(view, current) : inspectSwitch(view, current);
     if (hosts.includes(chassis)) return "local";
     isUsed ||= hosts.length > 0;
     for (const peer of peers) reached.add(peer);

@@ -75,7 +75,9 @@ export function resolveNeighbor(
       listLinkPorts(own, linked).find((linkPort) => hasNatOrVipAddress(deployment, own, linkPort, key));
     if (port !== undefined) return { state: "found", port: via ?? port, owner: { view: own, port } };
     const candidate = listLinkPorts(own, linked).find(
-      (linkPort) => mayHaveOtherAddresses(deployment, own, linkPort) && !(sender && isPeerRouterPort(deployment, linkPort)),
+      (linkPort) =>
+        mayHaveOtherAddresses(deployment, own, linkPort) &&
+        !(sender && isPeerRouterPort(deployment, linkPort)),
     );
     opaque ??= candidate && (via ?? candidate);
   }

@@ -50,7 +50,8 @@ export function* walkLinkedSwitches(
     for (const port of listSwitchPorts(current.view, current.ls)) {
       // A switch floods a frame to a remote port only if that port has the address `unknown`.
       const isLink = port.type === "switch" || (port.type === "remote" && port.addresses.includes("unknown"));
-      const own = isLink && port !== current.entry ? findOriginalPort(deployment, current.view, port) : undefined;
+      const own =
+        isLink && port !== current.entry ? findOriginalPort(deployment, current.view, port) : undefined;
       const entry = own && findPeerSwitchPort(own.view, own.port);
       const next = own && entry && findPortSwitch(own.view, entry);
       if (own !== undefined && entry !== undefined && next !== undefined && !reached.has(next))
@@ -97,7 +98,9 @@ export function findUnregisteredVmPort(
     for (const { name: zone, view: other } of deployment.loadedZones.values()) {
       if (other === linked.view) continue;
       const port = findPortsByAddressKey(other, formatAddress(address)).find(
-        (candidate) => isUndeclaredVmPort(candidate) && TRANSIT_SWITCH_KEY.get(findPortSwitch(other, candidate)) === transit,
+        (candidate) =>
+          isUndeclaredVmPort(candidate) &&
+          TRANSIT_SWITCH_KEY.get(findPortSwitch(other, candidate)) === transit,
       );
       if (port !== undefined) return { zone, transit, port };
     }

@@ -100,15 +100,16 @@ async function probeDeployment(
 ): Promise<DeploymentLiveness> {
   const { increment = false, zones: selected, controllers, gateways, awaitsHypervisors, signal } = options;
   const limits = { timeout: getResponseTimeout(options.timeout), signal, pool };
-  const isSelected = (name: string | null) => selected === undefined || selected.some((selectedName) => selectedName === name);
+  const isSelected = (name: string | null) =>
+    selected === undefined || selected.some((selectedName) => selectedName === name);
   const openIc = <D extends IcDatabaseName>(database: D) => {
     const servers = pool.getServers(database, targets[database]);
     const probed = probeDatabase(servers, limits);
     // Do not look for a leader if the probe finds the database unusable. A split database has several
     // leaders. For a database without quorum, the search would only repeat the probe's wait.
     const leader = new LeaderClient(database, targets[database], limits, probed.then(getUnusableReason));
-    const result = (selected === undefined ? probeDatabase(servers, limits, true) : probed).then((liveness) =>
-      increment ? testDatabaseWrite(database, servers, leader, liveness, limits) : liveness,
+    const result = (selected === undefined ? probeDatabase(servers, limits, true) : probed).then(
+      (liveness) => (increment ? testDatabaseWrite(database, servers, leader, liveness, limits) : liveness),
     );
     return [leader, result] as const;
   };

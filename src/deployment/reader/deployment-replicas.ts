@@ -98,7 +98,9 @@ export class DeploymentReplicas {
 
   /** @param zone an index into `zones`; null for an IC database */
   find(database: DatabaseName, zone: number | null): ReplicatedDatabase {
-    const found = this.databases.find((candidate) => candidate.database === database && candidate.zone === zone);
+    const found = this.databases.find(
+      (candidate) => candidate.database === database && candidate.zone === zone,
+    );
     if (found === undefined) throw new Error(`database ${database} is not replicated`);
     return found;
   }

@@ -48,7 +48,9 @@ export function* listExternalNeighbors(
       const address = parseAddress(key);
       if (address === null || !subnetPorts.some((port) => isOnPortNetwork(port, address))) continue;
       const owners = [...findNatOwners(zone, key), ...(includesVips ? findVipOwners(zone, key) : [])];
-      yield* [key, ...owners.flatMap((router) => router.ports)].flatMap((lookupKey) => others.get(lookupKey) ?? []);
+      yield* [key, ...owners.flatMap((router) => router.ports)].flatMap(
+        (lookupKey) => others.get(lookupKey) ?? [],
+      );
     }
   }
 }

@@ -330,7 +330,8 @@ export class RowCollector {
           // The controllers delete their copies of a port that has no gateway, but its links remain.
           for (const zone of this.zones) this.#addLinksTo(zone, port.name);
         }
-        for (const datapath of icSb.list("Datapath_Binding", "nb_ic_uuid", row._uuid)) datapaths.push(datapath);
+        for (const datapath of icSb.list("Datapath_Binding", "nb_ic_uuid", row._uuid))
+          datapaths.push(datapath);
       }
       for (const row of datapaths)
         if (icSb.select("Datapath_Binding", row)) this.#addTunnelKey(row.tunnel_key);
@@ -479,7 +480,11 @@ export class RowCollector {
       return address !== null && isOnPortNetwork(port, address);
     };
     for (const row of listUnroutedSwitches(zone))
-      if (listPorts(zone, row).some((vmPort) => vmPort.type === "" && listPortAddresses(vmPort).some(isOnNetwork)))
+      if (
+        listPorts(zone, row).some(
+          (vmPort) => vmPort.type === "" && listPortAddresses(vmPort).some(isOnNetwork),
+        )
+      )
         this.#addSwitch(zone, row);
   }
 

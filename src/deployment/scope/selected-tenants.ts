@@ -50,7 +50,9 @@ function selectTenants(deployment: DeploymentState, selector: DomainSelector): T
   if (domains.every(({ tenants }) => tenants === undefined)) return null;
   const whole = [...new Set(members.flatMap((member) => findRoutingDomain(deployment, member) ?? []))];
   const excludesTenant = (tenant: TagTenant) =>
-    !domains.some((domain) => domain.transitSwitches.includes(tenant.transit) && includesTenant(domain, tenant));
+    !domains.some(
+      (domain) => domain.transitSwitches.includes(tenant.transit) && includesTenant(domain, tenant),
+    );
   const getKey = ({ zone, name, uuid }: DomainDatapath) => joinKey(zone, name ?? uuid);
   const routers = new Set(whole.flatMap((domain) => domain.routers.map(getKey)));
   for (const router of domains.flatMap((domain) => domain.routers)) routers.delete(getKey(router));

@@ -234,7 +234,8 @@ export class DeploymentState {
 
   #findLiveness(zone: string, configIndex: number | null): ZoneLiveness {
     const found = this.dumps.liveness?.zones.find(
-      (candidate) => candidate.configIndex === configIndex && (configIndex !== null || candidate.zone === zone),
+      (candidate) =>
+        candidate.configIndex === configIndex && (configIndex !== null || candidate.zone === zone),
     );
     const hint = "run the command against the live databases";
     return found ?? createUnknownZoneLiveness({ zone, configIndex }, "no probe result is available", hint);
@@ -257,7 +258,10 @@ function pickUniqueName(
   names: readonly (string | null | undefined)[],
   taken: ReadonlyMap<string, unknown>,
 ): string {
-  const name = names.find((candidate) => candidate && !taken.has(candidate)) || names.find((candidate) => candidate) || UNNAMED_ZONE;
+  const name =
+    names.find((candidate) => candidate && !taken.has(candidate)) ||
+    names.find((candidate) => candidate) ||
+    UNNAMED_ZONE;
   for (let n = 2; taken.has(name); n++) if (!taken.has(`${name} (${n})`)) return `${name} (${n})`;
   return name;
 }

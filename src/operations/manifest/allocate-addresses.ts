@@ -70,7 +70,9 @@ export function allocateAddresses(
   if (isDenied) {
     for (const entry of reserved) updateReservations(planned, entry, "reserve");
     const isExplicit = (name: string, address: string) =>
-      !allocator.allocations.some((allocation) => allocation.transitSwitch === name && allocation.addresses.includes(address));
+      !allocator.allocations.some(
+        (allocation) => allocation.transitSwitch === name && allocation.addresses.includes(address),
+      );
     const warnings = describeDeniedReservations(session, planned, isExplicit);
     return { zones, icEdit: edit, planned, warnings };
   }

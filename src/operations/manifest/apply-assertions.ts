@@ -37,7 +37,10 @@ export function applyAssertions(
   const bySwitch = groupByKeys(manifests, ({ transit_switches = {} }) => Object.keys(transit_switches));
   for (const ts of [...txn.rows("Transit_Switch")]) {
     const declared = new Map(
-      (bySwitch.get(ts.name) ?? []).map((manifest) => [getManifestName(manifest), readAssertions(manifest, ts.name)]),
+      (bySwitch.get(ts.name) ?? []).map((manifest) => [
+        getManifestName(manifest),
+        readAssertions(manifest, ts.name),
+      ]),
     );
     const stored = listStoredAssertions(ts.external_ids);
     const lists = new Map<string, Assertion[]>();
@@ -45,7 +48,9 @@ export function applyAssertions(
       const { name } = parseAssertionOwner(owner);
       const listed = new Set(declared.get(name)?.map(describeAssertion));
       const isKept = (assertion: Assertion) =>
-        !names.has(name) || listed.has(describeAssertion(assertion)) || !canRemoveAssertion(selection, owner, assertion);
+        !names.has(name) ||
+        listed.has(describeAssertion(assertion)) ||
+        !canRemoveAssertion(selection, owner, assertion);
       lists.set(owner, assertions.filter(isKept));
     }
     for (const [name, assertions] of declared) {

@@ -119,7 +119,9 @@ async function addManifestRows({ live }: ChangeSession, manifests: readonly Mani
   const deployment = live.replicas.deployment();
   const [names, routers]: [string[][], string[][]] = [[], []];
   for (const { name: zone, view } of deployment.loadedZones.values()) {
-    const specs = new Map(manifests.map((manifest) => [getManifestName(manifest), manifest.zones?.[zone] ?? {}]));
+    const specs = new Map(
+      manifests.map((manifest) => [getManifestName(manifest), manifest.zones?.[zone] ?? {}]),
+    );
     const used = listDesiredAttachments(specs).flatMap(({ router, transitSwitch, spec }) => {
       const row = findRouter(view, router);
       const defaults = row ? Object.values(getDefaultPortNames(zone, row, transitSwitch)) : [];

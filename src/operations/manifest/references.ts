@@ -73,7 +73,9 @@ function listTenantRouters(
   const foreign = new Set(
     [...specs].flatMap(([name, { routers = {} }]) => (name === owner ? [] : Object.keys(routers))),
   );
-  const switches = attachments.flatMap((attachment) => (attachment.owner === owner ? attachment.transitSwitch : []));
+  const switches = attachments.flatMap((attachment) =>
+    attachment.owner === owner ? attachment.transitSwitch : [],
+  );
   const isOwn = ({ switchPort, transitSwitch }: AttachedPort) => {
     const creator = getCreator("Logical_Switch_Port", switchPort);
     if (creator !== undefined) return creator === owner;

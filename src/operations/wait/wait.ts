@@ -129,7 +129,8 @@ async function requireNbEndpoint(
   const names = await Promise.all(zones.map(({ nb }) => nb && readZoneName(nb, limits)));
   const renamed = zones[names.indexOf(zone)]?.nb;
   if (renamed != null) return renamed;
-  const mayBePeer = labelled === undefined && names.length > 0 && !names.some((result) => result instanceof Error);
+  const mayBePeer =
+    labelled === undefined && names.length > 0 && !names.some((result) => result instanceof Error);
   const registered = mayBePeer ? await readRegisteredZones(icSb, limits).catch(() => null) : null;
   if (registered?.includes(zone)) return null;
   // The local zone has no label, and may not have started yet.

@@ -202,7 +202,9 @@ export class ZoneReadiness implements ZoneResults {
     }
     return zones.flatMap((located, i): [LocatedZone, ZoneLiveness][] => {
       const [zone] = located;
-      const liveness = deployment.zones.find((candidate) => candidate.configIndex === i && candidate.zone === zone.name);
+      const liveness = deployment.zones.find(
+        (candidate) => candidate.configIndex === i && candidate.zone === zone.name,
+      );
       if (liveness !== undefined) return [[located, liveness]];
       const text = `cannot check zone ${zone.name}: the NB configured for it has another NB_Global.name`;
       this.#publish(zone, { state: "unknown", text });
@@ -296,7 +298,9 @@ function isUntestable(liveness: ComponentLiveness): boolean {
 /** Whether the controller and ovn-northd are running, so that they can still acknowledge an increment. */
 function isAwaitingResponses({ controller, northd }: ZoneLiveness): boolean {
   return [controller, northd].every((liveness) =>
-    liveness.state === "not-working" ? liveness.cause === "unresponsive" : liveness.state === "working" || isUntestable(liveness),
+    liveness.state === "not-working"
+      ? liveness.cause === "unresponsive"
+      : liveness.state === "working" || isUntestable(liveness),
   );
 }
 
@@ -315,7 +319,9 @@ function judgeComponents(name: string, liveness: ZoneLiveness): WaitResult | nul
   const components = listZoneComponents({ name, liveness });
   const failed = components.filter((component) => component.liveness.state === "not-working");
   if (failed.length > 0) return { state: "missing", text: failed.map(describeZoneComponent).join("; ") };
-  const unknown = components.find((component) => component.liveness.state === "unknown" && !isUntestable(component.liveness));
+  const unknown = components.find(
+    (component) => component.liveness.state === "unknown" && !isUntestable(component.liveness),
+  );
   return unknown === undefined ? null : { state: "unknown", text: describeZoneComponent(unknown) };
 }
 

@@ -327,7 +327,8 @@ export async function renameZone(
       fill: (txn) => renameZoneRow(txn, name, next),
     };
     const renamesRows =
-      deployment.ic.hasRbac && [name, next].some((zoneName) => deployment.ic.icSbIndexes.zoneByName.has(zoneName));
+      deployment.ic.hasRbac &&
+      [name, next].some((zoneName) => deployment.ic.icSbIndexes.zoneByName.has(zoneName));
     if (deployment.loadedZones.get(zone)?.view.restricted === true)
       warnings.push({
         zone: name,

@@ -57,7 +57,8 @@ export function addChassisGroup(name: string, routerPort: string, chassis: reado
   const getId = (member: string) => `@${name}-${member}`;
   return [
     ...chassis.map(
-      (chassisName, i) => `--id=${getId(chassisName)} create HA_Chassis chassis_name=${chassisName} priority=${100 - i}`,
+      (chassisName, i) =>
+        `--id=${getId(chassisName)} create HA_Chassis chassis_name=${chassisName} priority=${100 - i}`,
     ),
     `--id=@${name} create HA_Chassis_Group name=${name} ha_chassis=${chassis.map(getId).join(",")}`,
     `set Logical_Router_Port ${routerPort} ha_chassis_group=@${name}`,

@@ -71,7 +71,9 @@ export function renderZoneTable(index: TopologyIndex): HTMLElement {
       cell: (zone) =>
         zone.gateways.length === 0
           ? "none"
-          : zone.gateways.map((gateway) => h("div", {}, `${gateway.name}: ${describeGatewayRole(index, zone, gateway)}`)),
+          : zone.gateways.map((gateway) =>
+              h("div", {}, `${gateway.name}: ${describeGatewayRole(index, zone, gateway)}`),
+            ),
     },
   ]);
 }

@@ -19,7 +19,9 @@ export function renderRuleEvaluation(
   const { checks: results, next } = found;
   const rejections = results.filter(({ reason }) => reason !== undefined && reason !== "aggregated");
   const renderNames = (label: string, state: RuleResult["state"]) => {
-    const names = results.flatMap((result) => (result.state === state && result.reason === undefined ? result.rule : []));
+    const names = results.flatMap((result) =>
+      result.state === state && result.reason === undefined ? result.rule : [],
+    );
     return names.length === 0 ? null : h("p", { class: state }, label, h("code", {}, names.join(", ")));
   };
   const after =

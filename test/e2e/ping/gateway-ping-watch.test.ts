@@ -31,7 +31,8 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     if (RUNS_ALL_SCENARIOS || quickRelease === release) it(title, run);
   }
 
-  const waitForTunnel = (state: string, pingWatcher = watcher) => pingWatcher.waitForStates("probing", { "az2-gw1": state });
+  const waitForTunnel = (state: string, pingWatcher = watcher) =>
+    pingWatcher.waitForStates("probing", { "az2-gw1": state });
   const ofctl = (...args: string[]) => runOrThrow(["ovs-ofctl", "-OOpenFlow15", ...args], gateway.env);
   const listFlows = async (): Promise<string[]> =>
     (await ofctl("dump-flows", "br-int", "table=0")).match(/hard_timeout.*/g) ?? [];

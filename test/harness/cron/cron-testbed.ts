@@ -152,7 +152,10 @@ export class CronTestbed {
       const ports = await selectRows(this.sandbox, `${zone}.nb`, "Logical_Switch_Port", "name,type");
       const actual = {
         routes: (await listLearnedRoutes(this.sandbox, zone)).sort(),
-        ports: ports.filter(([, type]) => type === "remote").map(([name]) => name).sort(),
+        ports: ports
+          .filter(([, type]) => type === "remote")
+          .map(([name]) => name)
+          .sort(),
       };
       expect(actual, message).toEqual({
         routes: [`10.0.${n}.1/24`, ...this.routes[peer]].map((prefix) => `${prefix} 169.254.100.${n}`).sort(),

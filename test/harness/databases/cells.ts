@@ -23,5 +23,7 @@ function toCell(value: JsonValue): Cell {
   const elements = Array.isArray(content) ? content : [];
   if (kind === "set") return elements.map(toCell).sort();
   const pairs = elements.map((pair) => (Array.isArray(pair) ? pair : []));
-  return Object.fromEntries(pairs.map(([key = "", mapValue = ""]) => [String(toCell(key)), toCell(mapValue)]));
+  return Object.fromEntries(
+    pairs.map(([key = "", mapValue = ""]) => [String(toCell(key)), toCell(mapValue)]),
+  );
 }

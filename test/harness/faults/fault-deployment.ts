@@ -166,7 +166,10 @@ export class FaultDeployment {
   async #listPendingWrites(observers: readonly Controller[]): Promise<string[]> {
     await Promise.all(
       observers.map((observer) =>
-        observer.waitUntil(() => observer.state !== "connecting", AbortSignal.timeout(CONVERGENCE_TIMEOUT_MS)),
+        observer.waitUntil(
+          () => observer.state !== "connecting",
+          AbortSignal.timeout(CONVERGENCE_TIMEOUT_MS),
+        ),
       ),
     );
     return observers.flatMap((observer) => listPendingWrites(observer, { leader: true }));

@@ -174,7 +174,9 @@ export class FaultTestbed {
         churn.stop();
       }
       if (IS_UPSTREAM)
-        failures.push(...(await this.#recoverUpstream(durations)).map((failure) => `round ${round}: ${failure}`));
+        failures.push(
+          ...(await this.#recoverUpstream(durations)).map((failure) => `round ${round}: ${failure}`),
+        );
       else durations.push(await this.waitForConvergence());
       const violations = this.#invariants.takeViolations();
       if (IS_UPSTREAM) failures.push(...violations.map((violation) => `round ${round}: ${violation}`));

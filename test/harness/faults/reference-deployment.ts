@@ -45,7 +45,10 @@ export class ReferenceDeployment {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...this.#cms.map((cms) => cms.close()), ...this.#instances.map((instance) => instance.stop())]);
+    await Promise.all([
+      ...this.#cms.map((cms) => cms.close()),
+      ...this.#instances.map((instance) => instance.stop()),
+    ]);
     await this.#deployment.stop();
   }
 

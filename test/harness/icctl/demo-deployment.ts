@@ -105,7 +105,9 @@ async function attachToSwitches(sandbox: Sandbox, zone: DemoZone): Promise<void>
       joinCtlCommands(
         `--wait=sb lrp-add edge ${routerPort} aa:00:00:00:0${i}:0${n} 169.254.${100 + i}.${n}/24 fd00:${100 + i}::${n}/64`,
         ...(isBound
-          ? gateways.map((gateway, rank) => `lrp-set-gateway-chassis ${routerPort} ${gateway} ${20 - 10 * rank}`)
+          ? gateways.map(
+              (gateway, rank) => `lrp-set-gateway-chassis ${routerPort} ${gateway} ${20 - 10 * rank}`,
+            )
           : []),
         `lsp-add ${name} ${switchPort}`,
         `lsp-set-type ${switchPort} router`,

@@ -142,7 +142,9 @@ export class PacketOracle {
   ): Promise<PacketOracle> {
     const installation = findInstallation(ensureOvnRoot(release));
     const oracle = new PacketOracle(await startLab(release, zones, options));
-    const started = await Promise.allSettled(oracle.#allChassis.map((chassis) => chassis.start(installation)));
+    const started = await Promise.allSettled(
+      oracle.#allChassis.map((chassis) => chassis.start(installation)),
+    );
     const failure = started.find((result) => result.status === "rejected");
     if (failure === undefined) return oracle;
     await oracle.stop();

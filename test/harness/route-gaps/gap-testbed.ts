@@ -126,7 +126,9 @@ export class GapTestbed {
         .filter((port) => port.zone === zone)
         .flatMap(({ name, routerNumber, switchNumber, routeTable }) => [
           `--may-exist lr-add lr${routerNumber}`,
-          ...attachCommands(zone, routerNumber, switchNumber).map((command) => command.slice(zone.length + 1)),
+          ...attachCommands(zone, routerNumber, switchNumber).map((command) =>
+            command.slice(zone.length + 1),
+          ),
           ...(routeTable === "" ? [] : [`set Logical_Router_Port ${name} options:route_table=${routeTable}`]),
         ]);
       await this.sandbox.run("ovn-nbctl", joinCtlCommands("--wait=sb lr-add unused", ...commands), zone);

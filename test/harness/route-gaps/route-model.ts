@@ -47,7 +47,9 @@ export function listAdvertised({ routes, aggregates }: PortConfig): Set<PrefixNo
   const shortestFirst = aggregates.toSorted((left, right) => left - right);
   const covers = (outer: PrefixNode, inner: PrefixNode) =>
     outer <= inner && inner >> (getHeight(outer) - getHeight(inner)) === outer;
-  return new Set([...routes].map((route) => shortestFirst.find((aggregate) => covers(aggregate, route)) ?? route));
+  return new Set(
+    [...routes].map((route) => shortestFirst.find((aggregate) => covers(aggregate, route)) ?? route),
+  );
 }
 
 /** Returns 1 for each slot that the advertised prefixes cover, and 0 for the other slots. */

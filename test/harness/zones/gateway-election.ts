@@ -37,7 +37,8 @@ export async function startGatewayElection(sandbox: Sandbox, zone: string): Prom
         .filter(({ chassis }) => chassis !== null)
         .sort(
           (left, right) =>
-            Number(right.priority) - Number(left.priority) || (getName(left.chassis) < getName(right.chassis) ? 1 : -1),
+            Number(right.priority) - Number(left.priority) ||
+            (getName(left.chassis) < getName(right.chassis) ? 1 : -1),
         );
       if (best !== undefined) transaction.update("Port_Binding", _uuid, { chassis: best.chassis });
     }

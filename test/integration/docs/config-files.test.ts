@@ -21,11 +21,11 @@ const GUIDES = readdirSync(join(ROOT, "docs"))
   .filter((name) => name.endsWith(".md"))
   .map((name) => `docs/${name}`);
 const CONFIG_FILES = ["README.md", ...GUIDES].flatMap((guide) => {
-    const blocks = readFileSync(join(ROOT, guide), "utf8").matchAll(
-      /(?:^```toml|\.toml <<END)\n(.*?)^(?:```|END)/gms,
-    );
-    return Array.from(blocks, ([, text = ""], index) => ({ guide, number: index + 1, text }));
-  });
+  const blocks = readFileSync(join(ROOT, guide), "utf8").matchAll(
+    /(?:^```toml|\.toml <<END)\n(.*?)^(?:```|END)/gms,
+  );
+  return Array.from(blocks, ([, text = ""], index) => ({ guide, number: index + 1, text }));
+});
 
 /** A command line for each subcommand, and output that it prints only after it has read the databases. */
 const COMMANDS: readonly (readonly [line: string, output: RegExp])[] = [

@@ -49,7 +49,9 @@ describe.each(["ovn-ic-nbctl", "ovn-ic-sbctl"] as const)("%s(8)", (program) => {
     const lines = rendered();
     for (const line of says("--commands").trimEnd().split("\n")) {
       const [, options = "", name = "", usage = ""] = /^(.*?),([^,]+),(.*)$/.exec(line) ?? [];
-      const entries = lines.filter((pageLine) => new RegExp(`^(\\[--\\S+\\] )*${name}(?= |$)`).test(pageLine));
+      const entries = lines.filter((pageLine) =>
+        new RegExp(`^(\\[--\\S+\\] )*${name}(?= |$)`).test(pageLine),
+      );
       // The arguments of trp-add cannot be expressed in the notation that the command table uses.
       const args = name === "trp-add" ? "ROUTER PORT MAC [NETWORK]..." : formatArguments(usage);
       const words = options.match(/--[a-z-]+/g) ?? [];

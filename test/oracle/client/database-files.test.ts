@@ -31,7 +31,8 @@ const RETRY_OPTIONS = { timeout: 60_000 };
 const locateFile = (server: Server) => server.ctl.replace(/\.ctl$/, ".db");
 
 function sortRows({ schema, tables }: State): State {
-  const compare = (left: JsonObject, right: JsonObject) => String(left._uuid).localeCompare(String(right._uuid));
+  const compare = (left: JsonObject, right: JsonObject) =>
+    String(left._uuid).localeCompare(String(right._uuid));
   const entries = Object.entries(tables).map(([table, rows]) => [table, rows.toSorted(compare)]);
   return { schema, tables: Object.fromEntries(entries) };
 }

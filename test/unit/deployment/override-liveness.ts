@@ -9,6 +9,8 @@ export function overrideLiveness(
 ): DeploymentDumps {
   const { liveness } = dumps;
   if (liveness === undefined) throw new Error("the dumps have no liveness result");
-  const zones = liveness.zones.map((zoneLiveness) => (zoneLiveness.zone === zone ? { ...zoneLiveness, ...states } : zoneLiveness));
+  const zones = liveness.zones.map((zoneLiveness) =>
+    zoneLiveness.zone === zone ? { ...zoneLiveness, ...states } : zoneLiveness,
+  );
   return { ...dumps, liveness: { ...liveness, zones } };
 }

@@ -152,16 +152,19 @@ const CASES: readonly Case[] = [
   },
 ];
 
-test.each(CASES.map((testCase) => [testCase.title, testCase] as const))("%s", (_, { change, unread = [], domains }) => {
-  const rows = new TenantDeployment().connect("az1", "a", "ts-a").connect("az1", "b", "ts-b");
-  change(rows);
-  const listed = listRoutingDomains(rows.load(...unread));
-  expect(listed.map(format)).toEqual(domains);
-  // Each search gets a new deployment, so that it cannot use the result of another search.
-  for (const domain of listed)
-    for (const member of listMembers(domain))
-      expect(findRoutingDomain(rows.load(...unread), member)).toEqual(domain);
-});
+test.each(CASES.map((testCase) => [testCase.title, testCase] as const))(
+  "%s",
+  (_, { change, unread = [], domains }) => {
+    const rows = new TenantDeployment().connect("az1", "a", "ts-a").connect("az1", "b", "ts-b");
+    change(rows);
+    const listed = listRoutingDomains(rows.load(...unread));
+    expect(listed.map(format)).toEqual(domains);
+    // Each search gets a new deployment, so that it cannot use the result of another search.
+    for (const domain of listed)
+      for (const member of listMembers(domain))
+        expect(findRoutingDomain(rows.load(...unread), member)).toEqual(domain);
+  },
+);
 
 test.each<[RoutingDomainMember, NonNullable<Case["unread"]>, string | null]>([
   [transitSwitch("ts-x"), [], null],

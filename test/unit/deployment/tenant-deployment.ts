@@ -153,7 +153,8 @@ function addLayout(deployment: TenantDeployment, platform: PlatformName, zone: Z
   for (const [original = "", port] of switchPorts) {
     const own = original === layout.transitSwitch ? `ts-${tenant}` : `${tenant}-${original}`;
     const ls = original === shared ? original : own;
-    const settings = commands.find((command) => command.startsWith(`set Logical_Switch_Port ${port} type=`)) ?? "";
+    const settings =
+      commands.find((command) => command.startsWith(`set Logical_Switch_Port ${port} type=`)) ?? "";
     const [, type = "", peer] = /type=(\w+)(?:.*router-port=(\S+))?/.exec(settings) ?? [];
     const options = peer === undefined ? {} : { "router-port": `${tenant}-${peer}` };
     if (type === "localnet") deployment.addUplink(zone, ls);

@@ -24,7 +24,12 @@ const setEncaps =
   (fixture) => {
     const rows = encaps.map((text) => {
       const [type, ip, ...options] = text.split(" ");
-      return { _uuid: text, type, ip, options: Object.fromEntries(options.map((option) => option.split("="))) };
+      return {
+        _uuid: text,
+        type,
+        ip,
+        options: Object.fromEntries(options.map((option) => option.split("="))),
+      };
     });
     for (const database of databases)
       fixture

@@ -193,7 +193,9 @@ function checkName(name: string, where: string): void {
 function checkReferences(database: string, tables: ReadonlyMap<string, TableSchema>): void {
   for (const table of tables.values()) {
     for (const { name, key, value } of table.columns.values()) {
-      const unknown = [key.refTable, value?.refTable ?? null].find((refTable) => refTable !== null && !tables.has(refTable));
+      const unknown = [key.refTable, value?.refTable ?? null].find(
+        (refTable) => refTable !== null && !tables.has(refTable),
+      );
       const where = `database ${database}, table ${table.name}, column ${name}`;
       if (unknown !== undefined) throw new SchemaError(`${where} references undefined table ${unknown}`);
     }

@@ -232,7 +232,8 @@ export class ElementChanges {
       for (const [key, value] of elements) if (value !== null) pairs.push([key, value]);
       return makeMap(pairs);
     }
-    if (this.#column.kind === "optional" && optionalAs === "single") return elements.keys().next().value ?? null;
+    if (this.#column.kind === "optional" && optionalAs === "single")
+      return elements.keys().next().value ?? null;
     return makeSet(elements.keys());
   }
 }

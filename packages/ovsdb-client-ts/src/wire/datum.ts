@@ -90,7 +90,8 @@ export function jsonEqualsDatum(json: unknown, datum: Datum, { key, value }: Col
   for (const mapKey of datum.keys()) {
     const pair = pairs[at++];
     if (!Array.isArray(pair) || pair.length !== 2) return false;
-    if (!jsonEqualsAtom(pair[0], mapKey, key) || !jsonEqualsAtom(pair[1], datum.get(mapKey), value)) return false;
+    if (!jsonEqualsAtom(pair[0], mapKey, key) || !jsonEqualsAtom(pair[1], datum.get(mapKey), value))
+      return false;
   }
   return true;
 }

@@ -199,7 +199,10 @@ async function startFaultyServer(
       },
     };
   };
-  return { filter: await startRewritingProxy({ target: server.remote, perConnection: createRewriters }), counts };
+  return {
+    filter: await startRewritingProxy({ target: server.remote, perConnection: createRewriters }),
+    counts,
+  };
 }
 
 describe.concurrent.each(Object.keys(INVALID_REPLIES))("reply %s:", (answer) => {

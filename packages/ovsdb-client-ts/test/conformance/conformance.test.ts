@@ -211,7 +211,10 @@ const cases: readonly Case[] = [
       expect((await write(secondClient)).status).toBe("notLocked");
       await a.release();
       await held(b);
-      expect([(await write(firstClient)).status, (await write(secondClient)).status]).toEqual(["notLocked", "committed"]);
+      expect([(await write(firstClient)).status, (await write(secondClient)).status]).toEqual([
+        "notLocked",
+        "committed",
+      ]);
       const lost = new Promise<void>((resolve) => b.onChange((now) => !now && resolve()));
       await a.steal();
       await lost;

@@ -59,7 +59,9 @@ class StressRun {
       this.#followed.splice(this.#followed.indexOf(followed), 1);
     } else if (what === "condition") {
       followed.where = where;
-      this.#waits.push(followed.replica.setConditions({ Cage: where }).catch((error: Error) => error.message));
+      this.#waits.push(
+        followed.replica.setConditions({ Cage: where }).catch((error: Error) => error.message),
+      );
     }
   }
 

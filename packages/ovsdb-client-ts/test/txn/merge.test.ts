@@ -201,7 +201,9 @@ describe.each([
   test("operations merged into an insert have the same result as separate ones", async () => {
     await fc.assert(
       fc.asyncProperty(steps, async (list) => {
-        const [separateRow] = (await raw({ op: "insert", table: "Cage", row: { few: "f" } })) as [Uuid<"Cage">];
+        const [separateRow] = (await raw({ op: "insert", table: "Cage", row: { few: "f" } })) as [
+          Uuid<"Cage">,
+        ];
         const where = [["_uuid", "==", ["uuid", separateRow]]];
         for (const { raw: operations } of list) {
           await raw(...operations.map((operation) => ({ ...operation, table: "Cage", where })));

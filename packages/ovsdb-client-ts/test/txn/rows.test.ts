@@ -161,7 +161,9 @@ describe("a concurrently written map key", () => {
       ),
     ).toEqual(concurrentValue);
     expect(
-      await after(withKey, (txn, uuid) => txn.mutate("Cage", uuid, "options", "delete", new Map([["k", "1"]]))),
+      await after(withKey, (txn, uuid) =>
+        txn.mutate("Cage", uuid, "options", "delete", new Map([["k", "1"]])),
+      ),
     ).toEqual(concurrentValue);
     expect(await after(withKey, (txn, uuid) => txn.removeKey("Cage", uuid, "options", "k"))).toEqual(none);
   });

@@ -31,7 +31,9 @@ export function isUnconfirmed(
   if (others.some(({ kind }) => kind === "unread")) return false;
   const members = rows.flatMap((row) => listRowMembers(deployment, row));
   const transits = members.flatMap((member) => (member.kind === "router" ? [] : member.name));
-  const routers = members.flatMap((member) => (member.kind === "router" ? listLinkedRouters(deployment, member) : []));
+  const routers = members.flatMap((member) =>
+    member.kind === "router" ? listLinkedRouters(deployment, member) : [],
+  );
   const ends = routers.length === 0 ? [joinKey(zone)] : routers.map(({ name }) => joinKey(zone, name ?? ""));
   const concerned = [...new Set(ends)]
     .flatMap((end) => groupPathsByEnd(deployment).get(end) ?? [])

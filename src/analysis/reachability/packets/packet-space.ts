@@ -157,7 +157,10 @@ export class PacketSpace {
       );
     };
     const last = (1n << BigInt(end - start)) - 1n;
-    return intervals.reduce((sum, interval) => this.unite(sum, visit(set, start, 0n, last, interval)), NO_PACKETS);
+    return intervals.reduce(
+      (sum, interval) => this.unite(sum, visit(set, start, 0n, last, interval)),
+      NO_PACKETS,
+    );
   }
 
   /**
@@ -173,7 +176,8 @@ export class PacketSpace {
       for (let node = rest; node.bit < end; node = node.low === NO_PACKETS ? node.high : node.low)
         if (node.low === NO_PACKETS) lowest |= 1n << BigInt(end - 1 - node.bit);
       values[field] =
-        preferred[field].find((candidate) => this.substitute(rest, field, candidate) !== NO_PACKETS) ?? lowest;
+        preferred[field].find((candidate) => this.substitute(rest, field, candidate) !== NO_PACKETS) ??
+        lowest;
       rest = this.substitute(rest, field, values[field]);
     }
     return values;

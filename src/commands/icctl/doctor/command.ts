@@ -130,7 +130,11 @@ function readCheckDocumentation(code: string): string {
 function selectChecks({ check = DOCTOR_CHECKS, skip = [], config, verbose = false }: Options) {
   const checks = check.filter((selected) => !skip.includes(selected));
   const mutes = readMutes(getMuteFilePath(config, process.env));
-  return { checks, mutes: mutes.filter(({ code }) => checks.some((selected) => selected.code === code)), verbose };
+  return {
+    checks,
+    mutes: mutes.filter(({ code }) => checks.some((selected) => selected.code === code)),
+    verbose,
+  };
 }
 
 async function fix(options: Options): Promise<FixResult> {

@@ -127,7 +127,8 @@ export class HealthMonitor {
     const deadline = performance.now() + this.#options.timeout;
     const isLoading = () =>
       this.#live.replicas.databases.some(
-        (database) => database.isConfigured && database.unavailableReason !== null && database.connectionError === null,
+        (database) =>
+          database.isConfigured && database.unavailableReason !== null && database.connectionError === null,
       );
     while (isLoading() && !signal.aborted && performance.now() < deadline)
       await interruptibleSleep(BATCH_WINDOW_MS, signal);
@@ -159,7 +160,9 @@ export class HealthMonitor {
     this.#probingSince = performance.now();
     const liveness = await probeLiveness(this.#endpoints, { pool: this.#pool, timeout, signal });
     if (signal.aborted) return;
-    const [before, now] = [replicas.liveness, liveness].map((probed) => JSON.stringify([probed?.icNb, probed?.icSb]));
+    const [before, now] = [replicas.liveness, liveness].map((probed) =>
+      JSON.stringify([probed?.icNb, probed?.icSb]),
+    );
     if (includesServers || hasStateChange || before !== now)
       await replicas.refreshProbes(this.#endpoints, this.#pool, {
         timeout: getResponseTimeout(timeout),

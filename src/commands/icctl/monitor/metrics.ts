@@ -106,9 +106,11 @@ function registerInfrastructureMetrics(series: MonitorSeries, read: () => Monito
   );
   series.gauge("ovn_ic_component_state", ["az", "component", "chassis", "state"], () =>
     listComponentStates(read().deployment).flatMap((component) =>
-      countByState({ az: component.zone, component: component.kind, chassis: component.chassis ?? "" }, LIVENESS_STATES, [
-        component.liveness,
-      ]),
+      countByState(
+        { az: component.zone, component: component.kind, chassis: component.chassis ?? "" },
+        LIVENESS_STATES,
+        [component.liveness],
+      ),
     ),
   );
   series.gauge("ovn_ic_cron_last_run_age_seconds", ["az"], () =>

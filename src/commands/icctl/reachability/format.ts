@@ -35,7 +35,10 @@ export interface ReachabilityReport extends ReachabilitySummary {
 }
 
 /** The verdicts in the order of the columns. */
-const COLUMNS: readonly PathVerdict[] = ["reachable", ...PATH_VERDICTS.filter((verdict) => verdict !== "reachable")];
+const COLUMNS: readonly PathVerdict[] = [
+  "reachable",
+  ...PATH_VERDICTS.filter((verdict) => verdict !== "reachable"),
+];
 
 /** Formats the verdict, one row for each zone, and the causes. */
 export function formatReachability(

@@ -174,7 +174,8 @@ class OperationDescriber {
     if (typeof value === "bigint") return value.toString();
     if (typeof value === "string") return this.#formatReference(value) ?? value;
     if (typeof value !== "object" || value === null) return value;
-    if (Array.isArray(value) || value instanceof Set) return [...value].map((element) => this.#toJson(element));
+    if (Array.isArray(value) || value instanceof Set)
+      return [...value].map((element) => this.#toJson(element));
     const pairs = value instanceof Map ? [...value] : Object.entries(value);
     return Object.fromEntries(pairs.map(([key, element]) => [String(key), this.#toJson(element)]));
   }

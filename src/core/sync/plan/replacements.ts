@@ -64,7 +64,9 @@ export function findAwaitedReplacement(view: ControllerView, item: WorkItem): Re
 
 /** Returns the scopes of the rows that a work item inserts. */
 const listInsertedScopes = memoizePerPass((view: ControllerView, reconciler: Reconciler, key: string) => {
-  const inserts = listOperations(view, { reconciler, key }).filter((operation) => operation.kind === "insert");
+  const inserts = listOperations(view, { reconciler, key }).filter(
+    (operation) => operation.kind === "insert",
+  );
   return new Set(inserts.map(({ columns }) => reconciler.replacements?.getScope(columns, view)));
 });
 

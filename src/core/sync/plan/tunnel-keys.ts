@@ -251,7 +251,10 @@ export function findDatapathsSharingKeys(
   view: ZoneView,
   datapaths: readonly DatapathBinding[],
 ): DatapathBinding[] {
-  const found = new Set([...datapaths, ...datapaths.flatMap((datapath) => listSiblingDatapaths(view, datapath))]);
+  const found = new Set([
+    ...datapaths,
+    ...datapaths.flatMap((datapath) => listSiblingDatapaths(view, datapath)),
+  ]);
   for (const datapath of [...found])
     for (const other of view.icSbIndexes.datapathByKey.find(datapath.tunnel_key)) found.add(other);
   return [...found];

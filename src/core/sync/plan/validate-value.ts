@@ -98,6 +98,8 @@ const MAX_VALUE_CHARS = 60;
 
 function formatValue(value: DatumInput): string {
   const plain = value instanceof Set ? [...value] : value instanceof Map ? Object.fromEntries(value) : value;
-  const text = JSON.stringify(plain, (_key, element: unknown) => (typeof element === "bigint" ? String(element) : element));
+  const text = JSON.stringify(plain, (_key, element: unknown) =>
+    typeof element === "bigint" ? String(element) : element,
+  );
   return text.length > MAX_VALUE_CHARS ? `${text.slice(0, MAX_VALUE_CHARS)}…` : text;
 }

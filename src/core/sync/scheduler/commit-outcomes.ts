@@ -230,7 +230,9 @@ export class CommitOutcomeHandler {
       setPersistent(item, times >= PERSISTENT_DENIALS);
     }
     this.#backoff.retryTogether(database, items, now + computeBackoffMs(times));
-    const lacksOwner = parts[0]?.operations.some((operation) => "old" in operation && operation.old[OWNER_COLUMN] === "");
+    const lacksOwner = parts[0]?.operations.some(
+      (operation) => "old" in operation && operation.old[OWNER_COLUMN] === "",
+    );
     const fix = lacksOwner
       ? `the row has no owner; to assign owners, run: ${suggestCommand("rbac", "enable")}`
       : `to check the role, run: ${suggestCommand("rbac", "status")}`;
@@ -258,7 +260,9 @@ export class CommitOutcomeHandler {
     const [first] = items;
     if (first === undefined || !isRepeated) return;
     const losers = parts
-      .filter(({ operations }) => operations.some((operation) => hasTunnelKeyConflict(this.#options.view, operation)))
+      .filter(({ operations }) =>
+        operations.some((operation) => hasTunnelKeyConflict(this.#options.view, operation)),
+      )
       .map(({ item }) => item);
     if (losers.length > 0) {
       this.#backoff.retryAfterKeyConflict(database, losers, now);

@@ -387,7 +387,9 @@ export class Scheduler {
 
   /** Whether an independent reconciler has work items that are not failing. */
   get hasBacklog(): boolean {
-    return [...this.#staged.keys()].some((reconciler) => this.#queue.some(reconciler, ({ problem }) => problem === null));
+    return [...this.#staged.keys()].some((reconciler) =>
+      this.#queue.some(reconciler, ({ problem }) => problem === null),
+    );
   }
 
   /** The number of pending work items. */
@@ -565,7 +567,9 @@ export class Scheduler {
     };
     try {
       const ready = writes
-        .map(([database, operations]) => [database, operations.filter((operation) => !hold(operation))] as const)
+        .map(
+          ([database, operations]) => [database, operations.filter((operation) => !hold(operation))] as const,
+        )
         .filter(([, operations]) => operations.length > 0);
       if (ready.length > 0) return ready;
       this.#queue.remove(item);

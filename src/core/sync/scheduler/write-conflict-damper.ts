@@ -315,7 +315,8 @@ function mixValue(hash: number, value: DatumInput | object): number {
   if (typeof value === "string") return isPlaceholder(value) ? hash : mix(hash, value);
   if (typeof value !== "object" || value === null) return mix(hash, String(value));
   let mixed = hash;
-  if (value instanceof Map) for (const [key, element] of value) mixed = mixValue(mix(mixed, String(key)), element);
+  if (value instanceof Map)
+    for (const [key, element] of value) mixed = mixValue(mix(mixed, String(key)), element);
   else if (value instanceof Set || Array.isArray(value))
     for (const element of value) mixed = mixValue(mixed, element);
   else for (const [key, element] of Object.entries(value)) mixed = mixValue(mix(mixed, key), element);

@@ -206,8 +206,9 @@ function findOpenTagPorts(
       const text = `lets port ${name} in ${zone} learn the routes of ${named} on ${transit}`;
       const waiver = formatIdentity(JOIN_DOMAINS_WAIVER, [zone, `port=${name}`]);
       const causes = ({ from, to }: RouterPair) =>
-        listAttachedRouters(after, from).some((attached) => attached.zone === zone && attached.router._uuid === router) &&
-        listNearestTransits(after, to).includes(transit);
+        listAttachedRouters(after, from).some(
+          (attached) => attached.zone === zone && attached.router._uuid === router,
+        ) && listNearestTransits(after, to).includes(transit);
       return [{ join: { kind: "tags", domains: [], text, waiver }, causes }];
     });
   });

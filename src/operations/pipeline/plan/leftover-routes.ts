@@ -59,7 +59,9 @@ function planLearnedRemoval(
     const routes = listStaticRoutes(view, router).filter(
       (route) =>
         isLearnedRoute(route) &&
-        detachments.some((detachment) => isProcessed(detachment) && wasLearnedThrough(view, route, detachment)),
+        detachments.some(
+          (detachment) => isProcessed(detachment) && wasLearnedThrough(view, route, detachment),
+        ),
     );
     return routes.length === 0 ? [] : { router: router._uuid, routes: routes.map(({ _uuid }) => _uuid) };
   });

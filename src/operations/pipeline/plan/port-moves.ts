@@ -50,7 +50,8 @@ export function listPortMoves(before: DeploymentState, { added, removed }: Forwa
       if (from === undefined) return [];
       const gateways = isLoaded(zone) && routerPort ? listAssignedGateways(zone.view, routerPort) : [];
       const rows = [router, routerPort, switchPort, declaration, ...gateways.map(({ row }) => row)];
-      const assigned = port.pinnedTo === null ? gateways.map((gateway) => `${gateway.chassis}:${gateway.priority}`) : [];
+      const assigned =
+        port.pinnedTo === null ? gateways.map((gateway) => `${gateway.chassis}:${gateway.priority}`) : [];
       const options = (assigned.length > 0 ? assigned : [from]).flatMap((gateway) => ["--gateway", gateway]);
       return {
         zone: zone.name,

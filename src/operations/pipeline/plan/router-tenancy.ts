@@ -96,7 +96,10 @@ const getRequiredPaths = memoizeByIdentity((deployment: DeploymentState) => {
   const paths = [...deployment.ic.icNb.Transit_Switch]
     .flatMap(({ external_ids }) => listStoredAssertions(external_ids))
     .flatMap(({ assertions }) => assertions.filter(({ expect }) => expect === "reachable"))
-    .map((assertion) => ({ from: locate(assertion.from, assertion.from_prefix), to: locate(assertion.to, assertion.to_prefix) }));
+    .map((assertion) => ({
+      from: locate(assertion.from, assertion.from_prefix),
+      to: locate(assertion.to, assertion.to_prefix),
+    }));
   return groupByKeys(paths, ({ from, to }) => [from, to].map(({ zone, uuid = "" }) => joinKey(zone, uuid)));
 });
 

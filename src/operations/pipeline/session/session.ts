@@ -137,9 +137,17 @@ export class ChangeSession {
     const { pool, timeout } = this;
     const { databases, zones } = this.live.replicas;
     const waived = databases.filter(({ zone }) => waivedZones.includes(zones[zone ?? -1] ?? ""));
-    await Promise.all(databases.filter((database) => !waived.includes(database)).map((database) => database.load(pool, timeout)));
-    await Promise.all(waived.map((database) => database.load(pool, pool.allowForDistance(WAIVED_ZONE_GRACE_MS))));
-    await Promise.all(waived.filter((database) => database.hasResponded).map((database) => database.load(pool, timeout)));
+    await Promise.all(
+      databases
+        .filter((database) => !waived.includes(database))
+        .map((database) => database.load(pool, timeout)),
+    );
+    await Promise.all(
+      waived.map((database) => database.load(pool, pool.allowForDistance(WAIVED_ZONE_GRACE_MS))),
+    );
+    await Promise.all(
+      waived.filter((database) => database.hasResponded).map((database) => database.load(pool, timeout)),
+    );
   }
 
   #keepConnected(): void {

@@ -298,7 +298,10 @@ export class MoveGuard {
       hints: [
         argv === null
           ? "to reverse the move, restore the previous chassis of the port"
-          : { text: "to reverse the move", argv: [...argv, ...waivers.flatMap((waiver) => ["--allow", waiver])] },
+          : {
+              text: "to reverse the move",
+              argv: [...argv, ...waivers.flatMap((waiver) => ["--allow", waiver])],
+            },
       ],
     });
     return reversal === undefined

@@ -12,7 +12,9 @@ function fillLegends(
   second: readonly string[],
   value: unknown,
 ): Record<string, unknown> {
-  return Object.fromEntries(first.flatMap((firstLabel) => second.map((secondLabel) => [`${firstLabel} ${secondLabel}`, value])));
+  return Object.fromEntries(
+    first.flatMap((firstLabel) => second.map((secondLabel) => [`${firstLabel} ${secondLabel}`, value])),
+  );
 }
 
 /** The values of every panel for a healthy `MonitoredDeployment`. Rows of the alert table fill the empty panels. */

@@ -17,7 +17,11 @@ async function startObservedServer(program: "ovn-ic-nbctl" | "ovn-ic-sbctl") {
   const [database, ...operations] = nb
     ? ["OVN_IC_Northbound", ...Array.from({ length: SWITCHES }, (_, i) => transitSwitch(i))]
     : ["OVN_IC_Southbound", ...buildSouthboundRows()];
-  await transact(server.remote, String(database), ...operations.filter((operation) => typeof operation === "object"));
+  await transact(
+    server.remote,
+    String(database),
+    ...operations.filter((operation) => typeof operation === "object"),
+  );
   const proxy = await startProxy({ target: server.remote });
   onTestFinished(() => proxy.stop());
   const messages: ForwardedMessage[] = [];

@@ -118,7 +118,10 @@ test("the monitor process drops its privileges, restarts the daemon, and does no
   const { userDirectory, roots, file } = makeDirectories();
   const args = ["-vconsole:off", "--user=nobody", "--monitor"];
   // The user must be able to read the program, which may not be true of the checkout.
-  const daemon = await DetachedDaemon.start(installProgram("ovn-ic", roots), { args, directory: userDirectory });
+  const daemon = await DetachedDaemon.start(installProgram("ovn-ic", roots), {
+    args,
+    directory: userDirectory,
+  });
   const { pid } = daemon;
   const monitor = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
   expect(readFileSync(`/proc/${monitor}/status`, "utf8")).toMatch(

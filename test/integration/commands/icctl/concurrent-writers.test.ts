@@ -47,7 +47,9 @@ test("of two concurrent aggregates that hide each other's routes, the second is 
       library.attachRouter(session, { ...link, zone, aggregate: ["10.0.0.0/16"] }),
     ),
   );
-  const statuses = results.map((result) => (result.status === "fulfilled" ? result.value : result.reason.result).status);
+  const statuses = results.map(
+    (result) => (result.status === "fulfilled" ? result.value : result.reason.result).status,
+  );
   expect(statuses.sort()).toEqual(["applied", "refused"]);
   await settled();
   for (const zone of ["az1", "az2"]) expect(await listLearnedRoutes(sandbox, zone)).toHaveLength(1);

@@ -90,7 +90,8 @@ describe("a controller of a zone on hundreds of transit switches", { timeout: 3 
       }
     });
     const nbLog = followTransactionLog(sandbox.azs.get("az1")?.nb ?? "");
-    const written = () => nbLog().flatMap((transaction) => Object.values(transaction.Logical_Router_Static_Route ?? {}));
+    const written = () =>
+      nbLog().flatMap((transaction) => Object.values(transaction.Logical_Router_Static_Route ?? {}));
     const server = sandbox.processes.get("ic-sb");
     onTestFinished(() => server?.kill("SIGCONT"));
     const limit = AbortSignal.timeout(WAIT_TIMEOUT_MS);

@@ -37,7 +37,10 @@ function recordDeletions(controller: Controller): string[] {
 
 describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   const held = (controller: Controller) =>
-    controller.waitUntil(() => controller.scheduler.isBlocked && controller.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
+    controller.waitUntil(
+      () => controller.scheduler.isBlocked && controller.stuck,
+      AbortSignal.timeout(WAIT_TIMEOUT_MS),
+    );
 
   it("does not delete transit switches, and sync resumes once they are recreated", async () => {
     const warned: string[] = [];
@@ -101,9 +104,12 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     await resetDatabase(sandbox, "nb");
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     await addRouter();
-    const all = (controller: Controller) => controller.view.icNb.Transit_Router.size === 1 && (controller.settled || controller.stuck);
+    const all = (controller: Controller) =>
+      controller.view.icNb.Transit_Router.size === 1 && (controller.settled || controller.stuck);
     await Promise.all(
-      [az1, az2].map((controller) => controller.waitUntil(() => all(controller), AbortSignal.timeout(WAIT_TIMEOUT_MS))),
+      [az1, az2].map((controller) =>
+        controller.waitUntil(() => all(controller), AbortSignal.timeout(WAIT_TIMEOUT_MS)),
+      ),
     );
     expect(await ports()).toEqual(before);
     await addPort();

@@ -34,8 +34,8 @@ describe("multiple switches for one transit switch", { timeout: 3 * WAIT_TIMEOUT
         ),
       );
     }
-    const existingSwitches = (await selectRows(sandbox, "az1.nb", "Logical_Switch", "name,_uuid")).filter(([name]) =>
-      names.includes(String(name)),
+    const existingSwitches = (await selectRows(sandbox, "az1.nb", "Logical_Switch", "name,_uuid")).filter(
+      ([name]) => names.includes(String(name)),
     );
     for (const name of names) await sandbox.run("ovn-ic-nbctl", ["ts-add", name]);
     await settled();
@@ -139,8 +139,8 @@ describe("multiple routers for one transit router", { timeout: 3 * WAIT_TIMEOUT_
         "aa:aa:aa:aa:cc:01",
         `10.77.${i}.1/24`,
       );
-    const existingRouters = (await selectRows(sandbox, "az1.nb", "Logical_Router", "name,_uuid")).filter(([name]) =>
-      names.includes(String(name)),
+    const existingRouters = (await selectRows(sandbox, "az1.nb", "Logical_Router", "name,_uuid")).filter(
+      ([name]) => names.includes(String(name)),
     );
     await writeDatabase(icNb, sandbox.icNb, (transaction) => {
       for (const name of names) transaction.insert("Transit_Router", { name });

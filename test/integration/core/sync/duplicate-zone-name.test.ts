@@ -66,13 +66,17 @@ async function attachZone(
   zone: (typeof ZONES)[number],
   controller?: TestController,
 ): Promise<void> {
-  await controller?.waitUntil(() => controller.view.nbIndexes.switchByTransitSwitch.has("ts1"), timeoutSignal());
+  await controller?.waitUntil(
+    () => controller.view.nbIndexes.switchByTransitSwitch.has("ts1"),
+    timeoutSignal(),
+  );
   await attachToSwitch(sandbox, zone, ZONES.indexOf(zone) + 1);
 }
 
 /** Waits until the interval between two consecutive writes by the controller is at least `milliseconds`. */
 async function waitForPause(controller: ObservedController, milliseconds: number): Promise<void> {
-  const longest = () => Math.max(...controller.times.slice(1).map((time, i) => time - (controller.times[i] ?? 0)));
+  const longest = () =>
+    Math.max(...controller.times.slice(1).map((time, i) => time - (controller.times[i] ?? 0)));
   await controller.waitUntil(() => longest() >= milliseconds, timeoutSignal());
 }
 
@@ -107,7 +111,10 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
       attachZone(sandbox, "az3", az3),
     ]);
     for (const controller of [az1, az2])
-      await controller.waitUntil(() => controller.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
+      await controller.waitUntil(
+        () => controller.messages.some((text) => CONFLICT.test(text)),
+        timeoutSignal(),
+      );
     const told = az1.messages.find((text) => CONFLICT.test(text))?.match(CONFLICT) ?? [];
     expect(told.slice(1)).toEqual(["gw1", "10.255.0.1", "gw2", "10.255.0.2"]);
     expect(az2.messages.find((text) => CONFLICT.test(text))).toMatch(/this deployment has gateway gw2/);

@@ -191,7 +191,10 @@ const CHANGE_KINDS: readonly ChangeKind[] = [
 async function measureCost(deployment: TwoZones, change: () => Promise<unknown>): Promise<Cost[]> {
   const zones = [deployment.az1, deployment.az2];
   const read = () =>
-    zones.map((controller) => ({ planned: controller.scheduler.counters.planned, rows: controller.view.reads.rows }));
+    zones.map((controller) => ({
+      planned: controller.scheduler.counters.planned,
+      rows: controller.view.reads.rows,
+    }));
   const before = read();
   const end = new AbortController();
   const turns = zones.map((zone) => recordTurns(zone, end.signal));

@@ -100,7 +100,9 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const before = await list();
     await global((transaction, replica) => {
       const zones = [...replica.table("Availability_Zone")];
-      const [ownZone, otherZone] = ["az1", "az2"].map((name) => zones.find((row) => row.name === name)?._uuid);
+      const [ownZone, otherZone] = ["az1", "az2"].map(
+        (name) => zones.find((row) => row.name === name)?._uuid,
+      );
       if (ownZone === undefined || otherZone === undefined) throw new Error("a zone is not registered");
       for (const row of replica.table("Gateway"))
         if (row.availability_zone === ownZone)

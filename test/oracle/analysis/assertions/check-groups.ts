@@ -36,7 +36,9 @@ export async function checkGroups(
 ): Promise<GroupResults> {
   await oracle.deploy(buildDeployment(groups, exchangesDefaultRoutes));
   const state = await readLabState(oracle.lab);
-  const results = new Map(evaluateAssertions(state).map((result) => [describeAssertion(result.assertion), result]));
+  const results = new Map(
+    evaluateAssertions(state).map((result) => [describeAssertion(result.assertion), result]),
+  );
   const cases = groups.flatMap((group) => {
     const probes = listProbes(group);
     return group.assertions.flatMap((subject) => {

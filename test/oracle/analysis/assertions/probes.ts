@@ -134,7 +134,8 @@ export function describeOutcome({ sender, service, header, arrivals, replies }: 
   const format = (packet: PacketHeader) =>
     `${packet.source}:${packet.sourcePort} > ${packet.destination}:${packet.destinationPort}`;
   const describe = (list: readonly PacketArrival[]) =>
-    list.map((arrival) => `arrived at ${arrival.host.name} as ${format(arrival.header)}`).join(" and ") || "was lost";
+    list.map((arrival) => `arrived at ${arrival.host.name} as ${format(arrival.header)}`).join(" and ") ||
+    "was lost";
   const kind = service.isUnsolicited ? "icmp echo reply" : service.protocol;
   const reply = replies === null ? "" : `; the reply ${describe(replies)}`;
   return `${kind} ${format(header)} from ${sender.name} ${describe(arrivals)}${reply}`;

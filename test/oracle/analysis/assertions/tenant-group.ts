@@ -148,7 +148,9 @@ export function describeGroup({ name, kind, tenants, commands }: TenantGroup): s
   const describeTenant = (tenant: Tenant) => [
     `${tenant.end} on ${tenant.transitLinks.map((link) => `${link.switch} as ${link.networks.join(" ")}`).join(", ")}`,
     ...tenant.vms.map((vm) => `  ${vm.name} on ${vm.chassis}: ${vm.addresses.join(" ")}`),
-    ...tenant.commands.filter((command) => /route-add|chassis|localnet /.test(command)).map((command) => `  ${command}`),
+    ...tenant.commands
+      .filter((command) => /route-add|chassis|localnet /.test(command))
+      .map((command) => `  ${command}`),
   ];
   return [`group ${name} (${kind})`, ...tenants.flatMap(describeTenant), ...commands].join("\n");
 }

@@ -107,7 +107,8 @@ function generateTenant(
   const [zone, router] = [dice.pick(ZONES), `${name}t${n}`];
   // Other zones cannot reach a gateway router, so such routers are rare.
   const isGatewayRouter = dice.chance(0.08);
-  const listAddresses = (k: number, host: number) => families.map((family) => hostAddress(family, block, k, host));
+  const listAddresses = (k: number, host: number) =>
+    families.map((family) => hostAddress(family, block, k, host));
   const listPrefixes = (k: number) => families.map((family) => networkPrefix(family, block, k));
   const createLink = (owner: string, k: number, host = 1): RouterLink => ({
     zone,

@@ -27,11 +27,14 @@ function covers(name: string, setting: string): boolean {
 test("each forwarding-relevant setting has a mutation or a stated reason", () => {
   const missing = RELEVANT_SETTINGS.filter(
     (name) =>
-      !MUTATIONS.some(({ setting }) => covers(name, setting)) && !EXEMPTIONS.some((exemption) => covers(exemption, name)),
+      !MUTATIONS.some(({ setting }) => covers(name, setting)) &&
+      !EXEMPTIONS.some((exemption) => covers(exemption, name)),
   );
   expect(missing).toEqual([]);
 });
 
 test("each stated reason applies to a forwarding-relevant setting", () => {
-  expect(EXEMPTIONS.filter((exemption) => !RELEVANT_SETTINGS.some((name) => covers(exemption, name)))).toEqual([]);
+  expect(
+    EXEMPTIONS.filter((exemption) => !RELEVANT_SETTINGS.some((name) => covers(exemption, name))),
+  ).toEqual([]);
 });

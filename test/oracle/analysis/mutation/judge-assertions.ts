@@ -52,7 +52,9 @@ export function judgeAssertions(observation: Observation): AssertionJudgement {
     const { assertion, key, state, reason } = result;
     if (state !== "satisfied" && state !== "violated") excuses.push("assertion-undecided");
     const refuting =
-      casesByText.get(describeAssertion(assertion))?.filter((assertionCase) => assertionCase.refutedState === state) ?? [];
+      casesByText
+        .get(describeAssertion(assertion))
+        ?.filter((assertionCase) => assertionCase.refutedState === state) ?? [];
     if (refuting.length === 0) continue;
     if (refuting.every(({ excuse }) => excuse))
       excuses.push(...new Set(refuting.flatMap(({ excuse }) => excuse ?? [])));

@@ -124,7 +124,8 @@ function judgeStoppedPaths({ before, after, hosts, working, failed }: MutationRe
   const servers = [...hosts, ...[...working, ...failed].map(({ server }) => server)];
   const testable = stopped.filter(
     ({ source, destination }) =>
-      hosts.some((host) => containsEnd(source, host)) && servers.some((server) => containsEnd(destination, server)),
+      hosts.some((host) => containsEnd(source, host)) &&
+      servers.some((server) => containsEnd(destination, server)),
   );
   if (testable[0] === undefined) return { outcome: "no-host", detail: formatPath(stopped[0]) };
   // The fault of a partly broken path can affect all of its hosts, so that only unused addresses are lost.

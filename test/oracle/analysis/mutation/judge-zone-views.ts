@@ -49,7 +49,9 @@ export function judgeZoneViews(
     ].map(({ text, excuse }) => ({ text: `view of ${getZone(view)}: ${text}`, excuse })),
   );
   const excuses = claims.flatMap(({ excuse }) => excuse ?? []);
-  const [old, own] = [before, after].map((state) => getViews(state).find((view) => getZone(view) === mutated));
+  const [old, own] = [before, after].map((state) =>
+    getViews(state).find((view) => getZone(view) === mutated),
+  );
   // One zone cannot find a fault that is unknown to all zones together. Other limits count those mutations.
   const isCertain = findUnnamedFlows(before, after, lost).unknown.length < lost.length;
   if (old && own && kind === "fault" && isCertain && !isReportedByStatus(old, own, lost))
@@ -112,7 +114,9 @@ function listUnconfirmedPaths(
       return {
         ...group,
         verdicts: new Set(verdicts),
-        isRefuted: same.some((wholeGroup) => wholeGroup.verdict === "reachable" && contradicts(wholeGroup, group)),
+        isRefuted: same.some(
+          (wholeGroup) => wholeGroup.verdict === "reachable" && contradicts(wholeGroup, group),
+        ),
         isConfirmed: isLost && isBroken(group.verdict),
         isMasked: isMasked && isBroken(group.verdict),
       };
@@ -164,7 +168,9 @@ function contradicts(reachable: PathGroup, { verdict, causes: [cause] }: PathGro
 
 function hasFault(deployment: DeploymentState, cause: PathCause): boolean {
   return analyzeReachability(deployment).groups.some(({ causes }) =>
-    causes.some((otherCause) => isBroken(otherCause.verdict) && getCauseKey(otherCause) === getCauseKey(cause)),
+    causes.some(
+      (otherCause) => isBroken(otherCause.verdict) && getCauseKey(otherCause) === getCauseKey(cause),
+    ),
   );
 }
 

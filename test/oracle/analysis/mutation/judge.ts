@@ -179,7 +179,8 @@ export function hasFlow(
   { client, server }: Pick<WorkingFlow, "client" | "server">,
 ): boolean {
   return (
-    sources.some((source) => containsEnd(source, client)) && destinations.some((destination) => containsEnd(destination, server))
+    sources.some((source) => containsEnd(source, client)) &&
+    destinations.some((destination) => containsEnd(destination, server))
   );
 }
 

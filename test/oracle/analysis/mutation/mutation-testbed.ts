@@ -138,7 +138,8 @@ export class MutationTestbed {
   /** Sends flows again, and returns those that no longer work. */
   async findLost(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
     const lost: WorkingFlow[] = [];
-    for (const workingFlow of flows) if ((await this.#sendFlow(workingFlow.flow)) === null) lost.push(workingFlow);
+    for (const workingFlow of flows)
+      if ((await this.#sendFlow(workingFlow.flow)) === null) lost.push(workingFlow);
     return lost;
   }
 
@@ -234,7 +235,9 @@ export class MutationTestbed {
     for (const workingFlow of flows) {
       const outcomes = new Set<boolean>();
       for (let i = 0; i < ECMP_TEST_COUNT && outcomes.size < 2; i++)
-        outcomes.add((await this.#sendFlow({ ...workingFlow.flow, sourcePort: this.#nextTestPort++ })) !== null);
+        outcomes.add(
+          (await this.#sendFlow({ ...workingFlow.flow, sourcePort: this.#nextTestPort++ })) !== null,
+        );
       if (outcomes.size === 2) unreliable.push(workingFlow);
     }
     return unreliable;
@@ -274,7 +277,9 @@ export class MutationTestbed {
   }
 
   async #saveRows(): Promise<void> {
-    this.#rows = (await Promise.all(this.#listDatabases().map((database) => saveRows(this.#clients, database)))).flat();
+    this.#rows = (
+      await Promise.all(this.#listDatabases().map((database) => saveRows(this.#clients, database)))
+    ).flat();
   }
 }
 

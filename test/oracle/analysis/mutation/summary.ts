@@ -33,7 +33,9 @@ export function formatResult(result: MutationResult): string {
   const { seed, outcome, excuses, setting, description, detail, falseClaims, wrongAssertions, status } =
     result;
   const all = [...excuses, ...(status?.accepted ?? [])];
-  const uses = [...new Set(all)].map((name) => `${all.filter((otherName) => otherName === name).length} ${name}`);
+  const uses = [...new Set(all)].map(
+    (name) => `${all.filter((otherName) => otherName === name).length} ${name}`,
+  );
   return [
     `seed ${seed}: ${[outcome, ...uses].join(", ")}: ${setting}`,
     description,

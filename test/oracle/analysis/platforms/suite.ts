@@ -185,7 +185,9 @@ export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
       },
     );
 
-  const controllers = CONTROLLERS.filter((controller) => runsAll || controller === QUICK_CONTROLLERS[release]);
+  const controllers = CONTROLLERS.filter(
+    (controller) => runsAll || controller === QUICK_CONTROLLERS[release],
+  );
   for (const platform of PLATFORMS)
     describe.each(controllers)(`${platform} with OVN ${release} and the %s controller`, (controller) => {
       test("no command raises an alarm on the healthy layout", async () => {

@@ -125,7 +125,9 @@ function formatFinalAddresses(trace: TraceResult, name: DirectionName, { steps }
  */
 export function listCauses(trace: TraceResult, certain: boolean): string[] {
   const obstacles = [...trace.forward.paths, ...trace.return.paths].flatMap((path) => path.obstacles);
-  return [...new Set(obstacles.filter((obstacle) => obstacle.certain === certain).map(({ cause }) => cause))].sort();
+  return [
+    ...new Set(obstacles.filter((obstacle) => obstacle.certain === certain).map(({ cause }) => cause)),
+  ].sort();
 }
 
 /** Formats a flow with two results: the result of sending real packets and the result of `trace`. */

@@ -65,7 +65,8 @@ describe.each(selectReleases("sid"))("trace and real packets on OVN %s", (releas
       if (wrong.size > 0) console.log([title, formatDeployment(deployment), ...wrong].join("\n"));
     }
     console.log(`OVN ${release}: ${formatCounts(all)}`);
-    const share = (matches: (comparison: FlowComparison) => boolean) => all.filter(matches).length / all.length;
+    const share = (matches: (comparison: FlowComparison) => boolean) =>
+      all.filter(matches).length / all.length;
     expect.soft(all.filter(isWrong).length, "wrong answers").toBe(0);
     if (ONLY_SEED !== undefined) return;
     expect

@@ -56,7 +56,9 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
         const form = unordered === true ? normalizeRowOrder : (text: string) => text;
         const wanted = { ...expected, stdout: form(expected.stdout) };
         const otherwise = [...(release === "23.03.1" ? [newer] : []), toolkit];
-        for (const { contents = identity, ...rest } of otherwise.filter((deviation) => deviation !== undefined)) {
+        for (const { contents = identity, ...rest } of otherwise.filter(
+          (deviation) => deviation !== undefined,
+        )) {
           Object.assign(wanted, rest, { contents: contents(wanted.contents) });
         }
         expect({ ...actual, stdout: form(actual.stdout) }).toEqual(wanted);

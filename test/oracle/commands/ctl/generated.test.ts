@@ -80,7 +80,9 @@ async function compareLine(
   if (parts.length === 0 || isKnownDifference(release, args)) return null;
   const show = (result: CtlResult, otherResult: CtlResult) =>
     JSON.stringify(
-      parts.map((part) => (part === "contents" ? subtractRows(result.contents, otherResult.contents) : result[part])),
+      parts.map((part) =>
+        part === "contents" ? subtractRows(result.contents, otherResult.contents) : result[part],
+      ),
     );
   return `${which} ${JSON.stringify(args)}\n  C    ${show(expected, actual)}\n  ours ${show(actual, expected)}`;
 }

@@ -165,7 +165,9 @@ function diffPrerequisites(line: string, expected: readonly string[], actual: re
       !EXTRA_PREREQUISITES_BY_LINE[line]?.test(prerequisite),
   );
   return [
-    ...expected.filter((prerequisite) => !actual.includes(prerequisite)).map((prerequisite) => `lacks ${prerequisite}`),
+    ...expected
+      .filter((prerequisite) => !actual.includes(prerequisite))
+      .map((prerequisite) => `lacks ${prerequisite}`),
     ...more.map((prerequisite) => `needs ${prerequisite} too`),
   ];
 }

@@ -35,7 +35,9 @@ const schema = (release: OvnRelease, name: OvnSchemaFile) =>
 const program = (release: OvnRelease, name: OvnProgram) => programs.get(release)?.get(name) ?? "";
 
 /** Starts both daemons. */
-async function startBoth(release: OvnRelease): Promise<readonly [c: DetachedDaemon, toolkit: DetachedDaemon]> {
+async function startBoth(
+  release: OvnRelease,
+): Promise<readonly [c: DetachedDaemon, toolkit: DetachedDaemon]> {
   const options = { args: ["-vconsole:off"], appctl: program(release, "ovn-appctl") };
   const c = await DetachedDaemon.start([program(release, "ovn-ic")], options);
   const toolkit = await DetachedDaemon.start(OVN_IC_COMMAND, options);

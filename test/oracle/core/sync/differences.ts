@@ -228,5 +228,7 @@ function decodeReferences(value: JsonRow[string] | undefined): string[] {
   if (!Array.isArray(value)) return [];
   const [kind, content] = value;
   if (kind === "uuid") return [String(content)];
-  return Array.isArray(content) ? content.flatMap((element) => (Array.isArray(element) ? [String(element[1])] : [])) : [];
+  return Array.isArray(content)
+    ? content.flatMap((element) => (Array.isArray(element) ? [String(element[1])] : []))
+    : [];
 }

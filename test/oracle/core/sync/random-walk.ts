@@ -115,7 +115,8 @@ class RandomWalkGenerator {
     this.#startVms();
     // Attach routers to transit switches at the start, because a walk without attached routers would test
     // nothing.
-    for (const router of this.#routers) if (router.switches.size === 0 && this.#random() < 0.6) this.#join(router);
+    for (const router of this.#routers)
+      if (router.switches.size === 0 && this.#random() < 0.6) this.#join(router);
     for (let i = 0; i < count; i++) this.#pick(this.#actions)();
     if (this.#random() < 0.15) this.#deleteExternally();
     return sortByDatabase(this.#commands);
@@ -200,7 +201,8 @@ class RandomWalkGenerator {
     const router = this.#pick(this.#routers);
     this.#routers.splice(this.#routers.indexOf(router), 1);
     // Some CMSs delete the switch ports, and others leave them behind.
-    if (this.#random() < 0.5) for (const k of router.switches) this.#do(`${router.zone} lsp-del ts${k}-lr${router.n}`);
+    if (this.#random() < 0.5)
+      for (const k of router.switches) this.#do(`${router.zone} lsp-del ts${k}-lr${router.n}`);
     this.#do(`${router.zone} lr-del lr${router.n}`);
   }
 
@@ -209,7 +211,10 @@ class RandomWalkGenerator {
     if (free.length === 0) return;
     const k = this.#pick(free);
     router.switches.add(k);
-    this.#do(`${router.zone} --if-exists lsp-del ts${k}-lr${router.n}`, ...attachCommands(router.zone, router.n, k));
+    this.#do(
+      `${router.zone} --if-exists lsp-del ts${k}-lr${router.n}`,
+      ...attachCommands(router.zone, router.n, k),
+    );
     const chassis = this.#gateways.get(router.zone);
     router.bindable.delete(k);
     if (chassis === undefined) return;
@@ -273,7 +278,13 @@ class RandomWalkGenerator {
 
   #setRouterOption(router: Router): void {
     const option = this.#pick(["deny-adv", "deny-learn", "filter-adv", "filter-learn"]);
-    this.#setOption(router.zone, "Logical_Router", `lr${router.n}`, `ic-route-${option}`, this.#pick(PREFIX_LISTS));
+    this.#setOption(
+      router.zone,
+      "Logical_Router",
+      `lr${router.n}`,
+      `ic-route-${option}`,
+      this.#pick(PREFIX_LISTS),
+    );
   }
 
   #setZoneOption(): void {
@@ -327,7 +338,9 @@ class RandomWalkGenerator {
     this.#withRouter(({ zone, n }) => {
       const isNew = (text: string) => this.#commands.some((line) => line.includes(text));
       const group = `{${zone} Load_Balancer_Group name=group}`;
-      const known = this.#loadBalancers.filter((loadBalancer) => loadBalancer.zone === zone && !isNew(loadBalancer.name));
+      const known = this.#loadBalancers.filter(
+        (loadBalancer) => loadBalancer.zone === zone && !isNew(loadBalancer.name),
+      );
       const choice = this.#random();
       if (!this.#groups.has(zone)) {
         this.#groups.add(zone);

@@ -84,4 +84,7 @@ const SCENARIOS: readonly Scenario[] = [
   },
 ];
 
-export const OVN_26_09_SCENARIOS: readonly Scenario[] = SCENARIOS.map((scenario) => ({ ...scenario, since: "26.09" }));
+export const OVN_26_09_SCENARIOS: readonly Scenario[] = SCENARIOS.map((scenario) => ({
+  ...scenario,
+  since: "26.09",
+}));

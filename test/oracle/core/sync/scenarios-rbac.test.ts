@@ -17,7 +17,9 @@ const COMMANDS_THAT_NEED_FULL_ACCESS = [
 
 /** Most scenarios change az1, so az1 is the restricted zone whenever possible. */
 function needsFullAccess({ steps }: Scenario): boolean {
-  return steps.flat().some((command) => COMMANDS_THAT_NEED_FULL_ACCESS.some((pattern) => pattern.test(command)));
+  return steps
+    .flat()
+    .some((command) => COMMANDS_THAT_NEED_FULL_ACCESS.some((pattern) => pattern.test(command)));
 }
 
 describe.each(RELEASES)("OVN %s with RBAC", (release) => {

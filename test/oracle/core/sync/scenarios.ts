@@ -62,31 +62,35 @@ export function defineScenarioTests(
 
   afterAll(() => Promise.all([labs?.toolkit.stop(), labs?.upstream.stop()]));
 
-  const selectedScenarios = SCENARIOS.filter(({ since }) => since === undefined || isAtLeast(release, since)).filter(
-    isSelected,
-  );
+  const selectedScenarios = SCENARIOS.filter(
+    ({ since }) => since === undefined || isAtLeast(release, since),
+  ).filter(isSelected);
   const rules = [...new Set(selectedScenarios.map(({ rule }) => rule))];
   describe.each(rules)("%s", { timeout: 2 * WAIT_TIMEOUT_MS }, (rule) => {
-    it.each(selectedScenarios.filter((scenario) => scenario.rule === rule))("$name", async ({ steps, differs }) => {
-      const expected = differs?.find((name) => hasDifference(release, name));
-      let differences = 0;
-      await resetLabs(labs);
-      for (const commands of steps) {
-        const { toolkit, upstream, forgiven } = await applyToBothLabs(labs, commands);
-        if (expected === undefined) expect(diffWithUpstream(toolkit, forgiven), commands.join("\n")).toEqual([]);
-        // Check that this controller can replace OVN's ovn-ic. Skip the check if a known difference was
-        // masked, because OVN has then left stale rows that this controller would delete.
-        if (
-          isAtLeast(release, "25.03") &&
-          expected === undefined &&
-          diffWithUpstream(upstream, forgiven).length === 0
-        )
-          await expectDropIn(labs.upstream, commands);
-        differences += diffWithUpstream(toolkit, upstream).length;
-      }
-      if (expected !== undefined)
-        expect(differences, KNOWN_DIFFERENCES[expected].description).toBeGreaterThan(0);
-      await expectNothingToWrite(labs.toolkit);
-    });
+    it.each(selectedScenarios.filter((scenario) => scenario.rule === rule))(
+      "$name",
+      async ({ steps, differs }) => {
+        const expected = differs?.find((name) => hasDifference(release, name));
+        let differences = 0;
+        await resetLabs(labs);
+        for (const commands of steps) {
+          const { toolkit, upstream, forgiven } = await applyToBothLabs(labs, commands);
+          if (expected === undefined)
+            expect(diffWithUpstream(toolkit, forgiven), commands.join("\n")).toEqual([]);
+          // Check that this controller can replace OVN's ovn-ic. Skip the check if a known difference was
+          // masked, because OVN has then left stale rows that this controller would delete.
+          if (
+            isAtLeast(release, "25.03") &&
+            expected === undefined &&
+            diffWithUpstream(upstream, forgiven).length === 0
+          )
+            await expectDropIn(labs.upstream, commands);
+          differences += diffWithUpstream(toolkit, upstream).length;
+        }
+        if (expected !== undefined)
+          expect(differences, KNOWN_DIFFERENCES[expected].description).toBeGreaterThan(0);
+        await expectNothingToWrite(labs.toolkit);
+      },
+    );
   });
 }

@@ -263,13 +263,21 @@ test.for<[string, RegExp, Change, object?]>([
     (layout) => addInnerRouter(layout).route(LR1, "10.0.5.0/24", TO_AZ2),
   ],
   ["no route to a router behind it", /^violated.*no route/, addInnerRouter],
-  ["no route to a physical network of VMs", /^violated/, (layout) => layout.uplink(LR2, "vlan", "10.0.6.1/24")],
+  [
+    "no route to a physical network of VMs",
+    /^violated/,
+    (layout) => layout.uplink(LR2, "vlan", "10.0.6.1/24"),
+  ],
   [
     "no route back to a physical network of VMs",
     /^violated/,
     (layout) => layout.uplink(LR1, "vlan", "10.0.6.1/24"),
   ],
-  ["a shared uplink", /^satisfied/, (layout) => addTargetUplink(layout).uplink(LR1, "public", "192.0.2.11/24")],
+  [
+    "a shared uplink",
+    /^satisfied/,
+    (layout) => addTargetUplink(layout).uplink(LR1, "public", "192.0.2.11/24"),
+  ],
   [
     "a join network in both zones",
     /^satisfied/,

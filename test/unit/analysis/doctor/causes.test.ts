@@ -63,9 +63,9 @@ const filterRoutes =
   (options: object): Mutation =>
   (fixture) => {
     fixture.set("az1.nb", "NB_Global", "az1", { options }).drop("az1.nb", "Logical_Router_Static_Route");
-    forTenants(ALL, (target, { router }) => target.set("az1.nb", "Logical_Router", router, { static_routes: [] }))(
-      fixture,
-    );
+    forTenants(ALL, (target, { router }) =>
+      target.set("az1.nb", "Logical_Router", router, { static_routes: [] }),
+    )(fixture);
   };
 const changeMacs = forTenants(ALL, (fixture, { port }) =>
   fixture.set("az1.nb", "Logical_Router_Port", port, { mac: "aa:aa:aa:aa:bb:01" }),
@@ -258,7 +258,9 @@ test("selecting a stopped controller does not select the changes that wait for i
 test("selecting one port of a combined finding selects no other port", () => {
   const deployment = build([release(ALL)]);
   const { problems } = runChecks(deployment, DOCTOR_CHECKS);
-  expect(selectWithEffects(deployment, problems, (problem) => problem === problems[0])).toEqual([problems[0]]);
+  expect(selectWithEffects(deployment, problems, (problem) => problem === problems[0])).toEqual([
+    problems[0],
+  ]);
 });
 
 test("the route explain command for a tenant's filter has the rejected prefix and the tenant's switch", () => {

@@ -118,7 +118,9 @@ test("only the automatic cases have edits, and exactly the fixable checks have e
 test.each(AUTOMATIC_CASES)(
   "the edits of $code pass validation and stay out of JSON (case %$)",
   async ({ code, mutate }) => {
-    for (const { fix } of getCaseProblems(mutate).filter((problem) => problem.code === code && hasEdits(problem))) {
+    for (const { fix } of getCaseProblems(mutate).filter(
+      (problem) => problem.code === code && hasEdits(problem),
+    )) {
       const edits = listFixEdits(fix);
       const { steps, errors } = await planChange(new DeploymentState(buildFixture(mutate).dumps), { edits });
       expect([steps.length, errors]).toEqual([edits.length, []]);

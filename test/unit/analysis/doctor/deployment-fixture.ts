@@ -76,7 +76,11 @@ function buildZoneTables(n: number, other: number): { readonly nb: Tables; reado
     nb_uuid: labelToUuid("nb", table, name),
   });
   const sb: Tables = {
-    Encap: [1, 2].map((gatewayNumber) => ({ _uuid: `gw${gatewayNumber}`, ...tunnel(gatewayNumber), chassis_name: `gw${gatewayNumber}` })),
+    Encap: [1, 2].map((gatewayNumber) => ({
+      _uuid: `gw${gatewayNumber}`,
+      ...tunnel(gatewayNumber),
+      chassis_name: `gw${gatewayNumber}`,
+    })),
     Chassis: [
       { name: gw, hostname: `host${n}`, encaps: [gw], other_config: { "is-interconn": "true" } },
       { name: remote, hostname: `host${other}`, encaps: [remote], other_config: { "is-remote": "true" } },

@@ -10,7 +10,9 @@ import { DeploymentFixture, UNRESPONSIVE } from "./deployment-fixture.ts";
 function viewFromAz1({ dumps }: DeploymentFixture): DeploymentState {
   const liveness = dumps.liveness && {
     ...dumps.liveness,
-    zones: dumps.liveness.zones.map((zoneLiveness) => (zoneLiveness.zone === "az1" ? zoneLiveness : { ...zoneLiveness, configIndex: null })),
+    zones: dumps.liveness.zones.map((zoneLiveness) =>
+      zoneLiveness.zone === "az1" ? zoneLiveness : { ...zoneLiveness, configIndex: null },
+    ),
   };
   return new DeploymentState({ ...dumps, liveness, zones: dumps.zones.filter(({ name }) => name === "az1") });
 }

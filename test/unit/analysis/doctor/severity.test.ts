@@ -169,7 +169,9 @@ test.each([
   ["10.0.0.0/8,11.0.0.0/88", undefined],
 ])("the allow list %s degrades its zone with the reason %s", (list, degrades) => {
   const problems = diagnose(setPortOptions({ "ic-route-filter-learn": list }), forgetRoutes);
-  expect(problems.filter(({ code }) => code === "IC0501").map((problem) => problem.degrades)).toEqual([degrades]);
+  expect(problems.filter(({ code }) => code === "IC0501").map((problem) => problem.degrades)).toEqual([
+    degrades,
+  ]);
 });
 
 test("a nonexistent gateway comes before the unclaimed port", () => {

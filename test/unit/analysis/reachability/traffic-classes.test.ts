@@ -146,7 +146,9 @@ test.each(range(Number(process.env.OVSDB_TEST_RULE_SETS ?? 1)))(
         listAddresses(to).map((destination) => ({ source, destination })),
       );
       return (accepted.length > 0 ? accepted : SERVICES).flatMap((service) =>
-        addresses.flatMap((addressPair) => traceInStates({ from, to, service, ...addressPair }, [[0, deployment]]).result),
+        addresses.flatMap(
+          (addressPair) => traceInStates({ from, to, service, ...addressPair }, [[0, deployment]]).result,
+        ),
       );
     };
     expect.hasAssertions();
@@ -154,7 +156,8 @@ test.each(range(Number(process.env.OVSDB_TEST_RULE_SETS ?? 1)))(
       for (const source of from.ends)
         for (const destination of to.ends) {
           const own = paths.filter(
-            (path) => path.sources.includes(source.network) && path.destinations.includes(destination.network),
+            (path) =>
+              path.sources.includes(source.network) && path.destinations.includes(destination.network),
           );
           expect(
             own.map(({ results }) => summarize(results[0] ?? [])),

@@ -242,7 +242,10 @@ test.for(NEXTHOP_CASES)(
 
 // A zone cannot see that a filter in its peer makes its own fault harmless.
 test.for(
-  CASES.filter((testCase) => testCase[0] !== "a disabled transit port and a deny list" && !NEXTHOP_CASES.includes(testCase)),
+  CASES.filter(
+    (testCase) =>
+      testCase[0] !== "a disabled transit port and a deny list" && !NEXTHOP_CASES.includes(testCase),
+  ),
 )("with %s, one zone alone finds a fault only if both zones together do", ([, change]) => {
   const fixture = change(createDeploymentWithVms());
   const [whole, az1, az2] = [fixture, viewFrom("az1", fixture), viewFrom("az2", fixture)].map((view) =>

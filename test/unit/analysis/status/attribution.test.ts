@@ -52,7 +52,10 @@ test.each([
         gateways: [{ name: "gw2", liveness: UNRESPONSIVE }],
       }),
   ],
-  ["a failed ovn-northd", (fixture: DeploymentFixture) => fixture.setLiveness("az2", { northd: UNRESPONSIVE })],
+  [
+    "a failed ovn-northd",
+    (fixture: DeploymentFixture) => fixture.setLiveness("az2", { northd: UNRESPONSIVE }),
+  ],
 ])("%s counts against the zone, and its tenants are not healthy", (_title, breakZone) => {
   const { zones, transits } = getStatus(breakZone(buildTenants())).status;
   expect(zones[1]?.state).toBe("failed");

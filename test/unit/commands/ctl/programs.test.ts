@@ -62,12 +62,19 @@ test("--help lines are aligned as in OVN's utilities", () => {
 });
 
 test("ovn-ic-sbctl show does not monitor routes", async () => {
-  const commands = new Map(sbctl.groups.flatMap((group) => group.commands).map((command) => [command.name, command]));
+  const commands = new Map(
+    sbctl.groups.flatMap((group) => group.commands).map((command) => [command.name, command]),
+  );
   const parsed = parseCommands(["show"], commands, new Map());
   const handler = (await sbctl.groups[0]?.load())?.show ?? {};
   const { settings } = parseGlobalOptions([], "icSb", commands.values(), {});
   const log = new Logger({ program: "test", levels: settings.logLevels });
-  const line = { program: sbctl, log, settings, commands: parsed.map((command) => ({ ...command, handler })) };
+  const line = {
+    program: sbctl,
+    log,
+    settings,
+    commands: parsed.map((command) => ({ ...command, handler })),
+  };
   const needs = collectPrerequisites(line, parseSchema(await sbctl.loadSchema()));
   expect([...needs.keys()].sort()).toEqual(
     ["IC_SB_Global", "Availability_Zone", "Gateway", "Encap", "Port_Binding"].sort(),

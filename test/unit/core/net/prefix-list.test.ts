@@ -48,7 +48,9 @@ describe("parsePrefixList", () => {
     const { prefixes: all } = parsePrefixList(texts.join());
     for (const text of texts.flatMap((a) => texts.flatMap((b) => texts.map((c) => `${a},${b},${c}`)))) {
       const list = parsePrefixList(text);
-      const contained = all.map((candidate) => list.prefixes.some((entry) => prefixContains(entry, candidate)));
+      const contained = all.map((candidate) =>
+        list.prefixes.some((entry) => prefixContains(entry, candidate)),
+      );
       expect(
         all.map((candidate) => prefixListMatches(list, candidate)),
         text,

@@ -72,7 +72,10 @@ describe.each(descriptions)(
       const actual = installedColumns.get(name);
       if (described === undefined || actual === undefined) throw new Error("unreachable");
       const isFormer = name in FORMER_MAX_VALUES && Number(actual.value?.max) === FORMER_MAX_VALUES[name];
-      const value = isFormer && described.value && actual.value ? { ...described.value, max: actual.value.max } : described.value;
+      const value =
+        isFormer && described.value && actual.value
+          ? { ...described.value, max: actual.value.max }
+          : described.value;
       expect(shape({ ...described, value })).toEqual(shape(actual));
       expect(described.min).toBeLessThanOrEqual(actual.min); // Newer releases allow Logical_Router_Port.networks to be empty.
       const values = actual.key.enum?.filter((value) => !DROPPED.has(String(value))) ?? [];

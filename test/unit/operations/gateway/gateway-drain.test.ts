@@ -20,7 +20,8 @@ async function createNb(priorities: readonly number[]) {
   });
   await txn.commit();
   return {
-    readRows: () => [...nb.table("Gateway_Chassis")].sort((left, right) => left.name.localeCompare(right.name)),
+    readRows: () =>
+      [...nb.table("Gateway_Chassis")].sort((left, right) => left.name.localeCompare(right.name)),
     setDrained: async (chassis: string, isDrained: boolean) => {
       const change = nb.transaction();
       setGatewayDrained(change, chassis, isDrained);

@@ -114,7 +114,10 @@ function reportFilter(
     ROUTE_TAG_OPTION.get(view.nb.Logical_Router_Port.get(decidedBy?.uuid));
   const [first, ...others] = rejections
     .filter((rejection) => isFiltered(view, rejection))
-    .sort((left, right) => Number(hasOtherTag(left)) - Number(hasOtherTag(right)) || compareNatural(left.text, right.text));
+    .sort(
+      (left, right) =>
+        Number(hasOtherTag(left)) - Number(hasOtherTag(right)) || compareNatural(left.text, right.text),
+    );
   if (first?.decidedBy === undefined) return [];
   if (rejections.some(({ reason }) => UNUSABLE_REASONS.has(reason))) return [];
   const { reason, decidedBy, subject } = first;

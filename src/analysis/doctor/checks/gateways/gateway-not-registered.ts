@@ -33,7 +33,10 @@ export const gatewayNotRegistered = defineCheck({
           : `${start}the controller registered port ${port.logical_port} but not gateway ${first.name}${more}; it may be using another zone's SB`,
       rows: [{ database: "sb", table: "Chassis", uuid: first._uuid, name: first.name }, nbGlobalRef(view)],
       key: [],
-      faults: [createLagId(name), ...[first, ...others].map((gateway) => createMissingGatewayId(gateway.name))],
+      faults: [
+        createLagId(name),
+        ...[first, ...others].map((gateway) => createMissingGatewayId(gateway.name)),
+      ],
       fix:
         port === undefined
           ? [syncOnceFix(name)]

@@ -61,7 +61,8 @@ function findVxlanPair(ic: ZoneView, datapath: string): readonly [Gateway, Gatew
   for (const gateway of gateways) {
     const other = gateways.find(
       ({ row, types }) =>
-        row.availability_zone !== gateway.row.availability_zone && selectEncapType(gateway.types, types) === "vxlan",
+        row.availability_zone !== gateway.row.availability_zone &&
+        selectEncapType(gateway.types, types) === "vxlan",
     );
     if (other !== undefined) return [gateway.row, other.row];
   }

@@ -60,7 +60,9 @@ export const zoneWithoutPort = defineCheck({
         .map(({ transit }) => transit)
         .filter((transit) => wasOnHub || !isHub(deployment, transit));
       const isReached = [
-        ...bindings.filter((otherBinding) => !view.isOwnRow(otherBinding)).map((otherBinding) => listBindingTransits(deployment, otherBinding)),
+        ...bindings
+          .filter((otherBinding) => !view.isOwnRow(otherBinding))
+          .map((otherBinding) => listBindingTransits(deployment, otherBinding)),
         ...stranded.map(({ other, port: { _uuid } }) =>
           listRouterTransits(deployment, other, other.view.nbIndexes.routerByPort.get(_uuid)?._uuid),
         ),

@@ -105,7 +105,9 @@ function listAggregateRoutes({ prefix, routes }: AdvertisedNetwork) {
 function mayBeIntended(deployment: DeploymentState, a: Route, b: Route): boolean {
   if (a.transit_switch !== b.transit_switch || a.route_table !== b.route_table) return true;
   const [first, second] = [a, b].map((route) => {
-    const active = listActiveAggregates(deployment).find((candidate) => candidate.route._uuid === route._uuid);
+    const active = listActiveAggregates(deployment).find(
+      (candidate) => candidate.route._uuid === route._uuid,
+    );
     const contributors = active && listContributors(active.view, active.port, active.aggregate);
     return contributors && [...new Set(contributors.map(({ text }) => networkKey(text)))].sort().join();
   });

@@ -155,7 +155,9 @@ function allPathsWork(
   // A router without networks of its own forwards the traffic of the zone's other routers.
   const outgoing =
     byRouter.get(joinKey(zone, router.name)) ??
-    domain.routers.flatMap((router) => (router.zone === zone && byRouter.get(joinKey(zone, router.name ?? ""))) || []);
+    domain.routers.flatMap(
+      (router) => (router.zone === zone && byRouter.get(joinKey(zone, router.name ?? ""))) || [],
+    );
   const prefix = text === undefined ? null : parseNetwork(text);
   const hasEnd = (group: PathGroup, matches: (network: Prefix, prefix: Prefix) => boolean) =>
     group[side].some((end) => {

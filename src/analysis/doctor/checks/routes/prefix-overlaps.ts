@@ -47,7 +47,9 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
     if (large === undefined || small === undefined) continue;
     // The check `aggregate-overlaps` reports the networks within an aggregate.
     if (outer.routes.some(isAggregateRoute)) continue;
-    const hasSameZones = inner.routes.every((route) => hasRouteFromZone(outer.routes, route.availability_zone));
+    const hasSameZones = inner.routes.every((route) =>
+      hasRouteFromZone(outer.routes, route.availability_zone),
+    );
     if (hasSameZones) continue;
     found++;
     if (found > MAX_FINDINGS) continue;

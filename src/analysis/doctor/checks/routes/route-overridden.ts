@@ -30,7 +30,12 @@ export const routeOverridden: DoctorCheck = defineCheck({
     for (const router of zone.view.nb.Logical_Router) {
       const diversions = findDiversions(zone.view, router, listTransitRoutes(zone.view, router));
       const similar = groupByKeys(diversions, (diversion) => [
-        [diversion.effect, diversion.policy?.action, diversion.policy?.priority, lacksKubeOvnPolicy(router, diversion)].join(),
+        [
+          diversion.effect,
+          diversion.policy?.action,
+          diversion.policy?.priority,
+          lacksKubeOvnPolicy(router, diversion),
+        ].join(),
       ]);
       for (const [first, ...others] of similar.values())
         if (first !== undefined) yield describeSimilar(zone, router, first, others);

@@ -78,7 +78,8 @@ function findReleaseConflicts(change: SimulatedChange): ChangeFinding[] {
     .map((incompatibility) => ({
       zone: incompatibility.zone,
       // Only warn if the change does not need the zone's controller, as in a repair.
-      severity: isHarmful(incompatibility) && !isControllerOptional(incompatibility.zone) ? "error" : "warning",
+      severity:
+        isHarmful(incompatibility) && !isControllerOptional(incompatibility.zone) ? "error" : "warning",
       key: [incompatibility.name],
       text: incompatibility.text,
       rows: [],

@@ -162,7 +162,8 @@ function planLocalGateway(
   if (possible.length === 0) return;
   const free = possible.filter(
     (encap) =>
-      current.some((existing) => isSameEncap(existing, encap)) || isTunnelEndpointFree(view, plan, encap, wanted),
+      current.some((existing) => isSameEncap(existing, encap)) ||
+      isTunnelEndpointFree(view, plan, encap, wanted),
   );
   // If all tunnel endpoints of the chassis are already in use, write them anyway, so that the server rejects
   // the transaction and the error is reported.
@@ -231,7 +232,9 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
   const rejections = encaps.map((encap) => rejection ?? checkTunnelAddress(view, plan, encap, subject));
   const allowed = encaps.filter((_, i) => rejections[i] === null);
   if (allowed.length === 0) {
-    const reasons = [...new Set(rejections.flatMap((reason) => reason ?? []).map(describeRejection))].join(" and ");
+    const reasons = [...new Set(rejections.flatMap((reason) => reason ?? []).map(describeRejection))].join(
+      " and ",
+    );
     if (chassis !== undefined) plan.delete("sb", "Chassis", chassis, { why: `${why} is ${reasons}` });
     return;
   }

@@ -251,7 +251,9 @@ function keysForChangedSwitch(
       view.nb.Logical_Switch_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Switch_Port", uuid) ?? [],
   );
   const ports = [...rows.map((port) => port.name), ...findRemotePortsSharingAddress(view, rows)];
-  return same ? ports : [...ports, ...[...names].flatMap((switchName) => keysForTransitSwitch(view, switchName))];
+  return same
+    ? ports
+    : [...ports, ...[...names].flatMap((switchName) => keysForTransitSwitch(view, switchName))];
 }
 
 /**

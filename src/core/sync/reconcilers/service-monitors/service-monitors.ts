@@ -129,7 +129,8 @@ export const serviceMonitorReconciler: Reconciler = {
  */
 function isWaitingForPorts(view: ControllerView, port: string): boolean {
   if (view.pendingPorts.size === 0) return false;
-  const isOverLimit = (monitor: IcServiceMonitor) => exceedsMonitorLimit(view, monitor.source_availability_zone, 0);
+  const isOverLimit = (monitor: IcServiceMonitor) =>
+    exceedsMonitorLimit(view, monitor.source_availability_zone, 0);
   return (
     view.pendingPorts.has(port) || getMonitorIndexes(view).icSbMonitorByPort.find(port).some(isOverLimit)
   );
@@ -345,7 +346,9 @@ function findSharedBackendMonitor(
   }
   const isBefore = (other: IcServiceMonitor) => other._uuid < request._uuid && monitorKey(other) !== key;
   const others = getMonitorIndexes(view).icSbMonitorByBackend.find(backend);
-  return others.some((other) => isBefore(other) && isMonitorAccepted(view, other)) ? { row: undefined } : null;
+  return others.some((other) => isBefore(other) && isMonitorAccepted(view, other))
+    ? { row: undefined }
+    : null;
 }
 
 /** Returns the Service_Monitor columns that SB and IC-SB have in common. */

@@ -168,7 +168,9 @@ describe.sequential(`random changes with seed ${SEED}`, () => {
         selectInterconnection(whole).dumps.omittedDatapaths,
       );
       expect(listRows(interconnection).length).toBeLessThan(listRows(whole).length);
-      const [part, all] = [interconnection, whole].map((state) => describeDiagnosis(state).findings.toSorted());
+      const [part, all] = [interconnection, whole].map((state) =>
+        describeDiagnosis(state).findings.toSorted(),
+      );
       expect(part, context).toEqual(all);
       for (const number of changed) {
         const { transitSwitch, router, vms } = getTenant(number);

@@ -247,7 +247,9 @@ describe("under random changes", () => {
       record(runRandomWalk(seed, STEPS, RECONCILERS, setup, USABLE_ROUTE_GENERATORS));
     }
     const isUrgent = ({ before, after }: MissedUpdate) =>
-      after.some((line) => !before.includes(line) && !DEFERRABLE_WARNINGS.some((pattern) => pattern.test(line)));
+      after.some(
+        (line) => !before.includes(line) && !DEFERRABLE_WARNINGS.some((pattern) => pattern.test(line)),
+      );
     expect(missedUpdates.filter(isUrgent).slice(0, 5)).toEqual([]);
   });
 

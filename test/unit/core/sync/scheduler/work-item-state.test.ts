@@ -69,7 +69,10 @@ test.each<[names: (keyof typeof steps)[], phase: string, from: number, quarantin
 test("an item is due only when it is queued and its delay has passed", () => {
   const item = stateAfter("deferred until 7");
   expect([6, 7, 8].map((now) => isDue(item, now))).toEqual([false, true, true]);
-  expect([stateAfter("sent"), stateAfter("quarantined")].map((state) => isDue(state, 9))).toEqual([false, false]);
+  expect([stateAfter("sent"), stateAfter("quarantined")].map((state) => isDue(state, 9))).toEqual([
+    false,
+    false,
+  ]);
 });
 
 test.each<[names: (keyof typeof steps)[], step: keyof typeof steps, said: string]>([

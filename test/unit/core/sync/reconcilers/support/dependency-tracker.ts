@@ -120,7 +120,9 @@ export class DependencyTracker {
         if (after.outcome.length === 0) continue;
         this.differences++;
         const by =
-          watchResults.get(reconciler)?.filter((result) => result.keys === ALL_KEYS || result.keys.has(key)) ?? [];
+          watchResults
+            .get(reconciler)
+            ?.filter((result) => result.keys === ALL_KEYS || result.keys.has(key)) ?? [];
         const [first, ...rest] = by;
         if (first === undefined) missed.push(this.#describeMissed(null, after));
         else if (rest.length === 0) increment(this.soleTriggerCounts, `${reconciler.name} ${first.table}`);

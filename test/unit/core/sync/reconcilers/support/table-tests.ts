@@ -52,16 +52,19 @@ export interface WatchCase {
 }
 
 export function itEnqueues(reconciler: Reconciler, cases: readonly WatchCase[]): void {
-  it.each(cases.map((testCase) => [testCase.name, testCase] as const))("%s", (_name, { given, change, enqueues }) => {
-    const memoryZone = new MemoryZone(given);
-    const { database, changes } = change(memoryZone);
-    const affected = collectAffectedKeys(reconciler, memoryZone.view, new ChangeBatch(database, changes));
-    const names =
-      affected === ALL_KEYS
-        ? ["(all)"]
-        : [...new Set(affected)].map((key) => formatWorkItemName({ reconciler, key }, memoryZone.view));
-    expect(names.sort()).toEqual(enqueues);
-  });
+  it.each(cases.map((testCase) => [testCase.name, testCase] as const))(
+    "%s",
+    (_name, { given, change, enqueues }) => {
+      const memoryZone = new MemoryZone(given);
+      const { database, changes } = change(memoryZone);
+      const affected = collectAffectedKeys(reconciler, memoryZone.view, new ChangeBatch(database, changes));
+      const names =
+        affected === ALL_KEYS
+          ? ["(all)"]
+          : [...new Set(affected)].map((key) => formatWorkItemName({ reconciler, key }, memoryZone.view));
+      expect(names.sort()).toEqual(enqueues);
+    },
+  );
 }
 
 type AnyTables = Record<string, Record<string, unknown[]>>;
