@@ -191,7 +191,7 @@ export class TunnelWatcher {
 
 /**
  * Returns a diagnosis if SB and IC-SB bind either port to different gateways. The request or the reply then goes
- * to the wrong gateway, so its loss is no evidence of a broken tunnel.
+ * to the wrong gateway, so its loss does not prove that the tunnel is broken.
  */
 function diagnoseMove(target: PingTarget, { gateway, directory }: GatewayView): PingDiagnosis | null {
   if (directory === null) return null;

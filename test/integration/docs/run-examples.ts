@@ -25,6 +25,8 @@ const VOLATILE_PATTERNS: readonly [RegExp, string][] = [
   [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?/g, "TIME"],
   [/\d+(\.\d+)? (ms|s|KiB|kB)\b/g, "SIZE"],
   [/\/tmp\/[\w./-]+/g, "PATH"],
+  // Port keys depend on the order in which the controllers register their ports.
+  [/(?<=keys: datapath \d+, port )\d+/g, "KEY"],
   // Progress lines appear only if the wait exceeds a second.
   [/^(ovn-icctl wait: .*\n)+(?=Ready after|ovn-icctl wait: .* is blocked by)/gm, ""],
   [/^ovn-icctl az \w+: waiting: .*\n/gm, ""],

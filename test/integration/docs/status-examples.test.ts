@@ -18,11 +18,11 @@ interface Situation {
   readonly options?: string;
 }
 
-const DISABLE_PORT = "in_az2 ovn-nbctl lrp-set-enabled lrp-lr2-ts1 disabled";
 const DROP_ALL = "in_az2 ovn-nbctl acl-add ls2 to-lport 1000 ip4.src==10.0.1.0/24 drop";
 const stopDaemon = (zone: string, daemon: string) => `in_${zone} ovn-appctl -t ${daemon} exit`;
 const reroute = (prefix: string) =>
-  `in_az2 ovn-nbctl lr-policy-add lr2 100 ip4.dst==${prefix} reroute 10.0.2.99`;
+  `in_az2 ovn-nbctl lsp-set-port-security vm2 "$(in_az2 ovn-nbctl lsp-get-addresses vm2)"
+  in_az2 ovn-nbctl lr-policy-add lr2 100 ip4.dst==${prefix} reroute 10.0.2.99`;
 const editConfig = (script: string): Situation => ({
   change: `sed '${script}' "$OVN_IC_CONFIG" >edited.toml`,
   options: "--config edited.toml",
@@ -38,9 +38,11 @@ const FAILED_TENANT: Situation = {
 const SITUATIONS: Readonly<Record<string, Situation>> = {
   "The controller of az2 is stopped; traffic still flows": { outage: stopDaemon("az2", "ovn-ic") },
   "`ovn-northd` of az2 is stopped, so all paths are unknown": { outage: stopDaemon("az2", "ovn-northd") },
-  "The transit port of az2 is disabled": { change: DISABLE_PORT },
+  "The transit port of az2 is disabled": { change: "in_az2 ovn-nbctl lrp-set-enabled lrp-lr2-ts1 disabled" },
   "No gateway has claimed the transit port of az2": { change: "in_az2 ovn-sbctl lsp-unbind cr-lrp-lr2-ts1" },
-  "A policy in az2 reroutes some traffic for az1 to a missing local host": { change: reroute("10.0.1.0/25") },
+  "A policy in az2 reroutes some traffic for az1 to a missing local host; the VMs have port security": {
+    change: reroute("10.0.1.0/25"),
+  },
   "That policy reroutes all traffic for az1": { change: reroute("10.0.1.0/24") },
   "A filter in az2 rejects all routes": {
     change: "in_az2 ovn-nbctl set Logical_Router lr2 options:ic-route-deny-learn=10.0.0.0/8",
@@ -71,7 +73,6 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
   },
   "One of several tenants has a disabled transit port; that tenant has failed": FAILED_TENANT,
   "The same, but `--switch` selects another tenant": { ...FAILED_TENANT, options: "--switch ts-t1" },
-  "`--zone az1`, and the transit port of az2 is disabled": { change: DISABLE_PORT, options: "--zone az1" },
 };
 
 const GUIDE = readFileSync(join(ROOT, "docs/monitoring.md"), "utf8");
@@ -81,8 +82,8 @@ const ROWS = Array.from(
     [title, { az1, az2, exit: Number(exit), strict: Number(strict) }] as const,
 );
 
-function findState(output: string, zone: string): string {
-  return new RegExp(`^${zone} {2,}(\\w+)`, "m").exec(output)?.[1]?.toLowerCase() ?? "not shown";
+function findState(output: string, zone: string): string | undefined {
+  return new RegExp(`^${zone} {2,}(\\w+)`, "m").exec(output)?.[1]?.toLowerCase();
 }
 
 test("each row of the tables has a situation", () => {
