@@ -130,7 +130,7 @@ expect "ovn-icctl status" "$health" "Both zones are healthy."
 title "Trace a request from vm1 to vm2, and its reply, across both zones"
 trace=$(run ovn-icctl trace vm1 vm2) || fail "$trace"
 printf '%s\n' "$trace"
-expect "ovn-icctl trace" "$trace" "vm1 (10.0.1.2) can reach vm2 (10.0.2.2)"
+expect "ovn-icctl trace" "$trace" "vm1 (10.0.1.2) reaches vm2 (10.0.2.2), and the reply returns."
 
 if $page; then
   title "Export the topology as a self-contained HTML file"
