@@ -1,6 +1,6 @@
 /** Finds the VMs whose addresses are within a more specific network that lacks them. */
 
-import { groupByKeys, listRouterPorts, networkKey, staticRouteRef } from "#core/model/index";
+import { groupByKeys, listOwnRoutesTo, listRouterPorts, networkKey, staticRouteRef } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
@@ -8,7 +8,7 @@ import { formatAddress, formatSupernet, parseAddress, parseNetwork, prefixContai
 import { resolveNeighbor } from "#deployment/ports/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PacketPath } from "../trace/index.ts";
-import { getEdgeNetworks, listDefiningRoutes } from "../trace/network-endpoints.ts";
+import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { AddressSpace } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
 import type { PathCause } from "./paths.ts";
@@ -82,7 +82,7 @@ function listNewRoutes({ zone, view, router }: DomainRouter, earlier: Deployment
   return [...getEdgeNetworks(view, router)]
     .filter(([key, { kind }]) => kind === "routed" && !getEdgeNetworks(before, old).has(key))
     .flatMap(([key, network]) =>
-      listDefiningRoutes(view, router, key).map((route) => ({
+      listOwnRoutesTo(view, router, key).map((route) => ({
         ...network,
         key,
         diversion: { zone, row: staticRouteRef(route) },

@@ -5,14 +5,12 @@
 import { findBoundChassis, isIcGateway } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import {
-  isLearnedRoute,
   listDynamicRoutes,
   listOwnStaticRoutes,
   listRouterPorts,
   memoizeByIdentity,
   memoizePerPass,
   routerRef,
-  STATIC_ROUTES_BY_NETWORK,
   switchRef,
 } from "#core/model/index";
 import type { NexthopColumns } from "#core/model/routing/next-hops";
@@ -56,11 +54,6 @@ export const ANY_HOST_PORT: LogicalSwitchPort = {
   enabled: null,
   external_ids: new Map(),
 };
-
-/** Lists the static routes that define a routed network: those to the prefix `key` that were not learned. */
-export function listDefiningRoutes(view: ZoneView, router: LogicalRouter, key: string) {
-  return STATIC_ROUTES_BY_NETWORK.find(view, router, key).filter((route) => !isLearnedRoute(route));
-}
 
 /** Returns a router's edge networks by prefix. A connected network takes precedence over a route to it. */
 export const getEdgeNetworks = memoizePerPass(

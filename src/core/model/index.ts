@@ -70,6 +70,7 @@ export {
   findIcRoutesOnSwitch,
   findRoutersByStaticRoute,
   LOAD_BALANCERS_BY_VIP,
+  listOwnRoutesTo,
   listOwnStaticRoutes,
   listStaticRoutes,
   OWN_ROUTES_BY_PREFIX,

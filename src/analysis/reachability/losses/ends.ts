@@ -1,11 +1,12 @@
 /** Decides what has become of the network, VIP or VM at one end of a path. */
 
-import { getEdgeNetworks, listDefiningRoutes } from "#analysis/trace/network-endpoints";
+import { getEdgeNetworks } from "#analysis/trace/network-endpoints";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   isDrained,
   joinKey,
   listLoadBalancers,
+  listOwnRoutesTo,
   listRouterPorts,
   loadBalancerRef,
   memoizeByIdentity,
@@ -137,9 +138,9 @@ function assessNetwork(
   if (port !== undefined && isInterfaceRemoved(owner.view, port, later))
     return hasVm ? { zone, row: routerPortRef(port) } : "retired";
   if (kind !== "routed") return hasVm ? "present" : "retired";
-  const [route] = listDefiningRoutes(owner.view, owner.router, key);
+  const [route] = listOwnRoutesTo(owner.view, owner.router, key);
   if (route === undefined) return "present";
-  if (router === undefined || listDefiningRoutes(view, router, key).length === 0)
+  if (router === undefined || listOwnRoutesTo(view, router, key).length === 0)
     return { zone, row: staticRouteRef(route) };
   return hasMoved(after, end) ? "retired" : "present";
 }

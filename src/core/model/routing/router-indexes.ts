@@ -61,6 +61,15 @@ export const STATIC_ROUTES_BY_NETWORK = new RouterRowIndex<LogicalRouterStaticRo
   getKeys: (route) => [networkKey(route.ip_prefix)],
 });
 
+/** Lists a router's static routes to a network, excluding learned routes. `network` is a `networkKey`. */
+export function listOwnRoutesTo(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+): LogicalRouterStaticRoute[] {
+  return STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter((route) => !isLearnedRoute(route));
+}
+
 /** The static routes, excluding learned routes. */
 export const OWN_ROUTES_BY_PREFIX = new RouterRowIndex<LogicalRouterStaticRoute>({
   ...staticRouteAccessors,

@@ -13,6 +13,7 @@ import {
   isColumnChanged,
   isLearnedRoute,
   joinKey,
+  listOwnRoutesTo,
   networkKey,
   oldAndNewRows,
   oldAndNewRowsIfUpdated,
@@ -92,7 +93,7 @@ export const discardRouteReconciler: Reconciler = {
     const [uuid = "", network = ""] = splitKey(key);
     const router = view.nb.Logical_Router.get(uuid);
     if (router === undefined) return;
-    const routes = STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter((row) => !isLearnedRoute(row));
+    const routes = listOwnRoutesTo(view, router, network);
     const hasOwnRoute = (table: string) =>
       routes.some((row) => !isAggregateRoute(row) && row.policy !== "src-ip" && row.route_table === table);
     const tables = listUnprotectedTables(view, router, network).filter((table) => !hasOwnRoute(table));
