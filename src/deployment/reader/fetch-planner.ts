@@ -4,6 +4,9 @@
  *
  * A table starts with monitor conditions, one clause for each lookup. It is replicated in full if it is small, or if the
  * lookups cover a large part of it. Its size must be known before that, so that a large table is loaded in parts.
+ *
+ * A table is also replicated in full if it is *busy*: new rows appear faster than they can be requested. For example,
+ * each reply of a distant server can name another new port of a switch. This rule bounds the number of requests.
  */
 import type { DatabaseName } from "#core/model/index";
 import { groupByKeys, joinKey } from "#core/model/index";
@@ -45,6 +48,11 @@ const MAX_NEW_LOOKUPS = { byUuid: 2000, other: 250 };
  * is loaded in parts.
  */
 const MAX_ROWS_PER_REQUEST = 5000;
+/**
+ * The number of rounds in which a search can lack rows at the same place before the table counts as busy. Even if no
+ * row changes, several paths of the search can reach a place in different rounds.
+ */
+const MAX_ROUNDS_PER_PLACE = 3;
 
 /** The next requests to one database. */
 export interface FetchPlan {
@@ -64,7 +72,6 @@ export function listPlannedTables(database: DatabaseName): readonly string[] {
 /** Plans the requests to one database. It has no connection. */
 export class FetchPlanner implements FetchedRows {
   readonly listUuids: FetchedRows["listUuids"];
-  pendingDatapaths: readonly string[] | null = null;
   readonly #database: DatabaseName;
   /** The lookups of each table that is not replicated in full. */
   readonly #tables: Map<string, Map<string, RowLookup>>;
@@ -72,6 +79,9 @@ export class FetchPlanner implements FetchedRows {
   readonly #used = new Set<RowLookup | undefined>();
   /** The tables that will be replicated in full as soon as their size is known. */
   readonly #wanted = new Set<string>();
+  /** The number of rounds in which the current search has lacked rows at each place. See `getPlace`. */
+  readonly #rounds = new Map<string, number>();
+  readonly #busyTables = new Set<string>();
   #restrictions: DatabaseLookups = {};
   #hasNewRestrictions = false;
 
@@ -84,6 +94,11 @@ export class FetchPlanner implements FetchedRows {
   /** Whether a later plan will replicate a whole table, even without further lookups. */
   get hasWantedTables(): boolean {
     return this.#wanted.size > 0 || this.#hasNewRestrictions;
+  }
+
+  /** Whether Logical_Switch_Port is replicated in full, and not merely because it is busy. */
+  get needsMostPorts(): boolean {
+    return this.covers("Logical_Switch_Port", null) && !this.#busyTables.has("Logical_Switch_Port");
   }
 
   covers(table: string, lookup: RowLookup | null): boolean {
@@ -116,7 +131,7 @@ export class FetchPlanner implements FetchedRows {
    * those of deleted rows, are dropped from later monitor conditions.
    */
   endSearch(isFull: boolean): void {
-    this.pendingDatapaths = null;
+    this.#rounds.clear();
     if (!isFull) return;
     for (const known of this.#tables.values())
       for (const [key, lookup] of known) if (!this.#used.has(lookup)) known.delete(key);
@@ -127,18 +142,19 @@ export class FetchPlanner implements FetchedRows {
    * Plans the next requests. They may cover only some of `missing`, and the next search then reports the rest
    * again. Returns null if there is nothing to request.
    *
-   * @param hasAllPorts whether the zone's Logical_Switch_Port table is replicated in full. If so, the other
-   * tables will probably be needed in full too, so their sizes are requested at once.
+   * @param needsMostPorts that property of the zone's NB. If it is true, the other tables will probably be needed in
+   * full too, so their sizes are requested at once.
    */
-  plan(missing: readonly MissingLookup[], hasAllPorts: boolean): FetchPlan | null {
+  plan(missing: readonly MissingLookup[], needsMostPorts: boolean): FetchPlan | null {
+    this.#requestBusyTables(missing);
     const byTable = groupByKeys(missing, ({ table }) => [table]);
     const tables = [...this.#tables].flatMap(([name, known]) => {
       if (name in this.#restrictions) return [];
       const size = this.listUuids(name)?.length;
       return { name, known, size, added: this.#selectLookups(name, known, size, byTable.get(name) ?? []) };
     });
-    if (hasAllPorts) this.requestTable("Port_Binding");
-    const countsAll = hasAllPorts || this.#wanted.has("Logical_Switch_Port");
+    if (needsMostPorts) this.requestTable("Port_Binding");
+    const countsAll = needsMostPorts || this.#wanted.has("Logical_Switch_Port");
     const wanted = new Set(this.#wanted);
     const lookups = { ...this.#restrictions };
     const [counted, large]: [string[], string[]] = [[], []];
@@ -161,9 +177,27 @@ export class FetchPlanner implements FetchedRows {
       // whether reading the whole table is cheaper.
       lookups[name] = addLookups(known, isCounted || wanted.has(parent ?? name) ? new Map() : added);
     }
+    this.#countRound(missing);
     const isEmpty = missing.length + wanted.size + counted.length === 0 && !this.#hasNewRestrictions;
     this.#hasNewRestrictions = false;
     return isEmpty ? null : { lookups, counted, large };
+  }
+
+  #requestBusyTables(missing: readonly MissingLookup[]): void {
+    for (const lookup of missing) {
+      if ((this.#rounds.get(getPlace(lookup)) ?? 0) < MAX_ROUNDS_PER_PLACE) continue;
+      this.#busyTables.add(lookup.table);
+      this.requestTable(lookup.table);
+    }
+  }
+
+  /** Counts a round only if it requests all missing rows. Otherwise, further rounds are expected even without new rows. */
+  #countRound(missing: readonly MissingLookup[]): void {
+    const isPostponed = ({ table, lookup }: MissingLookup) =>
+      lookup !== null && this.#tables.get(table)?.has(getLookupKey(lookup)) === false;
+    if (missing.some(isPostponed)) return;
+    for (const place of new Set(missing.map(getPlace)))
+      this.#rounds.set(place, (this.#rounds.get(place) ?? 0) + 1);
   }
 
   /** Returns the distinct new lookups of a table, and requests the whole table if that is cheaper. */
@@ -193,6 +227,14 @@ export class FetchPlanner implements FetchedRows {
     if (isCheaper || isTooLong) this.requestTable(table);
     return added;
   }
+}
+
+/**
+ * Identifies the place in a search at which rows are missing. New rows cause lookups at the same places again, whereas
+ * each router of a chain is at a greater depth than the previous one.
+ */
+function getPlace({ table, lookup, depth }: MissingLookup): string {
+  return `${table} ${lookup?.column} ${depth}`;
 }
 
 /** Adds as many lookups to `known` as one request allows, and returns the clauses of that request. */

@@ -1,7 +1,7 @@
 /** Replicates the rows that a caller needs, and follows them as the routing domains change. */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Change, OvsdbClient } from "ovsdb-client-ts";
+import type { Change } from "ovsdb-client-ts";
 import type { DeploymentClients } from "#core/connection/connection-pool";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";
@@ -19,7 +19,6 @@ import type { DeploymentReplicas, FetchLimits, ReplicatedDatabase } from "./depl
 import { DeploymentWatcher } from "./deployment-watcher.ts";
 import type { FetchPlan } from "./fetch-planner.ts";
 import { FetchPlanner } from "./fetch-planner.ts";
-import { readPortsWithInvalidKeys } from "./invalid-port-keys.ts";
 import type { Need } from "./need.ts";
 import { EVERYTHING, needInterconnection, ROUTE_TABLES } from "./need.ts";
 import { isWorkloadChange } from "./workload-changes.ts";
@@ -47,6 +46,8 @@ type MissingRows = ReadonlyMap<ReplicatedDatabase, readonly MissingLookup[]>;
 /**
  * Keeps the rows of a `Need` replicated. It searches the replicas for the needed rows (`row-collector.ts`),
  * fetches the missing ones, and repeats both steps until no row is missing.
+ *
+ * `read` is the only way to get those rows. The methods that change the need take effect with the next `read`.
  */
 export class LiveDeployment {
   readonly watcher: DeploymentWatcher;
@@ -60,15 +61,12 @@ export class LiveDeployment {
   readonly #tracker: ScopeTracker;
   /** The result of the last complete search. */
   #found: DeploymentState | undefined;
-  /** The last result of `getState`, and the watcher's version at that time. */
-  #latest: { readonly state: DeploymentState; readonly version: number } | null = null;
   #needsSearch = true;
   #hasWorkloadChanges = false;
-  /** Resolves when the running and queued updates have ended. */
-  #queue: Promise<void> = Promise.resolve();
-  #queueLength = 0;
+  /** Resolves when the running and queued reads have ended. */
+  #queue: Promise<unknown> = Promise.resolve();
 
-  /** Starts to replicate the tables that belong to no routing domain. `update` fetches the other rows. */
+  /** Starts to replicate the tables that belong to no routing domain. `read` fetches the other rows. */
   constructor(clients: DeploymentClients, need: Need, options: LiveDeploymentOptions) {
     this.#options = options;
     this.#tracker = new ScopeTracker((name, zone) => {
@@ -96,7 +94,7 @@ export class LiveDeployment {
     return this.#need.domains !== null;
   }
 
-  /** Replaces the need by a wider one. It takes effect with the next `update`. */
+  /** Replaces the need by a wider one. */
   setNeed(need: Need): void {
     this.#need = need;
     this.#tracker.reset();
@@ -110,8 +108,8 @@ export class LiveDeployment {
     }
   }
 
-  /** Adds some routing domains to the need, and waits for their rows. */
-  include(selector: DomainSelector): Promise<void> {
+  /** Adds some routing domains to the need. */
+  include(selector: DomainSelector): void {
     const current = this.#need.domains;
     const domains = current && uniteSelectors(current, selector);
     if (current !== null && !isDeepStrictEqual(domains, uniteSelectors(current, {}))) {
@@ -119,13 +117,11 @@ export class LiveDeployment {
       this.#tracker.addDomains(selector);
       this.#needsSearch = true;
     }
-    return this.update();
   }
 
   /** Replicates whole tables of a zone's NB, without adding their rows to the state. */
-  addTables(zone: number, tables: readonly string[]): Promise<void> {
+  addTables(zone: number, tables: readonly string[]): void {
     for (const table of tables) this.#getPlanner(this.replicas.find("nb", zone)).requestTable(table);
-    return this.update();
   }
 
   /** Makes the next state include the changes that `defersWorkloadChanges` has deferred. */
@@ -133,69 +129,43 @@ export class LiveDeployment {
     this.#needsSearch ||= this.#hasWorkloadChanges;
   }
 
-  /** Waits until the replicas contain all needed rows. Databases that are not loaded are skipped. */
-  update(): Promise<void> {
-    this.#queueLength++;
-    this.#queue = this.#queue.then(async () => {
+  /**
+   * Removes the rows that are no longer needed from the next state, at the cost of a full search. A router that was
+   * detached stays in the state, so that it does not appear deleted.
+   */
+  dropUnneededRows(): void {
+    if (!this.#tracker.hasChanges) return;
+    this.#tracker.reset();
+    this.#needsSearch = true;
+  }
+
+  /**
+   * Returns all rows of the need. The result does not change afterwards. It includes every change that the replicas
+   * received before this call, and therefore every transaction that the caller has committed on them.
+   *
+   * The number of requests is bounded (see `FetchPlanner`). Only a database that lacks rows is waited for. If it does
+   * not respond, it is marked as unreachable, and later calls skip it until it is loaded again.
+   */
+  read(): Promise<DeploymentState> {
+    const state = this.#queue.then(async () => {
       await this.#fetchMissingRows();
-      this.#queueLength--;
-      this.watcher.invalidate();
+      return replaceDomainRows(this.replicas.snapshot(), this.#found);
     });
-    return this.#queue;
+    this.#queue = state;
+    return state;
   }
 
   /**
-   * Like `update`, but also removes the rows that are no longer needed, so that the state equals that of a
-   * new read. As an exception, a router that was detached stays in the state, so that it does not appear
-   * deleted.
-   */
-  updateExactly(): Promise<void> {
-    if (this.#tracker.hasChanges) {
-      this.#tracker.reset();
-      this.#needsSearch = true;
-    }
-    return this.update();
-  }
-
-  /** Like `updateExactly`, but also searches the servers for ports that block ovn-northd. No monitor condition matches them. */
-  async refresh(): Promise<void> {
-    await this.updateExactly();
-    if (!this.#need.domains?.isInterconnection) return;
-    const { pool, timeout } = this.#options;
-    const names: string[] = [];
-    const search = async (client: OvsdbClient) => {
-      const found = await pool.read(client.session, timeout, (limits) =>
-        readPortsWithInvalidKeys(client, limits),
-      );
-      for (const name of found) names.push(name);
-    };
-    const partial = this.replicas.databases.filter(
-      (nb) => nb.database === "nb" && nb.unavailableReason === null && !this.#hasAllPorts(nb.zone),
-    );
-    await Promise.all(partial.map((nb) => nb.waitOrMarkUnreachable(search)));
-    await this.include({ names });
-  }
-
-  /**
-   * Returns the needed rows. The result does not change afterwards. While new rows are being fetched, it is the last
-   * complete state; the watcher reports their arrival.
-   */
-  getState(): DeploymentState {
-    if (this.#queueLength === 0 && this.#search().size > 0) void this.update();
-    const { version } = this.watcher;
-    if (this.#latest === null || (this.#latest.version !== version && !this.#needsSearch))
-      this.#latest = { state: replaceDomainRows(this.replicas.snapshot(), this.#found), version };
-    return this.#latest.state;
-  }
-
-  /**
-   * Like `getState`, for a caller that evaluates each change. The tables keep their indexes, and change only during the
-   * next call. A database that is disconnected or split is unreachable, instead of keeping its last rows.
+   * Copies the latest result of `read` for a caller that evaluates each change. The tables of the copy keep their
+   * indexes, and change only during the next call. A database that is disconnected or split is unreachable, instead of
+   * keeping its last rows.
    *
    * @param onChange receives the changes since the previous call
    */
-  takeChanges(onChange: (database: ReplicatedDatabase, change: Change) => void): DeploymentState {
-    const state = this.getState();
+  takeChanges(
+    state: DeploymentState,
+    onChange: (database: ReplicatedDatabase, change: Change) => void,
+  ): DeploymentState {
     for (const database of this.replicas.databases) {
       const rows = findRows(state.rows, database);
       if (rows !== undefined) this.#buffered.update(database, rows, (change) => onChange(database, change));
@@ -233,7 +203,7 @@ export class LiveDeployment {
       for (const database of loaded) {
         const plan = this.#getPlanner(database).plan(
           missing?.get(database) ?? [],
-          this.#hasAllPorts(database.zone),
+          this.#needsMostPorts(database.zone),
         );
         if (plan !== null) plans.set(database, plan);
       }
@@ -251,7 +221,6 @@ export class LiveDeployment {
       const incomplete = this.#listAwaitingTables();
       if (incomplete.length > 0) return new Map(incomplete.map((database) => [database, []]));
       this.#found = undefined;
-      this.#latest = null;
       this.error = null;
       this.#needsSearch = false;
       return new Map();
@@ -269,7 +238,6 @@ export class LiveDeployment {
     }
     for (const planner of this.#planners.values()) planner.endSearch(isFull);
     this.#found = state;
-    this.#latest = { state, version: this.watcher.version };
     this.error = error;
     this.#needsSearch = false;
     this.#hasWorkloadChanges = false;
@@ -282,10 +250,8 @@ export class LiveDeployment {
     );
   }
 
-  #hasAllPorts(zone: number | null): boolean {
-    return (
-      zone !== null && this.#getPlanner(this.replicas.find("nb", zone)).covers("Logical_Switch_Port", null)
-    );
+  #needsMostPorts(zone: number | null): boolean {
+    return zone !== null && this.#getPlanner(this.replicas.find("nb", zone)).needsMostPorts;
   }
 
   #getPlanner(source: ReplicatedDatabase): FetchPlanner {

@@ -148,17 +148,14 @@ async function readServers(source: PooledSource, need: Need, attempt = 1): Promi
       return status;
     });
     const loads = databases.map((database) => database.load(pool, timeout, false));
-    const [reported] = await Promise.all([
-      Promise.all(statuses),
-      Promise.all(loads).then(() => live.refresh()),
-    ]);
-    // Update the state again, because a server status that arrived after the rows may have marked a database
+    const [reported] = await Promise.all([Promise.all(statuses), Promise.all(loads).then(() => live.read())]);
+    // Read the state again, because a server status that arrived after the rows may have marked a database
     // as unreadable.
-    await live.update();
-    rejectSplit(live.getState().dumps, source);
-    for (let wider = need.widen?.(live.getState()); wider; wider = wider.widen?.(live.getState())) {
+    let state = await live.read();
+    rejectSplit(state.dumps, source);
+    for (let wider = need.widen?.(state); wider; wider = wider.widen?.(state)) {
       live.setNeed(wider);
-      await live.refresh();
+      state = await live.read();
     }
     const wasInterrupted = reported.some(
       (status, i) =>
@@ -168,7 +165,7 @@ async function readServers(source: PooledSource, need: Need, attempt = 1): Promi
     );
     if (!wasInterrupted || attempt === MAX_DUMP_ATTEMPTS) {
       if (live.error !== null) throw live.error;
-      return live.getState();
+      return state;
     }
   } finally {
     live.close();

@@ -90,7 +90,7 @@ function getUuid(row: JsonValue): string {
 }
 
 /** Returns the rows of one `select` in the reply to a transaction. */
-export function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
+function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
   const result = Array.isArray(reply) ? reply[index] : undefined;
   if (isJsonObject(result) && Array.isArray(result.rows)) return result.rows;
   const details = isJsonObject(result) ? `: ${String(result.error)} ${String(result.details ?? "")}` : "";

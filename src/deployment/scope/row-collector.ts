@@ -136,8 +136,13 @@ export class RowCollector {
   /** Runs the queued steps, each of which can queue further steps, until none is left. */
   #followLinks(): void {
     let finished = 0;
+    let endOfLevel = 0;
     // Iteration over a Map also visits the entries that are added meanwhile.
     for (const step of this.#steps.values()) {
+      if (finished === endOfLevel) {
+        endOfLevel = this.#steps.size;
+        for (const { source } of this.listDatabases()) source.depth++;
+      }
       step();
       finished++;
       // External neighbors can add steps. Assertions are followed only if the queue is still empty afterwards.
@@ -244,12 +249,13 @@ export class RowCollector {
   }
 
   /**
-   * Adds the ports, switches and HA chassis groups that have the given name. For a group, also adds the
-   * routers that use it.
+   * Adds the ports, switches and HA chassis groups that have the given name. Also adds the routers that use
+   * such a group, and the ports that already refer to a router port with that name.
    */
   #addNamesakes(name: string): void {
     this.#addPortName(name);
     for (const zone of this.zones) {
+      this.#addLinksTo(zone, name);
       for (const row of zone.nb.list("Logical_Switch", "name", name)) this.#addSwitch(zone, row);
       for (const group of zone.nb.list("HA_Chassis_Group", "name", name)) {
         this.#selectWithReferences(zone.nb, "HA_Chassis_Group", group);
@@ -260,14 +266,16 @@ export class RowCollector {
   }
 
   /** Adds the rows that define `$ADDRESS_SET` or `@PORT_GROUP`. */
-  #addNamedSet({ nb, sb }: ScopedZone, text: string): void {
-    const name = text.slice(1);
-    const group = text.startsWith("@") ? name : parsePortGroupSetName(name);
-    for (const row of group === undefined ? [] : nb.list("Port_Group", "name", group))
-      this.#selectWithReferences(nb, "Port_Group", row);
-    if (text.startsWith("@")) return;
-    for (const row of nb.list("Address_Set", "name", name)) nb.select("Address_Set", row);
-    for (const row of sb.list("Address_Set", "name", name)) sb.select("Address_Set", row);
+  #addNamedSet({ name: zone, nb, sb }: ScopedZone, text: string): void {
+    this.#enqueue(`set in ${zone}`, text, () => {
+      const name = text.slice(1);
+      const group = text.startsWith("@") ? name : parsePortGroupSetName(name);
+      for (const row of group === undefined ? [] : nb.list("Port_Group", "name", group))
+        this.#selectWithReferences(nb, "Port_Group", row);
+      if (text.startsWith("@")) return;
+      for (const row of nb.list("Address_Set", "name", name)) nb.select("Address_Set", row);
+      for (const row of sb.list("Address_Set", "name", name)) sb.select("Address_Set", row);
+    });
   }
 
   /**

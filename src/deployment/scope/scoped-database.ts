@@ -83,8 +83,6 @@ export interface FetchedRows {
   covers(table: string, lookup: RowLookup | null): boolean;
   /** Lists all rows of a table, including those that were not read. Returns null if they are unknown. */
   listUuids(table: string): readonly string[] | null;
-  /** See `ScopedDatabase.keepPendingDatapaths`. */
-  pendingDatapaths: readonly string[] | null;
 }
 
 /** The rows of partly read databases. */
@@ -110,6 +108,8 @@ export interface TrackedRowChange extends DatabaseId {
 export interface MissingLookup {
   readonly table: string;
   readonly lookup: RowLookup | null;
+  /** The number of links that the search has followed from its starting rows to this lookup. */
+  readonly depth: number;
 }
 
 /** One database during the search for the rows of routing domains. */
@@ -117,6 +117,8 @@ export class ScopedDatabase<D extends DatabaseName> {
   readonly name: D;
   /** The lookups that `find` could not evaluate. */
   readonly missing: MissingLookup[] = [];
+  /** The `MissingLookup.depth` of the running step, which the search advances. */
+  depth = 0;
   readonly #rows: RowSource<Schemas[D]>;
   readonly #fetched: FetchedRows | undefined;
   readonly #earlier: AnyRowSource | undefined;
@@ -161,7 +163,8 @@ export class ScopedDatabase<D extends DatabaseName> {
    * does not make the result of the search depend on them.
    */
   request(table: string, lookup: RowLookup): void {
-    if (this.#fetched?.covers(table, lookup) === false) this.missing.push({ table, lookup });
+    if (this.#fetched?.covers(table, lookup) === false)
+      this.missing.push({ table, lookup, depth: this.depth });
   }
 
   /** Returns the matching rows, or all rows for a null `lookup`. Returns null if they have yet to be read. */
@@ -171,7 +174,7 @@ export class ScopedDatabase<D extends DatabaseName> {
     // A row that another lookup has matched needs no clause of its own.
     const isPresent = () => lookup?.column === "_uuid" && rows.get(String(lookup.value)) !== undefined;
     if (this.#fetched?.covers(table, request) === false && !isPresent()) {
-      this.missing.push({ table, lookup: request });
+      this.missing.push({ table, lookup: request, depth: this.depth });
       return null;
     }
     // The cast is safe because the rows come from `table`.
@@ -209,17 +212,6 @@ export class ScopedDatabase<D extends DatabaseName> {
     return (
       this.#fetched?.listUuids("Logical_Switch") ?? this.listAll("Logical_Switch").map(({ _uuid }) => _uuid)
     );
-  }
-
-  /**
-   * Freezes the list of switches and routers that have no SB datapath yet. The first call stores `uuids`, and
-   * later calls return that list until the search is complete. Otherwise, the search might never end while a
-   * busy CMS creates switches faster than ovn-northd processes them.
-   */
-  keepPendingDatapaths(uuids: readonly string[]): readonly string[] {
-    if (this.#fetched === undefined) return uuids;
-    this.#fetched.pendingDatapaths ??= uuids;
-    return this.#fetched.pendingDatapaths;
   }
 
   /** Adds a row to the scope. Returns false if the row was already selected. */

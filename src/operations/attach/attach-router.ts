@@ -28,7 +28,7 @@ export async function attachRouter(
   requireValidSettings(spec);
   const context = await resolveAttachmentContext(session, spec);
   // The load of the gateways is shared by all routing domains.
-  await session.live.addTables(session.deployment().getConfigIndex(context.zone), GATEWAY_LOAD_TABLES);
+  session.live.addTables(session.deployment().getConfigIndex(context.zone), GATEWAY_LOAD_TABLES);
   const plan = isTransitRouter(context, spec.transit) ? planTransitRouterAttach : planSwitchAttach;
   const scopes = [{ zone: context.zone, router: context.router, transit: spec.transit }];
   const result = await applyChange(

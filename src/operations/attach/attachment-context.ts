@@ -40,7 +40,7 @@ export async function resolveAttachmentContext(
   if (link.routerPort !== undefined) requireName("router port", link.routerPort);
   // The names and networks of transit router ports are chosen among those of all routing domains.
   const isTransitRouter = session.icNb.table("Transit_Router").index(["name"]).count(link.transit) > 0;
-  await session.live.include({
+  await session.refresh({
     routers: [link.zone === undefined ? link.router : `${link.zone}/${link.router}`],
     switches: [link.transit],
     names: [link.router],

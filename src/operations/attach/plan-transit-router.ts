@@ -73,7 +73,7 @@ async function planSwitchLink(
     (candidate) => ROUTER_PORT_OPTION.get(candidate) === port,
   );
   const switchPort = options.switchPort ?? existing?.name ?? `lsp-${name}-${tr}`;
-  await context.session.live.include({ names: [switchPort] });
+  await context.session.refresh({ names: [switchPort] });
   const desired = {
     transitRouter: tr,
     name: port,

@@ -41,7 +41,7 @@ export async function planSwitchAttach(
   const routerPort = ports?.router.name ?? options.routerPort ?? defaults.routerPort;
   const switchPort = options.switchPort ?? defaults.switchPort;
   // Port names are shared by all routing domains.
-  await session.live.include({ names: [routerPort, switchPort] });
+  await session.refresh({ names: [routerPort, switchPort] });
   // The router port can exist without a switch port, for example after the transit switch was recreated.
   const existing = nb.table("Logical_Router_Port").index(["name"]).get(routerPort);
   const { addresses = [], mac = null, gateways = [], routes = true } = options;

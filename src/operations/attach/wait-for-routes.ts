@@ -37,7 +37,7 @@ export async function waitForRoutes(
 ): Promise<RouteWaitResult> {
   const deadline = performance.now() + session.timeout;
   while (!signal.aborted) {
-    const deployment = session.deployment();
+    const deployment = await session.refresh();
     const routes = summarizeRoutes(deployment, from, transitSwitch);
     const explain = ({ query: text }: RouteSummary) =>
       explainRoute(deployment, { text, from, to: null, over: transitSwitch });

@@ -137,7 +137,7 @@ export async function listUnattachedPorts(
   { name, view }: LoadedZone,
   chassis: string,
 ): Promise<string[]> {
-  await session.live.include({ chassis: [chassis] });
+  await session.refresh({ chassis: [chassis] });
   const uuid = view.sbIndexes.chassisByName.get(chassis)?._uuid ?? "";
   const bindings = session.openZone("sb", name).table("Port_Binding").index(["chassis"]).find(uuid);
   // ovn-northd can also create such a binding for the switch port of a gateway port (observed in 26.03).

@@ -9,7 +9,7 @@ import { listLocalNames } from "#core/util/local-names";
 import { findClosestMatch } from "#core/util/nearest";
 import { ProblemError } from "#core/util/problem";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
-import type { LoadedZone } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type {
   ChangeOptions,
@@ -113,7 +113,7 @@ export async function undrainGateway(
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
   requireArguments(arguments, { session: SESSION, name: is.name, options: CHANGE_OPTIONS });
-  const gateway = findLocalGateway(session, name);
+  const gateway = findLocalGateway(await session.refresh(), name);
   const undo = () => {
     const outage = gateway && describeOutage(session, gateway.zone);
     if (!outage) return null;
@@ -151,8 +151,8 @@ export async function undrainGateway(
  * precedence over other matches. NB records their chassis names, so those names are found even if SB is
  * unreadable. Returns undefined if there is no match, or if the name is ambiguous.
  */
-function findLocalGateway(session: ChangeSession, name: string) {
-  const all = [...session.deployment().zones.values()].flatMap((state) => {
+function findLocalGateway({ zones }: DeploymentState, name: string) {
+  const all = [...zones.values()].flatMap((state) => {
     if (isPeer(state)) return [];
     const { name: zone, rows } = state;
     const chassisRows = [...rows.sb.table("Chassis")];

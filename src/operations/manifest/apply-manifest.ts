@@ -115,8 +115,11 @@ export async function applyManifest(
 }
 
 /** Makes the session read the rows outside the interconnection that the manifests can affect. */
-async function addManifestRows({ live }: ChangeSession, manifests: readonly Manifest[]): Promise<void> {
-  const deployment = live.replicas.deployment();
+async function addManifestRows(session: ChangeSession, manifests: readonly Manifest[]): Promise<void> {
+  const deployment = session.live.replicas.deployment();
+  for (const zone of deployment.loadedZones.keys())
+    session.live.addTables(deployment.getConfigIndex(zone), GATEWAY_LOAD_TABLES);
+  await session.refresh();
   const [names, routers]: [string[][], string[][]] = [[], []];
   for (const { name: zone, view } of deployment.loadedZones.values()) {
     const specs = new Map(
@@ -131,7 +134,6 @@ async function addManifestRows({ live }: ChangeSession, manifests: readonly Mani
     });
     const listKeys = (section: "routers" | "ha_chassis_groups") =>
       [...specs.values()].flatMap((spec) => Object.keys(spec[section] ?? {}));
-    await live.addTables(deployment.getConfigIndex(zone), GATEWAY_LOAD_TABLES);
     const owned = [...view.nb.HA_Chassis_Group].filter((row) =>
       specs.has(getCreator("HA_Chassis_Group", row) ?? ""),
     );
@@ -143,7 +145,7 @@ async function addManifestRows({ live }: ChangeSession, manifests: readonly Mani
     .flatMap((manifest) => Object.values(manifest.transit_switches ?? {}))
     .flatMap((spec) => spec?.assertions ?? [])
     .flatMap(({ from, to }) => [from, to]);
-  await live.include({ names: names.flat(), routers: [...routers.flat(), ...assertedRouters] });
+  await session.refresh({ names: names.flat(), routers: [...routers.flat(), ...assertedRouters] });
 }
 
 function buildRequest(

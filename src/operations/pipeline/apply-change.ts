@@ -40,7 +40,7 @@ export async function applyChange(
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
   const { timeout = session.timeout, dryRun = false, allow = [], signal, reporter } = options;
-  requireKnownWaivers(session.deployment(), allow);
+  requireKnownWaivers(await session.refresh(), allow);
   const probe = new ComponentProbe(session, { timeout, increment: !dryRun, signal });
   const moves = new MoveGuard(session, { ...options, timeout });
   // The predictions describe all zones, so they are kept out of the plans that the caller receives.
@@ -231,7 +231,7 @@ async function prepareRecheck(
   request: ChangeRequest,
   options: { readonly timeout: number; readonly signal: AbortSignal | undefined },
 ): Promise<ExpectedChange> {
-  const remaining = await predictRemainingWork(session.deployment(), request);
+  const remaining = await predictRemainingWork(await session.refresh(), request);
   // This probe does not increment nb_cfg, because `waitForFlows` does that later. Its only purpose is to
   // avoid a long wait for an ovn-northd that has stopped.
   const faults = await new ComponentProbe(session, options).findFaults(remaining.components);

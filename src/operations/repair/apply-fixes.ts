@@ -54,7 +54,7 @@ export async function applyFixes(
   const rowChecks = checks.filter((check) => check.group !== "servers");
   let skipped: readonly DoctorProblem[] = [];
   const buildRequest = async (): Promise<ChangeRequest> => {
-    await session.live.include({ routers: domains?.routers });
+    await session.refresh({ routers: domains?.routers });
     const deployment = domains === null ? session.deployment() : selectDomains(session.deployment(), domains);
     const report = runChecks(deployment, rowChecks, { verbose, withoutPaths: true });
     const { diagnosis } = applyMutes(

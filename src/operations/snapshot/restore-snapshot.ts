@@ -116,7 +116,7 @@ export async function restoreSnapshot(
       icSb: await openTarget(session, "icSb", clients),
     };
     // A router that has lost its transit port may no longer look attached.
-    await session.live.include(selectAttached(restore.snapshot));
+    await session.refresh(selectAttached(restore.snapshot));
     let tlsListeners: Record<IcDatabaseName, readonly string[]> = { icNb: [], icSb: [] };
     const buildRequest = async (): Promise<ChangeRequest> => {
       const icNb = await planDatabase(restore.saved.icNb, restore.spec, targets.icNb, session.timeout);

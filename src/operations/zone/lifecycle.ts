@@ -64,7 +64,7 @@ export async function drainZone(
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
   requireArguments(arguments, { session: SESSION, zone: is.name, options: CHANGE_OPTIONS });
-  const state = session.deployment().zones.get(zone);
+  const state = (await session.refresh()).zones.get(zone);
   if (state?.row !== undefined && !isLoaded(state)) {
     const waiver = getZoneWaiver(zone);
     if (options.allow?.includes(waiver)) return drainLostZone(session, zone, options);

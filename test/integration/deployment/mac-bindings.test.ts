@@ -67,7 +67,7 @@ test("a watcher follows the MAC bindings of a port only while it is on a transit
     });
     const { replicas } = live;
     await Promise.all(replicas.databases.map((database) => database.load(pool, WAIT_TIMEOUT_MS)));
-    await live.update();
+    await live.read();
     expect(listBindings(replicas.deployment())).toEqual(TRANSIT_BINDINGS);
     const link = "{az1.nb Logical_Switch_Port options:router-port=lr1-ts1}";
     await lab.run([`az1 set Logical_Switch_Port ${link} options:router-port=missing`]);

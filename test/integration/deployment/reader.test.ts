@@ -59,14 +59,13 @@ async function follow() {
     waitsForReconnect: false,
   });
   await Promise.all(live.replicas.databases.map((database) => database.load(pool, timeout)));
-  await live.refresh();
+  await live.read();
   const searches = vi.spyOn(ScopeTracker.prototype, "search");
   onTestFinished(() => searches.mockRestore());
   const change = async (...commands: string[]) => {
     await nbctl(...commands);
     await Promise.all(clients.zones.flatMap((zone) => [zone.nb?.sync(), zone.sb?.sync()]));
-    await live.update();
-    return listNames(live.getState(), "Logical_Switch_Port");
+    return listNames(await live.read(), "Logical_Switch_Port");
   };
   return { live, searches, change };
 }
@@ -121,7 +120,7 @@ describe.sequential("3 tenants and 5,250 ports on provider networks", () => {
     const { live, searches, change } = await follow();
     await change("lsp-add provider0 other-vm", "pg-set-ports outside other-vm");
     live.includeWorkloadChanges();
-    await live.update();
+    await live.read();
     expect(searches).not.toHaveBeenCalled();
   });
 
@@ -139,17 +138,52 @@ describe.sequential("3 tenants and 5,250 ports on provider networks", () => {
     await nbctl("lsp-add net-t3 former-uplink", "lsp-set-type former-uplink localnet");
     const { live, change } = await follow();
     await change(`set Logical_Switch_Port former-uplink 'type=""'`);
-    expect(listNames(live.getState(), "Logical_Switch_Port")).toContain("former-uplink");
+    expect(listNames(await live.read(), "Logical_Switch_Port")).toContain("former-uplink");
   });
 
-  test("an NB that is down does not delay an update, and has the new rows when it is back", async () => {
+  test("a chain of 12 routers is read without the ports of the provider networks", async () => {
+    const links = Array.from({ length: 12 }, (_, i) => i + 1);
+    const connect = (router: string, link: number, end: number) => [
+      `lrp-add ${router} chain${link}-${end} 0a:03:00:00:00:0${end} 10.200.${link}.${end}/24`,
+      `lsp-add link${link} link${link}-${end}`,
+      `set Logical_Switch_Port link${link}-${end} type=router options:router-port=chain${link}-${end}`,
+    ];
+    await nbctl(
+      ...links.flatMap((i) => [
+        `lr-add chain${i}`,
+        `ls-add link${i}`,
+        `lsp-add link${i} link${i}-vm`,
+        ...connect(i === 1 ? "vpc-t3" : `chain${i - 1}`, i, 1),
+        ...connect(`chain${i}`, i, 2),
+      ]),
+    );
+    onTestFinished(async () => {
+      await nbctl("lrp-del chain1-1", ...links.flatMap((i) => [`lr-del chain${i}`, `ls-del link${i}`]));
+    });
+    const { live } = await follow();
+    expect(listNames(await live.read(), "Logical_Switch_Port")).toContain("link12-vm");
+    expect(listNames(live.replicas.snapshot(), "Logical_Switch_Port")).not.toContain("provider-vm0-0");
+  });
+
+  test("a session sees the port that it has just created, although no monitor condition matches it", async () => {
+    const session = await openLibrarySession();
+    const { replica } = session.openZone("nb", "az1");
+    await replica.transact((transaction) => {
+      const port = transaction.insert("Logical_Switch_Port", { name: "own-vm" });
+      for (const { _uuid, ports } of replica.table("Logical_Switch").index(["name"]).find("net-t1"))
+        transaction.update("Logical_Switch", _uuid, { ports: [...ports, port] });
+    });
+    expect(listNames(await session.refresh(), "Logical_Switch_Port")).toContain("own-vm");
+  });
+
+  test("an NB that is down does not delay a read, and has the new rows when it is back", async () => {
     const { live } = await follow();
     const server = (await getSandbox()).processes.get("az1/nb");
     await server?.stop();
-    await live.include({ names: ["provider-vm3-3"] });
-    expect([...live.getState().loadedZones.keys()]).toEqual(["az2"]);
+    live.include({ names: ["provider-vm3-3"] });
+    expect([...(await live.read()).loadedZones.keys()]).toEqual(["az2"]);
     await server?.start();
-    await waitUntil(() => live.getState().loadedZones.has("az1"), "az1 is read again");
-    expect(listNames(live.getState(), "Logical_Switch_Port")).toContain("provider-vm3-4");
+    await waitUntil(async () => (await live.read()).loadedZones.has("az1"), "az1 is read again");
+    expect(listNames(await live.read(), "Logical_Switch_Port")).toContain("provider-vm3-4");
   });
 });

@@ -168,7 +168,7 @@ export class HealthMonitor {
         timeout: getResponseTimeout(timeout),
         signal,
       });
-    if (includesServers) await this.#live.refresh();
+    if (includesServers) this.#live.dropUnneededRows();
     replicas.liveness = liveness;
     this.#mutes = this.#options.readMutes();
     this.#probingSince = null;
@@ -197,7 +197,7 @@ export class HealthMonitor {
       // Before a pending finding is confirmed, include the row changes that have been deferred. They may
       // already have cleared the finding.
       if (this.#incremental.expiresAt <= performance.now()) this.#live.includeWorkloadChanges();
-      this.#evaluation = this.#live.update().then(() => runInTimeSlices(this.#evaluate(), signal));
+      this.#evaluation = this.#live.read().then((state) => runInTimeSlices(this.#evaluate(state), signal));
       await this.#evaluation;
       if (signal.aborted) return;
       onUpdate(this.#report);
@@ -211,10 +211,10 @@ export class HealthMonitor {
   }
 
   /** Evaluates the changed rows, and replaces the report in the last step. */
-  *#evaluate(): Steps<void> {
+  *#evaluate(state: DeploymentState): Steps<void> {
     const [incremental, probedAt] = [this.#incremental, this.#probedAt];
     this.#hasNewInput = false;
-    const deployment = this.#live.takeChanges((database, change) =>
+    const deployment = this.#live.takeChanges(state, (database, change) =>
       incremental.markChanged(database, change),
     );
     yield* incremental.evaluate(deployment, this.#mutes, this.maxBlockingMs);

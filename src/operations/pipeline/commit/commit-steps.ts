@@ -35,6 +35,8 @@ export async function commitStep(
   confirmLock: () => Promise<void>,
 ): Promise<void> {
   const { edit } = step;
+  // The step can depend on rows that an earlier step has created, and that no monitor condition matches yet.
+  await session.refresh();
   const target = session.openTarget(edit);
   const planned = step.rows.map(getRowSignature).join();
   let isSent = false;
@@ -56,7 +58,11 @@ export async function commitStep(
   );
   try {
     if (edit.complete === undefined) await commitEdit(edit, target.replica, timeoutMs, isStillNeeded);
-    else await commitEdit(edit.complete, edit.complete.replica, timeoutMs, isStillNeeded);
+    else {
+      await commitEdit(edit.complete, edit.complete.replica, timeoutMs, isStillNeeded);
+      // That replica of an IC database has its own connection.
+      await session.catchUpDatabase({ database: edit.database, zone: null }, timeoutMs);
+    }
   } catch (error) {
     const name = `${SCHEMAS[edit.database].name}${edit.zone === null ? "" : ` of zone ${edit.zone}`}`;
     throw isSent && error instanceof OvsdbError
@@ -106,7 +112,7 @@ export async function removeLeftoverRoutes(
   detachments: readonly Detachment[],
 ): Promise<Problem | null> {
   if (detachments.length === 0) return null;
-  for (const edit of planLeftoverRouteRemoval(session.deployment(), detachments)) {
+  for (const edit of planLeftoverRouteRemoval(await session.refresh(), detachments)) {
     try {
       await commitEdit(edit, session.openTarget(edit).replica, session.timeout);
     } catch (error) {

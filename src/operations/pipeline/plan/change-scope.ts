@@ -53,18 +53,18 @@ export async function readChangeScope(
 
   const isShared = affectsAllDomains(session.deployment(), request, edited);
   if (isShared && session.deployment().scope !== null) {
-    await live.include({ isInterconnection: true });
+    await session.refresh({ isInterconnection: true });
     return "outdated";
   }
   const seeds = selectEditedRows(edited);
   const scope = isShared ? null : selectLinkedDomains([before, simulation.getState()], seeds);
-  await live.include(scope ?? seeds);
+  await session.refresh(scope ?? seeds);
   // If `isOwned` cannot assign an edited row to routing domains, the session must already have the row. A row
   // that `before` lacks is exempt, because an edit or its prerequisite creates that row.
   if (edited.every((row) => !hasRow(before, row) || hasRow(session.deployment(), row) || isOwned(row)))
     return scope;
   live.setNeed(EVERYTHING);
-  await live.update();
+  await session.refresh();
   return "outdated";
 }
 

@@ -26,6 +26,7 @@ import {
   readDeployment,
 } from "#deployment/reader/index";
 import { requireKnownDomains, restrictToDomains } from "#deployment/scope/select-domains";
+import type { DatabaseId } from "#deployment/state/database-id";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
@@ -85,6 +86,7 @@ export class ChangeSession {
   readonly pool: ConnectionPool;
   readonly #ownsPool: boolean;
   #isClosed = false;
+  #state: DeploymentState;
 
   /** Use `openSession`. */
   private constructor(
@@ -101,6 +103,7 @@ export class ChangeSession {
     const need = domains === undefined ? needInterconnection() : { domains, fallsBack: true };
     const tables = icTables && { ...icTables, nb: {}, sb: {} };
     this.live = new LiveDeployment(clients, need, { pool, timeout, tables });
+    this.#state = this.live.replicas.snapshot();
   }
 
   /**
@@ -124,7 +127,7 @@ export class ChangeSession {
         const error = await findDatabaseError(pool.getServers(database, endpoints[database]), timeout);
         if (error !== null) throw error;
       }
-      await session.live.refresh();
+      await session.refresh();
       for (const database of required) session.#open(database, null);
       return session;
     } catch (error) {
@@ -205,27 +208,43 @@ export class ChangeSession {
     const zones = this.endpoints.zones.map(({ name, sb }, i) => ({ name, sb: isLoaded(i) ? sb : null }));
     [replicas.liveness] = await Promise.all([
       identifyControllers(zones, this.pool, timeout),
-      ...replicas.databases.map((replicated) => {
-        const endpoint = findEndpoint(this.endpoints, replicated);
-        const servers = endpoint && this.pool.getServers(replicated.database, endpoint);
-        return (
-          servers && replicated.catchUp(servers, Math.min(timeout, servers.allowForDistance(MAX_CATCH_UP_MS)))
-        );
-      }),
+      ...replicas.databases.map((database) => this.catchUpDatabase(database, timeout)),
     ]);
-    await this.live.updateExactly();
+    this.live.dropUnneededRows();
+    await this.refresh();
     void [this.icNb, this.icSb];
   }
 
+  /** @internal Waits until one replica contains the changes that were committed on other connections. */
+  async catchUpDatabase(id: DatabaseId, timeout: number): Promise<void> {
+    const endpoint = findEndpoint(this.endpoints, id);
+    if (endpoint === null) return;
+    const servers = this.pool.getServers(id.database, endpoint);
+    const limit = Math.min(timeout, servers.allowForDistance(MAX_CATCH_UP_MS));
+    await this.live.replicas.find(id.database, id.zone).catchUp(servers, limit);
+  }
+
   /**
-   * @internal Returns the rows that the session needs. The result does not change afterwards.
+   * @internal Returns the current rows, which include every transaction that the session has committed.
+   *
+   * @param added further routing domains that the session needs from now on
+   */
+  async refresh(added?: DomainSelector): Promise<DeploymentState> {
+    this.#requireOpen();
+    if (added !== undefined) this.live.include(added);
+    this.#state = await this.live.read();
+    return this.deployment();
+  }
+
+  /**
+   * @internal Returns the result of the last `refresh`, so that all parts of a plan or a comparison use the same rows.
+   * Call `refresh` instead at the start of an operation, and after a write or a wait.
    *
    * @param scope restricts the result to the routing domains of one change
    */
   deployment(scope: DomainSelector | null = null): DeploymentState {
     this.#requireOpen();
-    const state = this.live.getState();
-    return scope === null ? state : restrictToDomains(state, scope);
+    return scope === null ? this.#state : restrictToDomains(this.#state, scope);
   }
 
   /** @internal @throws ProblemError if the database cannot be read */

@@ -119,7 +119,7 @@ export class MoveGuard {
     signal: AbortSignal,
   ): Promise<NonNullable<VerificationFacts["move"]>> {
     const isOwn = this.#moves.size > 0;
-    const awaited = listPeers(this.#session.deployment(), request.awaitedPorts ?? []);
+    const awaited = listPeers(await this.#session.refresh(), request.awaitedPorts ?? []);
     const peers = [...new Set([...listMovePeers([...this.#moves.values()]), ...awaited])];
     if (peers.length > 0)
       this.#options.reporter?.onVerifying?.("the controllers of the peers have not confirmed the move");
@@ -152,16 +152,16 @@ export class MoveGuard {
   ): Promise<NonNullable<VerificationFacts["fallback"]>> {
     const moves = [...this.#moves.values()];
     const lagging = move?.lagging ?? [];
-    const listUsers = () => [
-      ...new Set([...listPreviousUsers(this.#session.deployment(), moves), ...lagging]),
+    const listUsers = async () => [
+      ...new Set([...listPreviousUsers(await this.#session.refresh(), moves), ...lagging]),
     ];
     // A zone that runs from cron is expected to follow later.
     const mayRollBack = !request.isUndo && this.#cronZones.size === 0 && !signal.aborted;
     const canRollBack =
       mayRollBack &&
-      listUsers().length > 0 &&
+      (await listUsers()).length > 0 &&
       (await this.#selectWorkingMoves(moves, faults, signal)).length === moves.length;
-    const users = listUsers();
+    const users = await listUsers();
     if (users.length === 0) return { users, canRollBack: false, advice: [] };
     return { users, canRollBack, advice: this.#describeReversal(request, lagging) };
   }
@@ -269,8 +269,9 @@ export class MoveGuard {
         liveness.state === "not-working" ? joinKey(zone, chassis) : [],
       ),
     );
+    const { loadedZones } = await this.#session.refresh();
     const isRemoved = ({ zone, from }: PortMove) =>
-      this.#session.deployment().loadedZones.get(zone)?.view.sbIndexes.chassisByName.has(from) === false;
+      loadedZones.get(zone)?.view.sbIndexes.chassisByName.has(from) === false;
     return moves.filter((move) => move.isPublished && !isRemoved(move) && !failed.has(getKey(move)));
   }
 

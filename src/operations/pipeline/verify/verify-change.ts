@@ -134,7 +134,7 @@ async function compareRows(
 ): Promise<Partial<Comparison>> {
   const cleanupFailure = await removeLeftoverRoutes(session, request.detachments ?? []);
   if (cleanupFailure !== null) return { cleanupFailure };
-  const deployment = session.deployment();
+  const deployment = await session.refresh();
   const observed = outcome === null ? NOTHING_COMPARED : observeOutcome(session.deployment(scope), outcome);
   const reason = request.findPendingReason?.(deployment) ?? null;
   const revert = request.findRevert?.(deployment) ?? null;

@@ -4,7 +4,7 @@ import type { RowLookup } from "#deployment/state/row-lookups";
 
 const PORTS = "Logical_Switch_Port";
 const listMissing = (table: string, count: number, column = "_uuid") =>
-  Array.from({ length: count }, (_, i) => ({ table, lookup: { column, value: String(i) } }));
+  Array.from({ length: count }, (_, i) => ({ table, lookup: { column, value: String(i) }, depth: 1 }));
 
 /** @param sizes the number of rows of the tables whose size is known */
 function createPlanner(sizes: Record<string, number> = {}): FetchPlanner {
@@ -45,7 +45,7 @@ test("a table is counted and then read in full, instead of with more than 500 cl
 test("the search for a Neutron name is left out of the next condition, but stays covered", () => {
   const planner = createPlanner();
   const lookup: RowLookup = { column: "external_ids", key: "neutron:port_name", value: "web" };
-  expect(planner.plan([{ table: PORTS, lookup }], false)?.lookups[PORTS]).toEqual([lookup]);
+  expect(planner.plan([{ table: PORTS, lookup, depth: 0 }], false)?.lookups[PORTS]).toEqual([lookup]);
   expect(planner.plan(listMissing("ACL", 1), false)?.lookups[PORTS]).toEqual([]);
   expect(planner.covers(PORTS, lookup)).toBe(true);
 });
@@ -63,8 +63,36 @@ test("a lookup that the last search has not used is left out of the next conditi
 test("1,000 learned routes among 11,000 are requested with one clause, and not as a whole table", () => {
   const [table, lookup] = ["Logical_Router_Static_Route", { column: "external_ids" }];
   const plan = createPlanner({ [table]: 11_000 }).plan(
-    [{ table, lookup }, ...listMissing(table, 1000)],
+    [{ table, lookup, depth: 0 }, ...listMissing(table, 1000)],
     false,
   );
   expect(plan?.lookups[table]).toEqual([lookup]);
+});
+
+/** Plans a round in which one port is missing. Returns whether the ports are still read with conditions. */
+function requestPort(planner: FetchPlanner, port: number, depth: number): boolean {
+  planner.plan([{ table: PORTS, lookup: { column: "_uuid", value: String(port) }, depth }], false);
+  return !planner.covers(PORTS, null);
+}
+
+test("a table that lacks a new port in each round is replicated in the fourth, without the zone's other tables", () => {
+  const planner = createPlanner({ [PORTS]: 50_000 });
+  expect([1, 2, 3, 4].map((port) => requestPort(planner, port, 1))).toEqual([true, true, true, false]);
+  expect(planner.needsMostPorts).toBe(false);
+});
+
+test("a new port in each of 20 searches is requested with a condition", () => {
+  const planner = createPlanner({ [PORTS]: 50_000 });
+  for (let port = 0; port < 20; port++) {
+    expect(requestPort(planner, port, 1)).toBe(true);
+    planner.endSearch(false);
+  }
+});
+
+test("9,000 of 50,000 ports take five rounds, which do not make the table busy", () => {
+  const planner = createPlanner({ [PORTS]: 50_000 });
+  const plans = [0, 2000, 4000, 6000, 8000].map((read) =>
+    planner.plan(listMissing(PORTS, 9000).slice(read), false),
+  );
+  expect(plans.at(-1)?.lookups[PORTS]).toHaveLength(9000);
 });

@@ -295,6 +295,21 @@ describe.sequential("3 attached and 200 other tenants", () => {
     });
   });
 
+  test("attach refuses a router port to which a leftover port of another tenant's switch refers", async () => {
+    const attach = () => run("attach", "az1/vpc-u1", "ts-t1", "--dry-run");
+    expect(await attach()).toMatchObject({ status: 2 });
+    await nbctl(
+      "lsp-add net-u7 leftover",
+      "set Logical_Switch_Port leftover type=router addresses=router options:router-port=lrp-vpc-u1-ts-t1",
+    );
+    onTestFinished(async () => void (await nbctl("lsp-del leftover")));
+    expect(await attach()).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("leftover"),
+      hasReadBystander: false,
+    });
+  });
+
   test("the monitor follows a router that is attached later, and reports its paths as lost after its switch port is deleted", async () => {
     const sandbox = await getTenants();
     const { env, hasReadBystander } = await observeZone();
