@@ -40,9 +40,7 @@ fetch_trixie() {
   local options=(-qq -o "Dir::Etc::SourceList=$apt/sources.list" -o Dir::Etc::SourceParts=/dev/null -o "Dir::State=$apt"
     -o Dir::State::Status=/dev/null -o "Dir::Cache=$apt" -o APT::Sandbox::User=root -o Acquire::Languages=none)
   mkdir -p "$apt"/{lists,archives}/partial "$work/root" "$work/bin"
-  # Like `fetch`, this uses the mirror for which apt has package lists.
-  mirror=${DEBIAN_MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)}
-  : "${mirror:?apt has no package lists from a Debian mirror; run apt-get update, or set DEBIAN_MIRROR}"
+  mirror=$("$(dirname "${BASH_SOURCE[0]}")/../scripts/find-debian-mirror.sh")
   echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >"$apt/sources.list"
   apt-get "${options[@]}" update
   apt-get "${options[@]}" install --download-only --no-install-recommends \

@@ -8,8 +8,8 @@
 # .cache/ovn-SUITE. --bootable creates a complete system for package tests (default: .cache/debian-SUITE), which
 # requires root and debootstrap.
 #
-# Prints the version of ovn-ic in DIR. An existing DIR is reused; remove it to upgrade. DEBIAN_MIRROR
-# overrides http://deb.debian.org/debian.
+# Prints the version of ovn-ic in DIR. An existing DIR is reused; remove it to upgrade.
+# find-debian-mirror.sh selects the mirror; set DEBIAN_MIRROR to override it.
 set -euo pipefail
 
 kind=ovn
@@ -20,7 +20,6 @@ fi
 repository=$(cd "$(dirname "$0")/.." && pwd)
 suite=${1:?which release of Debian, as sid or bookworm?}
 dir=${2:-$repository/.cache/$kind-$suite}
-mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
 packages=(openvswitch-common openvswitch-switch ovn-common ovn-central ovn-ic ovn-ic-db ovn-host)
 needed=(
   usr/sbin/ovsdb-server usr/bin/ovsdb-tool usr/bin/ovn-nbctl usr/bin/ovn-sbctl usr/bin/ovn-ic-nbctl
@@ -79,6 +78,8 @@ run() {
 make_bootable() {
   ((EUID == 0)) || fail "needs root: sudo $0 --bootable $suite $dir"
   type -P debootstrap >/dev/null || fail "needs debootstrap: apt-get install debootstrap"
+  local mirror
+  mirror=$("$repository/scripts/find-debian-mirror.sh")
   # The maintainer scripts run in the new system, which lacks the caller's temporary directory.
   unset TMPDIR
   run "base system of Debian $suite" debootstrap --variant=minbase "$suite" "$root" "$mirror"

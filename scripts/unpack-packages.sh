@@ -4,15 +4,14 @@
 #
 #   scripts/unpack-packages.sh SUITE DIR PACKAGE...
 #
-# SUITE is a Debian release such as trixie, or `host` for this machine's apt sources. DEBIAN_MIRROR overrides
-# http://deb.debian.org/debian for a Debian release.
+# SUITE is a Debian release such as trixie, or `host` for this machine's apt sources. For a Debian release,
+# find-debian-mirror.sh selects the mirror; set DEBIAN_MIRROR to override it.
 #
 # DIR/wrappers is an installation prefix. Its bin directory has a script for each program of the named packages,
 # which runs the program with the libraries in DIR.
 set -euo pipefail
 
 suite=$1 dir=$(realpath -m "$2") packages=("${@:3}")
-mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
 
 say() { printf 'unpack-packages: %s\n' "$*" >&2; }
 
@@ -29,6 +28,8 @@ APT::Sandbox::User "root";
 Acquire::Languages "none";
 END
   [[ $suite != host ]] || return 0
+  local mirror
+  mirror=$("$(dirname "$0")/find-debian-mirror.sh")
   # Experimental is not a complete release: apt selects the packages that it lacks from sid.
   local source sources=("$suite")
   [[ $suite != experimental ]] || sources+=(sid)

@@ -77,8 +77,8 @@ async function ensureDebianRoot(suite: string): Promise<string> {
   if (existsSync(root)) return root;
   const incomplete = `${root}.new`;
   await runBuildStep("rm", "-rf", "--one-file-system", incomplete);
-  const mirror = process.env.DEBIAN_MIRROR === undefined ? [] : [process.env.DEBIAN_MIRROR];
-  await runBuildStep("debootstrap", "--variant=minbase", suite, incomplete, ...mirror);
+  const mirror = await runBuildStep(join(ROOT, "scripts/find-debian-mirror.sh"));
+  await runBuildStep("debootstrap", "--variant=minbase", suite, incomplete, mirror);
   await runBuildStep("chroot", incomplete, "apt-get", "distclean");
   // Keep the host's settings for access to the mirror.
   const settings = ["http", "Check-Date", "Check-Valid-Until"].map((name) => `Acquire::${name}`);
