@@ -3,11 +3,8 @@
  * discards further input, unless the fallback handler takes over the connection.
  *
  * The server buffers only the request headers, shares response bodies between connections, and closes each
- * connection after a timeout. At the connection limit, it drops the oldest connection. Abusive clients
- * therefore cannot block health probes or exhaust memory.
- *
- * node:http is not used because it parses all pipelined requests in a chunk (about 1500) before the
- * application can intervene. With 500 abusive clients, it grew by 388 MiB and missed every health probe.
+ * connection after a timeout. At the connection limit, it drops the oldest connection. The memory for clients
+ * is therefore bounded, and idle connections cannot block a health probe.
  */
 
 import { once } from "node:events";

@@ -1,10 +1,12 @@
 // Clients of the `--metrics-listen` port must not be able to monopolize or block the daemon. DNS rebinding
 // attacks must also fail.
 
+import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect } from "node:net";
 import { hostname } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
+import { MAX_HEADER_BYTES } from "#daemon/http-request";
 import { startSandbox } from "#sandbox/index";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { DetachedDaemon, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
@@ -73,24 +75,27 @@ test("the metrics server answers only the first request on a connection", async 
   expect(later.statuses).toEqual([200]);
 });
 
-test("the metrics server drops a client that never reads and still answers probes", async () => {
+test("the metrics server drops a client that stays connected after its response, and still answers probes", async () => {
   const { port } = await start();
-  const deaf = new RawHttpClient(port);
-  deaf.socket.pause();
-  const many = request("/metrics").repeat(2000);
-  const askOn = () => {
-    while (!deaf.socket.destroyed && deaf.socket.write(many));
-  };
-  deaf.socket.on("drain", askOn);
-  await deaf.connected;
-  askOn();
+  const client = new RawHttpClient(port);
+  client.socket.allowHalfOpen = true;
+  client.socket.write(request("/healthz"));
+  await once(client.socket, "end");
   expect(await isAlive(port)).toBe(true);
-  // Wait until the server drops the connection. The client then receives either an error event or a close
-  // event.
-  const ended = new Promise((resolve) => deaf.socket.once("error", resolve));
-  await Promise.race([ended, deaf.closed]);
-  deaf.socket.destroy();
+  // The server has already sent its FIN, so only a failed write shows that it has closed the socket.
+  await waitUntil(() => {
+    if (!client.socket.destroyed) client.socket.write("\n");
+    return client.socket.destroyed;
+  }, "the server has dropped the connection");
+  expect(client.statuses).toEqual([200]);
   expect(await isAlive(port)).toBe(true);
+});
+
+test("the metrics server answers a request whose body exceeds the buffer", async () => {
+  const { port } = await start();
+  const body = "x".repeat(MAX_HEADER_BYTES + 1);
+  const head = `POST /metrics HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: ${body.length}\r\n\r\n`;
+  expect((await sendRequest(port, head + body)).statuses).toEqual([405]);
 });
 
 test("the metrics server closes idle connections and incomplete requests", async () => {
