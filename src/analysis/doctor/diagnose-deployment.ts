@@ -1,6 +1,7 @@
 import { requireArguments } from "#core/util/arguments";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { DEPLOYMENT } from "#deployment/state/deployment-state";
+import { omitOtherTenants } from "../status/attribution.ts";
 import { groupByCause } from "./causes.ts";
 import type { BaselineOptions, DoctorReport } from "./run-checks.ts";
 import { BASELINE_OPTIONS, DOCTOR_CHECKS, runChecks } from "./run-checks.ts";
@@ -12,6 +13,10 @@ import { BASELINE_OPTIONS, DOCTOR_CHECKS, runChecks } from "./run-checks.ts";
  */
 export function diagnoseDeployment(deployment: DeploymentState, options: BaselineOptions = {}): DoctorReport {
   requireArguments(arguments, { deployment: DEPLOYMENT, options: BASELINE_OPTIONS });
-  const report = runChecks(deployment, DOCTOR_CHECKS, options);
+  const report = omitOtherTenants(
+    deployment,
+    runChecks(deployment, DOCTOR_CHECKS, options),
+    options.baseline,
+  );
   return { ...report, problems: groupByCause(deployment, report.problems) };
 }

@@ -39,6 +39,7 @@ import {
 import { listDisabledFaults, listPortFaults } from "#deployment/ports/port-faults";
 import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
 import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/ports/resolved-ports";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import {
   DEPLOYMENT,
@@ -117,10 +118,12 @@ type PortVerdict = Pick<ListedTransitPort, "state" | "text">;
  */
 export function listGateways(deployment: DeploymentState): GatewayList {
   requireArguments(arguments, { deployment: DEPLOYMENT });
-  return runSteps(listGatewaysInSteps(deployment));
+  const list = runSteps(listGatewaysInSteps(deployment));
+  const selection = getTenantSelection(deployment);
+  return { ...list, ports: list.ports.filter(({ zone, name }) => !selection?.excludesPort(zone, name)) };
 }
 
-/** @internal Like `listGateways`. It yields between the paths of a simulated failover. */
+/** @internal Like `listGateways`, but for all tenants. It yields between the paths of a simulated failover. */
 export function listGatewaysInSteps(deployment: DeploymentState): Steps<GatewayList> {
   return withMemoizationInSteps(deployment, buildGatewayList(deployment));
 }

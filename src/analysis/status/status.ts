@@ -49,7 +49,7 @@ import { BASELINE_OPTIONS } from "../doctor/run-checks.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
 import type { LossCounts, PathCounts } from "../reachability/summary.ts";
 import type { AttributedProblem } from "./attribution.ts";
-import { attributeProblems } from "./attribution.ts";
+import { attributeProblems, omitOtherTenants, selectTransitStatuses } from "./attribution.ts";
 import type { ZoneMode } from "./stages.ts";
 import { describeStage, getZoneMode, STATUS_STAGES } from "./stages.ts";
 import type { ZoneVersions } from "./versions.ts";
@@ -152,12 +152,36 @@ export interface DeploymentStatus {
 
 /**
  * Runs all checks of `ovn-icctl doctor` and summarizes them for each zone, like `ovn-icctl status`. No
- * findings are muted.
+ * findings are muted. Ignored zones and unselected tenants are omitted.
  * @example for (const { zone, state } of computeStatus(deployment).zones) console.log(zone, state);
  */
 export function computeStatus(deployment: DeploymentState, options: BaselineOptions = {}): DeploymentStatus {
   requireArguments(arguments, { deployment: DEPLOYMENT, options: BASELINE_OPTIONS });
-  return deriveStatus(deployment, runChecks(deployment, DOCTOR_CHECKS, options));
+  const report = omitOtherTenants(
+    deployment,
+    runChecks(deployment, DOCTOR_CHECKS, options),
+    options.baseline,
+  );
+  return selectShownStatus(deployment, deriveStatus(deployment, report));
+}
+
+/**
+ * @internal Omits the zones and transit datapaths that the user has not selected.
+ *
+ * @param names the selected zones; by default, all that are not ignored
+ */
+export function selectShownStatus(
+  deployment: DeploymentState,
+  status: DeploymentStatus,
+  names: readonly string[] = [],
+): DeploymentStatus {
+  const isShown = (zone: string) =>
+    names.length === 0 ? deployment.zones.get(zone)?.kind !== "ignored" : names.includes(zone);
+  return {
+    ...status,
+    zones: status.zones.filter(({ zone }) => isShown(zone)),
+    transits: selectTransitStatuses(deployment, status.transits),
+  };
 }
 
 /**

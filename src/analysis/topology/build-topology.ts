@@ -17,7 +17,7 @@ import type { PathGroup } from "../reachability/index.ts";
 import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
 import { listNextSteps } from "../status/next-steps.ts";
 import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
-import { deriveStatus, getShownState, HEALTH_STATES } from "../status/status.ts";
+import { deriveStatus, getShownState, HEALTH_STATES, selectShownStatus } from "../status/status.ts";
 import { listTenantFaults, summarizeStatus } from "../status/verdict.ts";
 import { listCauses, listViolatedAssertions } from "./causes.ts";
 import { buildDestinations } from "./destinations.ts";
@@ -59,8 +59,7 @@ export function assembleTopology(
     const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
     return fault === undefined ? transit : { ...transit, fault };
   });
-  const isIgnored = ({ zone }: ZoneStatus) => deployment.zones.get(zone)?.kind === "ignored";
-  const judged = { ...status, zones: status.zones.filter((zone) => !isIgnored(zone)) };
+  const judged = { ...status, zones: selectShownStatus(deployment, status).zones };
   const causes = listCauses(judged, problems, paths);
   const zones = status.zones.map((zone) => ({
     ...buildZone(deployment, zone, problemIndex),

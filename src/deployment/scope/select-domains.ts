@@ -16,6 +16,7 @@ import type { DomainSelector } from "../state/deployment-scope.ts";
 import { DOMAIN_SELECTOR, uniteSelectors } from "../state/deployment-scope.ts";
 import type { DeploymentRows } from "../state/deployment-state.ts";
 import { DEPLOYMENT, DeploymentState, isPeer, listUnavailableDatabases } from "../state/deployment-state.ts";
+import { markIgnoredZones } from "./ignored-zones.ts";
 import { RowCollector } from "./row-collector.ts";
 import type { PartialRows } from "./scoped-database.ts";
 
@@ -48,10 +49,10 @@ export function selectDomains(deployment: DeploymentState, selector: DomainSelec
   requireArguments(arguments, { deployment: DEPLOYMENT, selector: is.required(DOMAIN_SELECTOR) });
   const { rows, error } = collectRows(deployment, selector);
   if (error !== null) throw error;
-  return buildScopedState(deployment, selector, rows);
+  return markIgnoredZones(buildScopedState(deployment, selector, rows));
 }
 
-/** Like `selectDomains`, but unknown names select nothing, and the limits are not checked. */
+/** Like `selectDomains`, but unknown names select nothing, the limits are not checked, and no zone becomes ignored. */
 export function restrictToDomains(deployment: DeploymentState, selector: DomainSelector): DeploymentState {
   return buildScopedState(deployment, selector, RowCollector.search(deployment, selector));
 }

@@ -6,7 +6,6 @@ import { zoneOption } from "#commands/shared/names";
 import type { FailOnSeverity } from "#commands/shared/output";
 import { decideExitStatus, failOnOption, print, printJson, runSubcommand } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
-import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readSelected } from "../shared/databases/read-deployment.ts";
@@ -40,9 +39,7 @@ async function runGatewayList(options: GatewayListOptions): Promise<number> {
   const all = listGateways(deployment);
   const list: GatewayList = {
     gateways: all.gateways.filter(({ zone }) => isSelected(zone)),
-    ports: all.ports.filter(
-      ({ zone, name }) => isSelected(zone) && !getTenantSelection(deployment)?.excludesPort(zone, name),
-    ),
+    ports: all.ports.filter(({ zone }) => isSelected(zone)),
     faults: all.faults.filter(({ zone }) => isSelected(zone)),
   };
   const unavailable = listUnavailableDatabases(deployment).filter(

@@ -2,8 +2,7 @@
 
 import type { DoctorCheck, DoctorReport, Mute, MuteState } from "#analysis/doctor/index";
 import { applyMutes, confirmProblems, runChecks } from "#analysis/doctor/index";
-import { omitOtherTenants, selectTransitStatuses } from "#analysis/status/attribution";
-import type { DeploymentStatus } from "#analysis/status/status";
+import { omitOtherTenants } from "#analysis/status/attribution";
 import { getCommandClock } from "#commands/shared/command-clock";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { getResponseTimeout } from "#core/connection/timeouts";
@@ -52,23 +51,4 @@ export async function readAndDiagnose(
     selectShown: (unfiltered) => hideMuted(unfiltered).diagnosis.problems,
   });
   return { deployment, ...hideMuted(omitOtherTenants(deployment, report, baseline)) };
-}
-
-/**
- * Omits the zones and transit datapaths that the user has not selected.
- *
- * @param names the selected zones; by default, all that are not ignored
- */
-export function selectShownStatus(
-  deployment: DeploymentState,
-  status: DeploymentStatus,
-  names: readonly string[] = [],
-): DeploymentStatus {
-  const isShown = (zone: string) =>
-    names.length === 0 ? deployment.zones.get(zone)?.kind !== "ignored" : names.includes(zone);
-  return {
-    ...status,
-    zones: status.zones.filter(({ zone }) => isShown(zone)),
-    transits: selectTransitStatuses(deployment, status.transits),
-  };
 }

@@ -3,7 +3,7 @@
 import type { DoctorReport } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, getProblemState, groupByCause } from "#analysis/doctor/index";
 import type { DeploymentStatus } from "#analysis/status/status";
-import { deriveStatus } from "#analysis/status/status";
+import { deriveStatus, selectShownStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
 import { selectPalette } from "#commands/shared/colors";
 import type { FailOnSeverity } from "#commands/shared/output";
@@ -13,7 +13,7 @@ import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import type { ComparisonOptions } from "../shared/databases/baseline.ts";
 import { formatRemoteCheck } from "../shared/databases/remote-check.ts";
 import { countRemainingRows } from "../shared/databases/unreadable-zones.ts";
-import { readAndDiagnose, selectShownStatus } from "../shared/diagnose.ts";
+import { readAndDiagnose } from "../shared/diagnose.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 import { formatStatus } from "./format.ts";
 

@@ -2,6 +2,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
+import {
+  computeStatus,
+  diagnoseDeployment,
+  listGateways,
+  listRoutes,
+  openSession,
+  selectDomains,
+} from "#operations/index";
 import { joinCtlCommands } from "#sandbox/command-line";
 import { getSandboxConfigPath } from "#sandbox/directory";
 import type { Sandbox } from "#sandbox/index";
@@ -262,6 +270,19 @@ test("--router omits the other tenants and their faults", async () => {
     status: 2,
     stdout: expect.stringMatching(/^shared\/t2 has failed/),
   });
+});
+
+test("the library's reports about one router omit the other tenants and their faults", async () => {
+  await disableTenant2("az2");
+  const zones = Object.fromEntries([...sandbox.azs].map(([name, { nb, sb }]) => [name, { nb, sb }]));
+  const session = await openSession({ icNb: sandbox.icNb, icSb: sandbox.icSb, zones });
+  onTestFinished(() => session.close());
+  const whole = await session.read();
+  const selected = selectDomains(whole, { routers: ["az1/vpc-t1"] });
+  for (const analyze of [computeStatus, diagnoseDeployment, listGateways, listRoutes]) {
+    expect.soft(JSON.stringify(analyze(whole)), analyze.name).toMatch(/\bt2\b/);
+    expect.soft(JSON.stringify(analyze(selected)), analyze.name).not.toMatch(/\bt[23]\b/);
+  }
 });
 
 test.each(["status --switch", "ipam list", "attach --dry-run az1/vpc-t1", "detach --dry-run az1/vpc-t1"])(
