@@ -25,7 +25,7 @@ import { formatNameList } from "#core/util/summarize-names";
 import { lacksRouterId } from "#deployment/state/controller-release";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
-import { removeKeyFix } from "../fixes/automatic-fixes.ts";
+import { removeSwitchKeyFix } from "../fixes/automatic-fixes.ts";
 import { convertSchemaFixes, setOptionFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
 import type { CompatibilityContext, CompatibilityRule, Incompatibility } from "./incompatibility.ts";
 import type { ZoneRelease } from "./release-mix.ts";
@@ -170,7 +170,7 @@ export function findUnneededVxlanKeys(zone: string, { nb, vxlanMode }: ZoneView)
   return {
     rows: marked.map(switchRef),
     fix: marked.map((row) =>
-      removeKeyFix(zone, switchRef(row), VXLAN_MODE_KEY.name, uniqueNameOrUuid(row, switches)),
+      removeSwitchKeyFix(zone, row._uuid, VXLAN_MODE_KEY.name, uniqueNameOrUuid(row, switches)),
     ),
   };
 }

@@ -22,7 +22,6 @@ export { ipsecMismatch } from "./checks/gateways/ipsec-mismatch.ts";
 export { datapathKeysExhausted } from "./checks/keys/datapath-keys-exhausted.ts";
 export { datapathKeysLimited } from "./checks/keys/datapath-keys-limited.ts";
 export { duplicateTunnelKey } from "./checks/keys/duplicate-tunnel-key.ts";
-export { keyOutOfRange } from "./checks/keys/key-out-of-range.ts";
 export { transitKeysExhausted } from "./checks/keys/transit-keys-exhausted.ts";
 export { transitKeysLow } from "./checks/keys/transit-keys-low.ts";
 export { tunnelKeyMismatch } from "./checks/keys/tunnel-key-mismatch.ts";

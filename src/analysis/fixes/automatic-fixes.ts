@@ -8,7 +8,7 @@
  */
 
 import type { Transaction } from "ovsdb-client-ts";
-import type { RowRef, Schemas } from "#core/model/index";
+import type { Schemas } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { ConflictError } from "#core/model/tables/database-edit";
 import type { DatapathBinding } from "#core/schema/ic-sb";
@@ -77,18 +77,14 @@ function hasSameColumns<R>(before: R, now: R, columns: readonly (keyof R)[]): bo
 }
 
 /**
- * Removes a key from the `other_config` of a switch, or from the `options` of a router or port.
+ * Removes a key from the `other_config` of a switch.
  *
  * @param record how the command refers to the row
  */
-export function removeKeyFix(zone: string, { table, uuid }: RowRef, key: string, record = uuid): Fix {
-  const column = table === "Logical_Switch" ? "other_config" : "options";
-  return buildNbFix(zone, changeElement("remove", table, record, column, key), (txn) => {
+export function removeSwitchKeyFix(zone: string, uuid: string, key: string, record: string): Fix {
+  return buildNbFix(zone, changeElement("remove", "Logical_Switch", record, "other_config", key), (txn) => {
     for (const row of txn.rows("Logical_Switch"))
       if (row._uuid === uuid) txn.removeKey("Logical_Switch", row._uuid, "other_config", key);
-    for (const name of ["Logical_Router", "Logical_Router_Port", "Logical_Switch_Port"] as const)
-      for (const row of txn.rows(name))
-        if (row._uuid === uuid) txn.removeKey(name, row._uuid, "options", key);
   });
 }
 

@@ -5,21 +5,16 @@ import { getDatapathNbUuid, hasGatewayChassis, isLearnedRoute } from "#core/mode
 import {
   IS_REMOTE_KEY,
   LEARNED_ADDRESS_SET_KEY,
-  MAX_PORT_KEY,
   ROUTER_PORT_OPTION,
   TRANSIT_SWITCH_KEY,
-  TUNNEL_KEY_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { ScopedDatabase } from "./scoped-database.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
 import { isDisconnected, listPorts } from "./scoped-zone.ts";
 
-/**
- * Matches the map keys that suggest that a row belongs to the interconnection, including misspelled keys.
- * `requested-tnl-key` is included, because a wrong value can block ovn-northd.
- */
-const KEY_PATTERN = /^(?:(?:ovn-)?ic[-_]|interconn|requested-tnl-key$)/i;
+/** Matches the map keys that suggest that a row belongs to the interconnection, including misspelled keys. */
+const KEY_PATTERN = /^(?:(?:ovn-)?ic[-_]|interconn)/i;
 
 /** The types of the switch ports through which packets reach another datapath or network. */
 const LINK_PORT_TYPES = ["router", "switch", "remote", "localnet", "l2gateway"];
@@ -84,12 +79,6 @@ export function listAttachedRows(zone: ScopedZone) {
   return {
     switches: switches.filter(isNew(nb, "Logical_Switch")),
     routers: nb.listAll("Logical_Router").filter(isNew(nb, "Logical_Router")).filter(isAttached),
-    // No condition matches these ports, so the reader searches for them; see `readPortsWithInvalidKeys`.
-    ports: nb.filterFetched(
-      "Logical_Switch_Port",
-      "invalid tunnel key",
-      (port) => Number(TUNNEL_KEY_OPTION.get(port)) > MAX_PORT_KEY,
-    ),
     monitors: ["remote", "ic_learned"]
       .flatMap((column) => sb.list("Service_Monitor", column, true))
       .filter(isNew(sb, "Service_Monitor")),

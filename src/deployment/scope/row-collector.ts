@@ -223,8 +223,7 @@ export class RowCollector {
 
   #addAttachedRows(): void {
     for (const zone of this.zones) {
-      const { routers, switches, ports, monitors, bindings } = listAttachedRows(zone);
-      for (const row of ports) this.#addSwitchOf(zone, row);
+      const { routers, switches, monitors, bindings } = listAttachedRows(zone);
       for (const row of routers) this.#addRouter(zone, row);
       for (const row of switches) this.#addSwitch(zone, row);
       for (const row of monitors) this.#addBackend(row.logical_port);

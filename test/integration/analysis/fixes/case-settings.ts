@@ -32,7 +32,6 @@ export const SKIPPED_CASES: Readonly<Record<string, string>> = {
   "IC0418/2": "the testbed moves the port at once, so the drain is never incomplete",
   "IC0804/1": "ovn-northd gives the key to the transit switch, so the keys do not differ",
   "IC0804/3": "ovn-northd gives the key to either switch, so the finding does not always occur",
-  "IC0806/1": "commands/icctl/doctor.test.ts runs the fix",
 };
 
 /** The cases whose fault a running controller would repair or wait for, although the check does not set `awaits`. */

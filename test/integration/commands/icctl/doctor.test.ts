@@ -189,21 +189,22 @@ test("--fix requires confirmation, and muted findings are hidden", async () => {
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
   await sandbox.run(
     "ovn-nbctl",
-    ["create", "Logical_Router", "name=lr1", "options:requested-tnl-key=99999999"],
+    ["create", "Logical_Switch", "name=ls1", "other_config:ic-vxlan_mode=false"],
     "az1",
   );
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:max_tunid=1023"], "az1");
   const problems = async (...args: string[]) => {
     const output = parseJsonOutput((await doctor(sandbox, "--json", "--skip=northd-behind", ...args)).stdout);
     if (typeof output !== "object" || output === null || !("problems" in output))
       throw new Error("no output");
     return JSON.stringify(output.problems).match(/IC0\d+(?=","name")/g) ?? [];
   };
-  expect(await problems()).toEqual(["IC0806", "IC0204", "IC0303"]);
+  expect(await problems()).toEqual(["IC0204", "IC0303"]);
 
-  const unasked = await doctor(sandbox, "--fix", "--check=IC0806");
+  const unasked = await doctor(sandbox, "--fix", "-v", "--check=IC0801");
   expect(unasked).toMatchObject({ status: 1, stderr: expect.stringContaining("use --yes") });
-  expect(await problems()).toContain("IC0806");
-  const fixed = await doctor(sandbox, "--fix", "--yes", "--check=IC0806");
+  expect(await problems("-v")).toContain("IC0801");
+  const fixed = await doctor(sandbox, "--fix", "--yes", "-v", "--check=IC0801");
   expect(fixed).toMatchObject({
     stderr: expect.stringContaining("Applied, but not fully verified:\n  az1: ovn-northd is not running\n"),
     status: 0,

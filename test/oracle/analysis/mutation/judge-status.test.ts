@@ -42,9 +42,9 @@ test("a disabled port on paths that already had an error is not a false fault", 
 
 test("an earlier finding about a renamed row is not a false fault", () => {
   const createState = (name: string) => {
-    const router = { _uuid: "lr9", name, options: { "requested-tnl-key": "16777216" } };
+    const router = { _uuid: "lr9", name, options: { chassis: "gw2" } };
     return new DeploymentState(createDeploymentWithVms().add("az1.nb", "Logical_Router", router).dumps);
   };
   const states = { before: createState("lr9"), after: createState("renamed") };
-  expect(judgeStatus(states as MutationRecording, [], false).misses).toEqual([]);
+  expect(judgeStatus(states as MutationRecording, [], false)).toEqual({ misses: [], accepted: [] });
 });

@@ -52,7 +52,6 @@ test.each([
   ["IC0501", setRouterOption("ic-route-filter-adv"), "10.0.0.0/33", "10.0.0.0/34"],
   ["IC0506", setRouterOption("ic-route-unknown"), "a b", "a;b"],
   ["IC0633", setRouterOption("ic-route-aggregate"), "first", "second"],
-  ["IC0806", setRouterOption("requested-tnl-key"), "99999998", "99999999"],
 ])("%s has another identity for another invalid value", (code, setValue, ...values) => {
   const identities = values.flatMap((value) => listIdentities(buildDumps(setValue(value))));
   expect(new Set(identities.filter((id) => id.startsWith(code))).size).toBe(2);

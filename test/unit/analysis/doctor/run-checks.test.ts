@@ -135,8 +135,9 @@ test("lists a cause before its effects", () => {
       external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", "more") },
       options: { origin: "static" },
     })
-    .add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16777216" } });
-  const expected = ["IC0806", "IC0209", "IC0620", "IC0610"];
+    .add("az1.nb", "Logical_Router", { name: "lr9" })
+    .set("az1.nb", "NB_Global", "az1", { options: { max_tunid: "2" } });
+  const expected = ["IC0802", "IC0209", "IC0620", "IC0610"];
   const codes = diagnose(fixture.dumps).problems.map(({ code }) => code);
   expect(codes.filter((code) => expected.includes(code))).toEqual(expected);
 });

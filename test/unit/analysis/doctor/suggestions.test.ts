@@ -2,7 +2,11 @@
 // not automatic.
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import { listFixEdits, removeKeyFix, requireReviewOfPlaceholders } from "#analysis/fixes/automatic-fixes";
+import {
+  listFixEdits,
+  removeSwitchKeyFix,
+  requireReviewOfPlaceholders,
+} from "#analysis/fixes/automatic-fixes";
 import { attributeProblems } from "#analysis/status/attribution";
 import { formatGatewayDrainOption } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -134,7 +138,7 @@ test("does not automatically delete a stale switch that has a local port", () =>
 });
 
 test("a placeholder removes the edit of an automatic fix", () => {
-  const fix = removeKeyFix("az1", { database: "nb", table: "Logical_Router", uuid: "", name: "" }, "KEY");
+  const fix = removeSwitchKeyFix("az1", "", "KEY", "ts1");
   expect(listFixEdits([requireReviewOfPlaceholders(fix)])).toHaveLength(1);
   expect(listFixEdits([requireReviewOfPlaceholders({ ...fix, placeholders: ["KEY"] })])).toEqual([]);
 });

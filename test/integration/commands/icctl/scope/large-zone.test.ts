@@ -194,23 +194,6 @@ describe.sequential("3 attached and 200 other tenants", () => {
     expect(await run("export", "--switch=az1/ts-t1")).toEqual(await run("export", "--switch=ts-t1"));
   });
 
-  test("status, doctor --fix and the monitor find another tenant's invalid tunnel key", async () => {
-    const sandbox = await getTenants();
-    const monitor = await startMonitor(sandbox.env, "--interval=1");
-    const northd = sandbox.processes.get("az1/northd");
-    await northd?.stop();
-    onTestFinished(async () => {
-      await sandbox.run("ovn-nbctl", ["clear", "Logical_Switch_Port", "u7-vm1", "options"], "az1");
-      await northd?.start();
-      await nbctl("sync");
-    });
-    await sandbox.run("ovn-nbctl", ["lsp-set-options", "u7-vm1", "requested-tnl-key=40000"], "az1");
-    const reported = { status: 2, stdout: expect.stringContaining("u7-vm1"), hasReadBystander: false };
-    expect(await run("status")).toMatchObject(reported);
-    expect(await run("doctor", "--fix", "--dry-run")).toMatchObject(reported);
-    await waitForFinding(monitor, "IC0806");
-  });
-
   test("status and the monitor report that a hung ovn-northd has missed one unattached switch and one deletion", async () => {
     await nbctl("ls-add early");
     const sandbox = await getTenants();

@@ -278,19 +278,6 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
     nearMiss: (fixture) => fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { tunnel_key: 9 }),
   },
   {
-    code: "IC0806",
-    mutate: (fixture) =>
-      fixture.add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16777216" } }),
-    findings: ["IC0209 error", "IC0806 error"],
-    fix: [
-      `az1: ovn-nbctl remove Logical_Router ${nbUuid("Logical_Router", "lr9")} options requested-tnl-key`,
-    ],
-    isAutomatic: true,
-    nearMiss: (fixture) =>
-      fixture.add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16777215" } }),
-    nearMissFindings: ["IC0209 error"],
-  },
-  {
     code: "IC0809",
     mutate: addSwitchWithKey(16711682),
     findings: ["IC0206 warning", "IC0303 info", "IC0809 error"],
