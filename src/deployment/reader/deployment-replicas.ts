@@ -17,6 +17,7 @@ import type { ConnectionPool, DeploymentClients, PoolLimits } from "#core/connec
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import type { ProbeReport } from "#core/connection/server-status";
+import { readUntilSilent } from "#core/connection/timeouts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import type { DeploymentLiveness } from "../liveness/liveness.ts";
@@ -175,6 +176,8 @@ export class DeploymentReplicas {
 export interface FetchLimits extends PoolLimits {
   /** Whether to wait for a database that has lost its connection, instead of marking it as unreachable. Default: true. */
   readonly waitsForReconnect?: boolean;
+  /** For how many milliseconds a database may be silent. If it is set, it replaces `timeout`. */
+  readonly maxSilence?: number;
 }
 
 function rejectOnDisconnect(replica: Replica, wait: () => Promise<void>): Promise<void> {
@@ -300,7 +303,7 @@ export class ReplicatedDatabase implements DatabaseId {
   /** Sends the requests of a plan, and waits for their rows. A failure has the same effect as in `catchUp`. */
   async fetch(
     { lookups, counted, large }: FetchPlan,
-    { pool, timeout, waitsForReconnect = true }: FetchLimits,
+    { pool, timeout, maxSilence, waitsForReconnect = true }: FetchLimits,
   ): Promise<void> {
     for (const table of counted) this.#count(table);
     this.#lookups = lookups;
@@ -308,17 +311,20 @@ export class ReplicatedDatabase implements DatabaseId {
     const acknowledged = this.#replica?.setConditionsInParts(this.#buildConditions(), listers);
     // An unreachable database is not waited for. It uses the new conditions when it connects.
     acknowledged?.catch(() => {});
+    const waitForRows = async (limits: WaitOptions) => {
+      await waitForConditions(acknowledged, limits);
+      await this.#waitForBindings?.(limits);
+      for (const [table, replica] of this.#uuidReplicas) {
+        await replica.synced(limits);
+        if (table in lookups || table === "Logical_Switch") continue;
+        replica.close();
+        this.#uuidReplicas.delete(table);
+      }
+    };
     const read = (session: Session) =>
-      pool.read(session, timeout, async (limits) => {
-        await waitForConditions(acknowledged, limits);
-        await this.#waitForBindings?.(limits);
-        for (const [table, replica] of this.#uuidReplicas) {
-          await replica.synced(limits);
-          if (table in lookups || table === "Logical_Switch") continue;
-          replica.close();
-          this.#uuidReplicas.delete(table);
-        }
-      });
+      maxSilence === undefined
+        ? pool.read(session, timeout, waitForRows)
+        : readUntilSilent(session, maxSilence, waitForRows);
     await this.waitOrMarkUnreachable(({ session }, replica) =>
       waitsForReconnect ? read(session) : rejectOnDisconnect(replica, () => read(session)),
     );

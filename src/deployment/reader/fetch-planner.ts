@@ -72,6 +72,7 @@ export function listPlannedTables(database: DatabaseName): readonly string[] {
 /** Plans the requests to one database. It has no connection. */
 export class FetchPlanner implements FetchedRows {
   readonly listUuids: FetchedRows["listUuids"];
+  pendingDatapaths: readonly string[] | null = null;
   readonly #database: DatabaseName;
   /** The lookups of each table that is not replicated in full. */
   readonly #tables: Map<string, Map<string, RowLookup>>;
@@ -131,6 +132,7 @@ export class FetchPlanner implements FetchedRows {
    * those of deleted rows, are dropped from later monitor conditions.
    */
   endSearch(isFull: boolean): void {
+    this.pendingDatapaths = null;
     this.#rounds.clear();
     if (!isFull) return;
     for (const known of this.#tables.values())

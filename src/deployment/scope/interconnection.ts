@@ -101,7 +101,7 @@ function listPendingDatapaths({ nb, sb }: ScopedZone): readonly string[] {
   const made = new Set(sb.listAll("Datapath_Binding").map(getDatapathNbUuid));
   const pending = uuids.filter((uuid) => !made.has(uuid));
   // SB has yet to be read, is empty or belongs to another zone. The attached rows are enough to show such a fault.
-  return pending.length === uuids.length ? [] : pending;
+  return pending.length === uuids.length ? [] : nb.keepPendingDatapaths(pending);
 }
 
 /** Lists the address sets that a zone can advertise or learn. They belong to every routing domain. */

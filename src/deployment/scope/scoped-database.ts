@@ -83,6 +83,8 @@ export interface FetchedRows {
   covers(table: string, lookup: RowLookup | null): boolean;
   /** Lists all rows of a table, including those that were not read. Returns null if they are unknown. */
   listUuids(table: string): readonly string[] | null;
+  /** See `ScopedDatabase.keepPendingDatapaths`. */
+  pendingDatapaths: readonly string[] | null;
 }
 
 /** The rows of partly read databases. */
@@ -212,6 +214,17 @@ export class ScopedDatabase<D extends DatabaseName> {
     return (
       this.#fetched?.listUuids("Logical_Switch") ?? this.listAll("Logical_Switch").map(({ _uuid }) => _uuid)
     );
+  }
+
+  /**
+   * Freezes the list of switches and routers that have no SB datapath yet. The first call stores `uuids`, and
+   * later calls return that list until the search is complete. Otherwise, new tenants outside the interconnection
+   * would make the reader replicate most tables whenever ovn-northd lags behind.
+   */
+  keepPendingDatapaths(uuids: readonly string[]): readonly string[] {
+    if (this.#fetched === undefined) return uuids;
+    this.#fetched.pendingDatapaths ??= uuids;
+    return this.#fetched.pendingDatapaths;
   }
 
   /** Adds a row to the scope. Returns false if the row was already selected. */

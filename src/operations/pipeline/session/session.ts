@@ -7,7 +7,7 @@ import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import { createUnconfiguredZoneError, listRemoteHints } from "#core/connection/endpoints";
-import { RECONNECT_BACKOFF } from "#core/connection/timeouts";
+import { getResponseTimeout, RECONNECT_BACKOFF } from "#core/connection/timeouts";
 import { requireMatchingLabel } from "#core/connection/zone-name";
 import { suggestGateways } from "#core/model/gateways/gateways";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
@@ -102,7 +102,9 @@ export class ChangeSession {
     const clients = pool.connect(this.endpoints);
     const need = domains === undefined ? needInterconnection() : { domains, fallsBack: true };
     const tables = icTables && { ...icTables, nb: {}, sb: {} };
-    this.live = new LiveDeployment(clients, need, { pool, timeout, tables });
+    // A zone that stops responding must not postpone a rollback in another zone by a whole timeout.
+    const maxSilence = getResponseTimeout(timeout);
+    this.live = new LiveDeployment(clients, need, { pool, timeout, maxSilence, tables });
     this.#state = this.live.replicas.snapshot();
   }
 

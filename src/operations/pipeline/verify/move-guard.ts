@@ -45,6 +45,8 @@ export class MoveGuard {
   /** The moves of the plans that have written a step, by port. */
   readonly #moves = new Map<string, PortMove>();
   readonly #steps: PlanStep[] = [];
+  /** The zones that bound a moved port to its previous gateway when they were last readable. */
+  readonly #previousUsers = new Set<string>();
 
   constructor(session: ChangeSession, options: ChangeOptions & { readonly timeout: number }) {
     this.#session = session;
@@ -68,6 +70,7 @@ export class MoveGuard {
   ): Promise<{ errors: Problem[]; warnings: Problem[]; faults: readonly Probed[] }> {
     const moves = outcome === null ? [] : listPortMoves(deployment, outcome.diff);
     this.#planned = moves;
+    for (const zone of listPreviousUsers(deployment, moves)) this.#previousUsers.add(zone);
     if (outcome === null || moves.length === 0) return { errors: [], warnings: [], faults };
     // If peers are required, the plan already has an error for each of them.
     const peerRisks = await this.#testPeers(requiresPeers ? [] : listMovePeers(moves));
@@ -112,6 +115,13 @@ export class MoveGuard {
     for (const move of this.#planned) if (!this.#moves.has(move.port)) this.#moves.set(move.port, move);
   }
 
+  /** Records which readable zones have followed the moves. */
+  recordBindings(deployment: DeploymentState): void {
+    for (const zone of deployment.loadedZones.keys()) this.#previousUsers.delete(zone);
+    for (const zone of listPreviousUsers(deployment, [...this.#moves.values()]))
+      this.#previousUsers.add(zone);
+  }
+
   /** Asks the peers to confirm the moves. `result` is the result of the verification without the peers. */
   async confirmInPeers(
     request: ChangeRequest,
@@ -152,9 +162,10 @@ export class MoveGuard {
   ): Promise<NonNullable<VerificationFacts["fallback"]>> {
     const moves = [...this.#moves.values()];
     const lagging = move?.lagging ?? [];
-    const listUsers = async () => [
-      ...new Set([...listPreviousUsers(await this.#session.refresh(), moves), ...lagging]),
-    ];
+    const listUsers = async () => {
+      this.recordBindings(await this.#session.refresh());
+      return [...new Set([...this.#previousUsers, ...lagging])];
+    };
     // A zone that runs from cron is expected to follow later.
     const mayRollBack = !request.isUndo && this.#cronZones.size === 0 && !signal.aborted;
     const canRollBack =

@@ -1,6 +1,7 @@
 // Performs the actions of a verification. `next-action.ts` selects them, and `results.ts` determines the result.
 
 import type { Problem } from "#core/util/problem";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 import { removeLeftoverRoutes } from "../commit/commit-steps.ts";
 import type { ChangeRequest, LocatedComponent } from "../plan/change.ts";
@@ -65,9 +66,9 @@ export async function verifyChange(
       case "compare": {
         if (isCompared && version === session.live.watcher.version) return updateRows({});
         [version, isCompared] = [session.live.watcher.version, true];
-        return updateRows(
-          await compareRows(session, { ...expected, outcome }, facts.flows ? undefined : reporter),
-        );
+        const rows = await compareRows(session, { ...expected, outcome }, facts.flows ? undefined : reporter);
+        moves?.recordBindings(session.deployment());
+        return updateRows(rows);
       }
       case "revise": {
         const revised =
@@ -129,12 +130,16 @@ export async function verifyChange(
 /** Deletes the leftover routes that have appeared so far, and compares the live rows with the expectations. */
 async function compareRows(
   session: ChangeSession,
-  { outcome, request, scope }: ExpectedChange,
+  expected: ExpectedChange,
   reporter: ChangeOptions["reporter"],
 ): Promise<Partial<Comparison>> {
+  const { outcome, request, scope } = expected;
   const cleanupFailure = await removeLeftoverRoutes(session, request.detachments ?? []);
   if (cleanupFailure !== null) return { cleanupFailure };
   const deployment = await session.refresh();
+  // The rows of an unreadable zone would appear to be deleted, so the previous observation remains.
+  const outages = outcome === null ? [] : listNewOutages(deployment, expected);
+  if (outages.length > 0) return { pending: outages, isGoalPending: true };
   const observed = outcome === null ? NOTHING_COMPARED : observeOutcome(session.deployment(scope), outcome);
   const reason = request.findPendingReason?.(deployment) ?? null;
   const revert = request.findRevert?.(deployment) ?? null;
@@ -142,6 +147,17 @@ async function compareRows(
   reporter?.onVerifying?.(reason ?? (first === undefined ? null : `${first.zone}: ${first.text}`));
   const pending = reason === null ? observed.pending : [{ zone: null, text: reason }, ...observed.pending];
   return { ...observed, pending, isGoalPending: reason !== null, revert };
+}
+
+/** Reports the affected zones that have become unreadable since the change was planned. */
+function listNewOutages(
+  deployment: DeploymentState,
+  { components, unknownZones, request }: ExpectedChange,
+): Problem[] {
+  const ignored = [...unknownZones, ...(request.retiredZones ?? [])];
+  return [...new Set(components.map(({ zone }) => zone))]
+    .filter((zone) => deployment.zones.get(zone)?.kind === "unread" && !ignored.includes(zone))
+    .map((zone) => ({ zone, text: "the zone's databases can no longer be read" }));
 }
 
 /** Omits the controllers that have resumed because the change has repaired the cause, as a restore does. */

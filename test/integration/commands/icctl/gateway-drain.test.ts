@@ -5,8 +5,10 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { drainGateway } from "#operations/index";
+import { ChangeSession } from "#operations/pipeline/index";
 import { joinCtlCommands } from "#test/harness/command-line";
-import { expireWaits } from "#test/harness/expiring-waits";
+import { createExpiringLimits, expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
@@ -14,6 +16,7 @@ import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import { runOrThrow } from "#test/harness/programs/process";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { getEndpoints } from "#test/harness/zones/endpoints";
 import { acknowledgeNbCfg, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import { selectRows, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
 import { assignGateways, startDeployment } from "./gateway-deployment.ts";
@@ -204,6 +207,25 @@ test("a port does not move away from the gateway that a zone without a controlle
 
   await az1.close();
   await expectRefusal("gateway drain gw1 --dry-run", "error: az1: the controller is not running");
+});
+
+test("a drain is rolled back if a zone that has not followed becomes unreadable, and reports no loss there", async () => {
+  const { sandbox, az2, readPriorities } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
+  const limits = createExpiringLimits(
+    /^verification: az2: .*can no longer be read/,
+    /^(controller|northd) az2:/,
+  );
+  await using session = await ChangeSession.open(getEndpoints(sandbox), limits);
+  const loseNb = async () => {
+    await sandbox.processes.get("az2/nb")?.stop();
+    await session.catchUpDatabase({ database: "nb", zone: 1 }, 1);
+  };
+  await az2.close();
+  const reporter = { onPlan: loseNb };
+  const { verification } = await drainGateway(session, "gw1", { force: true, reporter });
+  expect(verification).toMatchObject({ result: "rolled-back" });
+  expect(JSON.stringify(verification)).not.toContain("az2 loses");
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
 });
 
 test("with a zone that runs from cron, only an undrain moves a port without a waiver, and no move is rolled back", async () => {
