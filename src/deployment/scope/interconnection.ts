@@ -8,7 +8,7 @@ import {
   ROUTER_PORT_OPTION,
   TRANSIT_SWITCH_KEY,
 } from "#core/schema/keys/index";
-import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
 import type { ScopedDatabase } from "./scoped-database.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
 import { isDisconnected, listPorts } from "./scoped-zone.ts";
@@ -42,7 +42,7 @@ export function listAttachedRows(zone: ScopedZone) {
   nb.request("Logical_Switch", { column: "other_config" });
   nb.request("Logical_Router_Static_Route", { column: "external_ids" });
   const switches = [
-    ...nb.filterFetched("Logical_Switch", "has an interconnection key", (row) => hasKey(row.other_config)),
+    ...nb.filterFetched("Logical_Switch", "has an interconnection key", hasSwitchKey),
     ...[...datapaths].flatMap((uuid) => nb.list("Logical_Switch", "_uuid", uuid)),
   ];
   // A CMS can schedule any router on another zone's gateway by mistake.
@@ -109,6 +109,10 @@ export function listExchangedSetNames(icSb: ScopedDatabase<"icSb">, { nb, sb }: 
   const learned = nb.list("Address_Set", "external_ids", "true", LEARNED_ADDRESS_SET_KEY.name);
   const withOptions = sb.find("Address_Set", { column: "options" }) ?? [];
   return [...icSb.listAll("Address_Set"), ...learned, ...withOptions].map(({ name }) => name);
+}
+
+function hasSwitchKey({ other_config }: LogicalSwitch): boolean {
+  return hasKey(other_config);
 }
 
 function hasKey(...maps: readonly ReadonlyMap<string, string>[]): boolean {

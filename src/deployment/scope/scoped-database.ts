@@ -202,7 +202,10 @@ export class ScopedDatabase<D extends DatabaseName> {
     return this.find(table, null) ?? [];
   }
 
-  /** Returns the rows that were read so far and satisfy a predicate. `index` names the predicate. */
+  /**
+   * Returns the rows that were read so far and satisfy a predicate. `index` names the predicate. The table keeps
+   * `matches`, so declare it at module level: a closure would keep its search in memory.
+   */
   filterFetched<T extends TableOf<D>>(table: T, index: string, matches: (row: RowOf<D, T>) => boolean) {
     // The casts are safe because the rows come from `table`.
     const getKey = (row: AnyRow) => matches(row as RowOf<D, T>) || undefined;
