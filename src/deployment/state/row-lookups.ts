@@ -24,12 +24,16 @@ export function findMatchingRows(table: ReplicaTable, { column, key, value }: Ro
     return row === undefined ? [] : [row];
   }
   const name = value === undefined ? `${column}:` : key === undefined ? column : `${column}:${key}`;
-  return getOrCreate(getIndexes(table), name, () => {
-    if (name === column) return table.index([column]);
-    const getEntry = (map: ReadonlyMap<unknown, string>) =>
-      key === undefined ? map.size > 0 || undefined : map.get(key);
-    return table.indexBy(name, ({ [column]: map }) => (map instanceof Map ? getEntry(map) : undefined));
-  }).find(value ?? true);
+  return getOrCreate(getIndexes(table), name, () =>
+    name === column ? table.index([column]) : table.indexBy(name, createEntryReader(column, key)),
+  ).find(value ?? true);
+}
+
+/** Returns a key function for a map column. A closure of the caller would keep its `ReadSet` in memory. */
+function createEntryReader(column: string, key: string | undefined) {
+  const getEntry = (map: ReadonlyMap<unknown, string>) =>
+    key === undefined ? map.size > 0 || undefined : map.get(key);
+  return ({ [column]: map }: AnyRow) => (map instanceof Map ? getEntry(map) : undefined);
 }
 
 /** A search makes several lookups for each port, and finding an index costs more than using it. */

@@ -35,7 +35,7 @@ export interface ReplicaTable<R extends { readonly _uuid: Uuid } = AnyRow, C ext
   /**
    * Returns a cached index on a computed key. `name` must be unique within the table, and the `key` function
    * must be deterministic. A row is indexed under each key that the function returns. If the function returns
-   * undefined, the row is not indexed.
+   * undefined, the row is not indexed. The table keeps the function, and thus the variables of its enclosing scopes.
    * @example table.indexBy("interconn-ts", (ls) => ls.other_config.get("interconn-ts"))
    */
   indexBy(name: string, key: (row: R) => IndexKey | readonly IndexKey[] | undefined): Index<R>;
