@@ -13,7 +13,7 @@ import type { ProblemError } from "#core/util/problem";
 import type { DatabaseId } from "../state/database-id.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import { uniteSelectors } from "../state/deployment-scope.ts";
-import type { DeploymentState } from "../state/deployment-state.ts";
+import type { AnyRowSource, DeploymentState } from "../state/deployment-state.ts";
 import { findRows, getTable } from "../state/deployment-state.ts";
 import { ReadSet } from "../state/read-set.ts";
 import type { RowCollector } from "./row-collector.ts";
@@ -40,7 +40,7 @@ export class ScopeTracker {
   #added: DomainSelector = {};
   /**
    * The routers and switches that any earlier search found attached to the interconnection. Later searches
-   * keep selecting them, so that a detached router does not appear to be deleted.
+   * keep selecting them, so that a detached router does not appear to be deleted. A full search drops the deleted rows.
    */
   readonly #attached = new Map<string, NonNullable<DomainSelector["rows"]>[number]>();
 
@@ -99,6 +99,11 @@ export class ScopeTracker {
     );
     if (missing.length > 0) return { missing };
     const state = buildScopedState(deployment, selector, rows, { shared: deployment.rows });
+    for (const [key, { zone, table, uuid }] of this.#attached) {
+      const nb = state.loadedZones.get(zone)?.rows.nb;
+      if (nb !== undefined && getTable(nb as AnyRowSource, table).get(uuid) === undefined)
+        this.#attached.delete(key);
+    }
     if (this.#followsChanges && selector.isInterconnection) this.#keepAttached(state);
     this.#last = { state, reads };
     return { state, error, isFull: true };

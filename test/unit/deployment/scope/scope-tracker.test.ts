@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { AnyChange } from "ovsdb-client-ts/internal";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
+import { FetchPlanner } from "#deployment/reader/fetch-planner";
 import { ScopeTracker } from "#deployment/scope/scope-tracker";
 import type { DatabaseId } from "#deployment/state/database-id";
 import { DeploymentState, findRows, getTable } from "#deployment/state/deployment-state";
@@ -75,4 +76,33 @@ test("a disabled transit port needs no full search", () => {
     fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
   );
   expect(follow(build(), disabled).isFull).toBe(false);
+});
+
+test("a full search stops looking for an attached router after its deletion", () => {
+  const requested = new Set<unknown>();
+  const planner = new FetchPlanner("nb", () => null);
+  planner.covers = (table, lookup) => {
+    if (table === "Logical_Router") requested.add(lookup?.value);
+    return true;
+  };
+  const tracker = new ScopeTracker((_, zone) => (zone === 0 ? planner : undefined), true);
+  const attached = build();
+  const [router] = attached.rows.zones[0]?.nb.table("Logical_Router") ?? [];
+  const looksForRouter = (state: DeploymentState) => {
+    requested.clear();
+    tracker.reset();
+    tracker.search(state, { isInterconnection: true });
+    return requested.has(router?._uuid);
+  };
+  const deleted = build((fixture) => {
+    for (const table of [
+      "Logical_Router",
+      "Logical_Router_Port",
+      "Logical_Router_Static_Route",
+      "Gateway_Chassis",
+    ])
+      fixture.drop("az1.nb", table);
+    fixture.drop("ic.sb", "Port_Binding", "ts1-az1");
+  });
+  expect([attached, deleted, deleted].map(looksForRouter)).toEqual([true, true, false]);
 });
