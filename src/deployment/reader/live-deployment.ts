@@ -58,6 +58,9 @@ export class LiveDeployment {
   readonly #planners = new Map<ReplicatedDatabase, FetchPlanner>();
   readonly #buffered = new BufferedRows();
   #need: Need = EVERYTHING;
+  /** The need without the domains that `include` has added. */
+  #baseNeed: Need = EVERYTHING;
+  #operationCount = 0;
   readonly #tracker: ScopeTracker;
   /** The result of the last complete search. */
   #found: DeploymentState | undefined;
@@ -97,6 +100,7 @@ export class LiveDeployment {
   /** Replaces the need by a wider one. */
   setNeed(need: Need): void {
     this.#need = need;
+    this.#baseNeed = need;
     this.#tracker.reset();
     this.#needsSearch = true;
     const routes = need.routePrefixes?.map((value) => ({ column: "ip_prefix", value }));
@@ -173,6 +177,15 @@ export class LiveDeployment {
     const { dumps, rows } = this.replicas.currentDeployment(this.#buffered);
     const { omittedDatapaths } = state.dumps;
     return markIgnoredZones(new DeploymentState({ ...dumps, omittedDatapaths }, rows));
+  }
+
+  /**
+   * Keeps the domains that `include` adds in the need, at least until the result is disposed. The domains of earlier
+   * operations are dropped if all of them have ended, so that the need of a long session does not grow.
+   */
+  beginOperation(): Disposable {
+    if (this.#operationCount++ === 0) this.#need = this.#baseNeed;
+    return { [Symbol.dispose]: () => this.#operationCount-- };
   }
 
   /** Stops replicating. The connections stay open. */

@@ -26,6 +26,7 @@ export async function attachRouter(
 ): Promise<RouterChangeResult> {
   requireArguments(arguments, { session: SESSION, spec: is.required(ATTACH_SPEC), options: CHANGE_OPTIONS });
   requireValidSettings(spec);
+  using _operation = session.live.beginOperation();
   const context = await resolveAttachmentContext(session, spec);
   // The load of the gateways is shared by all routing domains.
   session.live.addTables(session.deployment().getConfigIndex(context.zone), GATEWAY_LOAD_TABLES);

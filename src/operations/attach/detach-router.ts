@@ -44,6 +44,7 @@ export async function detachRouter(
   options: ChangeOptions = {},
 ): Promise<RouterChangeResult> {
   requireArguments(arguments, { session: SESSION, link: is.required(ROUTER_LINK), options: CHANGE_OPTIONS });
+  using _operation = session.live.beginOperation();
   const context = await resolveAttachmentContext(session, link, () => findFormerZone(session, link));
   const local = toLocalNames(context, link);
   const scopes = [{ zone: context.zone, transit: link.transit }];

@@ -109,6 +109,7 @@ export async function restoreSnapshot(
     restore: is.required(PREPARED_RESTORE),
     options: CHANGE_OPTIONS,
   });
+  using _operation = session.live.beginOperation();
   const clients: OvsdbClient<OvsSchema>[] = [];
   try {
     const targets = {
