@@ -7,6 +7,7 @@ import { waitUntil } from "../wait.ts";
 
 /** A monitor that runs until the end of the test. */
 export interface RunningMonitor {
+  readonly pid: number | undefined;
   /** `127.0.0.1:PORT`. */
   readonly address: string;
   /** Returns the standard error output so far. */
@@ -51,5 +52,5 @@ export async function startMonitor(env: NodeJS.ProcessEnv, ...args: string[]): P
       Array.from(labels.matchAll(/="([^"]+)"/g), ([, value]) => value).join(" ");
     return Object.fromEntries(Array.from(samples, ([, labels, value]) => [getKey(labels), Number(value)]));
   };
-  return { address: getAddress(), readLog: () => log, read, stop: () => stop("SIGTERM") };
+  return { pid: child.pid, address: getAddress(), readLog: () => log, read, stop: () => stop("SIGTERM") };
 }
