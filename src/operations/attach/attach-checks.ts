@@ -20,7 +20,7 @@ export function findRouterAggregateWarnings(
   { aggregate }: Pick<AttachRouterSpec, "aggregate">,
 ): Problem[] {
   const value = AGGREGATE_OPTION.get(router) ?? "";
-  if (aggregate?.length !== 0 || value === "") return [];
+  if (aggregate !== null || value === "") return [];
   const command = ["ovn-nbctl", "remove", "Logical_Router", router.name, "options", AGGREGATE_OPTION.name];
   const text = `removing the aggregates changes only the port, and router ${router.name} still has ${AGGREGATE_OPTION.name}=${value}`;
   return [

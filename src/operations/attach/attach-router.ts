@@ -55,7 +55,7 @@ function requireValidSettings({
   mac,
   gateways = [],
   switchPort,
-  learnTags = [],
+  learnTags,
 }: AttachRouterSpec): void {
   if (switchPort !== undefined) requireName("switch port", switchPort);
   for (const { chassis, priority } of gateways) {
@@ -72,14 +72,11 @@ function requireValidSettings({
       `invalid address "${invalid}": expected an IP address with a prefix length, e.g. 169.254.100.1/24`,
       { code: "invalid-argument" },
     );
-  const invalidTag = learnTags.find((tag) => tag === "" || tag.includes(","));
+  const invalidTag = learnTags?.find((tag) => tag.includes(","));
   if (invalidTag !== undefined)
-    throw new PreconditionError(
-      `invalid tag "${invalidTag}": a learned tag must not be empty or contain a comma`,
-      {
-        code: "invalid-argument",
-      },
-    );
+    throw new PreconditionError(`invalid tag "${invalidTag}": a learned tag must not contain a comma`, {
+      code: "invalid-argument",
+    });
   if (mac !== undefined && !isMacAddress(mac))
     throw new PreconditionError(`invalid MAC address "${mac}": expected e.g. 0a:00:00:00:00:01`, {
       code: "invalid-argument",

@@ -134,7 +134,7 @@ function buildRouteOptions({
   tag,
   learnTags,
 }: AttachRouterSpec): Map<string, string | null> {
-  const join = (items: readonly string[] | undefined) => (items?.length === 0 ? null : items?.join(","));
+  const join = (items: readonly string[] | null | undefined) => (items === null ? null : items?.join(","));
   const requested = [
     [FILTER_ADVERTISE_OPTION.name, join(advertise)],
     [FILTER_LEARN_OPTION.name, join(learn)],

@@ -15,6 +15,7 @@ import { DEPLOYMENT, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import { isTransitSettingKey } from "./apply-ic.ts";
 import { listAttachedPorts, listGroupPriorities, listPriorities } from "./existing-ports.ts";
 import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
+import { isRouteOption } from "./manifest.ts";
 import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
 import { chooseManifestName, selectTenantRows } from "./tenant-rows.ts";
 
@@ -150,7 +151,15 @@ function isBookkeepingKey(key: string): boolean {
 
 /** Exports the entries that match `keys`, except for bookkeeping keys. */
 function exportMap(map: ReadonlyMap<string, string>, keys = /^/): Record<string, string> {
-  return toSortedRecord([...map].filter(([key]) => keys.test(key) && !isBookkeepingKey(key)));
+  const exported = [...map].filter(([key]) => keys.test(key) && !isBookkeepingKey(key));
+  return toSortedRecord(exported.flatMap(omitEmptyEntries));
+}
+
+/** Omits the empty entries of a route option, which have no effect in NB but are invalid in a manifest. */
+function omitEmptyEntries([key, value]: [string, string]): [string, string][] {
+  if (!isRouteOption(key)) return [[key, value]];
+  const entries = value.split(",").filter((entry) => entry !== "");
+  return entries.length === 0 ? [] : [[key, entries.join()]];
 }
 
 /** Sorts by name. Router names need not be unique, so the content decides between equal names. */

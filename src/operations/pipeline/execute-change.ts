@@ -213,7 +213,7 @@ class ChangeRun<Plan extends PreparedPlan> {
   async #confirm(plan: Plan): Promise<boolean> {
     if (plan.steps.length === 0) return true;
     // The user may never answer the prompt, so stop waiting when the connections are closed.
-    const isApproved = await waitFor<boolean | undefined>(
+    const answer = await waitFor<unknown>(
       { signal: this.#driver.closedSignal },
       {
         listen: (resolve, reject) => {
@@ -223,7 +223,8 @@ class ChangeRun<Plan extends PreparedPlan> {
         timeoutMessage: () => "the plan was not confirmed",
       },
     );
-    if (!isApproved) return false;
+    // A JavaScript caller may return the text of a prompt, such as "no".
+    if (answer !== true) return false;
     await this.#acquireLock();
     if ((await this.#driver.prepare()).digest !== plan.digest)
       throw new ConflictError("the databases changed after planning");

@@ -146,6 +146,18 @@ test("a mistake in the arguments of any export throws invalid-argument and write
     [write("attachRouter", { ...link, advertize: [] }), 'did you mean "advertise"?'],
     [write("detachRouter", { ...link, dryRun: true }), 'invalid link: unknown property "dryRun"'],
     [[ovsdb, "parseSchema", {}, { checkReference: true }], 'did you mean "checkReferences"?'],
+    ...["advertise", "learn", "aggregate", "learnTags"].flatMap((key) =>
+      [[], [""], [" "], [","], ["10.0.0.0/8", ""], undefined].map((value): [Call, string] => [
+        write("attachRouter", { ...link, [key]: value }),
+        `invalid spec.${key}: the value`,
+      ]),
+    ),
+    [write("attachRouter", { ...link, tag: "" }), "use null to remove"],
+    [write("attachRouter", { ...link, tag: undefined }), "the value is undefined"],
+    [
+      [deployment, "drainZone", session, "az1", { reporter: { confirm: undefined } }],
+      "the value is undefined",
+    ],
     [write("drainZone", undefined), "missing zone"],
     [[deployment, "drainZone", session, "az1", { reporter: { confirn: callback } }], '"confirm"?'],
     [write("applyManifest", { version: 1, transit_switchs: {} }), 'did you mean "transit_switches"?'],

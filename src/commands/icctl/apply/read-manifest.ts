@@ -2,7 +2,7 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import { CommandError } from "#commands/shared/index";
-import { getManifestName } from "#operations/manifest/manifest";
+import { getManifestName, isRouteOption } from "#operations/manifest/manifest";
 import { parseManifest } from "#operations/manifest/parse-manifest";
 import { createReadError, readInputFile, readStandardInput } from "../shared/files.ts";
 
@@ -56,6 +56,11 @@ async function readManifest(file: string) {
   visit(document, {
     Scalar(_key, node) {
       if (typeof node.value === "number" && String(node.value) !== node.source) node.value = node.source;
+    },
+    // YAML parses a missing value as null, so an unset variable in a template would remove a filter.
+    Pair(_key, pair) {
+      const isMissing = pair.value === null || (isScalar(pair.value) && pair.value.source === "");
+      if (isMissing && isRouteOption(String(pair.key))) pair.value = document.createNode("");
     },
   });
   const locate = (path: readonly string[]): string => {

@@ -24,7 +24,7 @@ export function attachCommand(): Command {
     .argument("<TS>", "Transit switch, or transit router (OVN 26.03)")
     .option(
       "--address <CIDRS>",
-      "Port addresses (default: keep the existing addresses, or use the next free ones)",
+      "Port addresses; repeatable (default: keep the existing addresses, or use the next free ones)",
       parseAddresses,
     )
     .option("--mac <MAC>", "Port MAC address (default: derived from the IP address)", parseMac)
@@ -35,23 +35,23 @@ export function attachCommand(): Command {
     )
     .option(
       "--advertise <PREFIXES>",
-      "Advertise only these prefixes on this switch; `all` removes the filter",
+      "Advertise only these prefixes on this switch; repeatable; `all` removes the filter",
       parseRouteFilter,
     )
     .option(
       "--learn <PREFIXES>",
-      "Learn only these prefixes from this switch; `all` removes the filter",
+      "Learn only these prefixes from this switch; repeatable; `all` removes the filter",
       parseRouteFilter,
     )
     .option(
       "--aggregate <PREFIXES>",
-      "Advertise these aggregates instead of their more specific routes; `none` removes them",
+      "Advertise these aggregates instead of their more specific routes; repeatable; `none` removes them",
       parseAggregateList,
     )
     .option("--tag <TAG>", "Tag for advertised routes (ic-route-tag); `none` removes it")
     .option(
       "--learn-tags <TAGS>",
-      "Learn only the routes with these tags; `all` removes the rule",
+      "Learn only the routes with these tags; repeatable; `all` removes the rule",
       parseTagList,
     )
     .option("--router-port <NAME>", "Router port name (default: lrp-ROUTER-TS; ic-ROUTER-TS for Neutron)")

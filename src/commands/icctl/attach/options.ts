@@ -19,14 +19,12 @@ export interface AttachOptions extends WriteOptions {
    */
   readonly mac?: string;
   readonly gateway?: readonly GatewayPriority[];
-  /** Route filters. An empty string removes the filter. */
-  readonly advertise?: string;
-  readonly learn?: string;
-  /** The port's aggregates. An empty string removes them. */
-  readonly aggregate?: string;
+  /** The route filters, aggregates and learned tags. An empty list stands for the keyword that removes the setting. */
+  readonly advertise?: readonly string[];
+  readonly learn?: readonly string[];
+  readonly aggregate?: readonly string[];
+  readonly learnTags?: readonly string[];
   readonly tag?: string;
-  /** The comma-separated tags to learn. An empty string removes the rule. */
-  readonly learnTags?: string;
   readonly routerPort?: string;
   readonly switchPort?: string;
   readonly routes: boolean;
@@ -50,37 +48,48 @@ export function toAttachSettings(
     routes,
     wait,
   } = options;
-  const split = (text: string | undefined) => (text === "" ? [] : text?.split(","));
+  const toSetting = (list: readonly string[]) => (list.length === 0 ? null : list);
   return {
     routerPort,
     switchPort,
     addresses: address,
     mac: mac === "" ? undefined : mac,
     gateways: gateway,
-    advertise: split(advertise),
-    learn: split(learn),
-    aggregate: split(aggregate),
-    tag: tag === "none" ? null : tag,
-    learnTags: split(learnTags),
+    ...(advertise && { advertise: toSetting(advertise) }),
+    ...(learn && { learn: toSetting(learn) }),
+    ...(aggregate && { aggregate: toSetting(aggregate) }),
+    ...(tag !== undefined && { tag: tag === "none" ? null : tag }),
+    ...(learnTags && { learnTags: toSetting(learnTags) }),
     routes,
     awaitsRoutes: wait,
   };
 }
 
-// Parses comma-separated addresses in CIDR notation. For the keyword `auto`, returns an empty list instead of
-// null, because Commander treats null as a missing value. For the same reason, other options parse the
-// keyword `all` as an empty value.
-
-export function parseAddresses(text: string): string[] {
-  if (text === "auto") return [];
-  const all = text.split(",");
-  const invalid = all.find((address) => !isPortAddress(address));
-  if (invalid !== undefined)
-    throw new InvalidArgumentError(
-      `Expected addresses with a prefix length, e.g. 169.254.100.1/24; got ${invalid}.`,
-    );
-  return all;
+/**
+ * Creates the parser of a repeatable, comma-separated option. `keyword` gives an empty list instead of null, because
+ * Commander treats null as a missing value.
+ *
+ * @param findError returns why an entry is invalid
+ */
+function createListParser(keyword: string, findError: (entry: string) => string | undefined) {
+  return (text: string, previous?: readonly string[]): string[] => {
+    if (text === keyword && !previous?.length) return [];
+    const entries = text.split(",");
+    if (entries.includes(keyword) || previous?.length === 0)
+      throw new InvalidArgumentError(`"${keyword}" cannot be combined with other values.`);
+    for (const entry of entries) {
+      const error = entry.trim() === "" ? "The list has an empty entry." : findError(entry);
+      if (error !== undefined) throw new InvalidArgumentError(error);
+    }
+    return [...new Set([...(previous ?? []), ...entries])];
+  };
 }
+
+export const parseAddresses = createListParser("auto", (address) =>
+  isPortAddress(address)
+    ? undefined
+    : `Expected addresses with a prefix length, e.g. 169.254.100.1/24; got ${address}.`,
+);
 
 export function parseMac(text: string): string {
   if (text === "auto") return "";
@@ -88,33 +97,22 @@ export function parseMac(text: string): string {
   return text;
 }
 
-export function parseRouteFilter(text: string): string {
-  if (text === "all") return "";
-  const { invalid, exists } = parsePrefixList(text);
-  if (invalid.length > 0 || !exists)
-    throw new InvalidArgumentError("Expected comma-separated CIDRs, e.g. 10.0.0.0/8,fd00::/8.");
-  return text;
-}
+export const parseRouteFilter = createListParser("all", (prefix) =>
+  parsePrefixList(prefix).invalid.length > 0
+    ? "Expected comma-separated CIDRs, e.g. 10.0.0.0/8,fd00::/8."
+    : undefined,
+);
 
-/** Validates the value of --learn-tags. Returns an empty string for the keyword `all`. */
-export function parseTagList(text: string): string {
-  if (text === "all") return "";
-  if (/^(allow|block):/.test(text) || text.split(",").some((tag) => tag === "" || tag !== tag.trim()))
-    throw new InvalidArgumentError("Expected comma-separated tags, e.g. red,services, or all.");
-  return text;
-}
+export const parseTagList = createListParser("all", (tag) =>
+  /^(allow|block):/.test(tag) || tag !== tag.trim()
+    ? "Expected comma-separated tags, e.g. red,services, or all."
+    : undefined,
+);
 
-/** Validates the value of --aggregate. Returns an empty string for the keyword `none`. */
-export function parseAggregateList(text: string): string {
-  if (text === "none") return "";
-  const {
-    prefixes,
-    invalid: [first],
-  } = parseAggregates(text);
-  if (first !== undefined) throw new InvalidArgumentError(`${first.entry}: ${first.problem}`);
-  if (prefixes.length === 0) throw new InvalidArgumentError("Expected comma-separated CIDRs, or none.");
-  return text;
-}
+export const parseAggregateList = createListParser("none", (aggregate) => {
+  const [invalid] = parseAggregates(aggregate).invalid;
+  return invalid && `${invalid.entry}: ${invalid.problem}`;
+});
 
 export function parseGateway(text: string, before: readonly GatewayPriority[] = []): GatewayPriority[] {
   if (text === "auto") return [...before];

@@ -106,8 +106,9 @@ export interface ChangeReporter<Plan extends PreparedPlan = EditPlan> {
    */
   onPlan?(plan: Plan): void | Promise<void>;
   /**
-   * Approves a plan that has steps. Without this method, every plan is approved. The writer lock is not held during
-   * the call. The plan is computed again under the lock, and is committed only if it is still the same.
+   * Approves a plan that has steps by returning `true`; any other result declines it. If the key is omitted, every plan
+   * is approved, so it must not be undefined. The writer lock is not held during the call. The plan is computed again
+   * under the lock, and is committed only if it is still the same.
    */
   confirm?(plan: Plan): boolean | Promise<boolean>;
   /** Called when a concurrent write or the loss of the writer lock has invalidated the plan. `onPlan` follows. */
@@ -166,7 +167,7 @@ export const CHANGE_OPTIONS = is.object<ChangeOptions>({
   reporter: is.object<ChangeReporter>({
     onLock: is.function,
     onPlan: is.function,
-    confirm: is.function,
+    confirm: is.defined(is.function),
     onReplan: is.function,
     onCommitted: is.function,
     onVerifying: is.function,
@@ -177,7 +178,7 @@ export const CHANGE_OPTIONS = is.object<ChangeOptions>({
 export interface ChangeResult<Plan extends PreparedPlan = EditPlan> {
   /**
    * - `unchanged`: there was nothing to write
-   * - `planned`: the plan was not applied, because of `dryRun` or because `reporter.confirm` returned false
+   * - `planned`: the plan was not applied, because of `dryRun` or because `reporter.confirm` did not return true
    * - `applied`: all steps were written; `verification` shows whether they are in effect
    * - `refused`, `failed`: only in a `ChangeError`
    */

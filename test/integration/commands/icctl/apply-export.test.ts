@@ -252,6 +252,16 @@ test("apply refuses invalid addresses, gateways, options and names", { timeout: 
     ["options: { ic-route-adv: true }", "has no effect on IC_NB_Global"],
     ["transit_switches: { ts1: { other_config: { subnets: 10.9.0.0/24 } } }", 'did you mean "subnet"?'],
     [port("options: { ic-route-filter-adv: [] }"), "must not be an empty list"],
+    ...[
+      "ic-route-filter-learn",
+      "ic-route-filter-learn: ",
+      'ic-route-filter-learn: ""',
+      'ic-route-filter-adv: [""]',
+      'ic-route-deny-learn: "10.0.0.0/8,"',
+      'ic-route-tag: " "',
+      'ic-route-learn-tag-rules: "allow:"',
+    ].map((option): [string, string] => [port(`options: { ${option} }`), "has no empty entry; use null"]),
+    [zones("az1: { options: { ic-route-denylist: } }"), "has no empty entry; use null"],
     [port("network: []"), 'did you mean "networks"?'],
     [zones("az11: "), 'did you mean "az1"?'],
     [zones("az1: { routers: { lr11: } }"), 'unknown router "lr11" in zone az1 hint: did you mean "lr1"?'],
@@ -264,6 +274,23 @@ test("apply refuses invalid addresses, gateways, options and names", { timeout: 
     expect.soft({ status, errors }, manifest).toEqual({ status: 1, errors: expect.stringContaining(error) });
   }
   expect((await runOvnIc(sandbox, "export")).stdout).toBe(before);
+});
+
+test("export omits an empty filter, and null removes a filter", async () => {
+  const { sandbox, nbctl, apply } = await startWithApply();
+  await nbctl(
+    "az1",
+    "set",
+    "Logical_Router",
+    "lr1",
+    'options:ic-route-filter-adv=""',
+    "options:ic-route-filter-learn=10.0.0.0/8",
+  );
+  const listFilters = async () => (await runOvnIc(sandbox, "export")).stdout.match(/ic-route-filter-\w+/g);
+  expect(await listFilters()).toEqual(["ic-route-filter-learn"]);
+  const manifest = "zones: { az1: { routers: { lr1: { options: { ic-route-filter-learn: null } } } } }";
+  expect(await apply(manifest, "--yes")).toMatchObject({ status: 0 });
+  expect(await listFilters()).toBeNull();
 });
 
 test("apply --prune keeps a transit switch that is in use when IC-SB has lost its ports", async () => {

@@ -277,7 +277,7 @@ test("attach rejects settings that are invalid for the router before writing", a
   expect(await output("--gateway=gw2")).toContain(
     "gw2 of port lr1-ts1 on router lr1 belongs to another zone",
   );
-  expect(await output("--advertise=all,10.0.0.0/8")).toContain("Expected comma-separated CIDRs");
+  expect(await output("--advertise=all,10.0.0.0/8")).toContain("cannot be combined with other values");
   expect(await output("--address=169.254.100.2/24")).toContain(
     "ts1-az2 of zone az2 on ts1 both have 169.254.100.2",
   );

@@ -137,6 +137,15 @@ test("another change commits during a prompt, and the prompt is repeated with a 
   expect(prompts).toBe(2);
 });
 
+test("confirm approves a plan only by returning true", async () => {
+  const session = await openSession((await startIcNb()).remote);
+  for (const answer of ["no", 1, { confirmed: false }, undefined, true]) {
+    const reporter = { confirm: async () => answer as boolean };
+    const { status } = await library.reserveAddresses(session, { transitSwitch: "ts1" }, { reporter });
+    expect(status).toBe(answer === true ? "applied" : "planned");
+  }
+});
+
 test("planning lets connections respond, and ignores the changes that arrive meanwhile", async () => {
   const north = await startIcNb();
   const session = await openSession(north.remote);

@@ -30,7 +30,8 @@ export async function confirmChanges(): Promise<boolean> {
 
 /** Prints plans, and shows a progress line. Call `end` before printing the result. */
 export class TerminalReporter implements ChangeReporter {
-  readonly confirm?: () => Promise<boolean>;
+  /** `declare` keeps the property absent with --yes, because it must not be undefined. */
+  declare readonly confirm?: () => Promise<boolean>;
   readonly #command: string;
   readonly #lockNotices: LockNotices;
   readonly #options: ReportOptions;

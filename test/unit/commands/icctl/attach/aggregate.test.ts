@@ -13,11 +13,11 @@ test.each([
 
 test("--aggregate none warns only if the router has aggregates", () => {
   const router = { name: "lr1", options: new Map([["ic-route-aggregate", "10.1.0.0/22"]]) };
-  expect(findRouterAggregateWarnings("az1", router, { aggregate: [] }).map(toProblemJson)[0]?.hint).toContain(
-    "ovn-nbctl remove Logical_Router lr1 options ic-route-aggregate",
-  );
+  expect(
+    findRouterAggregateWarnings("az1", router, { aggregate: null }).map(toProblemJson)[0]?.hint,
+  ).toContain("ovn-nbctl remove Logical_Router lr1 options ic-route-aggregate");
   expect(findRouterAggregateWarnings("az1", router, {})).toEqual([]);
-  expect(findRouterAggregateWarnings("az1", { ...router, options: new Map() }, { aggregate: [] })).toEqual(
+  expect(findRouterAggregateWarnings("az1", { ...router, options: new Map() }, { aggregate: null })).toEqual(
     [],
   );
 });
