@@ -95,10 +95,8 @@ export const transitRouterPortReconciler: Reconciler = {
     if (isLocalChassis(view, icNbPort.chassis))
       planIcPortBinding(view, plan, port, binding, { leader: false });
     else releaseMovedPort(view, plan, port, icNbPort.chassis, binding);
-    // As in OVN, the zone that owns the binding keeps the router port only while the port's chassis exists.
-    const hasLostChassis =
-      binding?.availability_zone === view.zone && !view.sbIndexes.chassisByName.has(icNbPort.chassis);
-    const usable = hasLostChassis ? undefined : getUsableBinding(binding, port);
+    // The router port does not depend on the Chassis row, which a restart of ovn-controller can delete.
+    const usable = getUsableBinding(binding, port);
     planRouterPort(view, plan, name, usable && { icNbPort, router, binding: usable });
   },
 };

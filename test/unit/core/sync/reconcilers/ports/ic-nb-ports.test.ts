@@ -185,6 +185,28 @@ describe("an IC-NB transit router port", () => {
       operations: [expectedRouterPort],
     },
     {
+      name: "keeps its router port and local options while its chassis is missing",
+      given: mergeRows(twoZones(), routerBinding(), {
+        ...transitRouterPort(),
+        nb: {
+          Logical_Router: [{ name: "tr1", options: { "interconn-tr": "tr1" }, ports: ["trp1"] }],
+          Logical_Router_Port: [
+            {
+              name: "trp1",
+              mac: "02:00:00:00:00:01",
+              networks: ["10.5.0.1/24"],
+              options: {
+                "interconn-tr": "trp1",
+                "requested-chassis": "gw1",
+                "requested-tnl-key": "5",
+                gateway_mtu: "1442",
+              },
+            },
+          ],
+        },
+      }),
+    },
+    {
       name: "becomes a router port in other zones too",
       given: mergeRows(twoZones(), transitRouterPort(), routerBinding({ availability_zone: "az2" })),
       operations: [expectedRouterPort],
