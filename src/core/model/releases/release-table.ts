@@ -161,6 +161,14 @@ export const CONTROLLER_BEHAVIORS = {
   "withdraws-invalid-routes": { since: [], source: COMPARISON },
   /** The discard route of an aggregate is not advertised. */
   "withholds-aggregate-discard-routes": { since: [], source: AGGREGATE_EXTENSION },
+  /** A backend whose port has been bound, and is now down, unbound or deleted, is reported as offline. */
+  "reports-stopped-backends": { since: [], source: COMPARISON },
+  /** A zone requests a service monitor under its current name, even if IC-SB has the same request under another. */
+  "requests-monitors-per-zone": { since: [], source: COMPARISON },
+  /** The advertised routes of a transit port are deleted when its type is no longer `router`. */
+  "withdraws-routes-of-retyped-ports": { since: [], source: COMPARISON },
+  /** The zone that owns a port that IC-NB declares keeps its NB row while the port's chassis is missing. */
+  "keeps-ports-of-missing-chassis": { since: [], source: COMPARISON },
   /** Columns that OVN writes only when it inserts a row are kept up to date. */
   "updates-all-columns": { since: [], source: COMPARISON },
 } as const satisfies Record<string, ReleaseRange>;

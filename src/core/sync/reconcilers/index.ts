@@ -25,7 +25,8 @@ export { getDenyListOption, passesPrefixRules } from "./routes/route-filters.ts"
 export { ROUTE_QUOTA } from "./routes/route-guards.ts";
 export { countSkippedOffers } from "./routes/tag-index.ts";
 export { acceptsTag, checkTag, getTagRules } from "./routes/tag-rules.ts";
-export { SERVICE_MONITORS_FEATURE } from "./service-monitors/tables.ts";
+export { isBackendStopped } from "./service-monitors/stopped-backends.ts";
+export { backendKey, getMonitorIndexes, SERVICE_MONITORS_FEATURE } from "./service-monitors/tables.ts";
 export type { RouteRejection } from "./shared/rejection.ts";
 export { DISCARD_WARNINGS, describeRejection } from "./shared/rejection.ts";
 export type { RuleEvaluation } from "./shared/rules.ts";

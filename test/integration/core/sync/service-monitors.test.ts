@@ -147,7 +147,43 @@ describe("service monitors", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listLocalMonitors(az1)[0]?.[4]).toBeNull();
   });
 
-  it("are deleted with their port or their request", async () => {
+  it("report a stopped backend as offline until a probe succeeds, with the daemon and with sync", async () => {
+    const { sandbox, az1, az2, settled, southbound, bind } = await startWithServiceMonitor();
+    const passProbe = () =>
+      southbound("az2", (transaction, replica) => {
+        for (const row of replica.table("Service_Monitor"))
+          transaction.update("Service_Monitor", row._uuid, { status: "online" });
+      });
+    const deletePort = () =>
+      southbound("az2", (transaction, replica) => {
+        for (const row of replica.table("Port_Binding")) transaction.delete("Port_Binding", row._uuid);
+      });
+    const steps = [
+      [passProbe, "online"],
+      [() => bind(null), "offline"],
+      [() => bind("gw2"), "offline"],
+      [passProbe, "online"],
+      [deletePort, "offline"],
+      [() => bind(null), "offline"],
+      [() => bind("gw2"), "offline"],
+    ] as const;
+    const runSteps = async (reconcile: () => Promise<unknown>) => {
+      for (const [index, [change, status]] of steps.entries()) {
+        await change();
+        await reconcile();
+        expect(listLocalMonitors(az1)[0]?.[4], `step ${index}`).toBe(status);
+      }
+    };
+    await bind("gw2");
+    await runSteps(settled);
+    await az2.close();
+    await runSteps(async () => {
+      await syncOnce(sandbox, "az2");
+      await settle(sandbox, az1);
+    });
+  });
+
+  it("are deleted with a port that was never bound, or with their request", async () => {
     const { az1, az2, settled, southbound, bind } = await startWithServiceMonitor();
     await southbound("az2", (transaction, replica) => {
       for (const row of replica.table("Port_Binding")) transaction.delete("Port_Binding", row._uuid);

@@ -34,6 +34,7 @@ import {
   MONITOR_OPTIONS,
   SUPPORTED_MONITOR_TYPE,
 } from "./monitor-guards.ts";
+import { isBackendStopped } from "./stopped-backends.ts";
 import {
   backendKey,
   getMonitorIndexes,
@@ -258,7 +259,7 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
 
 /**
  * Runs a service monitor for a local backend on behalf of other zones, and copies the monitor's status to
- * IC-SB.
+ * IC-SB. A stopped backend is offline in both databases, so it stays offline until a probe succeeds.
  */
 function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
   const all = [...getMonitorIndexes(view).icSbMonitorByKey.find(key)]
@@ -271,9 +272,13 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
   // If northd has already created the same service monitor for a local load balancer, that SB row is reused
   // and never modified.
   const own = localMonitors.find((monitor) => !monitor.ic_learned);
+  const learned = localMonitors.filter((monitor) => monitor.ic_learned);
   const [first] = requests;
   const port = first && view.sbIndexes.portByName.get(first.logical_port);
-  const usable = first !== undefined && isPortUp(port) && checkMonitorSupported(plan, "icSb", first);
+  const isStopped = requests.some((request) => isBackendStopped(view, request));
+  // The row of a stopped backend outlives its port, so that a recreated port also starts offline.
+  const needsRow = isPortUp(port) || (isStopped && learned.length > 0);
+  const usable = first !== undefined && needsRow && checkMonitorSupported(plan, "icSb", first);
   const other = usable ? findSharedBackendMonitor(view, key, first) : null;
   const desired: DesiredRow<"sb", "Service_Monitor">[] = [];
   if (usable && own === undefined && other === null) {
@@ -284,14 +289,15 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
         ...getCommonColumns(first),
         options: acceptedOptions(view, plan, first),
         src_mac: mac,
-        chassis_name: chassis?.name ?? "",
+        // As in OVN, the column keeps the last chassis of an unbound port.
+        chassis_name: chassis?.name ?? learned[0]?.chassis_name ?? "",
+        ...(isStopped && { status: "offline" }),
         ic_learned: true,
         remote: false,
       },
       why: `service-monitors: IC-SB Service_Monitor of ${first.logical_port} from zone ${first.source_availability_zone}`,
     });
   }
-  const learned = localMonitors.filter((monitor) => monitor.ic_learned);
   reconcileRows(view, plan, {
     database: "sb",
     table: "Service_Monitor",
@@ -300,11 +306,12 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
     desired,
     deletionReason: (row) => `service-monitors: ${describeRemoval(view, row, first ?? all[0])}`,
   });
-  const found = own ?? learned[0] ?? other?.row;
-  if (found === undefined || !usable) return;
+  const found = usable ? (own ?? learned[0] ?? other?.row) : undefined;
+  const status = isStopped ? "offline" : found?.status;
+  if (status === undefined) return;
   for (const monitor of requests) {
-    const why = `service-monitors: SB Service_Monitor of ${monitor.logical_port}`;
-    updateRow(view, plan, "icSb", "Service_Monitor", monitor, { columns: { status: found.status }, why });
+    const why = `service-monitors: ${isStopped ? "stopped backend" : "SB Service_Monitor of"} ${monitor.logical_port}`;
+    updateRow(view, plan, "icSb", "Service_Monitor", monitor, { columns: { status }, why });
   }
 }
 

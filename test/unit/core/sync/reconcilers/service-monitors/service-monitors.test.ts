@@ -228,6 +228,50 @@ describe("a monitor that another zone requests", () => {
   ]);
 });
 
+describe("a backend that was online", () => {
+  const requested = mergeRows(twoZones(), mac, icMonitor("az2", "az1", { status: "online" }), {
+    sb: {
+      Encap: [{ _uuid: "e1", type: "geneve", ip: "10.255.0.1" }],
+      Chassis: [{ name: "hv1", encaps: ["e1"] }],
+    },
+  });
+  const probed = (more: FixtureRow<"sb", "Service_Monitor">) =>
+    sbMonitor({
+      remote: false,
+      options: {},
+      src_mac: "02:00:00:00:00:99",
+      chassis_name: "hv1",
+      status: "online",
+      ...more,
+    });
+  const reportsOffline = "icSb ~ Service_Monitor g1: status=offline";
+  const ports = { down: backend({ chassis: "hv1", up: false }), unbound: backend(), deleted: {} };
+
+  itPlans(serviceMonitorReconciler, [
+    ...Object.entries(ports).flatMap(([state, port]) => [
+      {
+        name: `goes offline in SB and IC-SB if its port is ${state}`,
+        given: mergeRows(requested, port, probed({ ic_learned: true })),
+        operations: ["sb ~ Service_Monitor m1: status=offline", reportsOffline],
+      },
+      ...["10.9.0.1", "10.9.0.2"].map((source) => ({
+        name: `goes offline only in IC-SB if its port is ${state} and northd probes it from ${source}`,
+        given: mergeRows(requested, port, probed({ src_ip: source })),
+        operations: [reportsOffline],
+      })),
+    ]),
+    {
+      name: "goes offline if northd has deleted its monitor with its port",
+      given: requested,
+      operations: [reportsOffline],
+    },
+    {
+      name: "stays online if its port was never bound",
+      given: mergeRows(requested, backend({ up: false }), probed({ ic_learned: true, chassis_name: "" })),
+    },
+  ]);
+});
+
 it.each([
   { port: "vm1", most: "1", waits: 1 },
   { port: "another", most: "1", waits: 0 },
