@@ -5,6 +5,7 @@ import type { MemoryZone } from "./memory/memory-zone.ts";
 
 /** The function `crossCheck` of each module in `analysis/cross-checks`, keyed by the module's name. */
 export interface CrossChecks {
+  readonly "idle-controllers": (lab: Lab, commands: readonly string[]) => Promise<void>;
   readonly rejections: (memoryZone: MemoryZone, messages: readonly string[]) => void;
   readonly "route-fixes": (lab: Lab, zones: readonly string[], seed: number) => Promise<void>;
 }

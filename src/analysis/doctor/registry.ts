@@ -127,6 +127,7 @@ export { northdBehind } from "./checks/zones/northd-behind.ts";
 export { releaseIncompatible } from "./checks/zones/release-incompatible.ts";
 export { rowOwnerMismatch } from "./checks/zones/row-owner-mismatch.ts";
 export { rowOwnerMissing } from "./checks/zones/row-owner-missing.ts";
+export { stoppedBackendOnline } from "./checks/zones/stopped-backend-online.ts";
 export { transitSwitchMissing } from "./checks/zones/transit-switch-missing.ts";
 export { zoneEmpty } from "./checks/zones/zone-empty.ts";
 export { zoneLabelMismatch } from "./checks/zones/zone-label-mismatch.ts";

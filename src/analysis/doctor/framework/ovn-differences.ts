@@ -1,6 +1,9 @@
 /**
  * Filters out the planned changes that a zone's OVN release would not make. Such changes are made only by
  * this project's controller or by a newer OVN release.
+ *
+ * Every deliberate difference needs an entry here. `status`, `doctor` and the verification of write commands all
+ * use the result, and the comparison tests fail if OVN's idle controller appears to be behind.
  */
 import { isRejectionEnforced } from "#analysis/explain/index";
 import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
@@ -14,6 +17,7 @@ import {
 } from "#core/model/index";
 import type { ControllerBehavior } from "#core/model/releases/releases";
 import { listAttachedRouters } from "#core/model/transit/transit-ports";
+import { hostKey } from "#core/net/port-addresses";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import {
@@ -25,7 +29,13 @@ import {
 } from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { RowDescription } from "#core/sync/plan/index";
-import { evaluateOffers } from "#core/sync/reconcilers/index";
+import {
+  backendKey,
+  evaluateOffers,
+  getMonitorIndexes,
+  isBackendStopped,
+} from "#core/sync/reconcilers/index";
+import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 import {
   detectController,
   hasControllerBehavior,
@@ -86,11 +96,15 @@ const DIFFERENCES: readonly Difference[] = [
     matches: isRegistrationOf((port) => port.type === "router" && !ROUTER_PORT_OPTION.has(port)),
   },
   { behavior: "registers-switch-ports", matches: isRegistrationOf(({ type }) => type === "switch") },
+  { behavior: "reports-stopped-backends", matches: isStatusOfStoppedBackend },
+  { behavior: "requests-monitors-per-zone", matches: isSecondMonitorRequest },
+  { behavior: "keeps-ports-of-missing-chassis", matches: isOwnPortOfMissingChassis },
 ];
 
 /** The stale rows that OVN's controller leaves behind. They are reported, but waiting does not remove them. */
 const LEFTOVERS: readonly Difference[] = [
   { behavior: "withdraws-routes-of-deleted-ports", matches: isRouteOfDeletedPort },
+  { behavior: "withdraws-routes-of-retyped-ports", matches: isRouteOfRetypedPort },
   { behavior: "deletes-routes-of-detached-router", matches: isRouteOfDetachedRouter },
   {
     behavior: "deletes-aggregate-discard-routes",
@@ -113,11 +127,20 @@ export function isOvnLeftover(zone: LoadedZone, change: Change): boolean {
   );
 }
 
-/** Matches an advertised route on a transit switch on which its zone has no port. */
+/** Matches an advertised route on a transit switch on which its zone has no port that leads to a router. */
 function isRouteOfDeletedPort({ uuid }: Change, { view }: LoadedZone): boolean {
   const route = view.icSb.Route.get(uuid);
   if (route === undefined) return false;
-  return !view.icSbIndexes.portBySwitch.find(route.transit_switch).some((port) => view.isOwnRow(port));
+  const ports = view.icSbIndexes.portBySwitch.find(route.transit_switch);
+  return !ports.some((port) => view.isOwnRow(port) && findConnectedRouterPort(view, port.logical_port));
+}
+
+/** Matches an advertised route whose next hop is behind a switch port that is no longer of type `router`. */
+function isRouteOfRetypedPort({ uuid }: Change, { view: { icSb, nbIndexes } }: LoadedZone): boolean {
+  return nbIndexes.routerPortByAddress
+    .find(hostKey(icSb.Route.get(uuid)?.nexthop ?? ""))
+    .flatMap(({ name }) => nbIndexes.switchPortByRouterPort.find(name))
+    .some(({ type }) => type !== "router");
 }
 
 /** Matches a learned route of a router that has no transit port with an address. */
@@ -184,6 +207,34 @@ function isUnmaintainedUpdate(change: Change): boolean {
       (column) => UNMAINTAINED_COLUMNS.test(column) || (isRouterPort && column === "address"),
     )
   );
+}
+
+/** Matches an update of only the status of a stopped backend. IC0223 reports the backend. */
+function isStatusOfStoppedBackend({ uuid, columns }: Change, { view }: LoadedZone): boolean {
+  const monitor = view.icSb.Service_Monitor.get(uuid) ?? view.sb.Service_Monitor.get(uuid);
+  if (monitor === undefined || Object.keys(columns).join() !== "status") return false;
+  const requests = getMonitorIndexes(view).icSbMonitorByBackend.find(backendKey(monitor));
+  return requests.some((request) => isBackendStopped(view, request));
+}
+
+/** Matches a new request for a service monitor that IC-SB already has from another zone, or from a former name. */
+function isSecondMonitorRequest({ table, action, name, columns }: Change, { view }: LoadedZone): boolean {
+  if (table !== "Service_Monitor" || action !== "insert") return false;
+  const identity = ["ip", "port", "protocol", "src_ip", "target_availability_zone"] as const;
+  const requests = getMonitorIndexes(view).icSbMonitorByPort.find(name);
+  return requests.some((request) => identity.every((column) => request[column] === columns[column]?.new));
+}
+
+/** Matches the creation of a declared port of the zone whose chassis is missing. IC0413 reports the chassis. */
+function isOwnPortOfMissingChassis({ table, action, name }: Change, { view }: LoadedZone): boolean {
+  if (action !== "insert" || (table !== "Logical_Router_Port" && table !== "Logical_Switch_Port"))
+    return false;
+  const { transitRouterPortByName, transitSwitchPortByName } = view.icNbIndexes;
+  // Only a transit switch port is valid without a chassis.
+  const chassis =
+    transitRouterPortByName.get(name)?.chassis ?? (transitSwitchPortByName.get(name)?.chassis || null);
+  const isOwn = view.icSbIndexes.portByName.get(name)?.availability_zone === view.zone;
+  return isOwn && chassis !== null && !view.sbIndexes.chassisByName.has(chassis);
 }
 
 /** Matches the registration of certain switch ports in IC-SB. */

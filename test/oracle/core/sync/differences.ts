@@ -16,8 +16,9 @@ import { isAtLeast } from "#test/harness/programs/ovn-releases";
  *
  * - `newer-release`: a later OVN release behaves like this controller.
  * - `stale-rows`: OVN leaves obsolete rows or values behind.
+ * - `lost-settings`: OVN deletes a row that is still declared, and with it the local settings.
  */
-type DifferenceReason = "newer-release" | "stale-rows";
+type DifferenceReason = "newer-release" | "stale-rows" | "lost-settings";
 
 /** A difference from one or more OVN releases. */
 export interface KnownDifference {
@@ -38,6 +39,18 @@ export const KNOWN_DIFFERENCES = {
     reason: "stale-rows",
     description:
       "After a zone is renamed, OVN leaves the old name in its IC-SB service monitors. This controller updates them.",
+  },
+  "stopped-backend": {
+    since: "26.03",
+    reason: "stale-rows",
+    description:
+      "OVN keeps the last status of a backend whose port has been bound, and is down, unbound or deleted. This controller reports it as offline, and keeps its SB monitor.",
+  },
+  "port-of-missing-chassis": {
+    since: "26.03",
+    reason: "lost-settings",
+    description:
+      "OVN deletes the NB row of a zone's own declared port while the port's chassis is missing. This controller keeps it.",
   },
   "leftover-learned-routes": {
     reason: "stale-rows",
@@ -129,6 +142,9 @@ export const KNOWN_DIFFERENCES = {
 } as const satisfies Readonly<Record<string, KnownDifference>>;
 
 export type DifferenceName = keyof typeof KNOWN_DIFFERENCES;
+
+/** The bugs of OVN that lose a route or leak a denied one. `doctor` must still report the resulting changes. */
+export const ROUTING_BUGS: readonly DifferenceName[] = ["no-router-id", "empty-denylist-entry"];
 
 /** Checks whether the detected version of a release has a difference. */
 export function hasDifference(release: OvnRelease, name: DifferenceName): boolean {

@@ -32,6 +32,17 @@ const SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "transit switch ports in IC-NB",
+    name: "handles deletion of the chassis",
+    steps: [
+      ...UNATTACHED_TOPOLOGY,
+      ["ic tsp-add ts1 vm chassis=gw1"],
+      ["ic tsp-set-addr vm '0a:00:00:00:00:01 10.9.0.1'"],
+      ["az1.sb chassis-del gw1"],
+    ],
+    differs: ["port-of-missing-chassis"],
+  },
+  {
+    rule: "transit switch ports in IC-NB",
     name: "handles a port with an unknown chassis",
     steps: [...UNATTACHED_TOPOLOGY, ["ic tsp-add ts1 vm chassis=nowhere"]],
   },

@@ -1,9 +1,13 @@
 import type { Scenario } from "./scenario.ts";
 
+const BIND_BACKEND = ["az2.sb lsp-bind vm2 hv2", "az2.sb set Port_Binding vm2 up=true"];
+/** `lsp-unbind` would also clear `up`, unlike ovn-controller. OVN's ovn-ic then recreates the monitor. */
+const UNBIND_BACKEND = ["az2.sb set Port_Binding vm2 chassis=[] up=false"];
+
 /** A load balancer in az1. Its backend, vm2, is in az2. */
 const LOAD_BALANCER_TOPOLOGY: readonly (readonly string[])[] = [
   ["az2 ls-add sw2", "az2 lsp-add sw2 vm2", "az2.sb chassis-add hv2 geneve 10.255.1.2"],
-  ["az2.sb lsp-bind vm2 hv2", "az2.sb set Port_Binding vm2 up=true"],
+  BIND_BACKEND,
   [
     "az1 ls-add sw1",
     "az1 lb-add lb1 172.30.0.1:80 10.0.2.5:80 tcp",
@@ -14,13 +18,15 @@ const LOAD_BALANCER_TOPOLOGY: readonly (readonly string[])[] = [
   ],
 ];
 
+const PROBE_SUCCEEDS = ["az2.sb set Service_Monitor {az2.sb Service_Monitor ic_learned=true} status=online"];
+
 const monitors: readonly Omit<Scenario, "rule">[] = [
   { name: "creates the monitor in the backend's zone", steps: LOAD_BALANCER_TOPOLOGY },
   {
     name: "propagates the status and option changes",
     steps: [
       ...LOAD_BALANCER_TOPOLOGY,
-      ["az2.sb set Service_Monitor {az2.sb Service_Monitor ic_learned=true} status=online"],
+      PROBE_SUCCEEDS,
       ["az1 set Load_Balancer_Health_Check {az1 Load_Balancer_Health_Check vip!=x} options:interval=7"],
     ],
   },
@@ -44,7 +50,29 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
     name: "deletes the monitor with the load balancer",
     steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 lb-del lb1"]],
   },
-  { name: "deletes the monitor with the backend", steps: [...LOAD_BALANCER_TOPOLOGY, ["az2 lsp-del vm2"]] },
+  {
+    name: "deletes the monitor with a backend that was never bound",
+    steps: [...LOAD_BALANCER_TOPOLOGY.filter((step) => step !== BIND_BACKEND), ["az2 lsp-del vm2"]],
+  },
+  {
+    name: "keeps the chassis name of an unbound backend",
+    steps: [
+      ...LOAD_BALANCER_TOPOLOGY,
+      ["az2.sb set Service_Monitor {az2.sb Service_Monitor ic_learned=true} status=offline"],
+      UNBIND_BACKEND,
+    ],
+  },
+  {
+    name: "reports a backend that is down, unbound and then deleted",
+    steps: [
+      ...LOAD_BALANCER_TOPOLOGY,
+      PROBE_SUCCEEDS,
+      ["az2.sb set Port_Binding vm2 up=false"],
+      UNBIND_BACKEND,
+      ["az2 lsp-del vm2"],
+    ],
+    differs: ["stopped-backend"],
+  },
   {
     name: "recreates deleted IC-SB monitors",
     steps: [...LOAD_BALANCER_TOPOLOGY, ["ic.sb --all destroy Service_Monitor"]],

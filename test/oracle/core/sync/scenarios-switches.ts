@@ -192,6 +192,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
       ["az1.sb chassis-del gw1"],
       gatewayCommands("az1", "gw1", "10.255.0.1"),
     ],
+    differs: ["port-of-missing-chassis"],
   },
   {
     rule: "transit router ports",

@@ -324,7 +324,7 @@ const learned: Omit<Scenario, "rule">[] = [
       ],
       [setZoneOption("az2", "ic-route-learn-default=true")],
     ],
-    differs: ["foreign-nexthop"],
+    differs: ["foreign-nexthop", "no-router-id"],
   },
   {
     name: "a next hop that is the router's own address",

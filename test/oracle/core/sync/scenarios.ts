@@ -1,6 +1,7 @@
 /** Runs every scenario with this controller and with ovn-ic from one OVN release. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SandboxOptions } from "#sandbox/index";
+import { loadCrossCheck } from "#test/harness/cross-checks";
 import { startLab } from "#test/harness/lab/releases";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
@@ -13,7 +14,7 @@ import {
   expectNothingToWrite,
   resetLabs,
 } from "./compare.ts";
-import { hasDifference, KNOWN_DIFFERENCES } from "./differences.ts";
+import { hasDifference, KNOWN_DIFFERENCES, ROUTING_BUGS } from "./differences.ts";
 import type { Scenario } from "./scenario.ts";
 import { OVN_26_09_SCENARIOS } from "./scenarios-26.09.ts";
 import { ADVERTISED_ROUTE_SCENARIOS } from "./scenarios-advertised.ts";
@@ -43,6 +44,8 @@ const SCENARIOS: readonly Scenario[] = [
   ...OVN_26_09_SCENARIOS,
 ];
 
+const expectNotBehind = await loadCrossCheck("idle-controllers");
+
 /**
  * Defines a test for each scenario that the release supports and `isSelected` accepts.
  *
@@ -71,6 +74,7 @@ export function defineScenarioTests(
       "$name",
       async ({ steps, differs }) => {
         const expected = differs?.find((name) => hasDifference(release, name));
+        const hasBug = ROUTING_BUGS.some((name) => differs?.includes(name) && hasDifference(release, name));
         let differences = 0;
         await resetLabs(labs);
         for (const commands of steps) {
@@ -85,7 +89,9 @@ export function defineScenarioTests(
             diffWithUpstream(upstream, forgiven).length === 0
           )
             await expectDropIn(labs.upstream, commands);
-          differences += diffWithUpstream(toolkit, upstream).length;
+          const { length } = diffWithUpstream(toolkit, upstream);
+          if (length > 0 && !hasBug) await expectNotBehind?.(labs.upstream, commands);
+          differences += length;
         }
         if (expected !== undefined)
           expect(differences, KNOWN_DIFFERENCES[expected].description).toBeGreaterThan(0);

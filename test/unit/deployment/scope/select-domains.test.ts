@@ -32,8 +32,8 @@ function listSelectors({ ic, loadedZones }: DeploymentState): DomainSelector[] {
   ];
 }
 
-/** The findings about rows that no router or transit switch leads to: a service monitor and a switch of the cases. */
-const OUTSIDE_ANY_DOMAIN = /^IC0208 .* backend 10\.0\.2\.5 |^IC0209 .* switch ls8:/;
+/** The findings about rows that no router or transit switch leads to: service monitors and a switch of the cases. */
+const OUTSIDE_ANY_DOMAIN = /^IC0208 .* backend 10\.0\.2\.5 |^IC0223 |^IC0209 .* switch ls8:/;
 
 const SCOPED_CASES = CASES.filter(({ code }) => SCOPED_CHECKS.some((check) => check.code === code));
 

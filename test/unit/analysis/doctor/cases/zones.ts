@@ -32,6 +32,19 @@ const addServiceMonitor = (zone: string) => (fixture: DeploymentFixture) =>
       options: { "az-name": zone },
     });
 
+/** Adds az2's health check for a deleted backend in az1, which runs OVN's controller. */
+const addDeletedBackend = (status: "online" | "offline") => (fixture: DeploymentFixture) =>
+  fixture.runOvnController("az1", "26.03.1").add("ic.sb", "Service_Monitor", {
+    _uuid: "request",
+    ip: "10.0.1.5",
+    port: 80,
+    protocol: "tcp",
+    logical_port: "vm5",
+    source_availability_zone: "az2",
+    target_availability_zone: "az1",
+    status,
+  });
+
 /** Changes az1's SB so that it contains a single router. That router does not exist in az1's NB. */
 const addSbDatapath = (router: string) => (fixture: DeploymentFixture) =>
   fixture
@@ -334,6 +347,13 @@ export const ZONE_CASES: readonly CheckCase[] = [
       `az1: ovn-nbctl set Load_Balancer ${nbUuid("Load_Balancer", "web")} ip_port_mappings:10.0.2.5="vm5:10.0.1.254:ZONE" ?`,
     ],
     nearMiss: addServiceMonitor("az2"),
+  },
+  {
+    code: "IC0223",
+    mutate: addDeletedBackend("online"),
+    findings: ["IC0223 warning"],
+    fix: [`ic: ovn-ic-sbctl list Service_Monitor ${labelToUuid("icSb", "Service_Monitor", "request")}`],
+    nearMiss: addDeletedBackend("offline"),
   },
   {
     code: "IC0209",

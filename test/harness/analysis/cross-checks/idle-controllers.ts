@@ -1,0 +1,23 @@
+/** Asserts that no command would wait for the idle controllers of a lab, however they differ from this project's. */
+import { expect } from "vitest";
+import { isOvnLeftover } from "#analysis/doctor/framework/ovn-differences";
+import { isSignificantChange } from "#analysis/doctor/framework/pending-changes";
+import { dryRunZone } from "#analysis/doctor/framework/zone-dry-run";
+import { omitIgnoredOptions } from "#analysis/explain/index";
+import type { CrossChecks } from "#test/harness/cross-checks";
+import { readLabState } from "#test/harness/deployment/lab-state";
+
+/** Fails if a difference has no entry in `ovn-differences.ts`. */
+export const crossCheck: CrossChecks["idle-controllers"] = async (lab, commands) => {
+  const { loadedZones } = omitIgnoredOptions(await readLabState(lab));
+  expect(loadedZones.size).toBeGreaterThan(0);
+  const pending = [...loadedZones.values()].flatMap((zone) =>
+    dryRunZone(zone)
+      .changes.filter((change) => isSignificantChange(change) && !isOvnLeftover(zone, change))
+      .map(
+        ({ action, table, name, columns, why }) =>
+          `${zone.name}: ${action} ${table} ${name} [${Object.keys(columns)}] (${why})`,
+      ),
+  );
+  expect(pending, `pending changes after:\n${commands.join("\n")}`).toEqual([]);
+};
