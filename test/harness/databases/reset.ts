@@ -40,3 +40,14 @@ export function backUpDatabase(sandbox: Sandbox, which: IcDatabase): () => Promi
   const contents = readFileSync(getDatabaseFile(getRemote(sandbox, which)));
   return () => whileStopped(sandbox, which, (file) => writeFileSync(file, contents));
 }
+
+/** Backs up a running database. Returns a function that runs `ovsdb-client restore`, which gives every row a new UUID. */
+export async function backUpOnline(sandbox: Sandbox, which: IcDatabase): Promise<() => Promise<void>> {
+  const remote = getRemote(sandbox, which);
+  const backup = await runProgram("ovsdb-client", ["backup", remote]);
+  const file = `${getDatabaseFile(remote)}.backup`;
+  return async () => {
+    writeFileSync(file, backup);
+    await runProgram("sh", ["-c", 'ovsdb-client restore "$0" < "$1"', remote, file]);
+  };
+}

@@ -240,3 +240,14 @@ export async function startTwoSyncedZones(options: SandboxOptions = {}): Promise
   for (const zone of ["az1", "az2", "az1"]) await syncOnce(sandbox, zone);
   return sandbox;
 }
+
+/** Like `startTwoSyncedZones`, with three zones that have recorded the identity of IC-SB. */
+export async function startThreeSyncedZones(): Promise<Sandbox> {
+  const sandbox = await startTwoSyncedZones({ azs: ["az1", "az2", "az3"] });
+  await addRouter(sandbox, "az3", 3);
+  await syncOnce(sandbox, "az3");
+  await attachToSwitch(sandbox, "az3", 3);
+  await sandbox.run("ovn-ic-sbctl", ["init"]);
+  for (const zone of ["az3", "az2", "az1"]) await syncOnce(sandbox, zone);
+  return sandbox;
+}

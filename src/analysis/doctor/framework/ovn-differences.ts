@@ -197,7 +197,7 @@ function isWithdrawalOf(isSelected: (route: Route) => boolean): Difference["matc
 
 /** The columns that OVN's controller does not update in an existing row. */
 const UNMAINTAINED_COLUMNS =
-  /^(options:(override-connected|requested-encap-ip|ic-encap-ip)|other_config:ic-vxlan_mode|external_ids:interconn-former-addresses|source_availability_zone)$/;
+  /^(options:(override-connected|requested-encap-ip|ic-encap-ip)|other_config:ic-vxlan_mode|source_availability_zone)$/;
 
 function isUnmaintainedUpdate(change: Change): boolean {
   const isRouterPort = isPlannedBy("transit-router-ports")(change);

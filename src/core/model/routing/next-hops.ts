@@ -299,7 +299,7 @@ export function findRegisteredPorts(
 }
 
 /** Lists the index keys under which a router port with an address can be found. */
-export function listRouterPortKeys(address: Address): string[] {
+function listRouterPortKeys(address: Address): string[] {
   const mac = getLinkLocalMac(address);
   return mac === null ? [formatAddress(address)] : [formatAddress(address), mac];
 }

@@ -109,8 +109,6 @@ export const MAX_RATE_OPTION = switchPortOptions.string("qos_max_rate");
 const switchPortIds = defineColumn<LogicalSwitchPort, "external_ids">("external_ids");
 /** Records that the controller, rather than the CMS, has set the port's `requested-encap-ip`. */
 export const ENCAP_MARKER_KEY = switchPortIds.string("ic-encap-ip");
-/** The addresses that a remote port had before a reset of IC-SB. The key exists only during the grace period. */
-export const FORMER_ADDRESSES_KEY = switchPortIds.string("interconn-former-addresses");
 /** The name that OpenStack shows for the port. Neutron writes it. */
 export const NEUTRON_PORT_NAME_KEY = switchPortIds.string("neutron:port_name");
 

@@ -4,27 +4,28 @@
  *
  * After IC-SB is reset, a row may be missing only because its zone has not registered it again yet. The
  * deletion of the local copy is therefore held, unless the copy has a replacement:
- * - A learned route is replaced by another learned route; see `replacesRoute`.
+ * - A learned route is replaced by another learned route; see `findReplacedRoutes`.
  * - A remote chassis or port is registered under a new name; see `isRenamed`.
  */
 
 import type { DatabaseName, ZoneView } from "#core/model/index";
-import { findSwitchForTransitSwitch, listAttachedTransitSwitches, memoizePerPass } from "#core/model/index";
+import { addressKey, networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import { detectIcSbReset } from "#core/model/recovery/ic-sb-grace-period";
-import { findAdvertisingPort, findRegisteredPorts, listRouterPortKeys } from "#core/model/routing/next-hops";
+import { findRegisteredPorts } from "#core/model/routing/next-hops";
 import { findTransitSwitchOfPort } from "#core/model/transit/transit-claims";
 import { hostKeys } from "#core/net/port-addresses";
-import { parseNexthop, unmapIpv4 } from "#core/net/prefix";
-import { ADDRESS_CHECK_OPTION, FORMER_ADDRESSES_KEY, LEARNED_ROUTE_KEY } from "#core/schema/keys/index";
-import { groupByKeys } from "#core/util/group-by";
+import { ADDRESS_CHECK_OPTION } from "#core/schema/keys/index";
+import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { DeleteOperation, PlannedOperation } from "./operations.ts";
 import { getRowName } from "./operations.ts";
+
+const STATIC_ROUTE_TABLE = "Logical_Router_Static_Route";
 
 /**
  * Splits the operations of a work item on one database into held and ready operations.
  *
- * If any deletion is held, the item's other writes wait too, because a restored IC-SB can contain outdated
- * rows of other zones. Only the deletions of replaced rows, and the writes that replace them, are then ready.
+ * Routes are always inserted and updated at once. Other writes wait for the item's held deletions, because they
+ * can depend on them. For example, two ports cannot have the same name.
  *
  * @returns the operations that need not wait, and the display names of the held rows
  */
@@ -33,73 +34,42 @@ export function holdDeletions(
   database: DatabaseName,
   operations: readonly PlannedOperation[],
 ): { readonly ready: readonly PlannedOperation[]; readonly heldRows: readonly string[] } {
-  if (database !== "nb" && database !== "sb") return { ready: operations, heldRows: [] };
-  const writes = operations.filter(({ kind }) => kind !== "delete");
-  const released = new Set<PlannedOperation>();
-  const heldRows: string[] = [];
-  for (const deletion of operations.filter((operation) => operation.kind === "delete")) {
-    const replacements = writes.filter((operation) => replacesRoute(view, operation, deletion));
-    if (replacements.length > 0 || isRenamed(view, deletion))
-      for (const operation of [deletion, ...replacements]) released.add(operation);
-    else heldRows.push(`${deletion.table} ${getRowName(deletion.old)}`);
-  }
-  const ready =
-    heldRows.length === 0 ? operations : operations.filter((operation) => released.has(operation));
-  return { ready, heldRows };
+  const deletions = operations.filter((operation) => operation.kind === "delete");
+  if ((database !== "nb" && database !== "sb") || deletions.length === 0)
+    return { ready: operations, heldRows: [] };
+  const replaced = new Set<string>();
+  for (const operation of operations)
+    for (const { _uuid } of findReplacedRoutes(view, operation)) replaced.add(_uuid);
+  const held = new Set(
+    deletions.filter((deletion) => !replaced.has(deletion.old._uuid) && !isRenamed(view, deletion)),
+  );
+  const ready = operations.filter((operation) =>
+    operation.kind === "delete"
+      ? !held.has(operation)
+      : held.size === 0 || operation.table === STATIC_ROUTE_TABLE,
+  );
+  return { ready, heldRows: Array.from(held, ({ table, old }) => `${table} ${getRowName(old)}`) };
 }
 
 /**
- * Checks whether an operation writes a learned route that replaces a deleted route in the same route table.
- * Usually, both routes lead to the same remote port. For example, if a port changes its address from
- * 169.254.100.2 to 169.254.100.9, the route via the new address replaces the route via the old one.
+ * Returns the routes that an inserted route can replace. They have its router, network and route table.
+ *
+ * A new next hop indicates that the prefix has moved, so the route can replace all of them. A next hop that the
+ * router already has is an ECMP member that has returned, for example with another origin. The other members may
+ * still return, so the route replaces only its own earlier copy.
  */
-function replacesRoute(
-  view: ZoneView,
-  operation: PlannedOperation,
-  { old, parent }: DeleteOperation,
-): boolean {
-  const route = view.icSb.Route.get(getWrittenRouteSource(operation));
-  if (route === undefined || parent === null || route.route_table !== old["route_table"]) return false;
-  const listPorts = (transitSwitch: string) => listFormerOwners(view, transitSwitch, String(old["nexthop"]));
-  if (listPorts(route.transit_switch).includes(findAdvertisingPort(view, route)?.logical_port ?? ""))
-    return true;
-  // If no remote port had the old next hop, there is no other zone to wait for, so any inserted route is a
-  // replacement. The next hop was then a router of this zone, or a port that has lost its address to another
-  // port.
-  return (
-    operation.kind === "insert" &&
-    [...listAttachedTransitSwitches(view, parent.uuid)].flatMap(listPorts).length === 0
+function findReplacedRoutes(view: ZoneView, operation: PlannedOperation): LogicalRouterStaticRoute[] {
+  if (operation.kind !== "insert" || operation.table !== STATIC_ROUTE_TABLE) return [];
+  const router = view.nb.Logical_Router.get(operation.parent?.uuid);
+  if (router === undefined) return [];
+  const { ip_prefix, nexthop, route_table } = operation.columns;
+  const routes = [...STATIC_ROUTES_BY_NETWORK.find(view, router, networkKey(String(ip_prefix)))].filter(
+    (route) => route.route_table === route_table,
   );
+  const address = addressKey(String(nexthop));
+  const copies = routes.filter((route) => addressKey(route.nexthop) === address);
+  return copies.length > 0 ? copies : routes;
 }
-
-/**
- * Returns the UUID of the IC-SB route from which an operation learns a route. Updates count too, because a
- * learned route is updated in place if another port takes over its next hop address.
- */
-function getWrittenRouteSource(operation: PlannedOperation): string | null | undefined {
-  if (operation.kind === "update") return operation.keys["external_ids"]?.[LEARNED_ROUTE_KEY.name];
-  const ids = operation.kind === "insert" ? operation.columns["external_ids"] : undefined;
-  return ids instanceof Map ? String(ids.get(LEARNED_ROUTE_KEY.name)) : undefined;
-}
-
-/** Lists the names of the remote ports that had the address `nexthop` before IC-SB was reset. */
-const listFormerOwners = memoizePerPass((view: ZoneView, transitSwitch: string, nexthop: string) => {
-  const address = parseNexthop(nexthop);
-  const keys = address === null ? [] : listRouterPortKeys(unmapIpv4(address));
-  return keys
-    .flatMap((key) => indexFormerAddresses(view, transitSwitch).get(key) ?? [])
-    .map(({ name }) => name);
-});
-
-const indexFormerAddresses = memoizePerPass((view: ZoneView, transitSwitch: string) => {
-  const ports = view.nb.Logical_Switch_Port.follow(
-    findSwitchForTransitSwitch(view, transitSwitch)?.ports ?? [],
-  );
-  return groupByKeys(
-    ports.filter(({ type }) => type === "remote"),
-    (port) => hostKeys([FORMER_ADDRESSES_KEY.get(port) ?? port.addresses.join(" ")]),
-  );
-});
 
 /**
  * Checks whether a chassis or switch port that is being deleted was renamed: IC-SB has a gateway or port with

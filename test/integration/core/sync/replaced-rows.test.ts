@@ -1,17 +1,15 @@
-/** The grace period of IC-SB releases a row as soon as its zone has registered a replacement. */
+/** The grace period of IC-SB releases a row as soon as IC-SB has a replacement. */
 
 import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { CronTestbed } from "#test/harness/cron/cron-testbed";
 import { backUpDatabase, resetDatabase } from "#test/harness/databases/reset";
 import {
-  addRouter,
-  attachToSwitch,
   createTestController,
   listLearnedRoutes,
   selectRows,
   settle,
-  startTwoSyncedZones,
+  startThreeSyncedZones,
   syncOnce,
 } from "#test/harness/zones/zones";
 
@@ -20,14 +18,10 @@ import {
  * controller, whose grace period outlasts the test.
  */
 async function startAfterReset() {
-  const sandbox = await startTwoSyncedZones({ azs: ["az1", "az2", "az3"] });
+  const sandbox = await startThreeSyncedZones();
   const nbctl = (zone: string, ...commands: string[]) =>
     sandbox.run("ovn-nbctl", ["--wait=sb", ...joinCtlCommands(...commands)], zone);
-  await addRouter(sandbox, "az3", 3);
-  await syncOnce(sandbox, "az3");
-  await attachToSwitch(sandbox, "az3", 3);
   for (const n of [2, 3]) await nbctl(`az${n}`, `lr-route-add lr1 10.9.0.0/16 10.0.${n}.9`);
-  await sandbox.run("ovn-ic-sbctl", ["init"]);
   for (const zone of ["az2", "az3", "az1"]) await syncOnce(sandbox, zone);
   await resetDatabase(sandbox, "sb");
   const az1 = createTestController(sandbox, "az1", { mode: "once" });
@@ -43,20 +37,27 @@ async function startAfterReset() {
     (await listLearnedRoutes(sandbox, "az1"))
       .filter((route) => route.startsWith(prefix))
       .map((route) => Number(route.split(".").at(-1)));
-  return { sandbox, register, listNexthops };
+  return { sandbox, nbctl, register, listNexthops };
 }
 
 const setAddress = (host: number) => `set Logical_Router_Port lr1-ts1 networks=169.254.100.${host}/24`;
 
-test("a port with a new address replaces its routes, and the ECMP route of an absent zone stays", async () => {
-  const { sandbox, register, listNexthops } = await startAfterReset();
+test("a port with a new address replaces all held routes to its prefixes, and no others", async () => {
+  const { register, listNexthops } = await startAfterReset();
   await register("az2", setAddress(52));
   expect(await listNexthops("10.0.2.")).toEqual([52]);
-  expect(await listNexthops("10.9.")).toEqual([3, 52]);
+  expect(await listNexthops("10.0.3.")).toEqual([3]);
+  expect(await listNexthops("10.9.")).toEqual([52]);
   await register("az3");
-  expect(
-    JSON.stringify(await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "external_ids")),
-  ).not.toContain("former");
+  expect(await listNexthops("10.9.")).toEqual([3, 52]);
+});
+
+test("an ECMP member that returns, even with another origin, leaves the route of an absent zone", async () => {
+  const { register, listNexthops } = await startAfterReset();
+  await register("az2");
+  expect(await listNexthops("10.9.")).toEqual([2, 3]);
+  await register("az2", "lr-route-del lr1 10.9.0.0/16", "lrp-add lr1 lr1-ls9 aa:aa:aa:aa:02:09 10.9.0.1/16");
+  expect([await listNexthops("10.9.0.0/"), await listNexthops("10.9.0.1/")]).toEqual([[3], [2]]);
 });
 
 test("two ports that exchange their addresses replace their own routes", async () => {
@@ -88,9 +89,28 @@ test("the former name of a port in a restored database file replaces nothing", a
   expect(await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name")).toContainEqual(["renamed"]);
 });
 
-test("another zone's route to the same prefix replaces nothing", async () => {
+test("another zone's route to the same prefix replaces a held route", async () => {
   const { register, listNexthops } = await startAfterReset();
-  await register("az3", "--ecmp lr-route-add lr1 10.0.2.0/24 10.0.3.9");
+  await register("az3", "lr-route-add lr1 10.0.2.0/24 10.0.3.9");
+  expect(await listNexthops("10.0.2.")).toEqual([3]);
+});
+
+test("a route in another route table is learned, and replaces nothing", async () => {
+  const { nbctl, register, listNexthops } = await startAfterReset();
+  const selectTable = "set Logical_Router_Port lr1-ts1 options:route_table=blue";
+  await nbctl("az1", selectTable);
+  await register("az3", selectTable, "--route-table=blue lr-route-add lr1 10.0.2.0/24 10.0.3.9");
+  expect((await listNexthops("10.0.2.")).sort()).toEqual([2, 3]);
+});
+
+test("a filtered route, and a new address without routes, replace nothing", async () => {
+  const { nbctl, register, listNexthops } = await startAfterReset();
+  await nbctl("az1", "set Logical_Router_Port lr1-ts1 options:ic-route-filter-tag=blocked");
+  await register(
+    "az3",
+    "set Logical_Router_Port lr1-ts1 options:ic-route-tag=blocked",
+    "lr-route-add lr1 10.0.2.0/24 10.0.3.9",
+  );
   expect(await listNexthops("10.0.2.")).toEqual([2]);
   await register("az2", setAddress(52), "set NB_Global . options:ic-route-adv=false");
   expect(await listNexthops("10.0.2.")).toEqual([2]);

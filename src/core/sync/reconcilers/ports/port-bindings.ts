@@ -37,7 +37,6 @@ import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
 import { reportReclaimedRow } from "../shared/diagnostics.ts";
 import { createKeyListMapper } from "../shared/quota.ts";
-import { listReaddressedPorts, listReplaceablePorts } from "./former-addresses.ts";
 import {
   findPeerRouterId,
   getGatewayColumns,
@@ -53,6 +52,7 @@ import {
   mayAffectAddresses,
 } from "./remote-port-addresses.ts";
 import { planRemotePort, warnPortNameTaken } from "./remote-ports.ts";
+import { listReplaceablePorts } from "./renamed-ports.ts";
 import { getPortIndexes, PORT_CONDITIONS, PORT_ENCAPS_FEATURE } from "./tables.ts";
 
 const LOCAL_PORT_TYPES = new Set(["router", "switch"]);
@@ -65,10 +65,10 @@ export const portBindingReconciler: Reconciler = {
   dependsOnLeader: false,
   watches: {
     nb: {
-      NB_Global: (change, view) =>
+      NB_Global: (change) =>
         [STRICT_OPTION, ADDRESS_CHECK_OPTION, PORT_QUOTA.option].some((key) => isOptionChanged(change, key))
           ? ALL_KEYS
-          : listReaddressedPorts(view),
+          : [],
       Logical_Router_Port: (change, view) => [
         ...(isColumnChanged(change, "mac") ||
         isColumnChanged(change, "networks") ||
@@ -143,7 +143,6 @@ export const portBindingReconciler: Reconciler = {
         }),
     },
     icSb: {
-      IC_SB_Global: (_change, view) => listReaddressedPorts(view),
       // Find the gateway both by name and by reference. Another zone writes `Encap.gateway_name`, so the name
       // may not match the gateway that references the encap.
       Encap: (change, view) =>

@@ -4,7 +4,6 @@ import { findSwitchForTransitSwitch, icPortRef, switchPortRef } from "#core/mode
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
 import {
   ENCAP_MARKER_KEY,
-  FORMER_ADDRESSES_KEY,
   REQUESTED_CHASSIS_OPTION,
   REQUESTED_ENCAP_OPTION,
   TUNNEL_KEY_OPTION,
@@ -14,7 +13,6 @@ import type { DesiredRow, Plan } from "#core/sync/plan/index";
 import { reconcileRows, updateRow } from "#core/sync/plan/index";
 import type { Rejection } from "../shared/rejection.ts";
 import { describeRejection } from "../shared/rejection.ts";
-import { selectFormerAddresses } from "./former-addresses.ts";
 import { findRemoteChassis } from "./gateway-failover.ts";
 import { checkPortName, PORT_QUOTA } from "./port-guards.ts";
 import { checkPortAddress, sanitizeRemoteAddresses } from "./remote-port-addresses.ts";
@@ -65,10 +63,7 @@ export function planRemotePort(
       columns: { addresses },
       mapKeys: {
         options: { [TUNNEL_KEY_OPTION.name]: String(wanted.tunnel_key), ...encap.options },
-        external_ids: {
-          ...encap.external_ids,
-          [FORMER_ADDRESSES_KEY.name]: selectFormerAddresses(view, remote, addresses),
-        },
+        external_ids: encap.external_ids,
       },
       initial: () => ({ name: wanted.logical_port, type: "remote", up: true }),
       why: `port-bindings: IC-SB Port_Binding ${wanted.logical_port} on ${wanted.transit_switch} of another zone`,

@@ -82,39 +82,6 @@ const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
     { database: "icNb", edits: [{ update: "Transit_Router_Port", uuid: "trp1", row: { chassis: "gw9" } }] },
     updateSb("Chassis", "gw1", { name: "gw9" }),
   ],
-  // A remote port records its former address until IC-SB has the recorded identity again.
-  "port-bindings icSb.IC_SB_Global": [
-    updateNb("NB_Global", "NB_Global", {
-      external_ids: { "interconn-sb": fixtureUuid("icSb", "IC_SB_Global", "restored") },
-    }),
-    {
-      database: "icSb",
-      edits: [
-        {
-          insert: "Port_Binding",
-          row: {
-            _uuid: "far",
-            logical_port: "far",
-            transit_switch: "ts1",
-            availability_zone: "az2",
-            tunnel_key: 99,
-            address: "0a:00:00:00:09:01",
-          },
-        },
-      ],
-    },
-    {
-      database: "icSb",
-      edits: [{ update: "Port_Binding", uuid: "far", row: { address: "0a:00:00:00:09:02" } }],
-    },
-    {
-      database: "icSb",
-      edits: [
-        { delete: "IC_SB_Global", uuid: "IC_SB_Global" },
-        { insert: "IC_SB_Global", row: { _uuid: "restored" } },
-      ],
-    },
-  ],
   "ic-route-usable-only": [
     ...ENABLE_USABLE_ONLY,
     updateNb("BFD", "b1", { status: "down" }),
