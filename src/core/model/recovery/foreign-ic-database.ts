@@ -2,17 +2,12 @@
  * Detects an IC database that lacks the rows that a zone has copied from it. Either the remotes are wrong, or the
  * database was recreated. `doctor` reports the result as IC0211, and the controller uses it to protect the zone.
  */
-import {
-  IC_NB_UUID_KEY,
-  IS_REMOTE_KEY,
-  REQUESTED_CHASSIS_OPTION,
-  TRANSIT_ROUTER_OPTION,
-} from "../../schema/keys/index.ts";
+import { IC_NB_UUID_KEY } from "../../schema/keys/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { IcDatabaseName } from "../tables/databases.ts";
 import { SCHEMAS } from "../tables/databases.ts";
 import { isLearnedRoute } from "../tables/keys.ts";
-import { hasRemoteChassis } from "../transit/transit-ports.ts";
+import { hasRemoteChassis, isRemoteRouterPort } from "../transit/transit-ports.ts";
 import { nbGlobalRef } from "../zone/zone-options.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
 import type { OrphanedResources } from "./ic-database-reset.ts";
@@ -23,6 +18,7 @@ import {
   getRecordedIcNbUuid,
   IC_NB_RESET_REASON,
   listMissingResources,
+  listUsedResources,
 } from "./ic-database-reset.ts";
 
 export const FOREIGN_IC_REASON = "ic-database-foreign";
@@ -35,18 +31,17 @@ type IcRemotes = Readonly<Record<IcDatabaseName, string>>;
  *
  * If NB records the UUID of IC-NB, `findOrphans` decides. OVN's controller records no UUID. In that case,
  * IC-NB is foreign if both of these conditions hold:
- * - IC-NB lacks all of the zone's transit switches. For a zone without any, the transit routers are compared.
+ * - IC-NB lacks all transit switches that the zone uses. If it uses none, the transit routers are compared.
  * - The zone has chassis, routes or ports from other zones.
  */
 export function detectForeignIcNb(view: ZoneView): OrphanedResources | null {
   if (getRecordedIcNbUuid(view) !== null) return findOrphans(view);
   const missing = listMissingResources(view);
-  const switchCount = [...view.nbIndexes.switchByTransitSwitch.keys()].length;
-  const routerCount = [...view.nbIndexes.routerByTransitRouter.keys()].length;
+  const { switches, routers } = listUsedResources(view);
   const lacksAll =
-    switchCount > 0
-      ? missing.switches.length === switchCount
-      : routerCount > 0 && missing.routers.length === routerCount;
+    switches.size > 0
+      ? missing.switches.length === switches.size
+      : routers.size > 0 && missing.routers.length === routers.size;
   return lacksAll && (hasRemoteChassis(view) || hasRemoteRoutesOrPorts(view)) ? missing : null;
 }
 
@@ -110,7 +105,7 @@ export function describeForeignInterconnection(view: ZoneView, remotes: IcRemote
 
 /**
  * Checks whether a controller that has refused the IC databases may evaluate them again. It may if IC-NB has
- * all of the zone's transit switches, routers and declared ports, or if `IC_NB_UUID_KEY` is set in NB.
+ * all transit switches, routers and declared ports that the zone uses, or if `IC_NB_UUID_KEY` is set in NB.
  *
  * A partial restore is not enough. For example, a controller that resumed as soon as ts1 was restored would
  * delete the zone's copy of ts2.
@@ -127,12 +122,10 @@ function hasLearnedRoutes({ nb }: ZoneView): boolean {
 }
 
 function hasRemoteRoutesOrPorts(view: ZoneView): boolean {
-  const { nb, nbIndexes, sbIndexes } = view;
+  const { nb, nbIndexes } = view;
   const hasSwitchPort = [...nb.Logical_Switch_Port].some(
     (port) => port.type === "remote" && nbIndexes.switchByPort.has(port._uuid),
   );
-  const hasRouterPort = [...nb.Logical_Router_Port]
-    .filter((port) => TRANSIT_ROUTER_OPTION.has(port))
-    .some((port) => IS_REMOTE_KEY.get(sbIndexes.chassisByName.get(REQUESTED_CHASSIS_OPTION.get(port))));
+  const hasRouterPort = [...nb.Logical_Router_Port].some((port) => isRemoteRouterPort(view, port));
   return hasSwitchPort || hasRouterPort || hasLearnedRoutes(view);
 }

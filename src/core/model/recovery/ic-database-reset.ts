@@ -6,12 +6,19 @@
  * database.
  */
 
-import { IC_NB_UUID_KEY, IC_SB_UUID_KEY } from "../../schema/keys/index.ts";
+import {
+  IC_NB_UUID_KEY,
+  IC_SB_UUID_KEY,
+  TRANSIT_ROUTER_OPTION,
+  TRANSIT_SWITCH_KEY,
+  TRANSIT_SWITCH_PORT_OPTION,
+} from "../../schema/keys/index.ts";
 import { summarizeNames } from "../../util/summarize-names.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { IcDatabaseName } from "../tables/databases.ts";
 import { memoizePerPass } from "../tables/memoize.ts";
 import { TRANSIT_ROUTERS_FEATURE, TRANSIT_SWITCH_PORTS_FEATURE } from "../tables/schema-features.ts";
+import { isRemoteRouterPort } from "../transit/transit-ports.ts";
 import { nbGlobalRef } from "../zone/zone-options.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
 
@@ -31,9 +38,8 @@ export interface OrphanedResources {
 }
 
 /**
- * Returns the local transit switches, routers and ports that are missing from IC-NB because that database was
- * replaced. Returns null if there are none. The controller suspends all writes as long as such resources
- * exist.
+ * Returns the transit switches, routers and ports that are in use, and are missing from IC-NB because that database
+ * was replaced. Returns null if there are none. The controller suspends all writes as long as such resources exist.
  */
 export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | null => {
   if (!isIcDatabaseReplaced(view, "icNb")) return null;
@@ -41,18 +47,46 @@ export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | 
   return missing.switches.length + missing.routers.length + missing.ports.length === 0 ? null : missing;
 });
 
-/** Lists the local transit switches, routers and declared ports that IC-NB lacks. */
+/**
+ * Lists the names of the transit switches and routers on which the zone has a port of its own, and of all declared
+ * ports on them. A port whose row has not been read counts as the zone's own, so that it stays protected.
+ */
+export function listUsedResources(view: ZoneView) {
+  const { Logical_Switch_Port: switchPorts, Logical_Router_Port: routerPorts } = view.nb;
+  const { switchByTransitSwitch, routerByTransitRouter } = view.nbIndexes;
+  const switches = [...switchByTransitSwitch.keys()]
+    .flatMap((name) => switchByTransitSwitch.find(name))
+    .filter(({ ports }) => ports.some((uuid) => switchPorts.get(uuid)?.type !== "remote"));
+  const routers = [...routerByTransitRouter.keys()]
+    .flatMap((name) => routerByTransitRouter.find(name))
+    .filter(({ ports }) => ports.some((uuid) => !isRemoteRouterPort(view, routerPorts.get(uuid))));
+  return {
+    switches: collectNames(switches, TRANSIT_SWITCH_KEY),
+    routers: collectNames(routers, TRANSIT_ROUTER_OPTION),
+    switchPorts: collectNames(
+      switchPorts.follow(switches.flatMap(({ ports }) => ports)),
+      TRANSIT_SWITCH_PORT_OPTION,
+    ),
+    routerPorts: collectNames(
+      routerPorts.follow(routers.flatMap(({ ports }) => ports)),
+      TRANSIT_ROUTER_OPTION,
+    ),
+  };
+}
+
+/** Lists the resources of `listUsedResources` that IC-NB lacks. */
 export function listMissingResources(view: ZoneView): OrphanedResources {
-  const { icNbIndexes: ic, nbIndexes: local } = view;
-  const switches = findMissingNames(local.switchByTransitSwitch, ic.transitSwitchByName);
+  const ic = view.icNbIndexes;
+  const used = listUsedResources(view);
+  const switches = findMissingNames(used.switches, ic.transitSwitchByName);
   // Ignore resource types that are not in the IC-NB schema, because the controller never deletes resources of
   // those types.
   const hasRouters = view.supports(TRANSIT_ROUTERS_FEATURE);
-  const routers = hasRouters ? findMissingNames(local.routerByTransitRouter, ic.transitRouterByName) : [];
+  const routers = hasRouters ? findMissingNames(used.routers, ic.transitRouterByName) : [];
   const ports = [
-    ...(hasRouters ? findMissingNames(local.routerPortByTransitRouterPort, ic.transitRouterPortByName) : []),
+    ...(hasRouters ? findMissingNames(used.routerPorts, ic.transitRouterPortByName) : []),
     ...(view.supports(TRANSIT_SWITCH_PORTS_FEATURE)
-      ? findMissingNames(local.switchPortByTransitSwitchPort, ic.transitSwitchPortByName)
+      ? findMissingNames(used.switchPorts, ic.transitSwitchPortByName)
       : []),
   ];
   return { switches, routers, ports };
@@ -88,13 +122,12 @@ export function getRecordedIcNbUuid(view: ZoneView): string | null {
   return getIcDatabaseIdentity(view, "icNb").recorded;
 }
 
-function findMissingNames(
-  local: { keys(): Iterable<unknown> },
-  ic: { has(name: string): boolean },
-): readonly string[] {
-  return Array.from(local.keys(), String)
-    .filter((name) => !ic.has(name))
-    .sort();
+function collectNames<R>(rows: readonly R[], key: { get(row: R): string | undefined }): ReadonlySet<string> {
+  return new Set(rows.flatMap((row) => key.get(row) ?? []));
+}
+
+function findMissingNames(local: ReadonlySet<string>, ic: { has(name: string): boolean }): readonly string[] {
+  return [...local].filter((name) => !ic.has(name)).sort();
 }
 
 export const IC_NB_RESET_REASON = "ic-nb-recreated";

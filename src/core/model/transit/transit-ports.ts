@@ -7,7 +7,9 @@ import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
 import {
   IS_REMOTE_KEY,
   PORT_ROUTER_KEY,
+  REQUESTED_CHASSIS_OPTION,
   ROUTER_PORT_OPTION,
+  TRANSIT_ROUTER_OPTION,
   TRANSIT_SWITCH_KEY,
   TRANSIT_SWITCH_PORT_OPTION,
 } from "../../schema/keys/index.ts";
@@ -33,6 +35,12 @@ export function isLocalChassis(view: ZoneView, name: string): boolean {
 /** Checks whether SB has a chassis that represents a gateway in another zone. */
 export function hasRemoteChassis(view: ZoneView): boolean {
   return [...view.sb.Chassis].some(({ name }) => !isLocalChassis(view, name));
+}
+
+/** Checks whether a router port is the copy of a Transit_Router_Port whose chassis is in another zone. */
+export function isRemoteRouterPort(view: ZoneView, port: LogicalRouterPort | undefined): boolean {
+  const chassis = view.sbIndexes.chassisByName.get(REQUESTED_CHASSIS_OPTION.get(port));
+  return TRANSIT_ROUTER_OPTION.has(port) && IS_REMOTE_KEY.get(chassis);
 }
 
 /** Checks whether an IC-SB port is declared by an IC-NB Transit_Switch_Port or Transit_Router_Port. */

@@ -60,7 +60,7 @@ test("status and a metric show that writes are suspended after an IC database is
   const nbctl = (...args: readonly string[]) => sandbox.run("ovn-nbctl", [...args], "az1");
   const mark = ["--", "set", "Logical_Switch", "ts1", "other_config:interconn-ts=ts1"];
   const diagnostic = ["--", "set", "NB_Global", ".", "external_ids:interconn-nb=another"];
-  await nbctl("ls-add", "ts1", ...mark, ...diagnostic);
+  await nbctl("ls-add", "ts1", "--", "lsp-add", "ts1", "own", ...mark, ...diagnostic);
   const args = ["-vconsole:off", "--metrics-listen=0"];
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args, databases: getDatabaseEnv() });
   const status = async () => (await daemon.appctl("status")).stdout;

@@ -4,10 +4,11 @@ import { IC_NB_RESET_REASON } from "#core/model/recovery/ic-database-reset";
 import { icNb } from "#core/schema/ic-nb";
 import type { Controller } from "#core/sync/controller/controller";
 import type { Sandbox } from "#sandbox/index";
-import { resetDatabase } from "#test/harness/databases/reset";
+import { backUpOnline, resetDatabase } from "#test/harness/databases/reset";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
+  attachToSwitch,
   createTestController,
   listLearnedRoutes,
   selectRows,
@@ -77,7 +78,7 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   });
 
   it("does not delete transit router ports while they are being recreated", async () => {
-    const { sandbox, az1, az2, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+    const { sandbox, az1, az2, settled, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     const addRouter = () =>
       writeDatabase(icNb, sandbox.icNb, (transaction) =>
         transaction.insert("Transit_Router", { name: "tr1" }),
@@ -99,6 +100,8 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     await addRouter();
     await addPort();
     await settled();
+    await nbctl("az2", "lrp-add", "tr1", "own", "aa:aa:aa:00:00:02", "10.98.0.1/24");
+    await settled();
     const before = await ports();
     expect(before.map(([, name]) => name)).toContain("trp1");
     await resetDatabase(sandbox, "nb");
@@ -115,6 +118,25 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     await addPort();
     await settled();
     expect(await ports()).toEqual(before);
+  });
+
+  it("suspends only the zone that has a port on a switch that a restore drops", async () => {
+    const { sandbox, az1, az2, settled, nbctl } = await startTwoZones();
+    const restore = await backUpOnline(sandbox, "nb");
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2", "--", "ts-add", "unused"]);
+    await settled();
+    await attachToSwitch(sandbox, "az2", 2, "ts2");
+    await settled();
+    await restore();
+    await held(az2);
+    await settle(sandbox, az1);
+    expect(az2.blockedReason?.text).toContain("lacks this zone's transit switch ts2:");
+    expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1", "ts1"]);
+    expect((await readZoneState(sandbox, "az2")).switches).toEqual(["ls1", "ts1", "ts2", "unused"]);
+
+    await nbctl("az2", "lsp-del", "ts2-az2", "--", "lr-route-add", "lr1", "10.99.0.0/24", "10.0.2.9");
+    await settled();
+    expect(await listLearnedRoutes(sandbox, "az1")).toContain("10.99.0.0/24 169.254.100.2");
   });
 
   it("deletes transit switches after explicit confirmation", async () => {

@@ -1,16 +1,17 @@
-/** A zone that has not recorded its IC databases, as after OVN's controller, meets empty ones. */
+/** IC databases that lack the rows of a zone. Most zones here have not recorded them, as after OVN's controller. */
 import { expect, test } from "vitest";
 import { ZONE_LOCK } from "#core/model/index";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { isSbLockHeld } from "#test/harness/databases/locks";
 import type { IcDatabase } from "#test/harness/databases/reset";
-import { backUpDatabase, resetDatabase } from "#test/harness/databases/reset";
+import { backUpDatabase, backUpOnline, resetDatabase } from "#test/harness/databases/reset";
 import { countTransactions } from "#test/harness/databases/transaction-log";
 import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
 import {
   addRouter,
+  attachToSwitch,
   createTestController,
   listLearnedRoutes,
   selectRows,
@@ -82,6 +83,7 @@ test("a daemon that has refused the databases waits until every switch is recrea
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   await syncOnce(sandbox, "az1");
+  await attachToSwitch(sandbox, "az1", 1, "ts2");
   await loseDatabases(sandbox, "nb", "sb");
   const daemon = createTestController(sandbox, "az1");
   daemon.start();
@@ -102,11 +104,61 @@ test("a zone with only a transit router is protected too", { timeout: INSTALL_TI
     joinCtlCommands("tr-add tr1", "trp-add tr1 trp2 aa:aa:aa:00:00:02 10.99.0.1/24 chassis=gw2"),
   );
   for (const zone of ["az2", "az1"]) await syncOnce(sandbox, zone);
+  await sandbox.run("ovn-nbctl", ["lrp-add", "tr1", "own", "aa:aa:aa:00:00:01", "10.98.0.1/24"], "az1");
   await loseDatabases(sandbox, "nb", "sb");
   expect(await runSyncCommand(sandbox)).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("missing transit router tr1"),
   });
+});
+
+test.each(["with", "without"])(
+  "a zone %s a record refuses an empty or foreign IC-NB although it has an unused switch",
+  async (record) => {
+    const sandbox = await startTwoSyncedZones();
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "unused"]);
+    await syncOnce(sandbox, "az1");
+    if (record === "with") await resetDatabase(sandbox, "nb");
+    else await loseDatabases(sandbox, "nb", "sb");
+    for (const command of ["init", "ts-add other", "ts-add unused"]) {
+      await sandbox.run("ovn-ic-nbctl", joinCtlCommands(command));
+      expect(await runSyncCommand(sandbox), command).toMatchObject({
+        status: 1,
+        stderr: expect.stringContaining("transit switch ts1"),
+      });
+    }
+    expect(await listSwitches(sandbox)).toEqual(["ls1", "ts1", "unused"]);
+  },
+);
+
+test("a job silently deletes a missing switch and router that have only ports of another zone", {
+  timeout: INSTALL_TIMEOUT_MS,
+}, async () => {
+  const sandbox = await startTwoSyncedZones({ ovnRoot: ensureOvnRoot("sid") });
+  const restore = await backUpOnline(sandbox, "nb");
+  await sandbox.run(
+    "ovn-ic-nbctl",
+    joinCtlCommands(
+      "ts-add ts2",
+      "tr-add tr1",
+      "trp-add tr1 trp2 aa:aa:aa:00:00:02 10.99.0.1/24 chassis=gw2",
+    ),
+  );
+  await syncOnce(sandbox, "az2");
+  await attachToSwitch(sandbox, "az2", 2, "ts2");
+  for (const zone of ["az2", "az1"]) await syncOnce(sandbox, zone);
+  await restore();
+  expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({
+    status: 2,
+    stderr: expect.not.stringContaining("IC0211"),
+  });
+  expect(await runSyncCommand(sandbox, "--cron=60", "--quiet")).toEqual({
+    status: 0,
+    stdout: "",
+    stderr: "",
+  });
+  expect(await listSwitches(sandbox)).toEqual(["ls1", "ts1"]);
+  expect(await selectRows(sandbox, "az1.nb", "Logical_Router", "name")).toEqual([["lr1"]]);
 });
 
 test("the last switch of a registered zone is deleted, and the dry run prints IC0211", async () => {

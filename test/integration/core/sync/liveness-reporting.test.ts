@@ -130,6 +130,10 @@ it("publishes a suspension and a missing zone name, and removes them when they e
     "Logical_Switch",
     "ts9",
     "other_config:interconn-ts=ts9",
+    "--",
+    "lsp-add",
+    "ts9",
+    "own",
   );
   await expectPublished(/^IC-NB was recreated or replaced .* ts9: synchronization is suspended/);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts9"]);

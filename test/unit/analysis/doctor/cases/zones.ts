@@ -398,10 +398,13 @@ export const ZONE_CASES: readonly CheckCase[] = [
   {
     code: "IC0211",
     mutate: (fixture) =>
-      recordIcIdentity("another")(fixture).add("az1.nb", "Logical_Switch", {
-        name: "ts9",
-        other_config: { "interconn-ts": "ts9" },
-      }),
+      recordIcIdentity("another")(fixture)
+        .add("az1.nb", "Logical_Switch_Port", { name: "own" })
+        .add("az1.nb", "Logical_Switch", {
+          name: "ts9",
+          ports: ["own"],
+          other_config: { "interconn-ts": "ts9" },
+        }),
     findings: ["IC0211 error"],
     fix: [
       "ic: ovn-icctl snapshot restore FILE ?",

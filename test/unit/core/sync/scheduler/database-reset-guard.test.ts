@@ -71,9 +71,9 @@ it.each([3600, -3600])("a clock step of %i seconds does not move the deadline of
 });
 
 it("starts the grace period when a write suspension ends", () => {
-  const ts1 = { name: "ts1", other_config: { "interconn-ts": "ts1" } };
+  const ts1 = { name: "ts1", ports: ["own"], other_config: { "interconn-ts": "ts1" } };
   const { memoryZone, scheduler, deleted } = setUp(
-    { Logical_Switch: [ts1] },
+    { Logical_Switch: [ts1], Logical_Switch_Port: [{ name: "own" }] },
     { "interconn-nb": replacementUuid },
   );
   expect(deleted(0)).toEqual([]);

@@ -430,7 +430,8 @@ test("has no deadline while writes are suspended", () => {
   const { databases } = new MemoryZone({
     nb: {
       NB_Global: [{ name: "az1", external_ids: { "interconn-nb": "another" } }],
-      Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" } }],
+      Logical_Switch_Port: [{ name: "own" }],
+      Logical_Switch: [{ name: "ts1", ports: ["own"], other_config: { "interconn-ts": "ts1" } }],
     },
     icNb: { Transit_Switch: [{ name: "ts1" }] },
   });
