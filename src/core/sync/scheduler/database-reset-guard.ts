@@ -68,6 +68,11 @@ export class DatabaseResetGuard {
     return this.#isBlocked;
   }
 
+  /** Whether the grace period was running at the last call to `mayWrite`. */
+  get isHolding(): boolean {
+    return this.#isHolding;
+  }
+
   /** The monotonic time at which the held items are released. Null if no item is held. */
   get deadline(): number | null {
     return this.#held.size === 0 ? null : this.#end;

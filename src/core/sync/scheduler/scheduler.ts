@@ -555,6 +555,9 @@ export class Scheduler {
     const { reconciler } = item;
     const deletes = writes.some(([, operations]) => operations.some(({ kind }) => kind === "delete"));
     if (reconciler.replacements === undefined || !deletes) return writes;
+    // The reset guard releases a learned route only together with the insertion that replaces it. If the deletion
+    // were sent later, the guard would hold it until the end of the grace period.
+    if (this.#resetGuard.isHolding && writes.every(([database]) => database === "nb")) return writes;
     const hold = (operation: PlannedOperation): boolean => {
       // The rows that have not been replicated yet may include a replacement.
       if (operation.kind === "delete" && this.#hasIncompleteTables(reconciler)) {

@@ -1,6 +1,8 @@
 /** A prefix moves to another zone after maintenance of the IC databases. */
 import { describe, expect, test } from "vitest";
+import { MAX_BULK_ADDITIONS } from "#core/sync/scheduler/staged-writes";
 import type { Sandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
 import type { IcDatabase } from "#test/harness/databases/reset";
 import { backUpDatabase, backUpOnline, resetDatabase, whileStopped } from "#test/harness/databases/reset";
 import {
@@ -36,12 +38,15 @@ async function startZones(mode: "daemon" | "cron") {
     return controller;
   };
   const daemon = mode === "daemon" ? startAz1() : null;
-  /** Lets az1 reconcile, and asserts that it routes the prefix to zone `n` and has its other routes. */
-  const expectRouteTo = async (n: number, message?: string) => {
+  /** Lets az1 reconcile, and returns its learned routes. */
+  const reconcile = async () => {
     const controller = daemon ?? startAz1();
     await settle(sandbox, controller);
     if (daemon === null) await controller.close();
-    expect(await listLearnedRoutes(sandbox, "az1"), message).toEqual([
+    return listLearnedRoutes(sandbox, "az1");
+  };
+  const expectRouteTo = async (n: number, message?: string) => {
+    expect(await reconcile(), message).toEqual([
       "10.0.2.1/24 169.254.100.2",
       "10.0.3.1/24 169.254.100.3",
       `${PREFIX} 169.254.100.${n}`,
@@ -58,7 +63,7 @@ async function startZones(mode: "daemon" | "cron") {
   };
   await advertise(3);
   await expectRouteTo(3);
-  return { sandbox, movePrefix, expectRouteTo };
+  return { sandbox, movePrefix, reconcile, expectRouteTo };
 }
 
 describe.each(["daemon", "cron"] as const)("a %s zone", (mode) => {
@@ -86,4 +91,26 @@ describe.each(["daemon", "cron"] as const)("a %s zone", (mode) => {
     for (const zone of ["az3", "az2"]) await syncOnce(sandbox, zone);
     await expectRouteTo(2);
   });
+});
+
+test("a move that needs several transactions replaces every route, although the former zone keeps a part of each prefix", async () => {
+  const { sandbox, reconcile } = await startZones("cron");
+  const networks = Array.from(
+    { length: MAX_BULK_ADDITIONS * 0.6 },
+    (_, i) => `172.${16 + (i >> 8)}.${i % 256}.0`,
+  );
+  const setRoutes = async (n: number, length: number) => {
+    const commands = networks.map((network) => `lr-route-add lr1 ${network}/${length} 10.0.${n}.9`);
+    await sandbox.run("ovn-nbctl", joinCtlCommands("lr-route-del lr1", ...commands), `az${n}`);
+    await syncOnce(sandbox, `az${n}`);
+  };
+  await setRoutes(3, 24);
+  await reconcile();
+  await whileStopped(sandbox, "sb");
+  await setRoutes(3, 25);
+  await setRoutes(2, 24);
+  const routes = (await reconcile()).filter((route) => route.startsWith("172."));
+  expect(routes.sort()).toEqual(
+    networks.flatMap((network) => [`${network}/24 169.254.100.2`, `${network}/25 169.254.100.3`]).sort(),
+  );
 });
