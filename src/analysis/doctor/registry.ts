@@ -30,6 +30,7 @@ export { declaredRouterPort } from "./checks/ports/declared-router-port.ts";
 export { duplicatePortName } from "./checks/ports/duplicate-port-name.ts";
 export { duplicateRouterPort } from "./checks/ports/duplicate-router-port.ts";
 export { duplicateTransitAddress } from "./checks/ports/duplicate-transit-address.ts";
+export { failoverNeedsThirdChassis } from "./checks/ports/failover-needs-third-chassis.ts";
 export { gatewayBypassed } from "./checks/ports/gateway-bypassed.ts";
 export { gatewayChassisUnusable } from "./checks/ports/gateway-chassis-unusable.ts";
 export { gatewayDrainIncomplete } from "./checks/ports/gateway-drain-incomplete.ts";

@@ -12,6 +12,7 @@ import type { PortGateways } from "#core/model/gateways/gateways";
 import {
   listBypassedGateways,
   listOtherGateways,
+  omitBypassed,
   predictFailover,
   resolvePortGateways,
 } from "#core/model/gateways/gateways";
@@ -27,6 +28,7 @@ import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
 import type { GatewayDrainState } from "#deployment/gateways/gateway-drains";
 import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
+import { isRouterInUse } from "#deployment/gateways/gateway-isolation";
 import { listIpsecMismatches } from "#deployment/gateways/ipsec";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import { findPortTunnelFault } from "#deployment/gateways/tunnel-faults";
@@ -87,9 +89,9 @@ export interface ListedTransitPort {
    * `redundant` means that the port and its paths survive the loss of any one gateway, and `no-failover` means
    * that they do not survive the loss of the active gateway. `down` means that other zones cannot reach the port now,
    * or that the `ovn-controller` of its active gateway is not working. `peer` is a bound port of a zone that is not
-   * configured.
+   * configured. `unused` is a port whose failover needs a third chassis, and whose router has nothing behind it yet.
    */
-  readonly state: "redundant" | "no-failover" | "down" | "unknown" | "peer";
+  readonly state: "redundant" | "no-failover" | "down" | "unknown" | "peer" | "unused";
   /** The reason for the state. For a redundant port, the text names the gateway that would take over. */
   readonly text: string;
 }
@@ -139,7 +141,10 @@ function* buildGatewayList(deployment: DeploymentState): Steps<GatewayList> {
   );
   const zones = assessed.map(({ zone, all }) => {
     const ports = all
-      .map(({ row, failover }) => ({ ...row, ...(failover && judgePaths(failover, losses.get(failover))) }))
+      .map(({ row, failover }) => ({
+        ...row,
+        ...(failover && (judgePaths(failover, losses.get(failover)) ?? judgeIsolation(failover))),
+      }))
       .sort((left, right) => (left.name < right.name ? -1 : 1));
     return { gateways: listZoneGateways(deployment, zone, ports), ports };
   });
@@ -158,7 +163,7 @@ export function findGatewaySeverity({ gateways, ports, faults }: GatewayList): S
   if (ports.some(({ state }) => state === "down")) return "error";
   const hasWarning =
     faults.length > 0 ||
-    ports.some(({ state }) => state !== "redundant" && state !== "peer") ||
+    ports.some(({ state }) => state !== "redundant" && state !== "peer" && state !== "unused") ||
     gateways.some(({ drain, liveness }) =>
       drain === "none" ? liveness?.state === "not-working" : drain !== "drained" && drain !== "unknown",
     );
@@ -185,15 +190,6 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
   return [...listed.values()];
 }
 
-/** Omits the gateways that OVN cannot reach, because they cannot take over. */
-function omitBypassed(gateways: PortGateways): PortGateways {
-  const bypassed = listBypassedGateways(gateways);
-  return {
-    ...gateways,
-    candidates: gateways.candidates.filter((candidate) => !bypassed.includes(candidate)),
-  };
-}
-
 function findFailover(port: ResolvedTransitPort): PortFailover | null {
   if (!isLoaded(port.zone) || port.routerPort === undefined) return null;
   const gateways = resolvePortGateways(port.zone.view, port.routerPort);
@@ -211,6 +207,17 @@ function judgePaths({ standby }: PortFailover, loss: FailoverLoss | undefined): 
     state: isCertain ? "no-failover" : "unknown",
     text: `${paths} on ${standby}: ${describeCause(loss.cause)}`,
   };
+}
+
+/** Returns null if the standby keeps a BFD session after a failover. */
+function judgeIsolation({ port: { zone, router, routerPort }, standby }: PortFailover): PortVerdict | null {
+  if (!isLoaded(zone) || router === undefined || routerPort === undefined) return null;
+  const { isIsolated } = predictFailover(omitBypassed(resolvePortGateways(zone.view, routerPort)));
+  if (isIsolated === false) return null;
+  if (!isRouterInUse(zone.view, router)) return { state: "unused", text: "failover needs a third chassis" };
+  return isIsolated
+    ? { state: "no-failover", text: `${standby} needs a third gateway, or a VM on a third chassis` }
+    : { state: "unknown", text: "the HA chassis group in SB is missing or was not read" };
 }
 
 function findGatewayLiveness({ liveness }: ZoneState, chassis: string | null): ComponentLiveness | null {

@@ -81,6 +81,16 @@ export const sb = {
       isRoot: true,
       indexes: [["logical_port", "ip"]],
     },
+    HA_Chassis_Group: {
+      columns: {
+        name: { type: "string" },
+        ref_chassis: {
+          type: { key: { type: "uuid", refTable: "Chassis", refType: "weak" }, min: 0, max: "unlimited" },
+        },
+      },
+      isRoot: true,
+      indexes: [["name"]],
+    },
     Service_Monitor: {
       columns: {
         type: {
@@ -142,6 +152,7 @@ export type AddressSet = Row<typeof sb, "Address_Set">;
 export type DatapathBinding = Row<typeof sb, "Datapath_Binding">;
 export type PortBinding = Row<typeof sb, "Port_Binding">;
 export type MACBinding = Row<typeof sb, "MAC_Binding">;
+export type HAChassisGroup = Row<typeof sb, "HA_Chassis_Group">;
 export type ServiceMonitor = Row<typeof sb, "Service_Monitor">;
 export type StaticMACBinding = Row<typeof sb, "Static_MAC_Binding">;
 export type LearnedRoute = Row<typeof sb, "Learned_Route">;

@@ -5,7 +5,7 @@ import { symmetricDifference } from "#core/model/index";
 import { parsePortGroupSetName } from "#core/model/workloads/generated-address-sets";
 import type { ReplicatedDatabase } from "./deployment-replicas.ts";
 
-/** Checks whether a change concerns only VM ports, their bindings, or the members of their port groups. */
+/** Checks whether a change concerns only VM ports, their bindings and hosts, or the members of their port groups. */
 export function isWorkloadChange(source: ReplicatedDatabase, change: Change): boolean {
   const { table, old, new: row, changed } = change;
   const changesOnly = (column: string) => old !== null && row !== null && [...changed].join() === column;
@@ -24,6 +24,8 @@ export function isWorkloadChange(source: ReplicatedDatabase, change: Change): bo
         changesOnly("ports") && symmetricDifference(before, after).every((uuid) => !ports.get(uuid)?.type)
       );
     }
+    case "sb HA_Chassis_Group":
+      return changesOnly("ref_chassis");
     case "sb Address_Set":
       return changesOnly("addresses") && parsePortGroupSetName(String(row?.name)) !== undefined;
     default:

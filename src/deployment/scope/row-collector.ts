@@ -211,8 +211,11 @@ export class RowCollector {
         if (table === "Logical_Switch_Port") this.#addPortName(String(row.name), [zone]);
         else this.#selectWithReferences(nb, table, row);
       }
+      // A group has no datapath. Its change is listed only if an earlier search has looked for its name.
+      for (const { table, row } of sb.listChanged()) if (table === "HA_Chassis_Group") sb.select(table, row);
       const datapaths = sb
         .listChanged()
+        .filter(({ table }) => table !== "HA_Chassis_Group")
         .filter(({ table, row }) => table === "Datapath_Binding" || !sb.wasSelected(table, row._uuid))
         .map(({ row }) => String(row.datapath ?? row._uuid));
       for (const uuid of sb.follow("Datapath_Binding", datapaths).map(getDatapathNbUuid))
@@ -445,6 +448,7 @@ export class RowCollector {
         for (const peer of port.peer === null ? [] : nb.list("Logical_Router_Port", "name", port.peer))
           this.#addRouterOf(zone, peer);
         this.#addLinksTo(zone, port.name);
+        this.#bindingSteps.push(() => selectSbGroup(zone, port));
         if (!isDisconnected(zone, port) || REQUESTED_CHASSIS_OPTION.has(port)) continue;
         this.#addStrandedSwitches(zone, port);
         this.#addFormerTransits(zone, router, port);
@@ -602,6 +606,15 @@ function listFollowedColumns<D extends DatabaseName>(database: D, table: TableOf
   );
   // The cast is safe because `isDomainTable` has checked the names.
   return columns as { column: string; target: TableOf<D> }[];
+}
+
+/** Selects the HA chassis group that ovn-northd creates for a port with several gateways. */
+function selectSbGroup({ nb, sb }: ScopedZone, port: LogicalRouterPort): void {
+  const [group] =
+    port.ha_chassis_group === null ? [] : nb.list("HA_Chassis_Group", "_uuid", port.ha_chassis_group);
+  if (group === undefined && port.gateway_chassis.length < 2) return;
+  for (const row of sb.list("HA_Chassis_Group", "name", (group ?? port).name))
+    sb.select("HA_Chassis_Group", row);
 }
 
 /** Adds the datapaths of an SB that was not generated from the zone's NB, as evidence of the mismatch. */

@@ -40,6 +40,7 @@ export const DOMAIN_TABLES: { readonly [D in DatabaseName]: readonly TableOf<D>[
   sb: [
     "Address_Set",
     "Datapath_Binding",
+    "HA_Chassis_Group",
     "Learned_Route",
     "MAC_Binding",
     "Port_Binding",

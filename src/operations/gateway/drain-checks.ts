@@ -2,11 +2,14 @@
 
 import { addGatewayFix, translatesAddresses } from "#analysis/fixes/gateway-fixes";
 import { listPortPins } from "#analysis/fixes/port-pins";
+import { hasRouterPortAcls } from "#analysis/trace/acl-connections";
+import { hasStatefulAcls } from "#analysis/trace/acls";
 import type { GatewayCandidate, PortGateways } from "#core/model/gateways/gateways";
 import {
   compareGateways,
   listOtherGateways,
   listUsableStandbys,
+  omitBypassed,
   predictFailover,
   rankDrainedGateway,
   resolvePortGateways,
@@ -15,11 +18,13 @@ import type { GatewayPriority, ZoneView } from "#core/model/index";
 import { hasGatewayDrainRecord, listRouterPorts, parseRedirectPortName } from "#core/model/index";
 import { findGatewayFault } from "#core/model/routing/router-link-faults";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
+import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { findGatewayUse } from "#deployment/gateways/gateway-drains";
+import { ISOLATION_ADVICE, isRouterInUse } from "#deployment/gateways/gateway-isolation";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import {
   listActivePorts,
@@ -150,9 +155,17 @@ export async function listUnattachedPorts(
     .sort();
 }
 
+/** Checks whether the active gateway of a port tracks its connections. */
+function hasConnectionState(view: ZoneView, { name, router }: AssignedPort): boolean {
+  if (translatesAddresses(router)) return true;
+  const link = view.nbIndexes.switchPortByRouterPort.get(name);
+  const ls = link && hasRouterPortAcls(view, link) ? findPortSwitch(view, link) : undefined;
+  return ls !== undefined && hasStatefulAcls(view, ls);
+}
+
 /**
- * Reports the side effects of a drain or undrain: other ports that move or remain on the gateway, and lost
- * connection state.
+ * Reports the side effects of a drain or undrain: other ports that move or remain on the gateway, lost
+ * connection state, and ports that still depend on the drained gateway.
  *
  * @param unattached the result of `listUnattachedPorts`
  */
@@ -173,7 +186,12 @@ export function findMoveWarnings(
       transitRows.has(port.own.row._uuid) && (isDrain ? port.gateways.active === chassis : willReturn(port)),
   );
   const sharing = moving.flatMap(({ isTransit, name }) => (isTransit ? [] : name));
-  const stateful = new Set(moving.flatMap(({ router }) => (translatesAddresses(router) ? router.name : [])));
+  const stateful = new Set(
+    moving.flatMap((port) => (hasConnectionState(view, port) ? port.router.name : [])),
+  );
+  const isDependent = ({ isTransit, gateways, router }: AssignedPort) =>
+    isTransit && predictFailover(omitBypassed(gateways), chassis).isIsolated && isRouterInUse(view, router);
+  const dependent = isDrain ? ports.filter(isDependent).map(({ name }) => name) : [];
   return [
     ...summarizeNames("port", sharing).map(
       (names) => `${names} will also move, because a transit port uses the same HA chassis group`,
@@ -183,7 +201,11 @@ export function findMoveWarnings(
     ),
     ...summarizeNames("router", [...stateful]).map(
       (names) =>
-        `NAT and load balancer connections may be reset when the ports of ${names} move, because gateways do not share connection state`,
+        `established connections may stall or be reset when the ports of ${names} move, because gateways do not share the state of NAT, load balancers and ACLs`,
+    ),
+    ...summarizeNames("port", dependent).map(
+      (names) =>
+        `the loss of ${chassis} will still stop the traffic of ${names}, because the remaining gateway needs a BFD session with a third chassis; stop ovn-controller on ${chassis} cleanly before the shutdown, ${ISOLATION_ADVICE}`,
     ),
   ].map((text) => ({ zone, text }));
 }

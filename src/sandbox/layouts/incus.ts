@@ -31,7 +31,8 @@ function describeZone(name: string, n: number, variation: ZoneVariation = {}): Z
     mac: `10:66:6a:01:0${n}:02`,
     routerMac: mac,
     addresses: [`${ipv4}2`, `${ipv6}2`] as const,
-    chassis: gateways[1],
+    // Two gateways can fail over only while an instance runs on a third member.
+    chassis: `member${n}3`,
   };
   const { network, nexthop, natCommands, ...nat } = planNatUplink(
     n,
@@ -71,7 +72,9 @@ function describeZone(name: string, n: number, variation: ZoneVariation = {}): Z
       ...nat,
     },
     gateways,
-    sbCommands: gateways.flatMap((chassis, i) => addChassis(chassis, `192.0.2.${n}${i + 1}`, true)),
+    sbCommands: [...gateways, vm.chassis].flatMap((chassis, i) =>
+      addChassis(chassis, `192.0.2.${n}${i + 1}`, chassis !== vm.chassis),
+    ),
     nbCommands: [
       `lr-add ${ROUTER}`,
       `set Logical_Router ${ROUTER} ${NEIGHBOR_OPTIONS}`,

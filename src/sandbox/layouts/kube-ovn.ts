@@ -9,7 +9,6 @@ import type { PlatformLayout, ZoneLayout } from "./layout.ts";
 const ROUTER = "ovn-cluster";
 const TRANSIT_SWITCH = "ts";
 const NODES = [1, 2, 3];
-const GATEWAY_COUNT = 2;
 
 function describeZone(name: string, n: number): ZoneLayout {
   const pods = `10.${15 + n}.0`;
@@ -24,7 +23,8 @@ function describeZone(name: string, n: number): ZoneLayout {
   });
   const nodes = NODES.map(describeNode);
   const first = describeNode(1);
-  const gateways = nodes.slice(0, GATEWAY_COUNT).map(({ chassis }) => chassis);
+  // Two gateways can fail over only while a pod runs on a third node.
+  const gateways = [describeNode(2).chassis, describeNode(3).chassis] as const;
   const addSubnet = (logicalSwitch: string, routerMac: string, network: string) => [
     `ls-add ${logicalSwitch}`,
     ...connectRouter(ROUTER, logicalSwitch, {
@@ -84,7 +84,7 @@ function describeZone(name: string, n: number): ZoneLayout {
     ],
     attachment: {
       ...transit,
-      gateway: first.chassis,
+      gateway: gateways[0],
       icNbCommands: [],
       nbCommands: [
         ...connectRouter(ROUTER, TRANSIT_SWITCH, { ...transit, mac: mac("03:01") }),

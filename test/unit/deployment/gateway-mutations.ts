@@ -48,6 +48,18 @@ export const assignGroup: Mutation = (fixture) =>
     .add("az1.nb", "HA_Chassis_Group", { name: "group1", ha_chassis: ["gw1", "gw3"] })
     .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { ha_chassis_group: "group1" });
 
+/** Adds an HA chassis group to SB, as ovn-northd does. `hosts` run the VMs behind its router. */
+export const addSbGroup =
+  (hosts: string[], name = "lr1-ts1"): Mutation =>
+  (fixture) =>
+    fixture.add("az1.sb", "HA_Chassis_Group", { name, ref_chassis: hosts });
+
+/** Gives the port's gateways a BFD session with a hypervisor, whether `assign` or `assignGroup` sets them. */
+export const addBfdPeer: Mutation = (fixture) => {
+  addChassis("hv8", "hypervisor")(fixture);
+  for (const name of ["lr1-ts1", "group1"]) addSbGroup(["hv8"], name)(fixture);
+};
+
 export const drain =
   (name: string): Mutation =>
   (fixture) =>

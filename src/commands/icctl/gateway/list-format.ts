@@ -112,6 +112,8 @@ function formatVerdict(
   if (lines.length > 0) return lines.join("\n");
   if (ports.length === 0) return `${formatCountedNoun(gateways.length, "gateway")}, no transit ports.`;
   if (count("peer") === ports.length) return "Only peers have transit ports.";
+  if (count("unused") > 0)
+    return `${countPorts(count("redundant"))} can fail over, ${count("unused")} not in use yet.`;
   if (count("peer") > 0) return palette.healthy("All transit ports of the configured zones can fail over.");
   return palette.healthy(
     `${ports.length > 1 ? formatAllOf(ports.length, "transit ports") : total} can fail over.`,
@@ -180,5 +182,5 @@ function formatPortName({ name, transit }: ListedTransitPort): string {
 
 function describePort({ state, text }: ListedTransitPort): string {
   if (state === "redundant" || state === "peer") return text;
-  return `${{ down: "DOWN", "no-failover": "no failover", unknown: "failover unknown" }[state]} (${text})`;
+  return `${{ down: "DOWN", "no-failover": "no failover", unknown: "failover unknown", unused: "not in use" }[state]} (${text})`;
 }

@@ -54,7 +54,7 @@ export const MONITOR_METRICS = {
   ovn_ic_tenant_fault:
     "1 for each failed or degraded transit switch, transit router, tenant by route tag or detached router (kind, name, state, cause), with its first finding (code, check).",
   ovn_ic_transit_ports:
-    "Number of transit ports, by az and state: redundant, no-failover, down, unknown or peer.",
+    "Number of transit ports, by az and state: redundant, no-failover, down, unknown, peer or unused.",
   ovn_ic_doctor_findings: "Number of findings, by az, code, check and severity. Absent while zero.",
   ovn_ic_overdue_changes:
     "Number of changes that a running controller, a cron job or ovn-northd has not applied in time, by az.",
@@ -69,7 +69,7 @@ type MonitorSeries = BoundedMetrics<keyof typeof MONITOR_METRICS>;
 
 const LIVENESS_STATES = ["working", "not-working", "unknown"] as const;
 const MEMBER_STATES = ["leader", "follower", "up", "disconnected", "unreachable"] as const;
-const PORT_STATES = ["redundant", "no-failover", "down", "unknown", "peer"] as const;
+const PORT_STATES = ["redundant", "no-failover", "down", "unknown", "peer", "unused"] as const;
 const FAULTY_VERDICTS = ["broken", "partly-broken", "unknown"] as const;
 const PATH_SEVERITIES = ["error", "warning"] as const;
 

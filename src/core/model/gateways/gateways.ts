@@ -45,9 +45,14 @@ export interface PortGateways {
    * then ignores the assignments.
    */
   readonly candidates: readonly GatewayCandidate[];
+  /**
+   * Whether a VM behind the port runs on a chassis that is not a candidate, and is not drained. Null if the port's HA
+   * chassis group in SB is missing or was not read.
+   */
+  readonly hasVmElsewhere: boolean | null;
 }
 
-/** The outcome if a port loses a gateway. The port stays reachable only if `standby` is set and `obstacle` is not. */
+/** The outcome if a port loses a gateway. The port needs a `standby` that is not isolated, and no `obstacle`. */
 export interface FailoverPrediction {
   /** The first candidate that other zones can use and that is not drained. */
   readonly standby: GatewayCandidate | undefined;
@@ -56,6 +61,8 @@ export interface FailoverPrediction {
    * candidate that was rejected.
    */
   readonly obstacle: GatewayCandidate | undefined;
+  /** Whether `standby` would release the port, because it has no BFD session left for it. Null if that is unknown. */
+  readonly isIsolated: boolean | null;
 }
 
 /**
@@ -110,10 +117,19 @@ export function findActiveGateway(view: ZoneView, { _uuid, name }: LogicalRouter
 export function resolvePortGateways(view: ZoneView, port: LogicalRouterPort): PortGateways {
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   const pinnedTo = router === undefined ? null : getPinnedChassis(router);
+  const candidates = pinnedTo === null ? listAssignedGateways(view, port) : [];
+  // ovn-northd names the group of Gateway_Chassis rows after their port.
+  const groupName = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group)?.name ?? port.name;
+  const group = candidates.length > 1 ? view.sb.HA_Chassis_Group.index("name").get(groupName) : undefined;
+  const isElsewhere = (name = "") =>
+    isLocalChassis(view, name) &&
+    !hasGatewayDrainRecord(view, name) &&
+    candidates.every(({ chassis }) => chassis !== name);
   return {
     pinnedTo,
     active: findActiveGateway(view, port)?.name ?? null,
-    candidates: pinnedTo === null ? listAssignedGateways(view, port) : [],
+    candidates,
+    hasVmElsewhere: group?.ref_chassis.some((uuid) => isElsewhere(view.sb.Chassis.get(uuid)?.name)) ?? null,
   };
 }
 
@@ -131,6 +147,15 @@ export function listBypassedGateways(gateways: PortGateways): GatewayCandidate[]
   const active = gateways.candidates.find(({ chassis }) => chassis === gateways.active);
   if (active === undefined || active.isDrained) return [];
   return listUsableStandbys(gateways).filter(({ priority }) => priority > active.priority);
+}
+
+/** Omits the gateways that OVN cannot reach, because they cannot take over. */
+export function omitBypassed(gateways: PortGateways): PortGateways {
+  const bypassed = listBypassedGateways(gateways);
+  return {
+    ...gateways,
+    candidates: gateways.candidates.filter((candidate) => !bypassed.includes(candidate)),
+  };
 }
 
 /**
@@ -161,16 +186,21 @@ export function listUsableStandbys(gateways: PortGateways, gateway?: string): Ga
  * Determines whether a port survives the loss of a gateway. The local chassis with the next highest priority
  * claims the port, even if that chassis is not an interconnection gateway.
  *
+ * The last working gateway holds the port only while it has a BFD session with a chassis in the group's `ref_chassis`.
+ * The sessions of other groups do not count (observed in 23.03.1 and 26.09.0).
+ *
  * @param gateway default: the active gateway
  */
 export function predictFailover(gateways: PortGateways, gateway?: string): FailoverPrediction {
   const others = listOtherGateways(gateways, gateway);
   const [standby] = listUsableStandbys(gateways, gateway);
-  if (standby === undefined) return { standby, obstacle: others[0] };
+  if (standby === undefined) return { standby, obstacle: others[0], isIsolated: false };
   const obstacle = others.find(
     ({ canClaim, problem, priority }) => canClaim && problem !== null && priority >= standby.priority,
   );
-  return { standby, obstacle };
+  const hasThirdGateway = others.some((other) => other !== standby && other.canClaim && !other.isDrained);
+  const hasSession = hasThirdGateway || gateways.hasVmElsewhere;
+  return { standby, obstacle, isIsolated: hasSession === null ? null : !hasSession };
 }
 
 /**

@@ -115,9 +115,9 @@ interface DoctorOutput {
   readonly problems: readonly (Message & { readonly severity: string })[];
 }
 
-/** Runs `doctor`. Its problems are the errors and warnings. */
+/** Runs `doctor`. Its problems are the errors and warnings, except that the testbed has only two chassis per zone. */
 export function runDoctor(testbed: LivenessTestbed, ...args: string[]): Promise<CommandReport> {
-  return runJsonCommand<DoctorOutput>(testbed, ["doctor", ...args], ({ problems }) => ({
+  return runJsonCommand<DoctorOutput>(testbed, ["doctor", "--skip=IC0426", ...args], ({ problems }) => ({
     problems: problems.filter(({ severity }) => severity !== "info"),
   }));
 }

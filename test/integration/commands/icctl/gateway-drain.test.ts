@@ -120,7 +120,7 @@ test("a drain of an HA chassis group names the other port that moves, and surviv
   const manifest = (await run("export")).stdout;
   const drained = await run("gateway drain gw1 --yes");
   expect(drained.stderr).toContain("warning: az1: port uplink will also move");
-  expect(drained.stderr).toContain("connections may be reset when the ports of router lr2 move");
+  expect(drained.stderr).toContain("connections may stall or be reset when the ports of router lr2 move");
   expect(drained.status).toBe(0);
   expect((await run("export")).stdout).toBe(manifest);
 

@@ -34,6 +34,37 @@ test("gateway list and status follow a port from unclaimed to redundant to drain
     async () => (await selectRows(sandbox, "ic.sb", "Port_Binding", "gateway")).flat().includes("gwb"),
     "IC-SB has the gateway",
   );
+  expect(await list("--fail-on=warning")).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining("lr1-ts1 on ts1: not in use"),
+  });
+
+  await nbctl(
+    "az1",
+    "--wait=sb",
+    ...joinCtlCommands(
+      "ls-add vms",
+      "lsp-add vms vm",
+      "lrp-add lr1 lr1-vms aa:aa:aa:aa:77:01 10.77.0.1/24",
+      "lsp-add vms vms-lr1",
+      "set Logical_Switch_Port vms-lr1 type=router addresses=router options:router-port=lr1-vms",
+    ),
+  );
+  await sbctl("az1", "lsp-bind", "vm", "gwa");
+  await settled();
+  expect((await list()).stdout).toContain("no failover (gwa needs a third gateway");
+  expect(await runOvnIc(sandbox, "gateway", "drain", "gwb", "--dry-run")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining(
+      "warning: az1: the loss of gwb will still stop the traffic of port lr1-ts1",
+    ),
+  });
+
+  await sbctl(
+    "az1",
+    ...joinCtlCommands("chassis-add hv geneve 192.0.2.9", "lsp-unbind vm", "lsp-bind vm hv"),
+  );
+  await settled();
   const live = await list("--fail-on=warning");
   expect(live.status).toBe(0);
   expect(live.stdout).toMatch(/^1 transit port can fail over\.\n/);

@@ -12,14 +12,14 @@ import { computeStatus, getShownState } from "#analysis/status/status";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { markChangedRows } from "#test/harness/analysis/row-changes";
-import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import { addChassis, addSbGroup, assign } from "#test/unit/deployment/gateway-mutations";
 import { CASES } from "../doctor/cases/all.ts";
 import type { FixtureMutation } from "../doctor/cases/mutations.ts";
 import { forgetRoutes, setZoneOptions } from "../doctor/cases/mutations.ts";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames, releasePort } from "../doctor/tenant-fixture.ts";
-import { createDeploymentWithVms } from "../trace/fixtures.ts";
+import { addVms, createDeploymentWithVms } from "../trace/fixtures.ts";
 
 const TIMEOUT_MS = 10_000;
 
@@ -372,6 +372,22 @@ test("a change of a hypervisor is evaluated only for the domains that use it", (
   };
   // One shard reports on the hypervisor itself, and the checks that count all domains run too.
   expect(["hv6", "hv5"].map(countEvaluations)).toEqual([2, 3]);
+});
+
+test("a change of ref_chassis is evaluated only for the domain of its port", () => {
+  const build = (host: string) =>
+    buildDeployment(addVms, addRouters, (fixture) => {
+      for (const name of ["hv5", "hv6"]) addChassis(name, "hypervisor")(fixture);
+      const group = addSbGroup([host]);
+      for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3"), group]) mutate(fixture);
+      return fixture;
+    });
+  const follower = new Follower().change(build("hv5")).advance(TIMEOUT_MS).advance(TIMEOUT_MS);
+  const before = follower.incremental.evaluations;
+  // The checks that count all domains run too.
+  expect(follower.change(build("hv6")).incremental.evaluations - before).toBe(2);
+  expect(follower.change(build("gw3")).codes).toContain("IC0426 az1");
+  expect(follower.change(build("hv5")).codes).not.toContain("IC0426 az1");
 });
 
 test("a finding about an unused hypervisor is cleared in all shards", () => {

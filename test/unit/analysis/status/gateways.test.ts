@@ -1,4 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
+import { runChecks } from "#analysis/doctor/index";
+import { failoverNeedsThirdChassis } from "#analysis/doctor/registry";
 import { GatewayMove } from "#analysis/reachability/gateway-moves";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
 import { formatGatewayList } from "#commands/icctl/gateway/list-format";
@@ -7,7 +9,9 @@ import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { DeploymentState, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import {
+  addBfdPeer,
   addChassis,
+  addSbGroup,
   assign,
   assignGroup,
   bind,
@@ -29,7 +33,7 @@ const tieStandbys: Mutation[] = [
 
 function buildDeployment(...mutations: Mutation[]): DeploymentState {
   const fixture = new DeploymentFixture();
-  for (const mutate of [addChassis("gw3", "registered"), ...mutations]) mutate(fixture);
+  for (const mutate of [addChassis("gw3", "registered"), addBfdPeer, ...mutations]) mutate(fixture);
   return new DeploymentState(fixture.dumps);
 }
 
@@ -138,7 +142,7 @@ test.each<[string, string, Partial<ZoneLiveness>, string]>([
   ["a frozen ovn-northd", "az2", { northd: SILENT }, "unknown: ovn-northd of zone az2 is not responding"],
 ])("reports the state of a redundant port with %s in %s", (_, zone, liveness, expected) => {
   const fixture = new DeploymentFixture();
-  for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3")]) mutate(fixture);
+  for (const mutate of [addChassis("gw3", "registered"), addBfdPeer, assign("gw1", "gw3")]) mutate(fixture);
   const [port] = listGateways(new DeploymentState(overrideLiveness(fixture.dumps, zone, liveness))).ports;
   expect(`${port?.state}: ${port?.text}`).toBe(expected);
 });
@@ -157,7 +161,8 @@ test.each<[string, Mutation[], string]>([
   ],
 ])("traces the paths of a port with %s", (_, mutations, expected) => {
   const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
-  for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3"), ...mutations]) mutate(fixture);
+  for (const mutate of [addChassis("gw3", "registered"), addBfdPeer, assign("gw1", "gw3"), ...mutations])
+    mutate(fixture);
   const [port] = listGateways(new DeploymentState(fixture.dumps)).ports;
   expect(`${port?.state}: ${port?.text}`).toContain(expected);
 });
@@ -167,7 +172,7 @@ const setChassis =
   (fixture) =>
     fixture.set("az1.sb", "Chassis", name, columns);
 const moveVm =
-  (chassis: string): Mutation =>
+  (chassis: string | null): Mutation =>
   (fixture) =>
     fixture.set("az1.sb", "Port_Binding", "vm1", { chassis });
 
@@ -202,7 +207,8 @@ test.each<[string, Mutation[], string, boolean]>([
 ])("traces a failover only if it changes a dependency of a path: %s", (_, mutations, state, isTraced) => {
   const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
   const chassis = [addChassis("gw3", "registered"), addChassis("hv5", "hypervisor")];
-  for (const mutate of [...chassis, assign("gw1", "gw3"), moveVm("hv5"), ...mutations]) mutate(fixture);
+  for (const mutate of [...chassis, addBfdPeer, assign("gw1", "gw3"), moveVm("hv5"), ...mutations])
+    mutate(fixture);
   const preserves = vi.spyOn(GatewayMove.prototype, "preserves");
   onTestFinished(() => preserves.mockRestore());
   const [port] = listGateways(new DeploymentState(fixture.dumps)).ports;
@@ -210,6 +216,35 @@ test.each<[string, Mutation[], string, boolean]>([
     state,
     isTraced,
   ]);
+});
+
+const ownGroup = (...hosts: string[]) => addSbGroup(hosts);
+const ISOLATED = "no-failover: gw3 needs a third gateway";
+
+// test/e2e/icctl/gateway-loss.long.test.ts checks the rule with real packets.
+test.each<[string, string, Mutation[]]>([
+  ["VMs only on the gateways", ISOLATED, [ownGroup("gw1", "gw3")]],
+  ["a VM on a hypervisor", "redundant", [ownGroup("hv5")]],
+  ["a port on a chassis of another zone", ISOLATED, [ownGroup("gw1", "gw2")]],
+  ["a VM on a drained gateway", ISOLATED, [ownGroup("gw4"), drain("gw4")]],
+  ["another router's VM on a hypervisor", ISOLATED, [ownGroup("gw1"), addSbGroup(["hv5"], "other")]],
+  ["no running VM", "unused", [ownGroup(), moveVm(null)]],
+  ["no groups in SB", "unknown", []],
+])("a port with two gateways and %s is reported as %s", (_, expected, mutations) => {
+  const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
+  const chassis = [
+    addChassis("gw3", "registered"),
+    addChassis("gw4", "registered"),
+    addChassis("hv5", "hypervisor"),
+  ];
+  for (const mutate of [...chassis, assign("gw1", "gw3"), ...mutations]) mutate(fixture);
+  const deployment = new DeploymentState(fixture.dumps);
+  const [port] = listGateways(deployment).ports;
+  expect(`${port?.state}: ${port?.text}`).toContain(expected);
+  const warnings = runChecks(deployment, [failoverNeedsThirdChassis]).problems.filter(
+    ({ code }) => code === "IC0426",
+  );
+  expect(warnings).toHaveLength(port?.state === "no-failover" ? 1 : 0);
 });
 
 test("reports a failed controller and ovn-northd although no port has a standby", () => {

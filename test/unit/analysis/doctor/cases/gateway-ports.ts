@@ -1,6 +1,9 @@
 /** Test cases for the gateway chassis of transit ports, and for routers with several gateway ports. */
 
+import { addChassis, addSbGroup, assign } from "#test/unit/deployment/gateway-mutations";
+import { addVms } from "../../trace/fixtures.ts";
 import type { DeploymentFixture } from "../deployment-fixture.ts";
+import { PlatformFixture } from "../platform-fixtures.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, setZoneOptions } from "./mutations.ts";
 
@@ -56,7 +59,25 @@ const drainWithPriority =
       .add("az1.nb", "Gateway_Chassis", { name: "second", chassis_name: "gw3", priority: 10 })
       .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["first", "second"] });
 
+const addStandbyWithVmOn = (host: string) => (fixture: DeploymentFixture) => {
+  const chassis = [addChassis("gw3", "registered"), addChassis("hv5", "hypervisor")];
+  for (const mutate of [...chassis, assign("gw1", "gw3"), addSbGroup([host])]) mutate(fixture);
+  fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { ha_chassis_group: null });
+  // The layout of a platform already has a VM, which is not bound.
+  const guest = { logical_port: "guest1", datapath: "ls1", tunnel_key: 1, chassis: host };
+  return fixture instanceof PlatformFixture
+    ? fixture.add("az1.sb", "Port_Binding", guest)
+    : addVms(fixture).set("az1.sb", "Port_Binding", "vm1", { chassis: host });
+};
+
 export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
+  {
+    code: "IC0426",
+    mutate: addStandbyWithVmOn("gw1"),
+    findings: ["IC0426 warning"],
+    fix: [],
+    nearMiss: addStandbyWithVmOn("hv5"),
+  },
   {
     code: "IC0420",
     mutate: (fixture) =>
