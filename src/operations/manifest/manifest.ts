@@ -99,8 +99,3 @@ export function listAttachedSwitches({ zones = {} }: Manifest): string[] {
     .flatMap((zone) => Object.values(zone?.routers ?? {}))
     .flatMap((router) => Object.keys(router?.transit_switches ?? {}));
 }
-
-/** Checks whether a key is a route option. The manifest's JSON schema rejects an empty value or entry for those. */
-export function isRouteOption(key: string): boolean {
-  return key.startsWith("ic-route-");
-}

@@ -25,7 +25,7 @@ import { listObsoleteAttachments, listObsoleteChassisGroups, locateAttachment } 
 import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
 import type { LocatedProblem } from "./location.ts";
 import type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
-import { getManifestName, isRouteOption } from "./manifest.ts";
+import { getManifestName } from "./manifest.ts";
 import { isOwnedOption } from "./ownership.ts";
 
 /** The options of IC_NB_Global, from ovn-ic-nb(5). */
@@ -49,7 +49,7 @@ export function findIcErrors(manifest: Manifest, deployment: DeploymentState): L
       IC_GLOBAL_OPTIONS,
     ),
     ...listNewKeys(manifest.options, options)
-      .filter((key) => isRouteOption(key))
+      .filter((key) => key.startsWith("ic-route-"))
       .map((key) => ({
         zone: null,
         location: [owner, "options", key] as const,
@@ -186,7 +186,7 @@ export function findUnmanagedOptions({ zone, specs, attachments }: ZoneRequest, 
   const isSetByDrain = (key: string) => key === ADVERTISE_OPTION.name && isDrained(view);
   return rows.flatMap(({ subject, row, declared }) =>
     [...row.options]
-      .filter(([key]) => isRouteOption(key) && !isSetByDrain(key))
+      .filter(([key]) => key.startsWith("ic-route-") && !isSetByDrain(key))
       .filter(([key]) => !declared.includes(key) && !isOwnedOption(row.external_ids, key))
       .map(([key, value]) => ({ zone, text: `${key}=${value} on ${subject} is not in the manifest` })),
   );

@@ -139,6 +139,26 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az1")).toContain("10.99.0.0/24 169.254.100.2");
   });
 
+  it("keeps the tunnel key of a dropped switch that only a zone other than the leader uses", async () => {
+    const { sandbox, az1, az2, settled } = await startTwoZones();
+    const listKeys = () => selectRows(sandbox, "ic.sb", "Datapath_Binding", "transit_switch,tunnel_key");
+    const restore = await backUpOnline(sandbox, "nb");
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+    await settled();
+    await attachToSwitch(sandbox, "az2", 2, "ts2");
+    await settled();
+    const keys = await listKeys();
+    await az2.close();
+    await az1.waitUntil(() => az1.view.leader);
+    await restore();
+    await settle(sandbox, az1);
+    expect(await listKeys()).toEqual(keys);
+
+    await sandbox.run("ovn-ic-sbctl", ["--all", "destroy", "Port_Binding"]);
+    await settle(sandbox, az1);
+    expect((await listKeys()).map(([name]) => name)).toEqual(["ts1"]);
+  });
+
   it("deletes transit switches after explicit confirmation", async () => {
     const { sandbox, az1, az2, nbctl } = await startTwoZones();
     await resetDatabase(sandbox, "nb");

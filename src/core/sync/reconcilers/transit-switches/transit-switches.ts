@@ -56,6 +56,10 @@ export const transitSwitchReconciler: Reconciler = {
     icSb: {
       Datapath_Binding: (change, view) =>
         findDatapathsSharingKeys(view, oldAndNewRows(change)).map((row) => row.transit_switch),
+      Port_Binding: (change, view) =>
+        oldAndNewRows(change)
+          .map((row) => row.transit_switch)
+          .filter((name) => !view.icNbIndexes.transitSwitchByName.has(name)),
       Encap: (change, view) =>
         oldAndNewRows(change).some((encap) => encap.type === "vxlan") &&
         VXLAN_MODE_OPTION.get(view.icNb.IC_NB_Global.first())
@@ -125,6 +129,12 @@ function planDatapath(
   transitSwitch: TransitSwitch | undefined,
   datapaths: readonly DatapathBinding[],
 ): void {
+  // A zone keeps using a switch that a restore of IC-NB has dropped. The recreated switch must have the same tunnel key.
+  if (
+    transitSwitch === undefined &&
+    view.icSbIndexes.portBySwitch.find(name).some((port) => port.availability_zone !== view.zone)
+  )
+    return;
   const why = `transit-switches: IC-NB Transit_Switch ${name}`;
   const desired: DesiredRow<"icSb", "Datapath_Binding">[] = [];
   if (transitSwitch !== undefined) {
