@@ -15,7 +15,6 @@ import { DEPLOYMENT, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import { isTransitSettingKey } from "./apply-ic.ts";
 import { listAttachedPorts, listGroupPriorities, listPriorities } from "./existing-ports.ts";
 import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
-import { isRouteOption } from "./manifest.ts";
 import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
 import { chooseManifestName, selectTenantRows } from "./tenant-rows.ts";
 
@@ -155,9 +154,9 @@ function exportMap(map: ReadonlyMap<string, string>, keys = /^/): Record<string,
   return toSortedRecord(exported.flatMap(omitEmptyEntries));
 }
 
-/** Omits the empty entries of a route option, which have no effect in NB but are invalid in a manifest. */
+/** Omits the empty entries of an `ic-` option, which have no effect in NB but are invalid in a manifest. */
 function omitEmptyEntries([key, value]: [string, string]): [string, string][] {
-  if (!isRouteOption(key)) return [[key, value]];
+  if (!key.startsWith("ic-")) return [[key, value]];
   const entries = value.split(",").filter((entry) => entry !== "");
   return entries.length === 0 ? [] : [[key, entries.join()]];
 }

@@ -2,9 +2,11 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import { CommandError } from "#commands/shared/index";
-import { getManifestName, isRouteOption } from "#operations/manifest/manifest";
+import { getManifestName } from "#operations/manifest/manifest";
 import { parseManifest } from "#operations/manifest/parse-manifest";
 import { createReadError, readInputFile, readStandardInput } from "../shared/files.ts";
+
+const MAP_COLUMNS = ["options", "other_config", "external_ids"];
 
 /** Reads files and directories, and returns the manifests with the options that depend on their source. */
 export async function readManifests(paths: readonly string[]) {
@@ -57,10 +59,15 @@ async function readManifest(file: string) {
     Scalar(_key, node) {
       if (typeof node.value === "number" && String(node.value) !== node.source) node.value = node.source;
     },
-    // YAML parses a missing value as null, so an unset variable in a template would remove a filter.
-    Pair(_key, pair) {
-      const isMissing = pair.value === null || (isScalar(pair.value) && pair.value.source === "");
-      if (isMissing && isRouteOption(String(pair.key))) pair.value = document.createNode("");
+    // YAML parses a missing value as null, so an unset variable in a template would remove a filter. In `{key: A,B}`,
+    // B is such a key too.
+    Pair(_key, { key: column, value: map }) {
+      if (!MAP_COLUMNS.includes(String(column)) || !isMap(map)) return;
+      const key = map.items.find(({ value }) => isMissing(value))?.key;
+      if (isScalar(key))
+        throw new CommandError(
+          `${at(key.range?.[0] ?? 0)}: key "${key}" has no value; write a list as [A, B], or use null to unset the key`,
+        );
     },
   });
   const locate = (path: readonly string[]): string => {
@@ -71,4 +78,9 @@ async function readManifest(file: string) {
     return isNode(node) && node.range ? at(node.range[0]) : locate(path.slice(0, -1));
   };
   return { manifest: parseManifest(document.toJS(), locate), locate };
+}
+
+/** Distinguishes a value that was not written from an explicit `null`. */
+function isMissing(node: unknown): boolean {
+  return node === null || (isScalar(node) && node.value === null && node.source === "");
 }

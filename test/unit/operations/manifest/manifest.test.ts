@@ -42,8 +42,8 @@ const name = fc.oneof(
   fc.string({ minLength: 1, maxLength: 8, unit: "grapheme-ascii" }),
 );
 const text = fc.oneof(name, fc.constant(""));
-/** A manifest cannot give a route option an empty value or entry, so `export` omits those. */
-const routeOption = name.filter((value) => !value.split(",").includes(""));
+/** A manifest cannot give an `ic-` option an empty value or entry, so `export` omits those. */
+const icOption = name.filter((value) => !value.split(",").includes(""));
 const map = fc.dictionary(name, text, { maxKeys: 3 });
 const names = fc.uniqueArray(name, { maxLength: 4 });
 const address = fc.integer({ min: 1, max: 0xffff }).map((n) => `169.254.${n >> 8}.${n & 255}/16`);
@@ -75,10 +75,7 @@ const some = <T>(arbitrary: fc.Arbitrary<T>) => fc.array(arbitrary, { minLength:
 
 const manifestArbitrary = fc.record({
   options: map,
-  zoneOptions: fc.record(
-    { "ic-route-adv": routeOption, "ic-route-blacklist": routeOption, "ic-x": text },
-    { requiredKeys: [] },
-  ),
+  zoneOptions: fc.dictionary(fc.constantFrom("ic-route-adv", "ic-route-blacklist", "ic-x"), icOption),
   switches: names,
   routers: names,
   own: names,
