@@ -210,13 +210,13 @@ function judgePaths({ standby }: PortFailover, loss: FailoverLoss | undefined): 
 }
 
 /** Returns null if the standby keeps a BFD session after a failover. */
-function judgeIsolation({ port: { zone, router, routerPort }, standby }: PortFailover): PortVerdict | null {
+function judgeIsolation({ port: { zone, router, routerPort } }: PortFailover): PortVerdict | null {
   if (!isLoaded(zone) || router === undefined || routerPort === undefined) return null;
   const { isIsolated } = predictFailover(omitBypassed(resolvePortGateways(zone.view, routerPort)));
   if (isIsolated === false) return null;
   if (!isRouterInUse(zone.view, router)) return { state: "unused", text: "failover needs a third chassis" };
   return isIsolated
-    ? { state: "no-failover", text: `${standby} needs a third gateway, or a VM on a third chassis` }
+    ? { state: "no-failover", text: "the port needs a third gateway, or a VM on a third chassis" }
     : { state: "unknown", text: "the HA chassis group in SB is missing or was not read" };
 }
 

@@ -52,7 +52,7 @@ test("gateway list and status follow a port from unclaimed to redundant to drain
   );
   await sbctl("az1", "lsp-bind", "vm", "gwa");
   await settled();
-  expect((await list()).stdout).toContain("no failover (gwa needs a third gateway");
+  expect((await list()).stdout).toContain("no failover (the port needs a third gateway");
   expect(await runOvnIc(sandbox, "gateway", "drain", "gwb", "--dry-run")).toMatchObject({
     status: 2,
     stderr: expect.stringContaining(

@@ -219,11 +219,12 @@ test.each<[string, Mutation[], string, boolean]>([
 });
 
 const ownGroup = (...hosts: string[]) => addSbGroup(hosts);
-const ISOLATED = "no-failover: gw3 needs a third gateway";
+const ISOLATED = "no-failover: the port needs a third gateway";
 
 // test/e2e/icctl/gateway-loss.long.test.ts checks the rule with real packets.
 test.each<[string, string, Mutation[]]>([
   ["VMs only on the gateways", ISOLATED, [ownGroup("gw1", "gw3")]],
+  ["a drained standby", "no-failover: gw3 is drained", [ownGroup("gw1"), drain("gw3")]],
   ["a VM on a hypervisor", "redundant", [ownGroup("hv5")]],
   ["a port on a chassis of another zone", ISOLATED, [ownGroup("gw1", "gw2")]],
   ["a VM on a drained gateway", ISOLATED, [ownGroup("gw4"), drain("gw4")]],

@@ -1,4 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import type { PortGateways } from "#core/model/gateways/gateways";
 import { predictFailover, resolvePortGateways } from "#core/model/gateways/gateways";
 import { summarizeNames } from "#core/util/summarize-names";
 import { ISOLATION_ADVICE, isRouterInUse } from "#deployment/gateways/gateway-isolation";
@@ -16,7 +17,7 @@ export const failoverNeedsThirdChassis = defineCheck({
   *findIn({ name: zone, view }) {
     const ports = [...view.nb.Logical_Router].flatMap((router) =>
       listInterconnectionPorts(view, router).filter(
-        (port) => predictFailover(resolvePortGateways(view, port)).isIsolated && isRouterInUse(view, router),
+        (port) => dependsOnOneGateway(resolvePortGateways(view, port)) && isRouterInUse(view, router),
       ),
     );
     for (const names of summarizeNames("port", ports.map(({ name }) => name).sort())) {
@@ -25,3 +26,10 @@ export const failoverNeedsThirdChassis = defineCheck({
     }
   },
 });
+
+/** The loss of a standby or of a drained gateway isolates the remaining gateway too. */
+function dependsOnOneGateway(gateways: PortGateways): boolean {
+  return gateways.candidates.some(
+    ({ chassis, canClaim }) => canClaim && predictFailover(gateways, chassis).isIsolated,
+  );
+}
