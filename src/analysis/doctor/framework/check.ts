@@ -130,7 +130,7 @@ export interface CheckMetadata {
   readonly awaits?: "controller" | "northd" | "gateways";
   /** Whether the check also runs on database files that lack an IC database, which then appears empty. */
   readonly worksWithoutIc?: true;
-  /** Whether the check counts the rows of all routing domains. It is skipped if only some domains are selected. */
+  /** Whether the check needs the rows of all routing domains. It is skipped if only some domains are selected. */
   readonly needsAllDomains?: true;
 }
 

@@ -11,6 +11,8 @@ export const stoppedBackendOnline = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "OVN's controller leaves a stopped load balancer backend online",
+  // If the load balancer is in a peer zone, no routing domain leads to the request.
+  needsAllDomains: true,
   *findIn(zone) {
     if (hasControllerBehavior(zone, "reports-stopped-backends")) return;
     for (const request of zone.view.icSb.Service_Monitor) {
