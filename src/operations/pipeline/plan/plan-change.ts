@@ -89,7 +89,7 @@ export async function planChange(
   const edited = simulation.getState();
   const editErrors = [
     ...findOtherIcNbErrors(unscoped, retiredZones),
-    ...findMismatchErrors(edited),
+    ...findMismatchErrors(deployment, edited),
     ...findDeletedInUseErrors(edited, steps),
   ];
   // The simulated states omit the databases of retired zones. The rows in those databases must not be counted

@@ -8,8 +8,8 @@ import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
-import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { isLoaded, isPeer } from "#deployment/state/deployment-state";
+import type { ZoneState } from "#deployment/state/deployment-state";
+import { DeploymentState, isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { PlanStep } from "./change.ts";
 import { getZoneWaiver } from "./waivers.ts";
 
@@ -109,8 +109,14 @@ export function createUnreadableZoneError(zone: ZoneState): Problem {
  *
  * @param edited the state after the edits, so that a change that repairs the mismatch is accepted
  */
-export function findMismatchErrors(edited: DeploymentState): Problem[] {
-  return [...findInconsistentZones(edited)].map(([zone, text]) => ({
+export function findMismatchErrors(before: DeploymentState, edited: DeploymentState): Problem[] {
+  // Only the edits of the IC databases can repair a mismatch. An edit of the zone would hide it, for example by
+  // attaching a router to a switch of the foreign IC-NB.
+  const icEdited = new DeploymentState(edited.dumps, { ...edited.rows, zones: before.rows.zones });
+  const unrepaired = [...findInconsistentZones(before)].filter(
+    ([zone]) => edited.loadedZones.has(zone) && findInconsistentZones(icEdited).has(zone),
+  );
+  return [...new Map([...unrepaired, ...findInconsistentZones(edited)])].map(([zone, text]) => ({
     zone,
     text,
     hints: [{ argv: suggestArgv("doctor") }],
