@@ -180,12 +180,16 @@ export class LiveDeployment {
   }
 
   /**
-   * Keeps the domains that `include` adds in the need, at least until the result is disposed. The domains of earlier
+   * Keeps the domains that `include` adds in the need, at least until `operation` has ended. The domains of earlier
    * operations are dropped if all of them have ended, so that the need of a long session does not grow.
    */
-  beginOperation(): Disposable {
+  async runOperation<R>(operation: () => Promise<R>): Promise<R> {
     if (this.#operationCount++ === 0) this.#need = this.#baseNeed;
-    return { [Symbol.dispose]: () => this.#operationCount-- };
+    try {
+      return await operation();
+    } finally {
+      this.#operationCount--;
+    }
   }
 
   /** Stops replicating. The connections stay open. */

@@ -26,18 +26,19 @@ export async function attachRouter(
 ): Promise<RouterChangeResult> {
   requireArguments(arguments, { session: SESSION, spec: is.required(ATTACH_SPEC), options: CHANGE_OPTIONS });
   requireValidSettings(spec);
-  using _operation = session.live.beginOperation();
-  const context = await resolveAttachmentContext(session, spec);
-  // The load of the gateways is shared by all routing domains.
-  session.live.addTables(session.deployment().getConfigIndex(context.zone), GATEWAY_LOAD_TABLES);
-  const plan = isTransitRouter(context, spec.transit) ? planTransitRouterAttach : planSwitchAttach;
-  const scopes = [{ zone: context.zone, router: context.router, transit: spec.transit }];
-  const result = await applyChange(
-    session,
-    async () => ({ ...(await plan(context, spec.transit, toLocalNames(context, spec))), scopes }),
-    options,
-  );
-  return { ...result, zone: context.zone, router: context.router };
+  return session.live.runOperation(async () => {
+    const context = await resolveAttachmentContext(session, spec);
+    // The load of the gateways is shared by all routing domains.
+    session.live.addTables(session.deployment().getConfigIndex(context.zone), GATEWAY_LOAD_TABLES);
+    const plan = isTransitRouter(context, spec.transit) ? planTransitRouterAttach : planSwitchAttach;
+    const scopes = [{ zone: context.zone, router: context.router, transit: spec.transit }];
+    const result = await applyChange(
+      session,
+      async () => ({ ...(await plan(context, spec.transit, toLocalNames(context, spec))), scopes }),
+      options,
+    );
+    return { ...result, zone: context.zone, router: context.router };
+  });
 }
 
 /** Checks for an IP address with a prefix length, such as `169.254.100.1/24`. */

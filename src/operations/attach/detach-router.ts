@@ -44,17 +44,22 @@ export async function detachRouter(
   options: ChangeOptions = {},
 ): Promise<RouterChangeResult> {
   requireArguments(arguments, { session: SESSION, link: is.required(ROUTER_LINK), options: CHANGE_OPTIONS });
-  using _operation = session.live.beginOperation();
-  const context = await resolveAttachmentContext(session, link, () => findFormerZone(session, link));
-  const local = toLocalNames(context, link);
-  const scopes = [{ zone: context.zone, transit: link.transit }];
-  const detachments = [{ zone: context.zone, transit: link.transit, router: context.router }];
-  const result = await applyChange(
-    session,
-    async () => ({ ...planDetach(context, local, await isReservationDenied(session)), scopes, detachments }),
-    options,
-  );
-  return { ...result, zone: context.zone, router: context.router };
+  return session.live.runOperation(async () => {
+    const context = await resolveAttachmentContext(session, link, () => findFormerZone(session, link));
+    const local = toLocalNames(context, link);
+    const scopes = [{ zone: context.zone, transit: link.transit }];
+    const detachments = [{ zone: context.zone, transit: link.transit, router: context.router }];
+    const result = await applyChange(
+      session,
+      async () => ({
+        ...planDetach(context, local, await isReservationDenied(session)),
+        scopes,
+        detachments,
+      }),
+      options,
+    );
+    return { ...result, zone: context.zone, router: context.router };
+  });
 }
 
 function planDetach(context: AttachmentContext, link: RouterLink, isDenied: boolean): ChangeRequest {

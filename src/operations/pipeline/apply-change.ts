@@ -39,14 +39,21 @@ export async function applyChange(
   buildRequest: BuildRequest,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
-  using _operation = session.live.beginOperation();
+  return session.live.runOperation(() => runPipeline(session, buildRequest, options));
+}
+
+async function runPipeline(
+  session: ChangeSession,
+  buildRequest: BuildRequest,
+  options: ChangeOptions,
+): Promise<ChangeResult> {
   const { timeout = session.timeout, dryRun = false, allow = [], signal, reporter } = options;
   requireKnownWaivers(await session.refresh(), allow);
   const probe = new ComponentProbe(session, { timeout, increment: !dryRun, signal });
   const moves = new MoveGuard(session, { ...options, timeout });
   // The predictions describe all zones, so they are kept out of the plans that the caller receives.
   const predictions = new WeakMap<EditPlan, ExpectedChange>();
-  return await executeChange<EditPlan>(
+  return executeChange<EditPlan>(
     {
       canReplan: true,
       closedSignal: session.pool.closedSignal,

@@ -109,17 +109,16 @@ export async function restoreSnapshot(
     restore: is.required(PREPARED_RESTORE),
     options: CHANGE_OPTIONS,
   });
-  using _operation = session.live.beginOperation();
   const clients: OvsdbClient<OvsSchema>[] = [];
   try {
     const targets = {
       icNb: await openTarget(session, "icNb", clients),
       icSb: await openTarget(session, "icSb", clients),
     };
-    // A router that has lost its transit port may no longer look attached.
-    await session.refresh(selectAttached(restore.snapshot));
     let tlsListeners: Record<IcDatabaseName, readonly string[]> = { icNb: [], icSb: [] };
     const buildRequest = async (): Promise<ChangeRequest> => {
+      // A router that has lost its transit port may no longer look attached.
+      await session.refresh(selectAttached(restore.snapshot));
       const icNb = await planDatabase(restore.saved.icNb, restore.spec, targets.icNb, session.timeout);
       const icSb = await planDatabase(restore.saved.icSb, restore.spec, targets.icSb, session.timeout);
       tlsListeners = { icNb: icNb.access.tlsListeners, icSb: icSb.access.tlsListeners };
