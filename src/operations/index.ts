@@ -9,7 +9,6 @@
 
 export type { AssertionState } from "#analysis/assertions/assertion-outcome";
 export type { AssertionCounts } from "#analysis/assertions/assertions";
-export { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 export type { CheckCode, CheckGroup, StatusStage } from "#analysis/doctor/framework/check";
 export type {
   DoctorProblem,
@@ -66,6 +65,7 @@ export { summarizeReachability } from "#analysis/reachability/summary";
 export type { BestRouteSelection, CompetingRoute } from "#analysis/routing/best-route";
 export type { TraceService } from "#analysis/routing/packet";
 export type { ChosenRoute } from "#analysis/routing/route-lookup";
+export { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 export type { GatewayList, ListedGateway, ListedTransitPort } from "#analysis/status/gateways";
 export { listGateways } from "#analysis/status/gateways";
 export type { ZoneMode } from "#analysis/status/stages";

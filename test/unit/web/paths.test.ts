@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
+import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { buildTopology } from "#analysis/topology/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { createLinkStatusLookup } from "#web/model/link-status";

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import {
   applyMutes,
   DOCTOR_CHECKS,
@@ -7,6 +6,7 @@ import {
   runChecks,
   selectWithEffects,
 } from "#analysis/doctor/index";
+import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { computeStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { selectDomains } from "#deployment/scope/select-domains";

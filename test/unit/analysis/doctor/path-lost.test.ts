@@ -1,7 +1,7 @@
 /** Tests which differences from a baseline are lost paths, and how they are reported. */
 import { expect, test } from "vitest";
-import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { computeStatus } from "#analysis/status/status";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import type { DoctorProblem } from "#analysis/doctor/index";
+import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { formatDiagnosis } from "#commands/icctl/doctor/format";
 import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colors";

@@ -1,8 +1,8 @@
 /** Compares the refusal of a change with the report of doctor on the result of that change. */
 import { expect, test } from "vitest";
-import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import { getCheck } from "#analysis/doctor/index";
 import { zoneCutOff } from "#analysis/doctor/registry";
+import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";

@@ -1,10 +1,10 @@
 import { requireArguments } from "#core/util/arguments";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { DEPLOYMENT } from "#deployment/state/deployment-state";
-import { omitOtherTenants } from "../status/attribution.ts";
-import { groupByCause } from "./causes.ts";
-import type { BaselineOptions, DoctorReport } from "./run-checks.ts";
-import { BASELINE_OPTIONS, DOCTOR_CHECKS, runChecks } from "./run-checks.ts";
+import { groupByCause } from "../doctor/causes.ts";
+import type { BaselineOptions, DoctorReport } from "../doctor/run-checks.ts";
+import { BASELINE_OPTIONS, DOCTOR_CHECKS, runChecks } from "../doctor/run-checks.ts";
+import { omitOtherTenants } from "./attribution.ts";
 
 /**
  * Runs all checks of `ovn-icctl doctor`. Findings with one cause are combined, and none is muted.
