@@ -16,8 +16,7 @@ import type {
   ReachabilityChange,
   ReachabilityEffect,
 } from "./paths.ts";
-import { getCauseKey, LOSS_GRADES } from "./paths.ts";
-import { EFFECTS_BY_SEVERITY } from "./reachability.ts";
+import { EFFECTS_BY_SEVERITY, getCauseKey, LOSS_GRADES } from "./paths.ts";
 import { countAllPaths, sortPathSets } from "./summary.ts";
 
 /** The changes that have the same effect for the same reason. */

@@ -119,6 +119,15 @@ export interface Reachability {
  */
 export type ReachabilityEffect = "lost" | "unknown" | "redundancy-lost" | "moved" | "gained";
 
+/** All values of `ReachabilityEffect`, from the most to the least severe. */
+export const EFFECTS_BY_SEVERITY: readonly ReachabilityEffect[] = [
+  "lost",
+  "unknown",
+  "redundancy-lost",
+  "moved",
+  "gained",
+];
+
 /** All values of `LossGrade`, from the most to the least severe. */
 export const LOSS_GRADES = ["closed", "removed", "unknown", "narrowed", "retired"] as const;
 

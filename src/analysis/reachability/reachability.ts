@@ -41,7 +41,7 @@ import type {
   ReachabilityChange,
   ReachabilityEffect,
 } from "./paths.ts";
-import { getCauseKey, PATH_VERDICTS } from "./paths.ts";
+import { EFFECTS_BY_SEVERITY, getCauseKey, PATH_VERDICTS } from "./paths.ts";
 import type { DomainFilter } from "./probed-paths.ts";
 import { getProbedPairs, probePairs } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
@@ -270,15 +270,6 @@ const NO_PATH_CAUSE: PathCause = {
 };
 
 const NO_PATH: ProbeResult = { works: false, crossings: new Map(), causes: [NO_PATH_CAUSE] };
-
-/** All values of `ReachabilityEffect`, from the most to the least severe. */
-export const EFFECTS_BY_SEVERITY: readonly ReachabilityEffect[] = [
-  "lost",
-  "unknown",
-  "redundancy-lost",
-  "moved",
-  "gained",
-];
 
 function comparePaths({
   sources,
