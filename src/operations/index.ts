@@ -7,8 +7,6 @@
  * @packageDocumentation
  */
 
-export type { AssertionState } from "#analysis/assertions/assertion-outcome";
-export type { AssertionCounts } from "#analysis/assertions/assertions";
 export type { CheckCode, CheckGroup, StatusStage } from "#analysis/doctor/framework/check";
 export type {
   DoctorProblem,
@@ -17,7 +15,6 @@ export type {
 } from "#analysis/doctor/framework/problem";
 export type { BaselineOptions, DoctorReport } from "#analysis/doctor/run-checks";
 export type { SkippedChecks } from "#analysis/doctor/skipped-checks";
-export type { AdvertiseResult } from "#analysis/explain/advertise-results";
 export type { RelatedAggregate } from "#analysis/explain/aggregates";
 export type {
   RouteExplanation,
@@ -27,41 +24,14 @@ export type {
   RouteVerdict,
 } from "#analysis/explain/explain";
 export { explainRoute } from "#analysis/explain/explain";
-export type { LearnResult, LearnState, RouterSelector } from "#analysis/explain/learn-results";
 export type { ListedRoute, RouteState } from "#analysis/explain/list-routes";
 export { listRoutes } from "#analysis/explain/list-routes";
 export type { NearbyPrefix } from "#analysis/explain/prefix-lookup";
-export type { Redistribution } from "#analysis/explain/redistribution";
-export type { RouteFix } from "#analysis/explain/route-fixes";
 export type { RouteOverride } from "#analysis/explain/route-overrides";
-export type { RuleResult } from "#analysis/explain/rule-results";
 export type { StaticPath } from "#analysis/explain/static-paths";
 export type { UnattachedLearner } from "#analysis/explain/unattached-learner";
 export type { BrokenPaths, Degradation, FindingSubject } from "#analysis/fixes/finding";
-export type { ReachabilityChangeSummary } from "#analysis/reachability/descriptions";
-export { summarizeReachabilityChanges } from "#analysis/reachability/descriptions";
-export type {
-  CrossingEnd,
-  LossGrade,
-  PathCause,
-  PathCrossing,
-  PathGroup,
-  PathNetwork,
-  PathSet,
-  PathVerdict,
-  Reachability,
-  ReachabilityChange,
-  ReachabilityEffect,
-} from "#analysis/reachability/paths";
 export { analyzeReachability, compareReachability } from "#analysis/reachability/reachability";
-export type {
-  CausePaths,
-  LossCounts,
-  PathCounts,
-  ReachabilitySummary,
-  ZonePairPaths,
-} from "#analysis/reachability/summary";
-export { summarizeReachability } from "#analysis/reachability/summary";
 export type { BestRouteSelection, CompetingRoute } from "#analysis/routing/best-route";
 export type { TraceService } from "#analysis/routing/packet";
 export type { ChosenRoute } from "#analysis/routing/route-lookup";
@@ -80,13 +50,6 @@ export type {
 } from "#analysis/status/status";
 export { computeStatus } from "#analysis/status/status";
 export type { ZoneVersions } from "#analysis/status/versions";
-export type {
-  TraceObstacle,
-  TraceStep,
-  TraceStepDetails,
-  TraceStepKind,
-  TunnelEnd,
-} from "#analysis/trace/steps";
 export type { PacketPath, TraceDirection, TraceResult, TraceVerdict } from "#analysis/trace/trace";
 export type { TraceQuery } from "#analysis/trace/trace-traffic";
 export { traceTraffic } from "#analysis/trace/trace-traffic";
@@ -126,6 +89,43 @@ export { SnapshotError } from "#deployment/state/dump-codec";
 export type { Snapshot, SnapshotReports } from "#deployment/state/snapshot";
 export { readSnapshot } from "#deployment/state/snapshot";
 export type { DatabaseSelection, RowSelection } from "#deployment/state/table-selection";
+export type { AdvertiseResult } from "../analysis/explain/rules/advertise-results.ts";
+export type { LearnResult, LearnState, RouterSelector } from "../analysis/explain/rules/learn-results.ts";
+export type { RuleResult } from "../analysis/explain/rules/rule-results.ts";
+export type { RouteFix } from "../analysis/fixes/route-fixes.ts";
+export type { ReachabilityChangeSummary } from "../analysis/paths/descriptions.ts";
+export { summarizeReachabilityChanges } from "../analysis/paths/descriptions.ts";
+export type {
+  CrossingEnd,
+  LossGrade,
+  PathCause,
+  PathCrossing,
+  PathGroup,
+  PathNetwork,
+  PathSet,
+  PathVerdict,
+  Reachability,
+  ReachabilityChange,
+  ReachabilityEffect,
+} from "../analysis/paths/paths.ts";
+export type {
+  CausePaths,
+  LossCounts,
+  PathCounts,
+  ReachabilitySummary,
+  ZonePairPaths,
+} from "../analysis/paths/summary.ts";
+export { summarizeReachability } from "../analysis/paths/summary.ts";
+export type { AssertionState } from "../analysis/reachability/assertions/assertion-outcome.ts";
+export type { AssertionCounts } from "../analysis/reachability/assertions/assertions.ts";
+export type { Redistribution } from "../analysis/routing/redistribution.ts";
+export type {
+  TraceObstacle,
+  TraceStep,
+  TraceStepDetails,
+  TraceStepKind,
+  TunnelEnd,
+} from "../analysis/trace/state/steps.ts";
 export { attachRouter } from "./attach/attach-router.ts";
 export { detachRouter } from "./attach/detach-router.ts";
 export type { AttachRouterSpec, RouterChangeResult, RouterLink } from "./attach/router-spec.ts";

@@ -19,13 +19,13 @@ import type { DomainRows } from "#deployment/domains/domain-rows";
 import { getSwitchDomainRows } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
+import { leadsToAggregator } from "../routing/aggregate-paths.ts";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
-import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
-import { evaluateAdvertising } from "./advertise-results.ts";
-import { leadsToAggregator } from "./aggregate-paths.ts";
-import type { LearnResult } from "./learn-results.ts";
-import type { RuleResult } from "./rule-results.ts";
-import { listFailedRules } from "./rule-results.ts";
+import type { AdvertisedCandidate, AdvertiseResult } from "./rules/advertise-results.ts";
+import { evaluateAdvertising } from "./rules/advertise-results.ts";
+import type { LearnResult } from "./rules/learn-results.ts";
+import type { RuleResult } from "./rules/rule-results.ts";
+import { listFailedRules } from "./rules/rule-results.ts";
 
 /** The aggregate that affects the queried prefix or address. */
 export interface RelatedAggregate {

@@ -4,8 +4,8 @@
  */
 import { networkKey } from "#core/model/index";
 import type { RouteExplanation } from "./explain.ts";
-import type { FailedRule } from "./rule-results.ts";
-import { listFailedRules } from "./rule-results.ts";
+import type { FailedRule } from "./rules/rule-results.ts";
+import { listFailedRules } from "./rules/rule-results.ts";
 
 /**
  * Returns the first failed rule if configuration options block every propagation path of a route. Otherwise

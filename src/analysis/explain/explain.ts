@@ -41,15 +41,13 @@ import {
   listUnavailableDatabases,
   withMemoization,
 } from "#deployment/state/deployment-state";
+import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { BestRouteSelection } from "../routing/best-route.ts";
 import { selectBestRoute } from "../routing/best-route.ts";
-import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
-import { evaluateAdvertising } from "./advertise-results.ts";
+import type { Redistribution } from "../routing/redistribution.ts";
+import { findRedistribution } from "../routing/redistribution.ts";
 import type { RelatedAggregate } from "./aggregates.ts";
 import { checkLongestMatch, evaluateSuppressingAggregates, findRelatedAggregate } from "./aggregates.ts";
-import { omitIgnoredOptions } from "./ignored-options.ts";
-import type { LearnResult, LearnState, RouterSelector } from "./learn-results.ts";
-import { evaluateLearning, matchesSelector, prefersDynamicRoute } from "./learn-results.ts";
 import { isTransitRoute, omitUnrelatedFixes } from "./path-advice.ts";
 import type { NearbyPrefix } from "./prefix-lookup.ts";
 import {
@@ -58,10 +56,12 @@ import {
   listRoutePrefixes,
   resolveQueryNetwork,
 } from "./prefix-lookup.ts";
-import type { Redistribution } from "./redistribution.ts";
-import { findRedistribution } from "./redistribution.ts";
 import type { RouteOverride } from "./route-overrides.ts";
 import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
+import type { AdvertisedCandidate, AdvertiseResult } from "./rules/advertise-results.ts";
+import { evaluateAdvertising } from "./rules/advertise-results.ts";
+import type { LearnResult, LearnState, RouterSelector } from "./rules/learn-results.ts";
+import { evaluateLearning, matchesSelector, prefersDynamicRoute } from "./rules/learn-results.ts";
 import type { StaticPath } from "./static-paths.ts";
 import { listStaticPaths } from "./static-paths.ts";
 import type { UnattachedLearner } from "./unattached-learner.ts";

@@ -2,12 +2,12 @@ import type { DecidingRow } from "#core/model/index";
 import { requireArguments } from "#core/util/arguments";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { DEPLOYMENT, withMemoization } from "#deployment/state/deployment-state";
-import type { AdvertiseResult } from "./advertise-results.ts";
-import { omitIgnoredOptions } from "./ignored-options.ts";
-import type { LearnResult } from "./learn-results.ts";
-import type { RoutePropagation } from "./propagation.ts";
-import { listRoutePropagations } from "./propagation.ts";
-import { listFailedRules } from "./rule-results.ts";
+import { omitIgnoredOptions } from "#deployment/state/ignored-options";
+import type { AdvertiseResult } from "./rules/advertise-results.ts";
+import type { LearnResult } from "./rules/learn-results.ts";
+import type { RoutePropagation } from "./rules/propagation.ts";
+import { listRoutePropagations } from "./rules/propagation.ts";
+import { listFailedRules } from "./rules/rule-results.ts";
 
 /** All values of `RouteState`. */
 export const ROUTE_STATES = ["advertised", "learned", "aggregated", "filtered", "pending"] as const;

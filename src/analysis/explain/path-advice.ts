@@ -8,9 +8,9 @@ import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import { LEARN_OPTION } from "#core/schema/keys/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { hasStaticTransitRoute } from "../routing/static-routing.ts";
-import type { AdvertiseResult } from "./advertise-results.ts";
-import type { LearnResult } from "./learn-results.ts";
-import type { RuleResult } from "./rule-results.ts";
+import type { AdvertiseResult } from "./rules/advertise-results.ts";
+import type { LearnResult } from "./rules/learn-results.ts";
+import type { RuleResult } from "./rules/rule-results.ts";
 
 type Path = AdvertiseResult & { readonly learnResults: readonly LearnResult[] };
 

@@ -1,7 +1,7 @@
 import { requireKnownNames } from "#core/util/known-names";
 import { resolveRouterName } from "#deployment/names/neutron-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { RouterSelector } from "./learn-results.ts";
+import type { RouterSelector } from "./rules/learn-results.ts";
 
 /**
  * Translates a Neutron router name to its NB name. An unknown name is returned unchanged.

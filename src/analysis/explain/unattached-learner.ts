@@ -2,8 +2,8 @@
 
 import { listNearestTransits } from "#deployment/domains/tenant-transits";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { AdvertiseResult } from "./advertise-results.ts";
-import type { RouterSelector } from "./learn-results.ts";
+import type { AdvertiseResult } from "./rules/advertise-results.ts";
+import type { RouterSelector } from "./rules/learn-results.ts";
 
 /** A zone or router that shares no transit switch with the advertisers of a route. */
 export interface UnattachedLearner extends RouterSelector {

@@ -2,7 +2,7 @@
 import { listSummarizedPaths } from "../doctor/framework/broken-paths.ts";
 import { DOCTOR_CHECKS } from "../doctor/index.ts";
 import { compareProblems } from "../doctor/run-checks.ts";
-import { countByVerdict } from "../reachability/summary.ts";
+import { countByVerdict } from "../paths/summary.ts";
 import { deriveStatus } from "../status/status.ts";
 import type { Topology } from "../topology/index.ts";
 import { assembleTopology } from "../topology/index.ts";

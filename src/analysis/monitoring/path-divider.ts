@@ -3,8 +3,8 @@
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
-import type { PathNetwork, PathSet } from "../reachability/paths.ts";
-import { countPaths } from "../reachability/paths.ts";
+import type { PathNetwork, PathSet } from "../paths/paths.ts";
+import { countPaths } from "../paths/paths.ts";
 
 /** A part of a divided set, and the indexed set that contains it, if there is one. */
 export interface MatchedPaths<T> extends PathSet {

@@ -1,8 +1,8 @@
 /** Saves the comparison of two states if their verdicts alone show that no traffic was lost. */
 
 import { isHostPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
-import type { PathGroup } from "../reachability/paths.ts";
-import { deliversAny } from "../reachability/total-loss.ts";
+import type { PathGroup } from "../paths/paths.ts";
+import { deliversAny } from "../paths/total-loss.ts";
 import { PathDivider } from "./path-divider.ts";
 
 /** Returns false if each path that delivered any traffic now delivers all of it. */

@@ -19,14 +19,14 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import { FAULT_CATALOG } from "../faults/catalog.ts";
+import { createNetworkEndpoint, getEdgeNetworks } from "../trace/endpoints/network-endpoints.ts";
 import type { PacketPath, TraceObstacle, TraceService } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
-import { listUnprobedBackends } from "../trace/load-balancers.ts";
-import { createNetworkEndpoint, getEdgeNetworks } from "../trace/network-endpoints.ts";
-import type { DomainRouter, DomainState } from "./domains.ts";
-import { groupDomains } from "./domains.ts";
-import type { LocatedNetwork } from "./networks.ts";
-import { isConnected, listNetworkEnds } from "./networks.ts";
+import { listUnprobedBackends } from "../trace/stages/load-balancers.ts";
+import type { DomainRouter, DomainState } from "./ends/domains.ts";
+import { groupDomains } from "./ends/domains.ts";
+import type { LocatedNetwork } from "./ends/networks.ts";
+import { isConnected, listNetworkEnds } from "./ends/networks.ts";
 import { decodeAddress } from "./packets/encoding.ts";
 
 /** The loss of the packets between one backend and the clients on one network, or its health check. */

@@ -7,17 +7,17 @@ import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
 import { DeploymentState, withMemoizationInSteps } from "#deployment/state/deployment-state";
+import type { PathCause } from "../paths/paths.ts";
+import { countPaths } from "../paths/paths.ts";
 import { getDomainLayout } from "../trace/possible-dependencies.ts";
-import type { DomainState } from "./domains.ts";
-import type { Rebinding } from "./gateway-moves.ts";
-import { GatewayMove } from "./gateway-moves.ts";
-import type { ProbedPair, ProbedPaths } from "./pair-results.ts";
-import type { PathCause } from "./paths.ts";
-import { countPaths } from "./paths.ts";
+import type { DomainState } from "./ends/domains.ts";
 import { comparePairWith, getProbedPairs, traceInStates } from "./probed-paths.ts";
-import type { ProbeResult } from "./probes.ts";
-import { isUnknown } from "./probes.ts";
+import type { ProbedPair, ProbedPaths } from "./probes/pair-results.ts";
+import type { ProbeResult } from "./probes/probes.ts";
+import { isUnknown } from "./probes/probes.ts";
 import { listNewFaults } from "./reachability.ts";
+import type { Rebinding } from "./sharing/gateway-moves.ts";
+import { GatewayMove } from "./sharing/gateway-moves.ts";
 
 /** The move of a transit port's router port from its active gateway to a standby. */
 export interface PortFailover {

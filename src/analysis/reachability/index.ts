@@ -4,9 +4,7 @@ export {
   describeCause,
   describePathSet,
   summarizeReachabilityChanges,
-} from "./descriptions.ts";
-export type { FailoverLoss, PortFailover } from "./failover.ts";
-export { findFailoverLosses } from "./failover.ts";
+} from "../paths/descriptions.ts";
 export type {
   PathCrossing,
   PathGroup,
@@ -14,12 +12,14 @@ export type {
   PathSet,
   PathVerdict,
   ReachabilityChange,
-} from "./paths.ts";
-export { countPaths, isBroken, PATH_VERDICTS, splitByRouter } from "./paths.ts";
+} from "../paths/paths.ts";
+export { countPaths, isBroken, PATH_VERDICTS, splitByRouter } from "../paths/paths.ts";
+export type { CausePaths, PathCounts, ReachabilitySummary, ZonePairPaths } from "../paths/summary.ts";
+export { countAllPaths, sortPathSets, summarizeReachability } from "../paths/summary.ts";
+export type { FailoverLoss, PortFailover } from "./failover.ts";
+export { findFailoverLosses } from "./failover.ts";
 export {
   analyzeReachability,
   compareReachability,
   predictReachability,
 } from "./reachability.ts";
-export type { CausePaths, PathCounts, ReachabilitySummary, ZonePairPaths } from "./summary.ts";
-export { countAllPaths, sortPathSets, summarizeReachability } from "./summary.ts";

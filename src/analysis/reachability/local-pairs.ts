@@ -9,9 +9,9 @@ import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { getRouterAddresses } from "../trace/router-pipeline.ts";
-import type { DomainState } from "./domains.ts";
-import type { EndGroup } from "./end-groups.ts";
+import { getRouterAddresses } from "../trace/stages/router-pipeline.ts";
+import type { DomainState } from "./ends/domains.ts";
+import type { EndGroup } from "./ends/end-groups.ts";
 import { encodePrefix } from "./packets/encoding.ts";
 import type { PairFilter } from "./probed-paths.ts";
 

@@ -9,25 +9,24 @@ import { memoizeSteps } from "#core/util/steps";
 import { listNearestTransits, listTransits, preferPrivate } from "#deployment/domains/tenant-transits";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer, listUnavailableDatabases, withMemoizationInSteps } from "#deployment/state/deployment-state";
-import { listChassisDependencies } from "../trace/chassis-dependencies.ts";
-import type { ChassisDependency } from "../trace/dependency-kinds.ts";
-import type { Lookup } from "../trace/lookups.ts";
-import type { DomainState } from "./domains.ts";
-import { groupDomains } from "./domains.ts";
-import type { EndGroup, PathRouter } from "./end-groups.ts";
-import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
-import type { GatewayMove } from "./gateway-moves.ts";
-import { isBehindGateway } from "./hosts.ts";
+import type { PathNetwork } from "../paths/paths.ts";
+import { compareNetworks } from "../paths/paths.ts";
+import { listChassisDependencies } from "../trace/state/chassis-dependencies.ts";
+import type { ChassisDependency } from "../trace/state/dependency-kinds.ts";
+import type { Lookup } from "../trace/state/lookups.ts";
+import type { DomainState } from "./ends/domains.ts";
+import { groupDomains } from "./ends/domains.ts";
+import type { EndGroup, PathRouter } from "./ends/end-groups.ts";
+import { areTenantsLinked, listEndGroups } from "./ends/end-groups.ts";
+import { isBehindGateway } from "./ends/hosts.ts";
+import type { LocatedNetwork, PathEnd } from "./ends/networks.ts";
+import { isSource } from "./ends/networks.ts";
 import { findNarrowResults, findPartialLoss } from "./losses/extent.ts";
-import type { LocatedNetwork, PathEnd } from "./networks.ts";
-import { isSource } from "./networks.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
 import { NO_PACKETS } from "./packets/packet-space.ts";
 import { SetTree } from "./packets/set-tree.ts";
-import type { ProbedPair, ProbedPaths, StateResults } from "./pair-results.ts";
-import type { PathNetwork } from "./paths.ts";
-import { compareNetworks } from "./paths.ts";
-import type { ProbeResult } from "./probes.ts";
+import type { ProbedPair, ProbedPaths, StateResults } from "./probes/pair-results.ts";
+import type { ProbeResult } from "./probes/probes.ts";
 import {
   createFailure,
   getResultKey,
@@ -35,10 +34,11 @@ import {
   recordNamedRules,
   runPathProbe,
   runProbe,
-} from "./probes.ts";
-import { StoppedPairs } from "./stopped-pairs.ts";
-import type { Probe, TracedRequest, TrafficClass } from "./traffic-classes.ts";
-import { TrafficClassifier } from "./traffic-classes.ts";
+} from "./probes/probes.ts";
+import type { Probe, TracedRequest, TrafficClass } from "./probes/traffic-classes.ts";
+import { TrafficClassifier } from "./probes/traffic-classes.ts";
+import type { GatewayMove } from "./sharing/gateway-moves.ts";
+import { StoppedPairs } from "./sharing/stopped-pairs.ts";
 
 /**
  * A state to evaluate. `index` is its position in `PathEnd.states`. `move` is set if the state is known to

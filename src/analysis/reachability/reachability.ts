@@ -24,14 +24,6 @@ import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import { DEPLOYMENT, DeploymentState, isPeer, listPeerZones } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "../explain/index.ts";
-import { restrictBackendLosses } from "./backends.ts";
-import type { DomainState } from "./domains.ts";
-import { findGatewayMove } from "./gateway-moves.ts";
-import { selectChangedLocalPairs } from "./local-pairs.ts";
-import type { ComparedStates } from "./losses/compared-states.ts";
-import { withMemoizationInBoth } from "./losses/compared-states.ts";
-import { LossGrader } from "./losses/grader.ts";
-import type { ProbedPair, ProbedPaths } from "./pair-results.ts";
 import type {
   PathCause,
   PathCrossing,
@@ -40,14 +32,22 @@ import type {
   Reachability,
   ReachabilityChange,
   ReachabilityEffect,
-} from "./paths.ts";
-import { EFFECTS_BY_SEVERITY, getCauseKey, PATH_VERDICTS } from "./paths.ts";
+} from "../paths/paths.ts";
+import { EFFECTS_BY_SEVERITY, getCauseKey, PATH_VERDICTS } from "../paths/paths.ts";
+import { restrictBackendLosses } from "./backends.ts";
+import type { DomainState } from "./ends/domains.ts";
+import { selectChangedLocalPairs } from "./local-pairs.ts";
+import type { ComparedStates } from "./losses/compared-states.ts";
+import { withMemoizationInBoth } from "./losses/compared-states.ts";
+import { LossGrader } from "./losses/grader.ts";
 import type { DomainFilter } from "./probed-paths.ts";
 import { getProbedPairs, probePairs } from "./probed-paths.ts";
-import type { ProbeResult } from "./probes.ts";
-import { getResultKey, isUnknown } from "./probes.ts";
+import type { ProbedPair, ProbedPaths } from "./probes/pair-results.ts";
+import type { ProbeResult } from "./probes/probes.ts";
+import { getResultKey, isUnknown } from "./probes/probes.ts";
 import type { RouterPair } from "./router-pairs.ts";
 import { listRoutedPairs } from "./router-pairs.ts";
+import { findGatewayMove } from "./sharing/gateway-moves.ts";
 
 /**
  * Evaluates every path between two zones of a routing domain with the pipeline of `ovn-icctl trace`. No packets are

@@ -3,16 +3,16 @@
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { listAttachedRouters } from "#deployment/domains/tenant-transits";
+import type { PathNetwork } from "../paths/paths.ts";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
-import { explainMissingRoute } from "../trace/missed-routes.ts";
-import { hasRouteFault } from "./causes.ts";
-import type { EndGroup, PathRouter } from "./end-groups.ts";
-import { findNetworkFilter } from "./filtered-paths.ts";
-import type { LocatedNetwork } from "./networks.ts";
-import type { ProbedPair } from "./pair-results.ts";
-import type { PathNetwork } from "./paths.ts";
-import type { ProbeResult } from "./probes.ts";
-import type { Probe } from "./traffic-classes.ts";
+import { explainMissingRoute } from "../trace/stages/missed-routes.ts";
+import type { EndGroup, PathRouter } from "./ends/end-groups.ts";
+import type { LocatedNetwork } from "./ends/networks.ts";
+import { hasRouteFault } from "./probes/causes.ts";
+import { findNetworkFilter } from "./probes/filtered-paths.ts";
+import type { ProbedPair } from "./probes/pair-results.ts";
+import type { ProbeResult } from "./probes/probes.ts";
+import type { Probe } from "./probes/traffic-classes.ts";
 
 /** The requests from one router to another that are routed after a change. They need no reply. */
 export interface RouterPair {

@@ -21,16 +21,16 @@ import { isDomainTable } from "#deployment/scope/scoped-database";
 import { listSelectedMembers } from "#deployment/scope/select-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { countAssertions, evaluateAssertions } from "../assertions/assertions.ts";
 import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import { getProblemState } from "../doctor/index.ts";
 import type { DoctorReport } from "../doctor/run-checks.ts";
 import type { SkippedChecks } from "../doctor/skipped-checks.ts";
 import { findIntendedSwitch } from "../fixes/former-switches.ts";
-import type { PathGroup } from "../reachability/paths.ts";
+import type { PathGroup } from "../paths/paths.ts";
+import { countByVerdict } from "../paths/summary.ts";
+import { countAssertions, evaluateAssertions } from "../reachability/assertions/assertions.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
-import { countByVerdict } from "../reachability/summary.ts";
 
 /** A finding, with the routing domains that its rows belong to. */
 export interface AttributedProblem {

@@ -26,7 +26,6 @@ import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { DEPLOYMENT, getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
-import type { AssertionCounts } from "../assertions/assertions.ts";
 import type {
   BaselineOptions,
   Degradation,
@@ -47,7 +46,8 @@ import {
 } from "../doctor/index.ts";
 import { BASELINE_OPTIONS } from "../doctor/run-checks.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
-import type { LossCounts, PathCounts } from "../reachability/summary.ts";
+import type { LossCounts, PathCounts } from "../paths/summary.ts";
+import type { AssertionCounts } from "../reachability/assertions/assertions.ts";
 import type { AttributedProblem } from "./attribution.ts";
 import { attributeProblems, omitOtherTenants, selectTransitStatuses } from "./attribution.ts";
 import type { ZoneMode } from "./stages.ts";

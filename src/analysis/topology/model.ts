@@ -4,7 +4,7 @@ import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { ResourceDiff } from "../events/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
-import type { PathNetwork, PathVerdict } from "../reachability/paths.ts";
+import type { PathNetwork, PathVerdict } from "../paths/paths.ts";
 import type { NextStep } from "../status/next-steps.ts";
 import type { HealthState, StageResult } from "../status/status.ts";
 import type { DeploymentVerdict } from "../status/verdict.ts";

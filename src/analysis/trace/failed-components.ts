@@ -5,8 +5,8 @@ import { LATE_HYPERVISOR, listLateHypervisors } from "#deployment/domains/late-h
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { describeZoneComponent, listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { TraceObstacle, TraceStep } from "./steps.ts";
-import type { TraceState } from "./trace-state.ts";
+import type { TraceObstacle, TraceStep } from "./state/steps.ts";
+import type { TraceState } from "./state/trace-state.ts";
 
 /**
  * Lists the failed controllers and ovn-northd of the zones on a path, and the failed chassis that it uses.

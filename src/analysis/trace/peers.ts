@@ -37,14 +37,14 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
 import { explainRoute } from "../explain/explain.ts";
 import { leadsToRouter, lookupRoutes } from "../routing/route-lookup.ts";
-import { recordChassisSettings } from "./chassis-dependencies.ts";
-import type { TraceEndpoint } from "./endpoints.ts";
-import { recordLookup } from "./lookups.ts";
-import { leaveSwitchPort } from "./switch-pipeline.ts";
-import type { NextStage, TraceState } from "./trace-state.ts";
-import { addFaults, addObstacle, addSteps, endTrace, enterZone, updateTrace } from "./trace-state.ts";
-import { checkTunnelKeys } from "./zone-crossing.ts";
-import { getPortMac } from "./zone-segments.ts";
+import type { TraceEndpoint } from "./endpoints/endpoints.ts";
+import { leaveSwitchPort } from "./stages/switch-pipeline.ts";
+import { checkTunnelKeys } from "./stages/zone-crossing.ts";
+import { recordChassisSettings } from "./state/chassis-dependencies.ts";
+import { recordLookup } from "./state/lookups.ts";
+import type { NextStage, TraceState } from "./state/trace-state.ts";
+import { addFaults, addObstacle, addSteps, endTrace, enterZone, updateTrace } from "./state/trace-state.ts";
+import { getPortMac } from "./state/zone-segments.ts";
 
 /** The transit ports from which a peer can send a packet. */
 export type PeerOrigin = Pick<PeerNetwork, "zone" | "ports">;

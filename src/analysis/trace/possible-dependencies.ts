@@ -20,17 +20,17 @@ import { findPortOwner } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { setsPacketMark } from "../routing/router-decision.ts";
-import { hasRouterPortAcls } from "./acl-connections.ts";
-import { tracksConnections } from "./acls.ts";
-import { locateGatewayPort, locatePort } from "./chassis-dependencies.ts";
+import { hasRouterPortAcls } from "./stages/acl-connections.ts";
+import { tracksConnections } from "./stages/acls.ts";
+import { listQosMarks } from "./stages/qos-marks.ts";
+import { locateGatewayPort, locatePort } from "./state/chassis-dependencies.ts";
 import type {
   ChassisDependency,
   ChassisLocation,
   ColocationSubject,
   SettingsSubject,
-} from "./dependency-kinds.ts";
-import { listQosMarks } from "./qos-marks.ts";
-import { usesUserspaceDatapath } from "./trace-state.ts";
+} from "./state/dependency-kinds.ts";
+import { usesUserspaceDatapath } from "./state/trace-state.ts";
 
 /** The rows of a domain in one zone. */
 interface DomainZone {

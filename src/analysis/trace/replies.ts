@@ -1,9 +1,9 @@
 /** Checks that a reply belongs to the connection that the client opened. */
 import { formatAddress, isSameAddress } from "#core/net/prefix";
 import type { TracePacket } from "../routing/packet.ts";
-import type { TraceStep } from "./steps.ts";
-import type { TraceState } from "./trace-state.ts";
-import { addObstacle, listTranslationSteps } from "./trace-state.ts";
+import type { TraceStep } from "./state/steps.ts";
+import type { TraceState } from "./state/trace-state.ts";
+import { addObstacle, listTranslationSteps } from "./state/trace-state.ts";
 
 /**
  * Records a problem if the addresses or the port of a reply differ from what the client expects.

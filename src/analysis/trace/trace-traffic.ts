@@ -15,8 +15,8 @@ import {
   withMemoization,
 } from "#deployment/state/deployment-state";
 import type { TraceService } from "../routing/packet.ts";
-import type { TraceEndpoint } from "./endpoints.ts";
-import { findTraceEndpoints } from "./endpoints.ts";
+import type { TraceEndpoint } from "./endpoints/endpoints.ts";
+import { findTraceEndpoints } from "./endpoints/endpoints.ts";
 import { locateInPeer } from "./peers.ts";
 import type { TraceResult } from "./trace.ts";
 import { tracePacket } from "./trace.ts";

@@ -12,20 +12,20 @@ import { isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/de
 import { suggestFaultFixes } from "../faults/catalog.ts";
 import type { TracePacket, TraceService } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
-import { isColocated } from "./chassis-dependencies.ts";
-import type { TraceEndpoint } from "./endpoints.ts";
+import type { TraceEndpoint } from "./endpoints/endpoints.ts";
 import { listComponentObstacles, listFailedComponentsOnPath } from "./failed-components.ts";
-import type { Lookup } from "./lookups.ts";
-import { recordLookup } from "./lookups.ts";
-import { addMissedRoute } from "./missed-routes.ts";
 import type { PeerOrigin } from "./peers.ts";
 import { checkReplyAddresses } from "./replies.ts";
-import type { TraceObstacle, TraceStep } from "./steps.ts";
-import type { NetworkTarget, TraceState } from "./trace-state.ts";
-import { updateTrace } from "./trace-state.ts";
-import { isolatesRouter } from "./unsupported-settings.ts";
+import { addMissedRoute } from "./stages/missed-routes.ts";
+import { isolatesRouter } from "./stages/unsupported-settings.ts";
+import { isColocated } from "./state/chassis-dependencies.ts";
+import type { Lookup } from "./state/lookups.ts";
+import { recordLookup } from "./state/lookups.ts";
+import type { TraceObstacle, TraceStep } from "./state/steps.ts";
+import type { NetworkTarget, TraceState } from "./state/trace-state.ts";
+import { updateTrace } from "./state/trace-state.ts";
+import type { ZoneSegment } from "./state/zone-segments.ts";
 import { walkPaths } from "./walk.ts";
-import type { ZoneSegment } from "./zone-segments.ts";
 
 /**
  * The possible results of a trace. `ambiguous` means that only some paths reach the destination. `unknown`

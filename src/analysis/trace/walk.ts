@@ -14,14 +14,15 @@ import { findIncompleteLinkFault } from "#deployment/ports/port-faults";
 import { findOriginalPort, findUnregisteredVmPort, walkLinkedSwitches } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { reversePacket } from "../routing/packet.ts";
-import { selectHostPorts } from "./host-ports.ts";
-import { isIsolated } from "./lookups.ts";
-import { ANY_HOST_PORT, listHostChassis } from "./network-endpoints.ts";
+import { ANY_HOST_PORT, listHostChassis } from "./endpoints/network-endpoints.ts";
 import type { PeerOrigin } from "./peers.ts";
 import { startFromPeer } from "./peers.ts";
-import { routePacket, traverseRouter } from "./router-pipeline.ts";
-import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./switch-pipeline.ts";
-import type { NextStage, TraceState } from "./trace-state.ts";
+import { selectHostPorts } from "./stages/host-ports.ts";
+import { routePacket, traverseRouter } from "./stages/router-pipeline.ts";
+import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./stages/switch-pipeline.ts";
+import { checkProxySettings } from "./stages/unsupported-settings.ts";
+import { isIsolated } from "./state/lookups.ts";
+import type { NextStage, TraceState } from "./state/trace-state.ts";
 import {
   addFaults,
   addObstacle,
@@ -30,9 +31,8 @@ import {
   enterZone,
   leaveZone,
   updateTrace,
-} from "./trace-state.ts";
-import { checkProxySettings } from "./unsupported-settings.ts";
-import { getPortMac } from "./zone-segments.ts";
+} from "./state/trace-state.ts";
+import { getPortMac } from "./state/zone-segments.ts";
 
 /**
  * The maximum number of paths to trace. A limit is needed because each router with ECMP routes multiplies the

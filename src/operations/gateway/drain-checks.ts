@@ -2,8 +2,8 @@
 
 import { addGatewayFix, translatesAddresses } from "#analysis/fixes/gateway-fixes";
 import { listPortPins } from "#analysis/fixes/port-pins";
-import { hasRouterPortAcls } from "#analysis/trace/acl-connections";
-import { hasStatefulAcls } from "#analysis/trace/acls";
+import { hasRouterPortAcls } from "#analysis/trace/stages/acl-connections";
+import { hasStatefulAcls } from "#analysis/trace/stages/acls";
 import type { GatewayCandidate, PortGateways } from "#core/model/gateways/gateways";
 import {
   compareGateways,

@@ -1,6 +1,7 @@
 /** Finds the paths that depend on a zone. */
+
+import { listEndZones } from "#analysis/paths/paths";
 import { analyzeReachability, countAllPaths, describeCause } from "#analysis/reachability/index";
-import { listEndZones } from "#analysis/reachability/paths";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 

@@ -1,16 +1,17 @@
 /** The reference for the reachability analysis: every pair of networks is traced in full, and the pairs share nothing. */
 import { expect } from "vitest";
-import { evaluateAssertions } from "#analysis/assertions/assertions";
-import { groupDomains } from "#analysis/reachability/domains";
-import { areTenantsLinked, EndGroup, listEndGroups } from "#analysis/reachability/end-groups";
+import type { PathCause, PathCrossing, PathGroup, PathSet } from "#analysis/paths/paths";
+import { getCauseKey } from "#analysis/paths/paths";
+import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
+import { groupDomains } from "#analysis/reachability/ends/domains";
+import { areTenantsLinked, EndGroup, listEndGroups } from "#analysis/reachability/ends/end-groups";
+import type { PathEnd } from "#analysis/reachability/ends/networks";
+import { getOfferTest, isSource } from "#analysis/reachability/ends/networks";
 import { selectChangedLocalPairs } from "#analysis/reachability/local-pairs";
-import type { PathEnd } from "#analysis/reachability/networks";
-import { getOfferTest, isSource } from "#analysis/reachability/networks";
-import type { ProbedPair } from "#analysis/reachability/pair-results";
-import type { PathCause, PathCrossing, PathGroup, PathSet } from "#analysis/reachability/paths";
-import { getCauseKey } from "#analysis/reachability/paths";
 import type { PairFilter } from "#analysis/reachability/probed-paths";
 import { findPathEnds, listPathTransits, probePair } from "#analysis/reachability/probed-paths";
+import type { ProbedPair } from "#analysis/reachability/probes/pair-results";
+import { TrafficClassifier } from "#analysis/reachability/probes/traffic-classes";
 import type { PathPrediction } from "#analysis/reachability/reachability";
 import {
   analyzeReachability,
@@ -18,7 +19,6 @@ import {
   buildReachability,
   predictReachability,
 } from "#analysis/reachability/reachability";
-import { TrafficClassifier } from "#analysis/reachability/traffic-classes";
 import type { Assertion } from "#core/model/transit/assertions";
 import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
 

@@ -1,10 +1,10 @@
 /** Summarizes the paths that one finding, or several findings with one cause, break. */
 
 import type { BrokenPaths } from "#analysis/fixes/finding";
-import { describePathSet } from "#analysis/reachability/descriptions";
-import type { PathGroup } from "#analysis/reachability/paths";
-import { listEndZones } from "#analysis/reachability/paths";
-import { countAllPaths } from "#analysis/reachability/summary";
+import { describePathSet } from "#analysis/paths/descriptions";
+import type { PathGroup } from "#analysis/paths/paths";
+import { listEndZones } from "#analysis/paths/paths";
+import { countAllPaths } from "#analysis/paths/summary";
 
 /** A symbol keeps the paths, which can be many thousands, out of JSON. */
 const GROUPS = Symbol("groups");

@@ -1,11 +1,11 @@
 /** Combines the findings of the checks with the reachability analysis, which decides whether traffic is lost. */
 
 import { getFaultCode } from "#analysis/faults/catalog";
+import type { PathCause, PathGroup, PathSet } from "#analysis/paths/paths";
+import { isBroken } from "#analysis/paths/paths";
+import { sortPathSets } from "#analysis/paths/summary";
+import { createTotalLossTest } from "#analysis/paths/total-loss";
 import { analyzeReachability } from "#analysis/reachability/index";
-import type { PathCause, PathGroup, PathSet } from "#analysis/reachability/paths";
-import { isBroken } from "#analysis/reachability/paths";
-import { sortPathSets } from "#analysis/reachability/summary";
-import { createTotalLossTest } from "#analysis/reachability/total-loss";
 import type { Fault, FaultId } from "#core/model/diagnostics/faults";
 import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys } from "#core/util/group-by";

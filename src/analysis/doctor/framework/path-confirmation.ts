@@ -1,9 +1,9 @@
 /** Decides whether any path needs the route, address family or gateway that a finding reports as missing. */
 
+import type { PathGroup, PathNetwork } from "#analysis/paths/paths";
+import { isBroken, listEnds, splitByRouter } from "#analysis/paths/paths";
+import { getDirectionKey, lacksRoute, mayWork } from "#analysis/paths/total-loss";
 import { analyzeReachability } from "#analysis/reachability/index";
-import type { PathGroup, PathNetwork } from "#analysis/reachability/paths";
-import { isBroken, listEnds, splitByRouter } from "#analysis/reachability/paths";
-import { getDirectionKey, lacksRoute, mayWork } from "#analysis/reachability/total-loss";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { listRowMembers } from "#deployment/domains/row-domains";

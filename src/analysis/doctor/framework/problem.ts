@@ -1,6 +1,6 @@
 import type { BrokenPaths, Degradation, Finding, FindingSubject } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
-import type { LossGrade } from "#analysis/reachability/paths";
+import type { LossGrade } from "#analysis/paths/paths";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { createLagId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";

@@ -1,11 +1,11 @@
 /** Finds the ports through which a path crossed between zones, and checks whether they still exist. */
 
+import type { PathCrossing } from "#analysis/paths/paths";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { joinKey, routerPortRef, switchPortRef } from "#core/model/index";
 import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView } from "#deployment/state/deployment-state";
-import type { PathCrossing } from "../paths.ts";
 
 /** The ports that connect a zone to a transit switch or transit router. */
 export interface UsedAttachment {

@@ -1,6 +1,6 @@
 /** Decides what has become of the network, VIP or VM at one end of a path. */
 
-import { getEdgeNetworks } from "#analysis/trace/network-endpoints";
+import { getEdgeNetworks } from "#analysis/trace/endpoints/network-endpoints";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   isDrained,
@@ -25,10 +25,10 @@ import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import { listLinkedRouters, listNearestTransits } from "#deployment/domains/tenant-transits";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
-import { listVmAddresses } from "../hosts.ts";
-import type { NetworkState } from "../networks.ts";
-import { groupServiceAddresses } from "../networks.ts";
-import { listHostAddresses } from "../stranded-hosts.ts";
+import { listVmAddresses } from "../ends/hosts.ts";
+import type { NetworkState } from "../ends/networks.ts";
+import { groupServiceAddresses } from "../ends/networks.ts";
+import { listHostAddresses } from "../ends/stranded-hosts.ts";
 
 /** A row whose removal has disconnected an end that still exists. */
 export interface Removal {

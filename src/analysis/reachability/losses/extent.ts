@@ -2,15 +2,15 @@
 
 import { memoizeByIdentity } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
-import type { PathEnd } from "../networks.ts";
+import type { PathEnd } from "../ends/networks.ts";
 import { divideServices, encodeAddress } from "../packets/encoding.ts";
 import type { Interval, PacketField, PacketSet, PacketSpace } from "../packets/packet-space.ts";
 import { NO_PACKETS } from "../packets/packet-space.ts";
-import type { PartialLoss, StateResults } from "../pair-results.ts";
-import type { ProbeResult } from "../probes.ts";
-import { isUnknown } from "../probes.ts";
-import type { TrafficClass } from "../traffic-classes.ts";
-import { UNNAMED_SERVICES } from "../traffic-classes.ts";
+import type { PartialLoss, StateResults } from "../probes/pair-results.ts";
+import type { ProbeResult } from "../probes/probes.ts";
+import { isUnknown } from "../probes/probes.ts";
+import type { TrafficClass } from "../probes/traffic-classes.ts";
+import { UNNAMED_SERVICES } from "../probes/traffic-classes.ts";
 import { listNetworkHosts } from "./ends.ts";
 
 /** Checks whether a request worked in the first state, and works or may work in the second. */

@@ -1,14 +1,20 @@
 /** Grades the paths that deliver less than before. Every comparison of two states uses these rules. */
 
+import type {
+  LossGrade,
+  PathCause,
+  PathNetwork,
+  PathVerdict,
+  ReachabilityChange,
+} from "#analysis/paths/paths";
+import { getCauseKey, listEndZones } from "#analysis/paths/paths";
 import { memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
-import type { EndGroup } from "../end-groups.ts";
-import type { PathEnd } from "../networks.ts";
-import type { ProbedPair, ProbedPaths } from "../pair-results.ts";
-import type { LossGrade, PathCause, PathNetwork, PathVerdict, ReachabilityChange } from "../paths.ts";
-import { getCauseKey, listEndZones } from "../paths.ts";
-import { isUnknown } from "../probes.ts";
+import type { EndGroup } from "../ends/end-groups.ts";
+import type { PathEnd } from "../ends/networks.ts";
+import type { ProbedPair, ProbedPaths } from "../probes/pair-results.ts";
+import { isUnknown } from "../probes/probes.ts";
 import type { UsedAttachment } from "./attachments.ts";
 import { listMissingPorts, listUsedAttachments } from "./attachments.ts";
 import type { ComparedStates } from "./compared-states.ts";

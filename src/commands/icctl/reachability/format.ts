@@ -1,4 +1,6 @@
-import { describeAllPaths } from "#analysis/reachability/descriptions";
+import { describeAllPaths } from "#analysis/paths/descriptions";
+import type { PathGroup } from "#analysis/paths/paths";
+import { countAllPaths } from "#analysis/paths/summary";
 import type {
   CausePaths,
   PathCounts,
@@ -7,8 +9,6 @@ import type {
   ZonePairPaths,
 } from "#analysis/reachability/index";
 import { describeCause, PATH_VERDICTS } from "#analysis/reachability/index";
-import type { PathGroup } from "#analysis/reachability/paths";
-import { countAllPaths } from "#analysis/reachability/summary";
 import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";

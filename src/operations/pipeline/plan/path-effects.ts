@@ -1,7 +1,7 @@
 /** Summarizes the effect of a change on paths, and on the pairs of routers that reach each other. */
 
+import type { LossGrade, PathSet, ReachabilityEffect } from "#analysis/paths/paths";
 import { summarizeReachabilityChanges } from "#analysis/reachability/index";
-import type { LossGrade, PathSet, ReachabilityEffect } from "#analysis/reachability/paths";
 import type { PathPrediction } from "#analysis/reachability/reachability";
 import { joinKey } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";

@@ -1,8 +1,8 @@
 import { diagnoseChange, findInconsistentZones, isZoneRenamed } from "#analysis/doctor/index";
 import { selectChangedDomains } from "#analysis/reachability/changed-domains";
-import { dependsOnMovedPort } from "#analysis/reachability/gateway-moves";
 import { predictReachability } from "#analysis/reachability/index";
 import type { DomainFilter } from "#analysis/reachability/probed-paths";
+import { dependsOnMovedPort } from "#analysis/reachability/sharing/gateway-moves";
 import { SCHEMAS } from "#core/model/index";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import { diffForwarding } from "#core/sync/impact/forwarding-state";

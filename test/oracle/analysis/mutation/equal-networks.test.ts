@@ -1,6 +1,6 @@
 /** Mutates the second of two equal networks, and compares the analysis with a trace of every pair of networks. */
 import { expect, onTestFinished, test } from "vitest";
-import { describePort } from "#analysis/reachability/port-traits";
+import { describePort } from "#analysis/reachability/ends/port-traits";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import { DatabaseClients } from "#test/harness/databases/database-clients";

@@ -1,7 +1,7 @@
 /** Generates assertions about the flows of a mutation, and compares their results with the real packets. */
-import type { AssertionResult } from "#analysis/assertions/assertions";
-import { evaluateAssertions } from "#analysis/assertions/assertions";
-import { createNetworkEndpoint } from "#analysis/trace/network-endpoints";
+import type { AssertionResult } from "#analysis/reachability/assertions/assertions";
+import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
+import { createNetworkEndpoint } from "#analysis/trace/endpoints/network-endpoints";
 import { traceTraffic } from "#analysis/trace/trace-traffic";
 import { listRouterPorts, SCHEMAS, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import type { Assertion } from "#core/model/transit/assertions";

@@ -1,5 +1,5 @@
 /** Derives from the rows and the packets, without the analysis, how a baseline must report a lost flow. */
-import type { LossGrade } from "#analysis/reachability/paths";
+import type { LossGrade } from "#analysis/paths/paths";
 import { listGrades } from "./judge.ts";
 import type { WorkingFlow } from "./mutation-testbed.ts";
 import type { MutationRecording } from "./record-mutation.ts";

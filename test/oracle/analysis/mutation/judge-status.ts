@@ -2,7 +2,7 @@
 import type { DoctorProblem } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, getProblemState, groupByCause } from "#analysis/doctor/index";
 import { inspectDeployment } from "#analysis/doctor/run-checks";
-import type { PathSet } from "#analysis/reachability/paths";
+import type { PathSet } from "#analysis/paths/paths";
 import type { HealthState } from "#analysis/status/status";
 import { deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";

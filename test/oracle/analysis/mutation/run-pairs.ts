@@ -1,6 +1,7 @@
 /** Finds mutations that lose real packets, and applies those that break different paths in pairs. */
+
+import type { PathSet } from "#analysis/paths/paths";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
-import type { PathSet } from "#analysis/reachability/paths";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { formatPath, hasFlow, listNewlyBrokenPaths } from "./judge.ts";
 import type { LimitName } from "./limits.ts";

@@ -1,7 +1,7 @@
 /** Tests which addresses an assertion covers, and where their packets count as arrived. */
 import { expect, test } from "vitest";
-import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/run-checks";
+import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";

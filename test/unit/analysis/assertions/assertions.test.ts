@@ -1,6 +1,6 @@
 /** Tests the result of each assertion. Real packets judge them in test/oracle/analysis/mutation. */
 import { expect, test } from "vitest";
-import { evaluateAssertions } from "#analysis/assertions/assertions";
+import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
 import { traceTraffic } from "#analysis/trace/trace-traffic";
 import { parseAssertions } from "#core/model/transit/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";

@@ -1,6 +1,6 @@
 /** Tests that an `unreachable` assertion is satisfied only if the configuration stops every packet that it covers. */
 import { expect, test } from "vitest";
-import { evaluateAssertions } from "#analysis/assertions/assertions";
+import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";

@@ -1,7 +1,7 @@
 /** Tests an ACL whose address set is missing in assertions, scopes and plans. */
 import { expect, test } from "vitest";
-import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";

@@ -1,9 +1,9 @@
 /** Tests that a fault breaks only the paths that would work without it. */
 import { expect, test } from "vitest";
-import { mayRouteTo } from "#analysis/reachability/configured-routes";
+import type { PathNetwork, PathVerdict } from "#analysis/paths/paths";
 import { analyzeReachability } from "#analysis/reachability/index";
-import type { PathNetwork, PathVerdict } from "#analysis/reachability/paths";
 import { probePairs } from "#analysis/reachability/probed-paths";
+import { mayRouteTo } from "#analysis/reachability/probes/configured-routes";
 import { runSteps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";

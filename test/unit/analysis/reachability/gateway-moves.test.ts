@@ -2,6 +2,7 @@
 // the number of random deployments of each kind.
 
 import { describe, expect, test } from "vitest";
+import { countPaths } from "#analysis/paths/paths";
 import type { PortFailover } from "#analysis/reachability/failover";
 import {
   bindToStandbys,
@@ -9,10 +10,9 @@ import {
   findNewCause,
   listUsageKeys,
 } from "#analysis/reachability/failover";
-import { countPaths } from "#analysis/reachability/paths";
 import { getProbedPairs } from "#analysis/reachability/probed-paths";
-import type { ChassisDependency, ChassisLocation } from "#analysis/trace/dependency-kinds";
 import { getDomainLayout, predictChassisDependencies } from "#analysis/trace/possible-dependencies";
+import type { ChassisDependency, ChassisLocation } from "#analysis/trace/state/dependency-kinds";
 import { joinKey } from "#core/model/index";
 import type { PortBinding } from "#core/schema/sb";
 import { runSteps } from "#core/util/steps";

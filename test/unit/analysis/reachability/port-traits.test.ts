@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { describePort } from "#analysis/reachability/ends/port-traits";
 import { analyzeReachability } from "#analysis/reachability/index";
-import { describePort } from "#analysis/reachability/port-traits";
 import { omitIrrelevantSettings } from "#core/schema/forwarding-settings";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";

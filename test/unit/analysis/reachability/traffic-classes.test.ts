@@ -1,10 +1,10 @@
 // Compares the classes of traffic with a trace of every packet, and counts the traces. Other tests compare `trace` with
 // real packets. OVSDB_TEST_RULE_SETS sets the number of random deployments.
 import { expect, test } from "vitest";
-import type { PathEnd } from "#analysis/reachability/networks";
+import type { PathEnd } from "#analysis/reachability/ends/networks";
 import { decodeAddress } from "#analysis/reachability/packets/encoding";
 import { getProbedPairs, traceInStates } from "#analysis/reachability/probed-paths";
-import type { ProbeResult } from "#analysis/reachability/probes";
+import type { ProbeResult } from "#analysis/reachability/probes/probes";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
 import { createRandom, pickRandom } from "#test/harness/random";

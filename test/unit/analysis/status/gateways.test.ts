@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runChecks } from "#analysis/doctor/index";
 import { failoverNeedsThirdChassis } from "#analysis/doctor/registry";
-import { GatewayMove } from "#analysis/reachability/gateway-moves";
+import { GatewayMove } from "#analysis/reachability/sharing/gateway-moves";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
 import { formatGatewayList } from "#commands/icctl/gateway/list-format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";

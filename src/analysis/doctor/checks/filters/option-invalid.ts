@@ -1,5 +1,4 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { listOptionRows } from "#analysis/explain/ignored-options";
 import type { Finding } from "#analysis/fixes/finding";
 import { inspectRouteFixes, setOptionFix } from "#analysis/fixes/fixes";
 import type { Diagnostic, RowRef } from "#core/model/index";
@@ -9,6 +8,7 @@ import { isNewerThanTable } from "#core/model/releases/releases";
 import { isTrue, STRICT_OPTION, USABLE_ONLY_OPTION } from "#core/schema/keys/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { LoadedZone } from "#deployment/state/deployment-state";
+import { listOptionRows } from "#deployment/state/ignored-options";
 
 /** All route options, in any table, that are supported by this controller or by OVN's ovn-ic. */
 const ROUTE_OPTIONS = [...OPTION_RELEASES.keys()].filter((option) => option.startsWith("ic-route-"));

@@ -1,10 +1,10 @@
-import { evaluateAssertions } from "#analysis/assertions/assertions";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   excuseLostProof,
   findLostProofs,
   toAssertionFinding,
 } from "#analysis/doctor/shared/assertion-findings";
+import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
 
 export const assertionUnknown = defineCheck({
   code: "IC0654",

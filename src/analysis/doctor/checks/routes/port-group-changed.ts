@@ -3,7 +3,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { traceFix } from "#analysis/fixes/fixes";
 import { findInterface } from "#analysis/reachability/losses/ends";
 import { getProbedPairs } from "#analysis/reachability/probed-paths";
-import { formatTraceArguments } from "#analysis/reachability/probes";
+import { formatTraceArguments } from "#analysis/reachability/probes/probes";
 import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import { runSteps } from "#core/util/steps";

@@ -1,11 +1,11 @@
 import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { explainRouteFix, setOptionFix } from "#analysis/fixes/fixes";
+import type { PathGroup } from "#analysis/paths/paths";
+import { listEndZones } from "#analysis/paths/paths";
+import { sortPathSets } from "#analysis/paths/summary";
+import { lacksRoute, mayWork } from "#analysis/paths/total-loss";
 import { analyzeReachability } from "#analysis/reachability/index";
-import type { PathGroup } from "#analysis/reachability/paths";
-import { listEndZones } from "#analysis/reachability/paths";
-import { sortPathSets } from "#analysis/reachability/summary";
-import { lacksRoute, mayWork } from "#analysis/reachability/total-loss";
 import { createCutOffId, createFaultId, isFaultOfKind } from "#core/model/diagnostics/faults";
 import { listNatPorts } from "#core/model/gateways/gateway-ports";
 import type { ZoneView } from "#core/model/index";

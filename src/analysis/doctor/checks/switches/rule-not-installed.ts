@@ -4,7 +4,7 @@ import { showRowFix } from "#analysis/fixes/fixes";
 import type { MatchRule } from "#analysis/routing/match-rules";
 import { toPolicyRule } from "#analysis/routing/router-decision";
 import { explainUninstalledMatch } from "#analysis/routing/uninstalled-rules";
-import { listSwitchAcls, toAclRule } from "#analysis/trace/acls";
+import { listSwitchAcls, toAclRule } from "#analysis/trace/stages/acls";
 import type { RowRef } from "#core/model/index";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { getDomainRows, hasTransit } from "#deployment/domains/domain-rows";

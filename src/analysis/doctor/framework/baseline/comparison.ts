@@ -1,14 +1,14 @@
 /** Finds the paths that deliver less than in an earlier state, and the changes that explain it. */
 
 import type { ReportedGrade } from "#analysis/fixes/finding";
+import type { LossGrade, PathCause, PathSet } from "#analysis/paths/paths";
+import { listEndZones } from "#analysis/paths/paths";
+import { sortPathSets } from "#analysis/paths/summary";
 import type { UsedAttachment } from "#analysis/reachability/losses/attachments";
 import { listUsedAttachments } from "#analysis/reachability/losses/attachments";
 import type { ComparedStates } from "#analysis/reachability/losses/compared-states";
 import { withMemoizationInBoth } from "#analysis/reachability/losses/compared-states";
-import type { LossGrade, PathCause, PathSet } from "#analysis/reachability/paths";
-import { listEndZones } from "#analysis/reachability/paths";
 import { compareReachabilityInSteps } from "#analysis/reachability/reachability";
-import { sortPathSets } from "#analysis/reachability/summary";
 import { isDrained } from "#core/model/index";
 import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";

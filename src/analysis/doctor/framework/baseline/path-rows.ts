@@ -1,10 +1,10 @@
 /** Lists the rows on which some paths depend. */
 
+import type { PathSet } from "#analysis/paths/paths";
+import { listEnds } from "#analysis/paths/paths";
 import type { UsedAttachment } from "#analysis/reachability/losses/attachments";
 import { findPort } from "#analysis/reachability/losses/attachments";
-import type { PathSet } from "#analysis/reachability/paths";
-import { listEnds } from "#analysis/reachability/paths";
-import { listSwitchAcls, toAclRule } from "#analysis/trace/acls";
+import { listSwitchAcls, toAclRule } from "#analysis/trace/stages/acls";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   listLoadBalancers,

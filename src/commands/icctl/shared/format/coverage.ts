@@ -1,12 +1,12 @@
 // The lines in which `status` and `doctor` state the evidence for their verdict.
 
-import { ASSERTION_STATES } from "#analysis/assertions/assertion-outcome";
-import type { AssertionCounts } from "#analysis/assertions/assertions";
+import type { PathVerdict } from "#analysis/paths/paths";
+import { LOSS_GRADES } from "#analysis/paths/paths";
+import type { LossCounts } from "#analysis/paths/summary";
+import { ASSERTION_STATES } from "#analysis/reachability/assertions/assertion-outcome";
+import type { AssertionCounts } from "#analysis/reachability/assertions/assertions";
 import type { PathCounts } from "#analysis/reachability/index";
 import { PATH_VERDICTS } from "#analysis/reachability/index";
-import type { PathVerdict } from "#analysis/reachability/paths";
-import { LOSS_GRADES } from "#analysis/reachability/paths";
-import type { LossCounts } from "#analysis/reachability/summary";
 import type { ZoneStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { isOffline } from "#core/connection/component-liveness";

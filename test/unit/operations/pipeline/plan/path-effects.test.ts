@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { selectChangedDomains } from "#analysis/reachability/changed-domains";
 import { analyzeReachability, predictReachability } from "#analysis/reachability/index";
-import { TrafficClassifier } from "#analysis/reachability/traffic-classes";
+import { TrafficClassifier } from "#analysis/reachability/probes/traffic-classes";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { setGatewayDrained } from "#operations/gateway/gateway-drain";

@@ -1,0 +1,48 @@
+/** The results of an assertion, and of each class of its traffic. */
+
+import { describeCause } from "#analysis/paths/descriptions";
+import type { PathCause } from "#analysis/paths/paths";
+import type { FaultId } from "#core/model/diagnostics/faults";
+import type { RowRef } from "#core/model/index";
+
+/**
+ * The states of an assertion, from worst to best.
+ *
+ * - `unknown`: a database was not read, a setting is not simulated, the result depends on a device outside of OVN, or
+ *   an end has no network for some addresses.
+ * - `undecided`: the result depends on a peer.
+ * - `invalid`: a zone or router does not exist.
+ */
+export const ASSERTION_STATES = ["violated", "invalid", "unknown", "undecided", "satisfied"] as const;
+/** The result of an assertion. `ASSERTION_STATES` describes the values. */
+export type AssertionState = (typeof ASSERTION_STATES)[number];
+
+export interface AssertionOutcome {
+  readonly state: AssertionState;
+  readonly reason?: string;
+  /** For an unknown result, the row that prevents a decision. */
+  readonly subject?: { readonly zone: string | null; readonly row: RowRef };
+  /** The arguments of the `ovn-icctl trace` command that shows a violation or an unknown result. */
+  readonly trace?: readonly string[] | null;
+  /** For a required path, the fault that stops it. See `Finding.causedBy`. */
+  readonly causedBy?: readonly FaultId[];
+}
+
+export const SATISFIED: AssertionOutcome = { state: "satisfied" };
+export const UNDECIDED: AssertionOutcome = { state: "undecided" };
+
+export function createUnknownOutcome(
+  cause: Pick<PathCause, "cause" | "zone" | "text" | "row">,
+): AssertionOutcome {
+  const { zone, row } = cause;
+  return { state: "unknown", reason: describeCause(cause), ...(row && { subject: { zone, row } }) };
+}
+
+/** Returns the first of the worst outcomes, or undefined for an empty list. */
+export function selectWorstOutcome(outcomes: readonly AssertionOutcome[]): AssertionOutcome | undefined {
+  for (const state of ASSERTION_STATES) {
+    const worst = outcomes.find((outcome) => outcome.state === state);
+    if (worst !== undefined) return worst;
+  }
+  return undefined;
+}

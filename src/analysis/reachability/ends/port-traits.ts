@@ -1,0 +1,117 @@
+/**
+ * Finds the router ports whose networks `trace` treats alike, so that one of them can stand for the others.
+ *
+ * The traits of a port are all columns and options of the port, its switch and their link, except for those that
+ * `forwarding-settings.ts` classifies as irrelevant. A new setting therefore separates two networks by default.
+ */
+
+import { evaluateNode } from "#analysis/routing/match-expression";
+import { listTerms } from "#analysis/routing/match-parser";
+import { buildPortContext } from "#analysis/routing/packet";
+import { listPolicies } from "#analysis/routing/router-decision";
+import { markUninstalled } from "#analysis/routing/uninstalled-rules";
+import {
+  ANY_HOST_PORT,
+  getChassisClass,
+  isOnTransitSwitchCached,
+  listHostChassis,
+} from "#analysis/trace/endpoints/network-endpoints";
+import { listSwitchAcls, toAclRule } from "#analysis/trace/stages/acls";
+import { listQosMarks } from "#analysis/trace/stages/qos-marks";
+import { findRedirectBinding } from "#core/model/gateways/chassis";
+import type { ZoneView } from "#core/model/index";
+import { listRouterPorts, memoizePerPass } from "#core/model/index";
+import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
+import { hostKeys } from "#core/net/port-addresses";
+import { omitIrrelevantSettings } from "#core/schema/forwarding-settings";
+import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
+import type { ACL, LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
+import { hasStrandedHosts } from "./stranded-hosts.ts";
+
+/**
+ * Returns the traits of a router port as a key. Two ports of one router with equal keys can share a trace.
+ */
+export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterPort): string => {
+  const router = view.nbIndexes.routerByPort.get(port._uuid);
+  if (router === undefined || isOnTransitSwitchCached(view, port) || countLocalPorts(view, router) === 1)
+    return port._uuid;
+  const ls = findAttachedSwitch(view, port);
+  return JSON.stringify([
+    {
+      ...omitIrrelevantSettings("Logical_Router_Port", port),
+      name: listNamedPorts(view, router).has(JSON.stringify(port.name)) ? port.name : null,
+      mac: null,
+      networks: port.networks.map((network) => (network.includes(":") ? 6 : 4)),
+    },
+    findRedirectBinding(view, port.name)?._uuid,
+    ls === undefined ? hasStrandedHosts(view, port) : describeSwitch(view, ls, port),
+  ]);
+});
+
+/** Checks whether a row is among those that `describePort` describes without their names. */
+export function isRowOfPort(view: ZoneView, port: LogicalRouterPort, uuid: string): boolean {
+  const ls = findAttachedSwitch(view, port);
+  if (ls === undefined) return uuid === port._uuid;
+  const own = [port, ls, ...listSwitchPorts(view, ls), ...listSwitchAcls(view, ls)];
+  return own.some((row) => row._uuid === uuid);
+}
+
+const countLocalPorts = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter) =>
+    listRouterPorts(view, router).filter((port) => !isOnTransitSwitchCached(view, port)).length,
+);
+
+/** Lists the quoted strings in the matches of a router's policies and NAT rules. */
+const listNamedPorts = memoizePerPass((view: ZoneView, router: LogicalRouter) => {
+  const rules = [...listPolicies(view, router), ...view.nb.NAT.follow(router.nat)];
+  return new Set(rules.flatMap(({ match }) => match.match(/"(?:[^"\\]|\\.)*"/g) ?? []));
+});
+
+function describeSwitch(view: ZoneView, ls: LogicalSwitch, port: LogicalRouterPort): unknown {
+  const own = hostKeys([port.mac, ...port.networks]);
+  const ports = listSwitchPorts(view, ls);
+  const link = ports.find((switchPort) => findPeerRouterPort(view, switchPort) === port);
+  // A path ends at the switch, so a VM port matters only if it duplicates an address of the router port, and
+  // can therefore receive the router's packets.
+  const others = ports.filter(
+    (switchPort) =>
+      switchPort !== link &&
+      (switchPort.type !== "" || listPortAddresses(switchPort).some((key) => own.includes(key))),
+  );
+  const acls = listSwitchAcls(view, ls).map((acl) => JSON.stringify(describeAcl(view, ls, acl, link?.name)));
+  return [
+    {
+      ...omitIrrelevantSettings("Logical_Switch", ls),
+      name: null,
+      ports: others.map(({ name }) => name),
+      acls: [...new Set(acls)].sort(),
+      qos_rules: listQosMarks(view, ls).length > 0 ? ls._uuid : null,
+    },
+    link && {
+      ...omitIrrelevantSettings("Logical_Switch_Port", link, [ROUTER_PORT_OPTION.name]),
+      name: null,
+      addresses: link.addresses
+        .flatMap((entry) => entry.split(/\s+/))
+        .map((word) => own.indexOf(hostKeys([word])[0] ?? "") + 1 || word),
+    },
+    listHostChassis(view, ls).map((chassis) => chassis && getChassisClass(view, chassis)),
+  ];
+}
+
+/** @param link the name of the switch port that leads to the router */
+function describeAcl(view: ZoneView, ls: LogicalSwitch, acl: ACL, link = ""): unknown {
+  const { root, error } = markUninstalled(view, toAclRule(acl), ls).parsed;
+  const field = acl.direction === "to-lport" ? "outport" : "inport";
+  const canMatch = [ANY_HOST_PORT.name, link].some(
+    (name) => evaluateNode(root, buildPortContext(view, { [field]: name })) !== false,
+  );
+  // An ACL for specific VMs still enables connection tracking and the default drop for the whole switch.
+  if (!canMatch) return acl.action;
+  const atLink = buildPortContext(view, { inport: link, outport: link });
+  return [
+    { ...omitIrrelevantSettings("ACL", acl), name: null },
+    error === null,
+    listTerms(root).map((term) => evaluateNode(term, atLink)),
+  ];
+}

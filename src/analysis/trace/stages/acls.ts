@@ -1,0 +1,162 @@
+/** Evaluates the ACLs of a logical switch. */
+
+import type { MatchRule, MatchRuleOutcome } from "#analysis/routing/match-rules";
+import { compileRule, sortRules } from "#analysis/routing/match-rules";
+import { markUninstalled } from "#analysis/routing/uninstalled-rules";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { listLoadBalancers, memoizeByIdentity, memoizePerPass, zoneOptionRef } from "#core/model/index";
+import { hasBehavior } from "#core/model/releases/releases";
+import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
+import { APPLY_AFTER_LB_OPTION, DEFAULT_ACL_DROP_OPTION } from "#core/schema/keys/index";
+import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { LookupContext } from "../state/lookups.ts";
+import { lookupRules } from "../state/lookups.ts";
+
+/** An ACL pipeline stage. `after-lb` is the ingress stage that follows load balancing. */
+export type AclStage = "from-lport" | "after-lb" | "to-lport";
+
+function getAclStage(acl: ACL): AclStage {
+  if (acl.direction === "to-lport") return acl.direction;
+  return APPLY_AFTER_LB_OPTION.get(acl) ? "after-lb" : "from-lport";
+}
+
+interface AclRule extends MatchRule {
+  readonly tier: number;
+}
+
+/**
+ * Evaluates the ACLs of one pipeline stage for a packet that is not part of an established connection.
+ * @param port the ingress port or, in the `to-lport` stage, the egress port
+ * @param from the ingress port; used only in the `to-lport` stage
+ */
+export function evaluateAcls(
+  trace: LookupContext,
+  ls: LogicalSwitch,
+  stage: AclStage,
+  port: LogicalSwitchPort,
+  from?: LogicalSwitchPort,
+): MatchRuleOutcome<AclRule> {
+  const { view } = trace.zone;
+  // The switch selects the egress port after the ingress ACLs.
+  const ports =
+    stage === "to-lport"
+      ? { outport: port.name, ...(from && { inport: from.name }) }
+      : { inport: port.name, outport: "" };
+  // The rules that may allow some packets of a set before a later tier drops the others.
+  let undecided: readonly AclRule[] = [];
+  for (let rules = listStageRules(view, ls, stage); ; ) {
+    const result = lookupRules(trace, rules, ports);
+    const { matched, uncertain, blocker } = result;
+    if (blocker?.certain && undecided.length > 0)
+      return { ...result, blocker: { ...blocker, certain: false, undecided } };
+    if (matched?.action !== "pass" || blocker !== null) return result;
+    if (trace.packet.header !== undefined)
+      undecided = undecided.concat(uncertain.filter(({ action }) => action !== "pass"));
+    // The `pass` action continues the evaluation with the next tier.
+    rules = listLaterTiers(view, rules, String(matched.tier));
+  }
+}
+
+const listStageRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, stage: AclStage) => {
+  const all = listSwitchAcls(view, ls);
+  const own = all
+    .filter((acl) => getAclStage(acl) === stage)
+    .map((acl) => markUninstalled(view, toAclRule(acl), ls));
+  return sortRules([...own, ...buildDefaultDropRules(view, ls, stage, all.length > 0)]);
+});
+
+const listLaterTiers = memoizePerPass((_view: ZoneView, rules: readonly AclRule[], passed: string) =>
+  rules.filter(({ tier }) => tier > Number(passed)),
+);
+
+export function hasStatefulAcls(view: ZoneView, ls: LogicalSwitch): boolean {
+  return listSwitchAcls(view, ls).some(({ action }) => action === "allow-related");
+}
+
+/** Whether a switch tracks connections at its VM ports. */
+export const tracksConnections = memoizePerPass(
+  (view: ZoneView, ls: LogicalSwitch): boolean =>
+    hasStatefulAcls(view, ls) || listLoadBalancers(view, ls).length > 0,
+);
+
+/**
+ * Whether an `allow-stateless` ACL makes the packet bypass connection tracking at a port. Such a packet
+ * also bypasses load balancers (ovn-nb(5)).
+ */
+export function isStateless(
+  trace: LookupContext,
+  ls: LogicalSwitch,
+  direction: ACL["direction"],
+  port: LogicalSwitchPort,
+): boolean {
+  return findStatelessRule(trace, ls, direction, port) !== null;
+}
+
+/** Finds the ACL for which `isStateless` holds. */
+export function findStatelessRule(
+  trace: LookupContext,
+  ls: LogicalSwitch,
+  direction: ACL["direction"],
+  { name }: LogicalSwitchPort,
+): MatchRule | null {
+  const rules = listStatelessRules(trace.zone.view, ls, direction);
+  return lookupRules(trace, rules, direction === "to-lport" ? { outport: name } : { inport: name }).matched;
+}
+
+const listStatelessRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, direction: ACL["direction"]) =>
+  sortRules(
+    listSwitchAcls(view, ls)
+      .filter((acl) => acl.action === "allow-stateless" && acl.direction === direction)
+      .map((acl) => markUninstalled(view, toAclRule(acl), ls)),
+  ),
+);
+
+/**
+ * Lists the ACLs that apply to a switch. These include the ACLs of every port group that contains one of the
+ * switch's ports.
+ */
+export const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitch): readonly ACL[] => {
+  const index = nb.Port_Group.indexBy("port with ACLs", ({ acls, ports }) =>
+    acls.length > 0 ? ports : undefined,
+  );
+  const groups = new Set(ls.ports.flatMap((uuid) => index.find(uuid)));
+  const uuids = new Set([...ls.acls, ...[...groups].flatMap(({ acls }) => acls)]);
+  return nb.ACL.follow([...uuids]);
+});
+
+export const toAclRule = memoizeByIdentity((acl: ACL): AclRule & { readonly row: RowRef } => {
+  const { _uuid: uuid, name, match, action, tier, priority } = acl;
+  const row = { database: "nb", table: "ACL", uuid, name: name ?? match } as const;
+  const place = (Number(tier) + 1) * PRIORITIES_PER_TIER - Number(priority);
+  const settings = [Number(tier), listUnsupportedSettings(row.table, acl)];
+  return { ...compileRule(match, action, settings), tier: Number(tier), place, row };
+});
+
+/** A value above the maximum ACL priority, so that the priority ranges of different tiers do not overlap. */
+const PRIORITIES_PER_TIER = 0x8000;
+
+/**
+ * Builds the implicit drop rule that options:default_acl_drop adds to every stage. The rule normally does not
+ * apply to a switch without ACLs. Before OVN 23.06, it does apply if the switch has a load balancer.
+ */
+function buildDefaultDropRules(
+  view: ZoneView,
+  ls: LogicalSwitch,
+  stage: AclStage,
+  hasAcls: boolean,
+): AclRule[] {
+  if (!DEFAULT_ACL_DROP_OPTION.get(view)) return [];
+  const isOld =
+    hasBehavior(view, "default-acl-drop-without-acls") &&
+    listLoadBalancers(view, ls).some(({ vips }) => vips.size > 0);
+  if (!hasAcls && (!isOld || stage === "after-lb")) return [];
+  const last = Number.POSITIVE_INFINITY;
+  return [
+    {
+      ...compileRule(hasAcls ? "1" : "ip", "drop", [DEFAULT_ACL_DROP_OPTION.name]),
+      tier: last,
+      place: last,
+      row: zoneOptionRef(view, DEFAULT_ACL_DROP_OPTION),
+    },
+  ];
+}

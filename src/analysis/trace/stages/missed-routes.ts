@@ -1,0 +1,215 @@
+/**
+ * Explains why a packet for another zone is not sent to a transit switch. A router with a default route never
+ * reports a missing route. It sends the packet to its uplink instead.
+ */
+
+import type { RouteExplanation } from "#analysis/explain/index";
+import { explainRoute } from "#analysis/explain/index";
+import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "#analysis/routing/route-lookup";
+import type { FaultKind } from "#core/model/diagnostics/faults";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { listRouterPorts, memoizeByIdentity } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
+import { formatAddress, isSameAddress, parsePrefix, toHostPrefix } from "#core/net/prefix";
+import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
+import type { LogicalRouter } from "#core/schema/nb";
+import { findDivertingOverlap } from "#deployment/domains/network-overlaps";
+import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { TraceEndpoint } from "../endpoints/endpoints.ts";
+import type { TraceObstacle, TraceStep } from "../state/steps.ts";
+import type { TraceState } from "../state/trace-state.ts";
+import { getPacketAtStep } from "./connections.ts";
+
+export type RouterStep = Extract<TraceStep, { kind: "router" }>;
+
+/**
+ * The obstacles at which a route leads to a missing port, router or neighbor. They do not show where the
+ * route was meant to lead.
+ */
+const DEAD_END_CAUSES: readonly FaultKind[] = ["no-switch-port", "no-router", "no-neighbor"];
+
+/**
+ * Returns the problems found on a completed path. If a less specific route or a policy diverted a packet that
+ * was addressed to another zone, the result also includes this diversion as a problem.
+ */
+export function addMissedRoute(
+  deployment: DeploymentState,
+  trace: TraceState,
+  to: TraceEndpoint,
+): TraceObstacle[] {
+  const missed =
+    trace.deliveredTo === null ? findMissedRoute(deployment, trace, to) : findReturnToPeer(trace, to);
+  const obstacles = explainDeadEnds(deployment, trace);
+  return missed === null ? obstacles : [missed, ...obstacles].sort((left, right) => left.after - right.after);
+}
+
+/** Returns the obstacles of a trace. A dead end names the overlap that causes it. */
+function explainDeadEnds(deployment: DeploymentState, { steps, zone, obstacles }: TraceState) {
+  return obstacles.map((obstacle): TraceObstacle => {
+    const step = steps.findLast((candidate) => candidate.kind === "router");
+    if (step?.zone !== zone.name || !DEAD_END_CAUSES.includes(obstacle.cause)) return obstacle;
+    const found = findDivertingOverlap(deployment, zone.view, step, step.route?.kind === "connected");
+    return found ? { ...obstacle, text: `${obstacle.text}; ${found.text}`, causedBy: [found.id] } : obstacle;
+  });
+}
+
+/**
+ * Reports a possible loop if a packet from a peer is addressed to a configured zone, but that zone routes it
+ * back to a peer. The loop is not certain, because the peer's routing is not visible.
+ */
+function findReturnToPeer(
+  { steps, packet, deliveredTo }: TraceState,
+  to: TraceEndpoint,
+): TraceObstacle | null {
+  const [first] = steps;
+  if (deliveredTo?.database !== "icSb" || first?.kind !== "transit") return null;
+  const step = steps.findLast((candidate) => candidate.kind === "router");
+  if (step === undefined || step.zone !== to.at?.zone) return null;
+  if (!to.addresses.some((address) => isSameAddress(address, packet.destination))) return null;
+  const text = `router ${step.row.name} sends the packet for ${formatAddress(packet.destination)} back to a peer, via ${step.nexthop}`;
+  return {
+    cause: "loop",
+    zone: step.zone,
+    after: steps.length,
+    certain: false,
+    text,
+    row: step.route?.row ?? step.row,
+  };
+}
+
+/** Returns a row of an endpoint that belongs to a tenant by tag, so that an explanation includes that tenant. */
+function findTaggedRow(deployment: DeploymentState, { at }: TraceEndpoint): RowRef | null {
+  return at !== null && listRowTenantPorts(deployment, at.row).length > 0 ? at.row : null;
+}
+
+function findMissedRoute(
+  deployment: DeploymentState,
+  trace: TraceState,
+  to: TraceEndpoint,
+): TraceObstacle | null {
+  const { steps } = trace;
+  const { name: zone, view } = trace.zone;
+  const step = findDivertingStep(trace);
+  const router = step && view.nb.Logical_Router.get(step.row.uuid);
+  if (step === undefined || router === undefined) return null;
+  const packet = getPacketAtStep(trace, step);
+  const isAddressed = to.addresses.some((address) => isSameAddress(address, packet.destination));
+  const target = isAddressed ? to.at : null;
+  if (target?.zone === zone) return null;
+  const destination = formatAddress(packet.destination);
+  const addressee = trace.addressee ?? (isAddressed ? findTaggedRow(deployment, to) : null);
+  const explanation = explainMissingRoute(deployment, zone, router.name, destination, addressee);
+  const { prefix, paths } = explanation;
+  const owner = target?.zone ?? paths.find((path) => path.zone !== zone)?.zone;
+  if (prefix === null || owner === undefined) return null;
+
+  const table = ROUTE_TABLE_OPTION.get(view.nbIndexes.routerPortByName.get(step.from)) ?? "";
+  const [best] = lookupRoutes(view, router, packet, table);
+  const route = best?.route ?? step.route;
+  if (route === null) return null;
+  const index = steps.indexOf(step);
+  // A peer's route into a connected network of this zone can be a diversion, with no host behind it.
+  const certain =
+    target === null
+      ? isAddressed && to.peer !== undefined && (route.kind !== "connected" || to.peer.origin === "connected")
+      : !isOnPhysicalNetwork(deployment, target, destination);
+  const isExpected = !isForOtherTables(deployment, explanation, { view, router, table });
+  const common = { zone, after: index + 1, certain, ...(isExpected && { explanation }) };
+  const policy = step.route === null ? steps[index - 1]?.row : undefined;
+  const usesAggregate = route.kind === "learned" && route.network === explanation.aggregate?.prefix;
+  // The best route can be a src-ip route, whose prefix length is unrelated to the destination.
+  const covering = lookupCoveringRoutes(view, router, toHostPrefix(packet.destination), table)[0]?.route
+    ?.network;
+  if (!usesAggregate && getPrefixLength(covering ?? "") < getPrefixLength(prefix)) {
+    const rule = policy === undefined ? `route ${route.network}` : "a reroute policy";
+    const where = table === "" ? "" : ` in route table ${table}`;
+    const text = `router ${router.name} has no route to ${prefix} of zone ${owner}${where}, so ${rule} sends the packet to ${step.nexthop}`;
+    return { ...common, cause: "no-route", text, row: step.row };
+  }
+  if (policy === undefined || best?.port == null || !isOnTransitSwitch(view, best.port)) return null;
+  const text = `a policy on router ${router.name} overrides the route to ${prefix} of zone ${owner} and sends the packet to ${step.nexthop}: ${policy.name}`;
+  return { ...common, cause: "policy-diverts", text, row: policy };
+}
+
+/** Checks whether the zones offer a route only for other named route tables, so that `table` is not meant to learn it. */
+export function isForOtherTables(
+  { loadedZones }: DeploymentState,
+  { paths }: RouteExplanation,
+  { view, router, table }: { view: ZoneView; router: LogicalRouter; table: string },
+): boolean {
+  const tables = paths.map(
+    ({ zone, source }) =>
+      (loadedZones.get(zone)?.view.nb.Logical_Router_Static_Route ?? view.icSb.Route).get(source.uuid)
+        ?.route_table ?? "",
+  );
+  return tables.length > 0 && tables.every((other) => isSeparateTable(view, router, table, other));
+}
+
+/**
+ * Finds the router that should have sent the packet to a transit switch. Only routers in the path's last zone
+ * are considered. The result is the last router that has a transit port. If no router has a transit port, the
+ * result is the last router on the path, unless its route ends nowhere. Returns undefined if the packet was sent to a transit switch, or if
+ * a router dropped the packet because it had no route.
+ */
+function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): RouterStep | undefined {
+  const routed = steps
+    .slice(steps.findLastIndex(({ kind }) => kind === "transit") + 1)
+    .filter((step) => step.kind === "router");
+  const last = routed.at(-1);
+  const port = view.nbIndexes.routerPortByName.get(last?.port);
+  if (port === undefined || isOnTransitSwitch(view, port)) return undefined;
+  if (obstacles.some(({ cause }) => cause === "no-route")) return undefined;
+  const attached = routed.findLast(({ row }) => hasTransitPort(view, view.nb.Logical_Router.get(row.uuid)));
+  // A router without a transit port learns no routes. Its default route may well lead to one that does.
+  return attached ?? (obstacles.some(({ cause }) => DEAD_END_CAUSES.includes(cause)) ? undefined : last);
+}
+
+/** Checks whether a router can learn routes. */
+export function hasTransitPort(view: ZoneView, router: LogicalRouter | undefined): boolean {
+  return router !== undefined && listRouterPorts(view, router).some((port) => isOnTransitSwitch(view, port));
+}
+
+/** Whether an endpoint is on a switch with a localnet port, and may therefore be reachable through an uplink. */
+export function isOnPhysicalNetwork(
+  deployment: DeploymentState,
+  { zone, row }: NonNullable<TraceEndpoint["at"]>,
+  address: string,
+): boolean {
+  const view = deployment.loadedZones.get(zone)?.view;
+  if (view === undefined) return false;
+  const routerPorts = view.nbIndexes.routerPortByAddress.find(address);
+  const own = view.nb.Logical_Switch_Port.get(row.uuid);
+  const ports = own
+    ? [own]
+    : routerPorts.flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name));
+  return ports.flatMap((port) => findPortSwitch(view, port) ?? []).some((ls) => hasLocalnetPort(view, ls));
+}
+
+function getPrefixLength(network: string): number {
+  return parsePrefix(network)?.length ?? 0;
+}
+
+/** Caches route explanations, because many packet paths can fail due to the same missing route. */
+const explanationCache = memoizeByIdentity((_: DeploymentState) => new Map<string, RouteExplanation>());
+
+/**
+ * Explains why a router has not learned a route to an address.
+ *
+ * @param owner the port that has the address. It is the only evidence of a route in another routing domain.
+ */
+export function explainMissingRoute(
+  deployment: DeploymentState,
+  zone: string,
+  router: string,
+  text: string,
+  owner: RowRef | null = null,
+): RouteExplanation {
+  const key = `${zone} ${router} ${text} ${owner?.uuid}`;
+  const known =
+    explanationCache(deployment).get(key) ??
+    explainRoute(deployment, { text, from: null, to: { zone, router }, owner });
+  explanationCache(deployment).set(key, known);
+  return known;
+}

@@ -1,0 +1,130 @@
+/** Records the effect of router policies in a trace. */
+
+import type { BlockingRule } from "#analysis/routing/match-rules";
+import type { ForwardingChoice } from "#analysis/routing/route-lookup";
+import type { PolicyRule } from "#analysis/routing/router-decision";
+import {
+  evaluatePolicies,
+  findMarkingPolicy,
+  getPolicyPorts,
+  listPolicies,
+  listPolicyChoices,
+  resolveRerouteNexthops,
+  setsPacketMark,
+} from "#analysis/routing/router-decision";
+import { describeUninstalled, makeUncertain } from "#analysis/routing/uninstalled-rules";
+import type { ZoneView } from "#core/model/index";
+import { memoizePerPass } from "#core/model/index";
+import { listPolicyNexthops } from "#core/model/routing/next-hops";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
+import { lookupRules, recordLookup } from "../state/lookups.ts";
+import type { TraceState } from "../state/trace-state.ts";
+import { addObstacle, addSteps, updateTrace } from "../state/trace-state.ts";
+import { reportUnsupported } from "./unsupported-settings.ts";
+
+/** A state after the policies, with its next hops. */
+interface PolicyBranch {
+  readonly trace: TraceState;
+  readonly legs: readonly ForwardingChoice[];
+}
+
+/** Applies a router's policies to the result of the route lookup, and adds the outcome to the trace. */
+export function applyPolicies(
+  trace: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort | null,
+  legs: readonly ForwardingChoice[],
+): PolicyBranch[] {
+  if (router.policies.length === 0) return [{ trace, legs }];
+  if (trace.packet.header !== undefined) return applyPossiblePolicies(trace, router, port, legs);
+  const { view } = trace.zone;
+  recordLookup(trace, {
+    kind: "rules",
+    rules: listPolicies(view, router),
+    ports: getPolicyPorts(port, legs),
+  });
+  const { matched, blocker, choices } = evaluatePolicies(
+    view,
+    router,
+    { inport: port, packet: trace.packet },
+    legs,
+  );
+  return blocker === null
+    ? [applyPolicy(trace, router, port, matched, choices)]
+    : [{ trace: reportPolicy(trace, router, blocker), legs }];
+}
+
+/** Returns a branch for each way in which the policies can forward any packet of a set. */
+function applyPossiblePolicies(
+  trace: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort | null,
+  legs: readonly ForwardingChoice[],
+): PolicyBranch[] {
+  const { view } = trace.zone;
+  const { matched, uncertain } = lookupRules(
+    trace,
+    listUsablePolicies(view, router),
+    getPolicyPorts(port, legs),
+  );
+  const possible = [matched, ...uncertain];
+  const forwarding = possible.filter((rule) => rule?.action !== "drop");
+  if (matched !== null && forwarding.length === 0)
+    return [{ trace: reportPolicy(trace, router, { rule: matched, certain: true }), legs }];
+  const isAllowed = possible.every((rule) => rule === null || rule.action === "allow");
+  return [...groupByKeys(forwarding, (rule) => [rule?.effect ?? ""]).values()].map(([rule = null]) => {
+    if (rule?.action === "jump") {
+      const text = `trace does not simulate the jump of a policy on router ${router.name}: ${rule.match}`;
+      return { trace: reportUnsupported(trace, rule.row, text), legs };
+    }
+    const condition =
+      rule === matched ? (uncertain.find(({ action }) => action !== "allow") ?? uncertain[0]) : rule;
+    const checked =
+      condition && !isAllowed ? reportPolicy(trace, router, { rule: condition, certain: false }) : trace;
+    return applyPolicy(checked, router, port, rule, listPolicyChoices(view, router, rule, legs));
+  });
+}
+
+/** ovn-northd can ignore a reroute policy that has an unusable next hop, so that a lower policy applies. */
+const listUsablePolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  listPolicies(view, router).map((rule) => {
+    if (rule.action !== "reroute") return rule;
+    const usable = resolveRerouteNexthops(view, router, rule);
+    const families = new Set(usable.map(({ nexthop }) => nexthop.family));
+    return families.size === 1 && usable.length === listPolicyNexthops(rule).length
+      ? rule
+      : makeUncertain(rule);
+  }),
+);
+
+function applyPolicy(
+  trace: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort | null,
+  policy: PolicyRule | null,
+  legs: readonly ForwardingChoice[],
+): PolicyBranch {
+  const { name: zone, view } = trace.zone;
+  let { mark } = trace;
+  if (policy !== null && setsPacketMark(policy)) mark = { rule: policy.row, kind: "own" };
+  const input = { inport: port, packet: trace.packet };
+  const other = mark === null ? findMarkingPolicy(view, router, input, legs) : undefined;
+  if (other !== undefined) mark = { rule: other.row, kind: "other" };
+  const marked = mark === trace.mark ? trace : updateTrace(trace, { mark });
+  if (policy === null) return { trace: marked, legs };
+  return { trace: addSteps(marked, { kind: "policy", zone, row: policy.row, action: policy.action }), legs };
+}
+
+const POLICY_VERBS: Readonly<Record<string, string>> = {
+  allow: "allowed",
+  drop: "dropped",
+  jump: "sent to another chain",
+  reroute: "rerouted",
+};
+
+function reportPolicy(trace: TraceState, router: LogicalRouter, blocker: BlockingRule): TraceState {
+  const { rule, certain } = blocker;
+  const text = `${certain ? "" : "may be "}${POLICY_VERBS[rule.action]} by a policy on router ${router.name}: ${rule.match}${describeUninstalled(blocker)}`;
+  return addObstacle(trace, { cause: "policy", text, row: rule.row, certain });
+}
