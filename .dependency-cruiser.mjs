@@ -35,6 +35,20 @@ function ordered(root, layers) {
   );
 }
 
+/**
+ * Forbids imports of a directory's files from outside, except for its `index.ts`.
+ *
+ * @param {string} directory
+ */
+function requireEntryPoint(directory) {
+  return {
+    name: "import-only-the-index",
+    severity: "error",
+    from: { path: "^src/", pathNot: `^${directory}/` },
+    to: { path: `^${directory}/(?!index\\.ts$)` },
+  };
+}
+
 /** @param {string} from @param {string[]} targets path prefixes, as regular expressions */
 function allow(from, ...targets) {
   return { from: { path: `^${from}` }, to: { path: targets.map((target) => `^${target}`) } };
@@ -117,13 +131,10 @@ export default {
           "^src/core/connection/(cluster-split|component-liveness|database-liveness|server-status)\\.ts$",
       },
     },
-    {
-      name: "no-parts-of-the-reader",
-      comment: "A caller states what it needs, and the reader decides how to fetch it.",
-      severity: "error",
-      from: { path: "^src/", pathNot: "^src/deployment/reader/" },
-      to: { path: "^src/deployment/reader/(?!index\\.ts$)" },
-    },
+    requireEntryPoint("src/deployment/reader"),
+    requireEntryPoint("src/analysis/explain"),
+    requireEntryPoint("src/analysis/trace"),
+    requireEntryPoint("src/analysis/reachability"),
     ...ordered("src/deployment", [["liveness"], ["state"]]),
     {
       name: "no-upward-import",
@@ -154,6 +165,14 @@ export default {
       ["status"],
       ["topology"],
       ["monitoring"],
+    ]),
+    ...ordered("src/analysis/explain", [["rules"]]),
+    ...ordered("src/analysis/trace", [["state"], ["endpoints"], ["stages"]]),
+    ...ordered("src/analysis/reachability", [
+      ["packets"],
+      ["ends"],
+      ["probes"],
+      ["sharing", "losses", "assertions"],
     ]),
     ...ordered("src/operations", [
       ["pipeline"],

@@ -15,23 +15,7 @@ export type {
 } from "#analysis/doctor/framework/problem";
 export type { BaselineOptions, DoctorReport } from "#analysis/doctor/run-checks";
 export type { SkippedChecks } from "#analysis/doctor/skipped-checks";
-export type { RelatedAggregate } from "#analysis/explain/aggregates";
-export type {
-  RouteExplanation,
-  RoutePath,
-  RouteQuery,
-  RouterOutcome,
-  RouteVerdict,
-} from "#analysis/explain/explain";
-export { explainRoute } from "#analysis/explain/explain";
-export type { ListedRoute, RouteState } from "#analysis/explain/list-routes";
-export { listRoutes } from "#analysis/explain/list-routes";
-export type { NearbyPrefix } from "#analysis/explain/prefix-lookup";
-export type { RouteOverride } from "#analysis/explain/route-overrides";
-export type { StaticPath } from "#analysis/explain/static-paths";
-export type { UnattachedLearner } from "#analysis/explain/unattached-learner";
 export type { BrokenPaths, Degradation, FindingSubject } from "#analysis/fixes/finding";
-export { analyzeReachability, compareReachability } from "#analysis/reachability/reachability";
 export type { BestRouteSelection, CompetingRoute } from "#analysis/routing/best-route";
 export type { TraceService } from "#analysis/routing/packet";
 export type { ChosenRoute } from "#analysis/routing/route-lookup";
@@ -50,9 +34,6 @@ export type {
 } from "#analysis/status/status";
 export { computeStatus } from "#analysis/status/status";
 export type { ZoneVersions } from "#analysis/status/versions";
-export type { PacketPath, TraceDirection, TraceResult, TraceVerdict } from "#analysis/trace/trace";
-export type { TraceQuery } from "#analysis/trace/trace-traffic";
-export { traceTraffic } from "#analysis/trace/trace-traffic";
 export type { DeploymentEndpoints } from "#core/connection/endpoints";
 export type { CronJob } from "#core/model/liveness/cron-job";
 export type { Assertion } from "#core/model/transit/assertions";
@@ -89,9 +70,25 @@ export { SnapshotError } from "#deployment/state/dump-codec";
 export type { Snapshot, SnapshotReports } from "#deployment/state/snapshot";
 export { readSnapshot } from "#deployment/state/snapshot";
 export type { DatabaseSelection, RowSelection } from "#deployment/state/table-selection";
-export type { AdvertiseResult } from "../analysis/explain/rules/advertise-results.ts";
-export type { LearnResult, LearnState, RouterSelector } from "../analysis/explain/rules/learn-results.ts";
-export type { RuleResult } from "../analysis/explain/rules/rule-results.ts";
+export type {
+  AdvertiseResult,
+  LearnResult,
+  LearnState,
+  ListedRoute,
+  NearbyPrefix,
+  RelatedAggregate,
+  RouteExplanation,
+  RouteOverride,
+  RoutePath,
+  RouteQuery,
+  RouterOutcome,
+  RouteState,
+  RouteVerdict,
+  RuleResult,
+  StaticPath,
+  UnattachedLearner,
+} from "../analysis/explain/index.ts";
+export { explainRoute, listRoutes } from "../analysis/explain/index.ts";
 export type { RouteFix } from "../analysis/fixes/route-fixes.ts";
 export type { ReachabilityChangeSummary } from "../analysis/paths/descriptions.ts";
 export { summarizeReachabilityChanges } from "../analysis/paths/descriptions.ts";
@@ -116,16 +113,23 @@ export type {
   ZonePairPaths,
 } from "../analysis/paths/summary.ts";
 export { summarizeReachability } from "../analysis/paths/summary.ts";
-export type { AssertionState } from "../analysis/reachability/assertions/assertion-outcome.ts";
-export type { AssertionCounts } from "../analysis/reachability/assertions/assertions.ts";
+export type { AssertionCounts, AssertionState } from "../analysis/reachability/index.ts";
+export { analyzeReachability, compareReachability } from "../analysis/reachability/index.ts";
 export type { Redistribution } from "../analysis/routing/redistribution.ts";
 export type {
+  PacketPath,
+  TraceDirection,
   TraceObstacle,
+  TraceQuery,
+  TraceResult,
   TraceStep,
   TraceStepDetails,
   TraceStepKind,
+  TraceVerdict,
   TunnelEnd,
-} from "../analysis/trace/state/steps.ts";
+} from "../analysis/trace/index.ts";
+export { traceTraffic } from "../analysis/trace/index.ts";
+export type { RouterSelector } from "../deployment/names/router-selector.ts";
 export { attachRouter } from "./attach/attach-router.ts";
 export { detachRouter } from "./attach/detach-router.ts";
 export type { AttachRouterSpec, RouterChangeResult, RouterLink } from "./attach/router-spec.ts";

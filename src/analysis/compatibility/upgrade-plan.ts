@@ -8,7 +8,7 @@ import { supportsOption } from "#deployment/state/controller-release";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
-import { listIgnoredOptions, omitIgnoredOptions } from "../explain/index.ts";
+import { listIgnoredOptions, omitIgnoredOptions } from "#deployment/state/ignored-options";
 import { gateFixes } from "../fixes/fix-gate.ts";
 import { findIncompatibilities, isHarmful, subtractIncompatibilities } from "./compatibility-table.ts";
 import type { Incompatibility } from "./incompatibility.ts";

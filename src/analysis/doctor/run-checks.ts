@@ -16,16 +16,20 @@ import {
   listPeerZones,
   withMemoizationInSteps,
 } from "#deployment/state/deployment-state";
-import { omitIgnoredOptions } from "../explain/index.ts";
+import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
 import type { PathGroup, PathSet } from "../paths/paths.ts";
 import type { LossCounts, PathCounts } from "../paths/summary.ts";
 import { countByGrade, countByVerdict } from "../paths/summary.ts";
-import type { AssertionCounts } from "../reachability/assertions/assertions.ts";
-import { countAssertions, evaluateAssertionsInSteps } from "../reachability/assertions/assertions.ts";
-import { analyzeReachability, analyzeReachabilityInSteps } from "../reachability/reachability.ts";
+import type { AssertionCounts } from "../reachability/index.ts";
+import {
+  analyzeReachability,
+  analyzeReachabilityInSteps,
+  countAssertions,
+  evaluateAssertionsInSteps,
+} from "../reachability/index.ts";
 import type { BaselineComparison } from "./framework/baseline/comparison.ts";
 import { compareWithBaseline } from "./framework/baseline/comparison.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";

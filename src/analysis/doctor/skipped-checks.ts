@@ -12,7 +12,7 @@ import { isPeer } from "#deployment/state/deployment-state";
 import { describeCause } from "../paths/descriptions.ts";
 import type { PathGroup, PathNetwork } from "../paths/paths.ts";
 import { listEnds, listEndZones, splitByRouter } from "../paths/paths.ts";
-import type { AssertionResult } from "../reachability/assertions/assertions.ts";
+import type { AssertionResult } from "../reachability/index.ts";
 import type { BaselineComparison } from "./framework/baseline/comparison.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import * as registry from "./registry.ts";

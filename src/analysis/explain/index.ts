@@ -1,29 +1,50 @@
-/** Explains where a route is advertised and learned, and which rule rejects it. */
+/**
+ * Explains where a route is advertised and learned, and which rule rejects it. `explainRoute` does so for one
+ * prefix, and `listRoutes` for all routes in IC-SB.
+ *
+ * Invariants:
+ *
+ * - The advertising and learning rules are those of the controller. The files in `rules` evaluate the
+ *   reconcilers' rules and add their preconditions, so a new rule needs no code in this directory.
+ * - An explanation is the same whether all routes were read, or only those that `selectRelatedPrefixes` selects.
+ *   `needsAllRoutes` and `isWithinConfiguredAggregate` detect the exceptions.
+ */
 
-export { listIgnoredOptions, omitIgnoredOptions } from "#deployment/state/ignored-options";
-export { ROUTE_REJECTIONS } from "../fixes/route-fixes.ts";
-export { leadsToAggregator } from "../routing/aggregate-paths.ts";
-export { selectBestRoute } from "../routing/best-route.ts";
-export { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "../routing/controller-rules.ts";
-export { isRedistributed, redistributesOrigin } from "../routing/redistribution.ts";
-export { isWithinConfiguredAggregate } from "./aggregates.ts";
+// The explanation of one prefix.
+
+export type { RelatedAggregate } from "./aggregates.ts";
 export { findBlockingOption, isPropagationPending, PARTICIPATION_RULES } from "./blocking-rules.ts";
-export type { RouteExplanation, RoutePath, RouteQuery, RouterOutcome, RouteSummary } from "./explain.ts";
+export type {
+  RouteExplanation,
+  RoutePath,
+  RouteQuery,
+  RouterOutcome,
+  RouteSummary,
+  RouteVerdict,
+} from "./explain.ts";
 export { explainRoute, summarizeRoutes } from "./explain.ts";
+export type { NearbyPrefix } from "./prefix-lookup.ts";
+export type { RouteOverride } from "./route-overrides.ts";
+export type { StaticPath } from "./static-paths.ts";
+export type { UnattachedLearner } from "./unattached-learner.ts";
+
+// All routes.
+
 export type { ListedRoute, RouteState } from "./list-routes.ts";
 export { getRouteState, listRoutes, ROUTE_STATES } from "./list-routes.ts";
-export { requireRouterSelector, resolveRouterSelector } from "./router-selector.ts";
+export { listRoutePropagations } from "./rules/propagation.ts";
+
+// The rules at one router.
+
+export { createLazyNetworks } from "./prefix-lookup.ts";
 export type { AdvertiseResult } from "./rules/advertise-results.ts";
 export { evaluateAdvertising } from "./rules/advertise-results.ts";
-export type { LearnResult, RouterSelector } from "./rules/learn-results.ts";
+export type { LearnResult, LearnState } from "./rules/learn-results.ts";
 export { evaluateLearning, prefersDynamicRoute } from "./rules/learn-results.ts";
-export { listRoutePropagations } from "./rules/propagation.ts";
 export type { FailedRule, RuleResult } from "./rules/rule-results.ts";
-export { findNextFailedRule, listFailedRules } from "./rules/rule-results.ts";
-export {
-  collectStoredPrefixes,
-  needsAllRoutes,
-  PREFIX_TABLES,
-  selectRelatedPrefixes,
-} from "./tables.ts";
-export type { UnattachedLearner } from "./unattached-learner.ts";
+export { findNextFailedRule, listFailedRules, refineReason } from "./rules/rule-results.ts";
+
+// The rows that an explanation needs.
+
+export { isWithinConfiguredAggregate } from "./aggregates.ts";
+export { collectStoredPrefixes, needsAllRoutes, PREFIX_TABLES, selectRelatedPrefixes } from "./tables.ts";

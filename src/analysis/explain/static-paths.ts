@@ -3,14 +3,14 @@
 import type { RowRef } from "#core/model/index";
 import { formatAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DomainRows } from "#deployment/domains/domain-rows";
+import type { RouterSelector } from "#deployment/names/router-selector";
+import { matchesSelector } from "#deployment/names/router-selector";
 import { findReceivingPort } from "#deployment/ports/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { indexChoices, lookupRoutes } from "../routing/route-lookup.ts";
 import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "../routing/transit-routes.ts";
 import type { RouteOverride } from "./route-overrides.ts";
 import { findRouteOverrides } from "./route-overrides.ts";
-import type { RouterSelector } from "./rules/learn-results.ts";
-import { matchesSelector } from "./rules/learn-results.ts";
 
 /** A static route that a router uses to reach a network in another zone. */
 export interface StaticPath {

@@ -1,9 +1,9 @@
 /** Detects that a zone or router cannot learn a route, because it is on none of the route's transit switches. */
 
 import { listNearestTransits } from "#deployment/domains/tenant-transits";
+import type { RouterSelector } from "#deployment/names/router-selector";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { AdvertiseResult } from "./rules/advertise-results.ts";
-import type { RouterSelector } from "./rules/learn-results.ts";
 
 /** A zone or router that shares no transit switch with the advertisers of a route. */
 export interface UnattachedLearner extends RouterSelector {

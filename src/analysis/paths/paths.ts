@@ -5,7 +5,7 @@ import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { Fix } from "#core/util/problem";
-import type { TraceObstacle } from "../trace/state/steps.ts";
+import type { TraceObstacle } from "../trace/index.ts";
 
 /** All values of `PathVerdict`, from the most to the least severe. */
 export const PATH_VERDICTS = [

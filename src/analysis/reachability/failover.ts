@@ -9,7 +9,7 @@ import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
 import { DeploymentState, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import type { PathCause } from "../paths/paths.ts";
 import { countPaths } from "../paths/paths.ts";
-import { getDomainLayout } from "../trace/possible-dependencies.ts";
+import { getDomainLayout } from "../trace/index.ts";
 import type { DomainState } from "./ends/domains.ts";
 import { comparePairWith, getProbedPairs, traceInStates } from "./probed-paths.ts";
 import type { ProbedPair, ProbedPaths } from "./probes/pair-results.ts";

@@ -1,7 +1,12 @@
 /** Selects the pairs within one zone whose requests a change can deliver. A hub has too many pairs to trace them all. */
 
 import { listRouterPorts, listStaticRoutes, memoizeByIdentity } from "#core/model/index";
-import { findOutputPort, hasReroutePolicy, isExternalPort } from "#core/model/routing/next-hops";
+import {
+  findOutputPort,
+  getRouterAddresses,
+  hasReroutePolicy,
+  isExternalPort,
+} from "#core/model/routing/next-hops";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouterStaticRoute } from "#core/schema/nb";
@@ -9,7 +14,6 @@ import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { getRouterAddresses } from "../trace/stages/router-pipeline.ts";
 import type { DomainState } from "./ends/domains.ts";
 import type { EndGroup } from "./ends/end-groups.ts";
 import { encodePrefix } from "./packets/encoding.ts";

@@ -23,7 +23,7 @@ import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import { DEPLOYMENT, DeploymentState, isPeer, listPeerZones } from "#deployment/state/deployment-state";
-import { omitIgnoredOptions } from "../explain/index.ts";
+import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type {
   PathCause,
   PathCrossing,

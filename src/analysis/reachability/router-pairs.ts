@@ -5,7 +5,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { listAttachedRouters } from "#deployment/domains/tenant-transits";
 import type { PathNetwork } from "../paths/paths.ts";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
-import { explainMissingRoute } from "../trace/stages/missed-routes.ts";
+import { explainMissingRoute } from "../trace/index.ts";
 import type { EndGroup, PathRouter } from "./ends/end-groups.ts";
 import type { LocatedNetwork } from "./ends/networks.ts";
 import { hasRouteFault } from "./probes/causes.ts";

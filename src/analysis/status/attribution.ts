@@ -29,8 +29,7 @@ import type { SkippedChecks } from "../doctor/skipped-checks.ts";
 import { findIntendedSwitch } from "../fixes/former-switches.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { countByVerdict } from "../paths/summary.ts";
-import { countAssertions, evaluateAssertions } from "../reachability/assertions/assertions.ts";
-import { analyzeReachability } from "../reachability/reachability.ts";
+import { analyzeReachability, countAssertions, evaluateAssertions } from "../reachability/index.ts";
 
 /** A finding, with the routing domains that its rows belong to. */
 export interface AttributedProblem {

@@ -51,8 +51,9 @@ import {
   withMemoizationInSteps,
 } from "#deployment/state/deployment-state";
 import { listPortPins } from "../fixes/port-pins.ts";
+import { describeCause } from "../paths/descriptions.ts";
 import type { FailoverLoss, PortFailover } from "../reachability/index.ts";
-import { describeCause, findFailoverLosses } from "../reachability/index.ts";
+import { findFailoverLosses } from "../reachability/index.ts";
 
 /** A chassis that is an interconnection gateway, is assigned to a transit port, or is drained. */
 export interface ListedGateway {

@@ -47,7 +47,7 @@ import {
 import { BASELINE_OPTIONS } from "../doctor/run-checks.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
 import type { LossCounts, PathCounts } from "../paths/summary.ts";
-import type { AssertionCounts } from "../reachability/assertions/assertions.ts";
+import type { AssertionCounts } from "../reachability/index.ts";
 import type { AttributedProblem } from "./attribution.ts";
 import { attributeProblems, omitOtherTenants, selectTransitStatuses } from "./attribution.ts";
 import type { ZoneMode } from "./stages.ts";

@@ -13,7 +13,7 @@ import {
 } from "#deployment/state/deployment-state";
 import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
 import { groupByCause } from "../doctor/index.ts";
-import type { PathGroup } from "../reachability/index.ts";
+import type { PathGroup } from "../paths/paths.ts";
 import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
 import { listNextSteps } from "../status/next-steps.ts";
 import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";

@@ -1,7 +1,9 @@
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
-import type { PathGroup, PathNetwork } from "../reachability/index.ts";
-import { describeCause, sortPathSets, splitByRouter } from "../reachability/index.ts";
+import { describeCause } from "../paths/descriptions.ts";
+import type { PathGroup, PathNetwork } from "../paths/paths.ts";
+import { splitByRouter } from "../paths/paths.ts";
+import { sortPathSets } from "../paths/summary.ts";
 import type { TopologyDestination, TopologySource } from "./model.ts";
 
 /** The paths to one router, with the description of their most severe cause. */

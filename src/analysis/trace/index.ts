@@ -1,10 +1,66 @@
-/** Traces a packet and its reply across zones. */
+/**
+ * Determines what happens to one packet and its reply, in all zones. `traceTraffic` takes the names that a
+ * user enters, and `tracePacket` takes resolved endpoints. No packets are sent.
+ *
+ * | Directory   | Contents                                                                             |
+ * |-------------|--------------------------------------------------------------------------------------|
+ * | `state`     | The immutable state of a packet, its steps, and the record of what it depended on    |
+ * | `endpoints` | The ports, routers and networks at which a trace starts and ends                     |
+ * | `stages`    | The stages of the switch and router pipelines, such as ACLs, NAT and load balancers  |
+ *
+ * `reachability` lets one trace stand for many packets. That is correct only if every stage keeps these
+ * invariants:
+ *
+ * - A stage that depends on an address, a protocol or a port calls `recordLookup`. Two packets between the same
+ *   routers share a trace if they have the same results in all recorded lookups. If an ACL for TCP port 22 were
+ *   not recorded, port 22 could get the result of port 80.
+ * - A stage that reads a chassis records a dependency from `state/chassis-dependencies.ts`. After a gateway
+ *   failover, a path is traced again only if the move affects one of its dependencies.
+ *   `possible-dependencies.ts` predicts the dependencies without a trace, so it needs a condition that holds
+ *   wherever the stage records one.
+ * - A stage covers every request of a set. A packet with a `header` stands for a set of requests, in which each
+ *   omitted field can have any value. The stage must return a branch for each way in which it can forward any
+ *   of them, or call `reportUnsupported`. Such a trace is the only proof of an `unreachable` assertion, so a
+ *   missing branch could report two connected networks as isolated.
+ */
 
-export type { TraceService } from "../routing/packet.ts";
+// Traces and their results.
+
+export { findOutdatedFlows } from "./failed-components.ts";
+export type { RouterStep } from "./stages/missed-routes.ts";
+export { explainMissingRoute, isOnPhysicalNetwork } from "./stages/missed-routes.ts";
+export type { TraceObstacle, TraceStep, TraceStepDetails, TraceStepKind, TunnelEnd } from "./state/steps.ts";
+export type { TraceState } from "./state/trace-state.ts";
+export type { ZoneSegment } from "./state/zone-segments.ts";
+export type { PacketPath, TraceDirection, TraceResult, TraceVerdict } from "./trace.ts";
+export { tracePacket, traceRequest } from "./trace.ts";
+export type { TraceQuery } from "./trace-traffic.ts";
+export { traceTraffic } from "./trace-traffic.ts";
+
+// Endpoints.
+
 export type { TraceEndpoint } from "./endpoints/endpoints.ts";
 export { findTraceEndpoints } from "./endpoints/endpoints.ts";
-export type { TraceObstacle, TraceStep } from "./state/steps.ts";
-export type { ZoneSegment } from "./state/zone-segments.ts";
-export type { PacketPath, TraceDirection, TraceResult } from "./trace.ts";
-export { tracePacket } from "./trace.ts";
-export { traceTraffic } from "./trace-traffic.ts";
+export {
+  ANY_HOST_PORT,
+  createNetworkEndpoint,
+  getChassisClass,
+  listHostChassis,
+} from "./endpoints/network-endpoints.ts";
+
+// The lookups of a trace, and the tables in which the stages make them.
+
+export { classifyHostPorts } from "./stages/host-ports.ts";
+export { affectsBackendTraffic, indexLoadBalancers, listUnprobedBackends } from "./stages/load-balancers.ts";
+export type { NatRule } from "./stages/nat-rules.ts";
+export { listNatRules } from "./stages/nat-rules.ts";
+export { listQosMarks } from "./stages/qos-marks.ts";
+export type { Lookup } from "./state/lookups.ts";
+export { isPacketIndependent } from "./state/lookups.ts";
+
+// The dependencies of a trace on chassis.
+
+export type { DomainLayout } from "./possible-dependencies.ts";
+export { getDomainLayout, predictChassisDependencies } from "./possible-dependencies.ts";
+export { listChassisDependencies } from "./state/chassis-dependencies.ts";
+export type { ChassisDependency, ChassisLocation, TunnelDependency } from "./state/dependency-kinds.ts";

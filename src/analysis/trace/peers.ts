@@ -35,7 +35,7 @@ import { listPortFaults } from "#deployment/ports/port-faults";
 import { findConnectedRouter, findPortOwner } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
-import { explainRoute } from "../explain/explain.ts";
+import { explainRoute } from "../explain/index.ts";
 import { leadsToRouter, lookupRoutes } from "../routing/route-lookup.ts";
 import type { TraceEndpoint } from "./endpoints/endpoints.ts";
 import { leaveSwitchPort } from "./stages/switch-pipeline.ts";

@@ -20,7 +20,7 @@ import { findPortOwner } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { setsPacketMark } from "../routing/router-decision.ts";
-import { hasRouterPortAcls } from "./stages/acl-connections.ts";
+import { hasRouterPortAcls } from "../routing/switch-acls.ts";
 import { tracksConnections } from "./stages/acls.ts";
 import { listQosMarks } from "./stages/qos-marks.ts";
 import { locateGatewayPort, locatePort } from "./state/chassis-dependencies.ts";

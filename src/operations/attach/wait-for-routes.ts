@@ -1,7 +1,8 @@
 // Waits until the routes of a newly attached router have reached the other zones.
 
-import type { RouteExplanation, RouterSelector, RouteSummary } from "#analysis/explain/index";
+import type { RouteExplanation, RouteSummary } from "#analysis/explain/index";
 import { explainRoute, isPropagationPending, summarizeRoutes } from "#analysis/explain/index";
+import type { RouterSelector } from "#deployment/names/router-selector";
 import type { ChangeSession } from "../pipeline/index.ts";
 
 /** The final state of a router's routes on a transit switch. */

@@ -2,8 +2,7 @@
 
 import { addGatewayFix, translatesAddresses } from "#analysis/fixes/gateway-fixes";
 import { listPortPins } from "#analysis/fixes/port-pins";
-import { hasRouterPortAcls } from "#analysis/trace/stages/acl-connections";
-import { hasStatefulAcls } from "#analysis/trace/stages/acls";
+import { hasRouterPortAcls, hasStatefulAcls } from "#analysis/routing/switch-acls";
 import type { GatewayCandidate, PortGateways } from "#core/model/gateways/gateways";
 import {
   compareGateways,

@@ -1,6 +1,6 @@
 /** Stores each manifest's assertions under its own key of a transit switch. */
 import type { Transaction } from "ovsdb-client-ts";
-import { listAssertedZones } from "#analysis/reachability/assertions/assertions";
+import { listAssertedZones } from "#analysis/reachability/index";
 import type { Schemas } from "#core/model/index";
 import type { Assertion } from "#core/model/transit/assertions";
 import {

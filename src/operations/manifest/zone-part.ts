@@ -1,6 +1,6 @@
 /** Limits manifests that several zones share to the part of some zones. */
 
-import { listAssertedZones } from "#analysis/reachability/assertions/assertions";
+import { listAssertedZones } from "#analysis/reachability/index";
 import { listReservations } from "#core/model/index";
 import type { Assertion } from "#core/model/transit/assertions";
 import { listStoredAssertions } from "#core/model/transit/assertions";

@@ -1,7 +1,9 @@
 /** Finds the paths that depend on a zone. */
 
+import { describeCause } from "#analysis/paths/descriptions";
 import { listEndZones } from "#analysis/paths/paths";
-import { analyzeReachability, countAllPaths, describeCause } from "#analysis/reachability/index";
+import { countAllPaths } from "#analysis/paths/summary";
+import { analyzeReachability } from "#analysis/reachability/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 

@@ -2,23 +2,18 @@
 import { expect } from "vitest";
 import type { PathCause, PathCrossing, PathGroup, PathSet } from "#analysis/paths/paths";
 import { getCauseKey } from "#analysis/paths/paths";
-import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
 import { groupDomains } from "#analysis/reachability/ends/domains";
 import { areTenantsLinked, EndGroup, listEndGroups } from "#analysis/reachability/ends/end-groups";
 import type { PathEnd } from "#analysis/reachability/ends/networks";
 import { getOfferTest, isSource } from "#analysis/reachability/ends/networks";
+import type { PathPrediction } from "#analysis/reachability/index";
+import { analyzeReachability, evaluateAssertions, predictReachability } from "#analysis/reachability/index";
 import { selectChangedLocalPairs } from "#analysis/reachability/local-pairs";
 import type { PairFilter } from "#analysis/reachability/probed-paths";
 import { findPathEnds, listPathTransits, probePair } from "#analysis/reachability/probed-paths";
 import type { ProbedPair } from "#analysis/reachability/probes/pair-results";
 import { TrafficClassifier } from "#analysis/reachability/probes/traffic-classes";
-import type { PathPrediction } from "#analysis/reachability/reachability";
-import {
-  analyzeReachability,
-  buildPrediction,
-  buildReachability,
-  predictReachability,
-} from "#analysis/reachability/reachability";
+import { buildPrediction, buildReachability } from "#analysis/reachability/reachability";
 import type { Assertion } from "#core/model/transit/assertions";
 import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
 

@@ -1,7 +1,8 @@
 /** Compares the view of one zone, for which the other zones are peers, with the view of all zones. */
 import { expect } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import { analyzeReachability, isBroken } from "#analysis/reachability/index";
+import { isBroken } from "#analysis/paths/paths";
+import { analyzeReachability } from "#analysis/reachability/index";
 import { deriveStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
 

@@ -5,8 +5,9 @@
  * Every deliberate difference needs an entry here. `status`, `doctor` and the verification of write commands all
  * use the result, and the comparison tests fail if OVN's idle controller appears to be behind.
  */
-import { isRejectionEnforced } from "#analysis/explain/index";
+
 import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
+import { isRejectionEnforced } from "#analysis/routing/controller-rules";
 import {
   findIcRoutesOnSwitch,
   findRoutersByStaticRoute,

@@ -1,4 +1,4 @@
-import { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "#analysis/explain/index";
+import { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "#analysis/routing/controller-rules";
 import type { DatabaseName, Diagnostic, RouteReason, RowRef, ZoneView } from "#core/model/index";
 import { isRouteReason, joinKey, normalizeRouteName } from "#core/model/index";
 import { VXLAN_MODE_KEY } from "#core/schema/keys/index";

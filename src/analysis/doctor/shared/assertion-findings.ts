@@ -1,13 +1,13 @@
 import type { Finding } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
 import type { ChangeFinding, ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
-import type { AssertionResult } from "#analysis/reachability/assertions/assertions";
+import type { AssertionResult } from "#analysis/reachability/index";
 import {
   describeAssertionResult,
   evaluateAssertions,
   findAssertedRouters,
   listAssertedZones,
-} from "#analysis/reachability/assertions/assertions";
+} from "#analysis/reachability/index";
 import type { RowRef } from "#core/model/index";
 import { memoizeByIdentity, routerRef } from "#core/model/index";
 import type { Assertion } from "#core/model/transit/assertions";

@@ -22,6 +22,8 @@ import type { RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
 import { getSwitchDomainRows } from "#deployment/domains/domain-rows";
 import { findTagTenants, isForeignRoute, listAllowedTags } from "#deployment/domains/tag-tenants";
+import type { RouterSelector } from "#deployment/names/router-selector";
+import { matchesSelector } from "#deployment/names/router-selector";
 import { hasControllerBehavior, lacksRouterId } from "#deployment/state/controller-release";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
@@ -56,23 +58,6 @@ export interface LearnResult {
  */
 export function prefersDynamicRoute({ state, checks }: LearnResult): boolean {
   return state === "rejected" && listFailedRules(checks)[0]?.reason === "dynamic-route-wins";
-}
-
-/** Selects a zone, or one router in it. */
-export interface RouterSelector {
-  readonly zone: string;
-  readonly router: string | null;
-}
-
-export function matchesSelector(
-  selector: RouterSelector | null,
-  zone: string,
-  router: string | null,
-): boolean {
-  if (selector === null) return true;
-  return (
-    selector.zone === zone && (selector.router === null || router === null || selector.router === router)
-  );
 }
 
 /**

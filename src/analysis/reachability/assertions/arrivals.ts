@@ -1,10 +1,9 @@
 /** Decides for one branch of a request whether it arrives at or behind the router that it must not reach. */
 
+import { getEdgeNetworks } from "#analysis/routing/edge-networks";
 import { reversePacket } from "#analysis/routing/packet";
-import { getEdgeNetworks } from "#analysis/trace/endpoints/network-endpoints";
-import { findOutdatedFlows } from "#analysis/trace/failed-components";
-import type { TraceObstacle } from "#analysis/trace/state/steps";
-import type { TraceState } from "#analysis/trace/state/trace-state";
+import type { TraceObstacle, TraceState } from "#analysis/trace/index";
+import { findOutdatedFlows } from "#analysis/trace/index";
 import type { FaultKind } from "#core/model/diagnostics/faults";
 import { memoizeByIdentity } from "#core/model/index";
 import { findAttachedSwitch, isExternalPort } from "#core/model/routing/next-hops";

@@ -1,10 +1,13 @@
 /** Divides a range of addresses among the networks at and behind a router, so that each address is accounted for. */
 
-import { findIntendedPort, getEdgeNetworks } from "#analysis/trace/endpoints/network-endpoints";
-import { getRouterAddresses } from "#analysis/trace/stages/router-pipeline";
+import { findIntendedPort, getEdgeNetworks } from "#analysis/routing/edge-networks";
 import type { ZoneView } from "#core/model/index";
 import { listOwnStaticRoutes, listRouterPorts, memoizeByIdentity } from "#core/model/index";
-import { findAdjacentRouterPort, findAttachedSwitch } from "#core/model/routing/next-hops";
+import {
+  findAdjacentRouterPort,
+  findAttachedSwitch,
+  getRouterAddresses,
+} from "#core/model/routing/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Prefix } from "#core/net/prefix";

@@ -3,7 +3,7 @@
  * VM is an end.
  */
 
-import { getChassisClass } from "#analysis/trace/endpoints/network-endpoints";
+import { getChassisClass } from "#analysis/trace/index";
 import { findBoundChassis } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { groupByKeys, joinKey } from "#core/model/index";

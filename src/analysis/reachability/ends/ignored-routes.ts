@@ -3,7 +3,7 @@
  * would otherwise disappear instead of breaking.
  */
 
-import { findIntendedPort } from "#analysis/trace/endpoints/network-endpoints";
+import { findIntendedPort } from "#analysis/routing/edge-networks";
 import type { Fault } from "#core/model/diagnostics/faults";
 import { listOwnStaticRoutes, listRouterPorts, staticRouteRef } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";

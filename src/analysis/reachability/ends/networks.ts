@@ -1,9 +1,8 @@
 /** Finds the ends of the paths in a group of routing domains, and sorts them into classes. */
 
 import type { PathNetwork } from "#analysis/paths/paths";
+import { findIntendedPort, getEdgeNetworks } from "#analysis/routing/edge-networks";
 import type { TraceService } from "#analysis/routing/packet";
-import { findIntendedPort, getEdgeNetworks } from "#analysis/trace/endpoints/network-endpoints";
-import { getRouterAddresses } from "#analysis/trace/stages/router-pipeline";
 import type { Fault } from "#core/model/diagnostics/faults";
 import {
   groupByKeys,
@@ -15,7 +14,7 @@ import {
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
-import { isExternalPort, isOnPortNetwork } from "#core/model/routing/next-hops";
+import { getRouterAddresses, isExternalPort, isOnPortNetwork } from "#core/model/routing/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";

@@ -5,19 +5,14 @@
  * `forwarding-settings.ts` classifies as irrelevant. A new setting therefore separates two networks by default.
  */
 
+import { isOnTransitSwitchCached } from "#analysis/routing/edge-networks";
 import { evaluateNode } from "#analysis/routing/match-expression";
 import { listTerms } from "#analysis/routing/match-parser";
 import { buildPortContext } from "#analysis/routing/packet";
 import { listPolicies } from "#analysis/routing/router-decision";
+import { listSwitchAcls, toAclRule } from "#analysis/routing/switch-acls";
 import { markUninstalled } from "#analysis/routing/uninstalled-rules";
-import {
-  ANY_HOST_PORT,
-  getChassisClass,
-  isOnTransitSwitchCached,
-  listHostChassis,
-} from "#analysis/trace/endpoints/network-endpoints";
-import { listSwitchAcls, toAclRule } from "#analysis/trace/stages/acls";
-import { listQosMarks } from "#analysis/trace/stages/qos-marks";
+import { ANY_HOST_PORT, getChassisClass, listHostChassis, listQosMarks } from "#analysis/trace/index";
 import { findRedirectBinding } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizePerPass } from "#core/model/index";

@@ -1,7 +1,7 @@
 /** Finds the VMs whose addresses are within a more specific network that lacks them. */
 
 import type { PathCause } from "#analysis/paths/paths";
-import { getEdgeNetworks } from "#analysis/trace/endpoints/network-endpoints";
+import { getEdgeNetworks } from "#analysis/routing/edge-networks";
 import type { PacketPath } from "#analysis/trace/index";
 import { groupByKeys, listOwnRoutesTo, listRouterPorts, networkKey, staticRouteRef } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";

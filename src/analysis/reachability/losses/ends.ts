@@ -1,6 +1,6 @@
 /** Decides what has become of the network, VIP or VM at one end of a path. */
 
-import { getEdgeNetworks } from "#analysis/trace/endpoints/network-endpoints";
+import { getEdgeNetworks } from "#analysis/routing/edge-networks";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   isDrained,

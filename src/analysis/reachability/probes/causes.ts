@@ -1,17 +1,16 @@
 /** Decides whether an obstacle stops traffic by intent or because of a fault. */
 
-import type { RoutePath } from "#analysis/explain/explain";
-import type { FailedRule, RouteExplanation } from "#analysis/explain/index";
-import { listFailedRules, ROUTE_REJECTIONS } from "#analysis/explain/index";
+import type { FailedRule, RouteExplanation, RoutePath } from "#analysis/explain/index";
+import { listFailedRules } from "#analysis/explain/index";
 import { FAULT_CATALOG } from "#analysis/faults/catalog";
 import { explainRouteFix, showRowFix } from "#analysis/fixes/fixes";
+import { ROUTE_REJECTIONS } from "#analysis/fixes/route-fixes";
 import type { PathCause } from "#analysis/paths/paths";
 import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
+import { getEdgeNetworks } from "#analysis/routing/edge-networks";
 import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
-import { getEdgeNetworks } from "#analysis/trace/endpoints/network-endpoints";
-import type { TraceObstacle } from "#analysis/trace/index";
-import { explainMissingRoute } from "#analysis/trace/stages/missed-routes";
-import type { TraceResult } from "#analysis/trace/trace";
+import type { TraceObstacle, TraceResult } from "#analysis/trace/index";
+import { explainMissingRoute } from "#analysis/trace/index";
 import { createFaultId, createLagId } from "#core/model/diagnostics/faults";
 import { listRouterPorts } from "#core/model/gateways/gateway-ports";
 import { isLearnedRoute, listOwnStaticRoutes, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";

@@ -3,9 +3,8 @@
  * decide this: it can end at a fault, and it follows an address that other networks can have too.
  */
 
-import { omitIgnoredOptions } from "#analysis/explain/index";
 import { findFormerSwitch, isDisconnectedGatewayPort } from "#analysis/fixes/former-switches";
-import { findIntendedPort } from "#analysis/trace/endpoints/network-endpoints";
+import { findIntendedPort } from "#analysis/routing/edge-networks";
 import {
   getPortAggregates,
   listDynamicRoutes,
@@ -25,6 +24,7 @@ import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import { findLocalPart, listTransits } from "#deployment/domains/tenant-transits";
+import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { DomainState } from "../ends/domains.ts";
 import type { LocatedNetwork } from "../ends/networks.ts";
 

@@ -3,12 +3,11 @@
 import type { AdvertiseResult } from "#analysis/explain/index";
 import type { PathCause } from "#analysis/paths/paths";
 import { leadsToRouter } from "#analysis/routing/route-lookup";
-import type { PacketPath, TraceStep } from "#analysis/trace/index";
-import type { RouterStep } from "#analysis/trace/stages/missed-routes";
-import { explainMissingRoute, hasTransitPort } from "#analysis/trace/stages/missed-routes";
+import type { PacketPath, RouterStep, TraceStep } from "#analysis/trace/index";
+import { explainMissingRoute } from "#analysis/trace/index";
 import type { RowRef } from "#core/model/index";
 import { routerRef } from "#core/model/index";
-import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { hasTransitPort, isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { findRouteTenant } from "#deployment/domains/tag-tenants";

@@ -1,13 +1,15 @@
 /** Describes how each table of the forwarding pipeline divides addresses and services. */
 
+import { getEdgeNetworks } from "#analysis/routing/edge-networks";
 import type { TracePacket } from "#analysis/routing/packet";
 import { getMinSourceLength } from "#analysis/routing/route-lookup";
-import { getEdgeNetworks } from "#analysis/trace/endpoints/network-endpoints";
-import { classifyHostPorts } from "#analysis/trace/stages/host-ports";
-import { affectsBackendTraffic, indexLoadBalancers } from "#analysis/trace/stages/load-balancers";
-import type { NatRule } from "#analysis/trace/stages/nat-rules";
-import { listNatRules } from "#analysis/trace/stages/nat-rules";
-import type { Lookup } from "#analysis/trace/state/lookups";
+import type { Lookup, NatRule } from "#analysis/trace/index";
+import {
+  affectsBackendTraffic,
+  classifyHostPorts,
+  indexLoadBalancers,
+  listNatRules,
+} from "#analysis/trace/index";
 import type { ZoneView } from "#core/model/index";
 import {
   isAggregateRoute,

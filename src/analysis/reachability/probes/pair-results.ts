@@ -1,7 +1,7 @@
 /** The results of the traffic between two groups of ends, in each state of a deployment. */
 
 import type { PathGroup } from "#analysis/paths/paths";
-import type { ChassisDependency } from "#analysis/trace/state/dependency-kinds";
+import type { ChassisDependency } from "#analysis/trace/index";
 import type { EndGroup } from "../ends/end-groups.ts";
 import type { PacketSet, PacketSpace } from "../packets/packet-space.ts";
 import type { ProbeResult } from "./probes.ts";

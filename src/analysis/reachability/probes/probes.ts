@@ -2,16 +2,14 @@
 
 import type { PathCause, PathCrossing } from "#analysis/paths/paths";
 import { getCauseKey } from "#analysis/paths/paths";
+import { getEdgeNetworks } from "#analysis/routing/edge-networks";
 import type { MatchRule } from "#analysis/routing/match-rules";
-import type { TracePacket } from "#analysis/routing/packet";
+import type { TracePacket, TraceService } from "#analysis/routing/packet";
 import { reversePacket } from "#analysis/routing/packet";
-import { createNetworkEndpoint, getEdgeNetworks } from "#analysis/trace/endpoints/network-endpoints";
-import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "#analysis/trace/index";
-import { tracePacket } from "#analysis/trace/index";
-import { getRouterAddresses } from "#analysis/trace/stages/router-pipeline";
-import type { Lookup } from "#analysis/trace/state/lookups";
-import type { TraceResult } from "#analysis/trace/trace";
+import type { Lookup, PacketPath, TraceEndpoint, TraceResult, TraceStep } from "#analysis/trace/index";
+import { createNetworkEndpoint, tracePacket } from "#analysis/trace/index";
 import { memoizeByIdentity, routerRef, switchPortRef } from "#core/model/index";
+import { getRouterAddresses } from "#core/model/routing/next-hops";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { reportProgress } from "#core/util/progress";

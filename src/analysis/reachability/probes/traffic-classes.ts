@@ -9,8 +9,8 @@
 
 import type { MatchRule } from "#analysis/routing/match-rules";
 import type { LogicalPorts, TracePacket } from "#analysis/routing/packet";
-import type { Lookup } from "#analysis/trace/state/lookups";
-import { isPacketIndependent } from "#analysis/trace/state/lookups";
+import type { Lookup } from "#analysis/trace/index";
+import { isPacketIndependent } from "#analysis/trace/index";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { isSameAddress } from "#core/net/prefix";

@@ -7,13 +7,13 @@
  */
 
 import type { PathCrossing } from "#analysis/paths/paths";
-import type { DomainLayout } from "#analysis/trace/possible-dependencies";
-import { predictChassisDependencies } from "#analysis/trace/possible-dependencies";
 import type {
   ChassisDependency,
   ChassisLocation,
+  DomainLayout,
   TunnelDependency,
-} from "#analysis/trace/state/dependency-kinds";
+} from "#analysis/trace/index";
+import { predictChassisDependencies } from "#analysis/trace/index";
 import { findRedirectChassis, isIcGateway } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { joinKey, listRouterPorts } from "#core/model/index";

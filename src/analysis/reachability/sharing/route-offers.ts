@@ -5,13 +5,12 @@
 
 import type { AdvertiseResult } from "#analysis/explain/index";
 import {
+  createLazyNetworks,
   evaluateAdvertising,
   listFailedRules,
-  omitIgnoredOptions,
-  ROUTE_REJECTIONS,
+  refineReason,
 } from "#analysis/explain/index";
-import { createLazyNetworks } from "#analysis/explain/prefix-lookup";
-import { refineReason } from "#analysis/explain/rules/rule-results";
+import { ROUTE_REJECTIONS } from "#analysis/fixes/route-fixes";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { formatPrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
@@ -25,6 +24,7 @@ import { findRouteTenant } from "#deployment/domains/tag-tenants";
 import { includesTenant, listRowTenantDomains } from "#deployment/domains/tenant-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
+import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { DomainState } from "../ends/domains.ts";
 import type { LocatedNetwork } from "../ends/networks.ts";
 import { encodePrefix } from "../packets/encoding.ts";

@@ -13,7 +13,7 @@
  */
 
 import type { PathNetwork } from "#analysis/paths/paths";
-import { isOnPhysicalNetwork } from "#analysis/trace/stages/missed-routes";
+import { isOnPhysicalNetwork } from "#analysis/trace/index";
 import { joinKey } from "#core/model/index";
 import { formatAddress } from "#core/net/prefix";
 import { getOrCreate } from "#core/util/maps";

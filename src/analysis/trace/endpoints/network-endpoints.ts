@@ -2,42 +2,20 @@
  * Endpoints that stand for any host on a router's network. A trace between such endpoints starts and ends at the
  * switch, so the state and the filters of a single VM port do not affect it.
  */
+
+import type { EdgeNetwork } from "#analysis/routing/edge-networks";
+import { findEdgeNetwork, isEdge } from "#analysis/routing/edge-networks";
 import { findBoundChassis, isIcGateway } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
-import {
-  listDynamicRoutes,
-  listOwnStaticRoutes,
-  listRouterPorts,
-  memoizeByIdentity,
-  memoizePerPass,
-  routerRef,
-  switchRef,
-} from "#core/model/index";
-import type { NexthopColumns } from "#core/model/routing/next-hops";
-import {
-  findAdjacentRouterPort,
-  findAttachedSwitch,
-  findTransitRouterOfLink,
-  isExternalPort,
-  isOnRouterLink,
-  selectOutputPort,
-} from "#core/model/routing/next-hops";
-import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { memoizePerPass, routerRef, switchRef } from "#core/model/index";
+import { findAttachedSwitch, isExternalPort, isOnRouterLink } from "#core/model/routing/next-hops";
 import { listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
-import {
-  clearHostBits,
-  formatPrefix,
-  formatSupernet,
-  isSameAddress,
-  parseNetwork,
-  parseNexthop,
-  parseRoutePrefix,
-} from "#core/net/prefix";
+import { formatPrefix, isSameAddress } from "#core/net/prefix";
 import { DATAPATH_TYPE_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
-import type { EdgeNetwork, NetworkTarget, TraceState } from "../state/trace-state.ts";
+import type { NetworkTarget, TraceState } from "../state/trace-state.ts";
 
 /** The port of a host that no ACL names, and that has no port security. */
 export const ANY_HOST_PORT: LogicalSwitchPort = {
@@ -54,75 +32,6 @@ export const ANY_HOST_PORT: LogicalSwitchPort = {
   enabled: null,
   external_ids: new Map(),
 };
-
-/** Returns a router's edge networks by prefix. A connected network takes precedence over a route to it. */
-export const getEdgeNetworks = memoizePerPass(
-  (view: ZoneView, router: LogicalRouter): ReadonlyMap<string, EdgeNetwork> => {
-    const ports = listRouterPorts(view, router);
-    const routes = [
-      ...listDynamicRoutes(view, router).map(({ ip_prefix, nexthop, logical_port: binding }) => ({
-        ip_prefix,
-        nexthop,
-        output_port: view.sb.Port_Binding.follow(binding)?.logical_port ?? null,
-      })),
-      ...listOwnStaticRoutes(view, router).filter(({ policy }) => policy !== "src-ip"),
-    ];
-    const routed = routes.flatMap((route): EdgeNetwork[] => {
-      const prefix = parseRoutePrefix(route.ip_prefix);
-      const port = findIntendedPort(view, ports, route);
-      if (prefix === null || port === undefined || !isEdge(view, port, parseNexthop(route.nexthop)))
-        return [];
-      return [{ kind: "routed", prefix: clearHostBits(prefix), port }];
-    });
-    const connected = ports
-      .filter((port) => isEdge(view, port, null) && !isOnRouterLink(view, port))
-      .flatMap((port) =>
-        port.networks.flatMap((text): EdgeNetwork[] => {
-          const prefix = parseNetwork(text);
-          return prefix === null ? [] : [{ kind: "connected", prefix, port }];
-        }),
-      );
-    return new Map([...routed, ...connected].map((network) => [formatPrefix(network.prefix), network]));
-  },
-);
-
-/**
- * Returns the port through which a route is meant to send packets. This is normally the result of
- * `selectOutputPort`. If `output_port` names another port although only a transit port leads to the next hop,
- * the transit port is returned.
- */
-export function findIntendedPort(view: ZoneView, ports: readonly LogicalRouterPort[], route: NexthopColumns) {
-  const named = selectOutputPort(ports, route);
-  if (route.output_port === null) return named;
-  const onLink = selectOutputPort(named ? [named, ...ports] : ports, { ...route, output_port: null });
-  return isOnTransitSwitch(view, onLink) ? onLink : named;
-}
-
-/** Caches `isOnTransitSwitch`, because each path needs it at each hop. */
-export const isOnTransitSwitchCached = memoizePerPass((view: ZoneView, port: LogicalRouterPort) =>
-  isOnTransitSwitch(view, port),
-);
-
-/** Checks whether a packet that a router sends through a port reaches neither another zone nor another router. */
-function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null): boolean {
-  // A route to a peer that does not exist can still be advertised, so its network remains the end of paths.
-  if (port.peer !== null)
-    return nexthop !== null && view.nbIndexes.routerPortByName.get(port.peer) === undefined;
-  if (isOnTransitSwitchCached(view, port)) return false;
-  const isRemote =
-    findTransitRouterOfLink(view, port) !== undefined &&
-    findAttachedSwitch(view, port) === undefined &&
-    !isUnlinkedOwnPort(view, port);
-  return !isRemote && (nexthop === null || findAdjacentRouterPort(view, port, nexthop) === undefined);
-}
-
-/** Checks whether the zone owns a port of a transit router, and none of its routers names that port as its peer. */
-function isUnlinkedOwnPort(view: ZoneView, { name }: LogicalRouterPort): boolean {
-  const binding = view.icSbIndexes.portByName.get(name);
-  return (
-    binding !== undefined && view.isOwnRow(binding) && !view.nb.Logical_Router_Port.index("peer").has(name)
-  );
-}
 
 /**
  * Locates an address behind a router. If no edge network contains the address, the endpoint is at the router, as
@@ -142,19 +51,6 @@ export function createNetworkEndpoint(
   const target: NetworkTarget = { zone, address, router, network: network ?? null };
   return { at: { zone, row: ls ? switchRef(ls) : routerRef(router) }, addresses: [address], target };
 }
-
-function findEdgeNetwork(view: ZoneView, router: LogicalRouter, address: Address): EdgeNetwork | undefined {
-  const networks = getEdgeNetworks(view, router);
-  for (const length of listEdgeLengths(networks)) {
-    const network = networks.get(formatSupernet(address, length));
-    if (network !== undefined) return network;
-  }
-  return undefined;
-}
-
-const listEdgeLengths = memoizeByIdentity((networks: ReadonlyMap<string, EdgeNetwork>) =>
-  [...new Set([...networks.values()].map(({ prefix }) => prefix.length))].sort((left, right) => right - left),
-);
 
 /** Checks whether a packet that a router has sent through a port has reached the network of the trace's target. */
 export function hasReachedTarget(

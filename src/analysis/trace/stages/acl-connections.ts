@@ -3,6 +3,7 @@
 import { addCondition, setOptionFix } from "#analysis/fixes/fixes";
 import type { MatchRule } from "#analysis/routing/match-rules";
 import { reversePacket } from "#analysis/routing/packet";
+import { hasRouterPortAcls, listSwitchAcls } from "#analysis/routing/switch-acls";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, switchPortRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
@@ -15,7 +16,7 @@ import type { TraceObstacle } from "../state/steps.ts";
 import type { TraceState } from "../state/trace-state.ts";
 import { addObstacle, updateTrace } from "../state/trace-state.ts";
 import type { AclStage } from "./acls.ts";
-import { evaluateAcls, findStatelessRule, isStateless, listSwitchAcls, tracksConnections } from "./acls.ts";
+import { evaluateAcls, findStatelessRule, isStateless, tracksConnections } from "./acls.ts";
 import { commitConnection, isTrackedReply } from "./connections.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
 
@@ -188,14 +189,6 @@ function dropsInvalidPackets(view: ZoneView, ls: LogicalSwitch, port: LogicalSwi
     tracksConnections(view, ls) &&
     canTrackConnections(view, port) &&
     CT_INVALID_MATCH_OPTION.get(view) !== "false"
-  );
-}
-
-export function hasRouterPortAcls(view: ZoneView, port: LogicalSwitchPort): boolean {
-  return (
-    port.type === "router" &&
-    ROUTER_PORT_ACL_OPTION.get(port) &&
-    !hasBehavior(view, "ignores-router-port-acl")
   );
 }
 

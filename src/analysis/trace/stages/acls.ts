@@ -2,11 +2,12 @@
 
 import type { MatchRule, MatchRuleOutcome } from "#analysis/routing/match-rules";
 import { compileRule, sortRules } from "#analysis/routing/match-rules";
+import type { AclRule } from "#analysis/routing/switch-acls";
+import { hasStatefulAcls, listSwitchAcls, toAclRule } from "#analysis/routing/switch-acls";
 import { markUninstalled } from "#analysis/routing/uninstalled-rules";
-import type { RowRef, ZoneView } from "#core/model/index";
-import { listLoadBalancers, memoizeByIdentity, memoizePerPass, zoneOptionRef } from "#core/model/index";
+import type { ZoneView } from "#core/model/index";
+import { listLoadBalancers, memoizePerPass, zoneOptionRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
-import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { APPLY_AFTER_LB_OPTION, DEFAULT_ACL_DROP_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { LookupContext } from "../state/lookups.ts";
@@ -18,10 +19,6 @@ export type AclStage = "from-lport" | "after-lb" | "to-lport";
 function getAclStage(acl: ACL): AclStage {
   if (acl.direction === "to-lport") return acl.direction;
   return APPLY_AFTER_LB_OPTION.get(acl) ? "after-lb" : "from-lport";
-}
-
-interface AclRule extends MatchRule {
-  readonly tier: number;
 }
 
 /**
@@ -69,10 +66,6 @@ const listLaterTiers = memoizePerPass((_view: ZoneView, rules: readonly AclRule[
   rules.filter(({ tier }) => tier > Number(passed)),
 );
 
-export function hasStatefulAcls(view: ZoneView, ls: LogicalSwitch): boolean {
-  return listSwitchAcls(view, ls).some(({ action }) => action === "allow-related");
-}
-
 /** Whether a switch tracks connections at its VM ports. */
 export const tracksConnections = memoizePerPass(
   (view: ZoneView, ls: LogicalSwitch): boolean =>
@@ -110,30 +103,6 @@ const listStatelessRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, di
       .map((acl) => markUninstalled(view, toAclRule(acl), ls)),
   ),
 );
-
-/**
- * Lists the ACLs that apply to a switch. These include the ACLs of every port group that contains one of the
- * switch's ports.
- */
-export const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitch): readonly ACL[] => {
-  const index = nb.Port_Group.indexBy("port with ACLs", ({ acls, ports }) =>
-    acls.length > 0 ? ports : undefined,
-  );
-  const groups = new Set(ls.ports.flatMap((uuid) => index.find(uuid)));
-  const uuids = new Set([...ls.acls, ...[...groups].flatMap(({ acls }) => acls)]);
-  return nb.ACL.follow([...uuids]);
-});
-
-export const toAclRule = memoizeByIdentity((acl: ACL): AclRule & { readonly row: RowRef } => {
-  const { _uuid: uuid, name, match, action, tier, priority } = acl;
-  const row = { database: "nb", table: "ACL", uuid, name: name ?? match } as const;
-  const place = (Number(tier) + 1) * PRIORITIES_PER_TIER - Number(priority);
-  const settings = [Number(tier), listUnsupportedSettings(row.table, acl)];
-  return { ...compileRule(match, action, settings), tier: Number(tier), place, row };
-});
-
-/** A value above the maximum ACL priority, so that the priority ranges of different tiers do not overlap. */
-const PRIORITIES_PER_TIER = 0x8000;
 
 /**
  * Builds the implicit drop rule that options:default_acl_drop adds to every stage. The rule normally does not

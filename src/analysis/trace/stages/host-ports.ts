@@ -4,6 +4,7 @@ import { evaluateNode } from "#analysis/routing/match-expression";
 import { listTerms } from "#analysis/routing/match-parser";
 import { buildPortContext, reversePacket } from "#analysis/routing/packet";
 import { lookupRoutes } from "#analysis/routing/route-lookup";
+import { listSwitchAcls, toAclRule } from "#analysis/routing/switch-acls";
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass, switchPortRef } from "#core/model/index";
 import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
@@ -17,7 +18,6 @@ import type { LookupTable } from "../state/lookups.ts";
 import { recordLookup } from "../state/lookups.ts";
 import type { TraceState } from "../state/trace-state.ts";
 import { addObstacle } from "../state/trace-state.ts";
-import { listSwitchAcls, toAclRule } from "./acls.ts";
 
 /**
  * Lists the ports of a switch that can have hosts. Each port has a key, which is equal for the ports that the

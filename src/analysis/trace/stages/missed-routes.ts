@@ -8,8 +8,8 @@ import { explainRoute } from "#analysis/explain/index";
 import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "#analysis/routing/route-lookup";
 import type { FaultKind } from "#core/model/diagnostics/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { listRouterPorts, memoizeByIdentity } from "#core/model/index";
-import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { memoizeByIdentity } from "#core/model/index";
+import { hasTransitPort, isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
 import { formatAddress, isSameAddress, parsePrefix, toHostPrefix } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
@@ -164,11 +164,6 @@ function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): Ro
   const attached = routed.findLast(({ row }) => hasTransitPort(view, view.nb.Logical_Router.get(row.uuid)));
   // A router without a transit port learns no routes. Its default route may well lead to one that does.
   return attached ?? (obstacles.some(({ cause }) => DEAD_END_CAUSES.includes(cause)) ? undefined : last);
-}
-
-/** Checks whether a router can learn routes. */
-export function hasTransitPort(view: ZoneView, router: LogicalRouter | undefined): boolean {
-  return router !== undefined && listRouterPorts(view, router).some((port) => isOnTransitSwitch(view, port));
 }
 
 /** Whether an endpoint is on a switch with a localnet port, and may therefore be reachable through an uplink. */

@@ -19,12 +19,13 @@ import { hasBehavior } from "#core/model/releases/releases";
 import {
   findAttachedSwitch,
   findDownBfdSession,
+  getRouterAddresses,
   hasAdjacentPort,
   isExternalPort,
 } from "#core/model/routing/next-hops";
 import { findGatewayFault } from "#core/model/routing/router-link-faults";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
-import { hostKeys, isMulticastMac } from "#core/net/port-addresses";
+import { isMulticastMac } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isSameAddress, parseNexthop, parsePrefix, prefixContains } from "#core/net/prefix";
 import { GATEWAY_MTU_OPTION, REDIRECT_TYPE_OPTION, ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
@@ -373,11 +374,6 @@ function checkBridgedRedirect(trace: TraceState, port: LogicalRouterPort, gatewa
 function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {
   return getRouterAddresses(view, router).has(formatAddress(address));
 }
-
-export const getRouterAddresses = memoizePerPass(
-  (view: ZoneView, router: LogicalRouter) =>
-    new Set(hostKeys(listRouterPorts(view, router).flatMap(({ networks }) => networks))),
-);
 
 function isEchoRequest({ packet }: TraceState): boolean {
   return isEcho(packet) && !packet.isReply;

@@ -1,5 +1,6 @@
 /** Makes a trace's verdict unknown when the path depends on a setting that the simulation does not cover. */
 
+import { hasStatefulAcls } from "#analysis/routing/switch-acls";
 import type { Fault, FaultKind } from "#core/model/diagnostics/faults";
 import { findBoundChassis } from "#core/model/gateways/chassis";
 import type { DecidingRow, RowRef, ZoneView } from "#core/model/index";
@@ -20,7 +21,6 @@ import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TraceState } from "../state/trace-state.ts";
 import { addObstacle } from "../state/trace-state.ts";
-import { hasStatefulAcls } from "./acls.ts";
 
 /**
  * Records that the rest of the path is uncertain. Any problem found later on the path is also treated as

@@ -3,13 +3,14 @@
  * same state.
  */
 
+import type { EdgeNetwork } from "#analysis/routing/edge-networks";
 import type { TracePacket } from "#analysis/routing/packet";
 import type { FaultKind } from "#core/model/diagnostics/faults";
 import { listGatewayChassis } from "#core/model/gateways/chassis";
 import type { RowRef } from "#core/model/index";
 import type { PortFault } from "#core/model/routing/router-link-faults";
 import { GATEWAY_FAULT_KINDS } from "#core/model/routing/router-link-faults";
-import type { Address, Prefix } from "#core/net/prefix";
+import type { Address } from "#core/net/prefix";
 import { DATAPATH_TYPE_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis, PortBinding } from "#core/schema/sb";
@@ -34,15 +35,6 @@ export interface TrackedConnection {
   readonly translated: TracePacket;
   /** The NAT rule or load balancer; null if the connection is not translated. */
   readonly row: RowRef | null;
-}
-
-/** A network at which packets leave OVN's routers. */
-export interface EdgeNetwork {
-  /** A `routed` network is behind a next hop that is not a logical router, such as a VM or a physical router. */
-  readonly kind: "connected" | "routed";
-  /** The network, without host bits. */
-  readonly prefix: Prefix;
-  readonly port: LogicalRouterPort;
 }
 
 /** An address that stands for any host on a network. */

@@ -1,4 +1,4 @@
-import type { RouteExplanation, RouterSelector } from "#analysis/explain/index";
+import type { RouteExplanation } from "#analysis/explain/index";
 import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";
@@ -7,6 +7,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { MAX_LISTED_NAMES } from "#core/util/summarize-names";
+import type { RouterSelector } from "#deployment/names/router-selector";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { SettledRoutes } from "#operations/attach/wait-for-routes";
 import { waitForRoutes } from "#operations/attach/wait-for-routes";

@@ -7,8 +7,8 @@ import { listComponentStates, listDatabaseStates, listZoneStates } from "#analys
 import { listCutOffZones } from "#analysis/monitoring/loss-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import type { LossGrade } from "#analysis/paths/paths";
+import { PATH_VERDICTS } from "#analysis/paths/paths";
 import { countAllPaths, countByGrade } from "#analysis/paths/summary";
-import { PATH_VERDICTS } from "#analysis/reachability/index";
 import { getShownState, HEALTH_STATES, SHOWN_STATES } from "#analysis/status/status";
 import type { BoundedMetrics } from "#commands/shared/metrics/bounded-metrics";
 import { countByState } from "#commands/shared/metrics/bounded-metrics";

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import type { PathGroup } from "#analysis/paths/paths";
-import { sortPathSets } from "#analysis/paths/summary";
-import { analyzeReachability, summarizeReachability } from "#analysis/reachability/index";
+import { sortPathSets, summarizeReachability } from "#analysis/paths/summary";
+import { analyzeReachability } from "#analysis/reachability/index";
 import { listSelectedPaths } from "#analysis/status/attribution";
 import { selectPalette } from "#commands/shared/colors";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";

@@ -1,14 +1,8 @@
-import { describeAllPaths } from "#analysis/paths/descriptions";
-import type { PathGroup } from "#analysis/paths/paths";
+import { describeAllPaths, describeCause } from "#analysis/paths/descriptions";
+import type { PathGroup, PathVerdict } from "#analysis/paths/paths";
+import { PATH_VERDICTS } from "#analysis/paths/paths";
+import type { CausePaths, PathCounts, ReachabilitySummary, ZonePairPaths } from "#analysis/paths/summary";
 import { countAllPaths } from "#analysis/paths/summary";
-import type {
-  CausePaths,
-  PathCounts,
-  PathVerdict,
-  ReachabilitySummary,
-  ZonePairPaths,
-} from "#analysis/reachability/index";
-import { describeCause, PATH_VERDICTS } from "#analysis/reachability/index";
 import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from "commander";
-import type { RouteExplanation, RouterSelector } from "#analysis/explain/index";
-import { explainRoute, requireRouterSelector } from "#analysis/explain/index";
+import type { RouteExplanation } from "#analysis/explain/index";
+import { explainRoute } from "#analysis/explain/index";
 import { selectPalette } from "#commands/shared/colors";
 import { CommandError } from "#commands/shared/index";
 import type { FailOnSeverity } from "#commands/shared/output";
@@ -15,6 +15,8 @@ import {
 import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
+import type { RouterSelector } from "#deployment/names/router-selector";
+import { requireRouterSelector } from "#deployment/names/router-selector";
 import { listPeerZones } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";

@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError } from "commander";
-import type { TraceResult, TraceService } from "#analysis/trace/index";
+import type { TraceService } from "#analysis/routing/packet";
+import type { TraceResult } from "#analysis/trace/index";
 import { findTraceEndpoints, traceTraffic } from "#analysis/trace/index";
 import { selectPalette } from "#commands/shared/colors";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";

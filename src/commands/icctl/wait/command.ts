@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { explainRoute, findBlockingOption, resolveRouterSelector } from "#analysis/explain/index";
+import { explainRoute, findBlockingOption } from "#analysis/explain/index";
 import { getConnections } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
@@ -11,6 +11,7 @@ import { parseSeconds, toTimeoutMs } from "#commands/shared/seconds";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
+import { resolveRouterSelector } from "#deployment/names/router-selector";
 import type { AwaitedRoute } from "#operations/wait/wait";
 import { buildWaitConditions, waitForConditions } from "#operations/wait/wait";
 import type { WaitResult } from "#operations/wait/wait-conditions";

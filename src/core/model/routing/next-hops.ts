@@ -345,3 +345,9 @@ const getAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
   );
   return new Map(ports.map((port) => [findPortSwitch(view, port)?._uuid, port]));
 });
+
+/** Returns the addresses of a router's ports, as `formatAddress` prints them. */
+export const getRouterAddresses = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter) =>
+    new Set(hostKeys(listRouterPorts(view, router).flatMap(({ networks }) => networks))),
+);

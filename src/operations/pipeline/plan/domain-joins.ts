@@ -13,7 +13,7 @@
  */
 
 import { formatIdentity } from "#analysis/doctor/index";
-import type { RouterPair } from "#analysis/reachability/router-pairs";
+import type { RouterPair } from "#analysis/reachability/index";
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";

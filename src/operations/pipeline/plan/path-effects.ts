@@ -1,8 +1,8 @@
 /** Summarizes the effect of a change on paths, and on the pairs of routers that reach each other. */
 
+import { summarizeReachabilityChanges } from "#analysis/paths/descriptions";
 import type { LossGrade, PathSet, ReachabilityEffect } from "#analysis/paths/paths";
-import { summarizeReachabilityChanges } from "#analysis/reachability/index";
-import type { PathPrediction } from "#analysis/reachability/reachability";
+import type { PathPrediction } from "#analysis/reachability/index";
 import { joinKey } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
 

@@ -1,7 +1,7 @@
 /** Finds the routers that a change permits to exchange routes, even if they have no networks or advertise none yet. */
 
 import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
-import type { RouterPair } from "#analysis/reachability/router-pairs";
+import type { RouterPair } from "#analysis/reachability/index";
 import { memoizeByIdentity } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { PRIVATE_NETWORKS } from "#core/net/prefix";

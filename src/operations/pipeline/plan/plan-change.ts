@@ -1,8 +1,6 @@
 import { diagnoseChange, findInconsistentZones, isZoneRenamed } from "#analysis/doctor/index";
-import { selectChangedDomains } from "#analysis/reachability/changed-domains";
-import { predictReachability } from "#analysis/reachability/index";
-import type { DomainFilter } from "#analysis/reachability/probed-paths";
-import { dependsOnMovedPort } from "#analysis/reachability/sharing/gateway-moves";
+import type { DomainFilter } from "#analysis/reachability/index";
+import { dependsOnMovedPort, predictReachability, selectChangedDomains } from "#analysis/reachability/index";
 import { SCHEMAS } from "#core/model/index";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import { diffForwarding } from "#core/sync/impact/forwarding-state";

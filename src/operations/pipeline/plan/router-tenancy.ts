@@ -1,7 +1,7 @@
 /** Determines the owners and route tags of routers, and the pairs of routers that are meant to reach each other. */
 
 import type { PathNetwork } from "#analysis/paths/paths";
-import { findAssertedRouters } from "#analysis/reachability/assertions/assertions";
+import { findAssertedRouters } from "#analysis/reachability/index";
 import { joinKey, listRouterPorts, memoizeByIdentity } from "#core/model/index";
 import { listStoredAssertions, splitEnd } from "#core/model/transit/assertions";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";

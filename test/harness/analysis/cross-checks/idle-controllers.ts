@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { isOvnLeftover } from "#analysis/doctor/framework/ovn-differences";
 import { isSignificantChange } from "#analysis/doctor/framework/pending-changes";
 import { dryRunZone } from "#analysis/doctor/framework/zone-dry-run";
-import { omitIgnoredOptions } from "#analysis/explain/index";
+import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { CrossChecks } from "#test/harness/cross-checks";
 import { readLabState } from "#test/harness/deployment/lab-state";
 

@@ -1,7 +1,7 @@
 // Runs the suggested commands of the doctor test cases on real servers, next to a tenant with the same addresses.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import type { PathSet } from "#analysis/reachability/index";
+import type { PathSet } from "#analysis/paths/paths";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";

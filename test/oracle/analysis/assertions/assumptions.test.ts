@@ -1,6 +1,6 @@
 /** Compares assertions with real packets where the result depends on more than the path between two networks. */
 import { beforeAll, expect, test } from "vitest";
-import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
+import { evaluateAssertions } from "#analysis/reachability/index";
 import type { Assertion } from "#core/model/transit/assertions";
 import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";

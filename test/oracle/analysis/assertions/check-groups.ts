@@ -1,7 +1,6 @@
 /** Deploys groups of tenants, and compares the results of their assertions with real packets. */
-import type { AssertionState } from "#analysis/reachability/assertions/assertion-outcome";
-import type { AssertionResult } from "#analysis/reachability/assertions/assertions";
-import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
+import type { AssertionResult, AssertionState } from "#analysis/reachability/index";
+import { evaluateAssertions } from "#analysis/reachability/index";
 import { describeAssertion } from "#core/model/transit/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";

@@ -1,8 +1,7 @@
 /** Generates assertions about the flows of a mutation, and compares their results with the real packets. */
-import type { AssertionResult } from "#analysis/reachability/assertions/assertions";
-import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
-import { createNetworkEndpoint } from "#analysis/trace/endpoints/network-endpoints";
-import { traceTraffic } from "#analysis/trace/trace-traffic";
+import type { AssertionResult } from "#analysis/reachability/index";
+import { evaluateAssertions } from "#analysis/reachability/index";
+import { createNetworkEndpoint, traceTraffic } from "#analysis/trace/index";
 import { listRouterPorts, SCHEMAS, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import type { Assertion } from "#core/model/transit/assertions";
 import { ASSERTIONS_KEY_PREFIX, describeAssertion } from "#core/model/transit/assertions";

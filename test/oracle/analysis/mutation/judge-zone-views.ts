@@ -1,9 +1,8 @@
 /** Judges a mutation from the view of each zone alone, for which the other zones are peers. */
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import type { PathCause, PathGroup } from "#analysis/paths/paths";
-import { getCauseKey } from "#analysis/paths/paths";
-import type { PathNetwork } from "#analysis/reachability/index";
-import { analyzeReachability, isBroken } from "#analysis/reachability/index";
+import type { PathCause, PathGroup, PathNetwork } from "#analysis/paths/paths";
+import { getCauseKey, isBroken } from "#analysis/paths/paths";
+import { analyzeReachability } from "#analysis/reachability/index";
 import { memoizeByIdentity } from "#core/model/index";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";

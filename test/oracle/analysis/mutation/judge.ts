@@ -1,9 +1,9 @@
 /** Compares the reachability analysis and the checks with the flows that a mutation has lost. */
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { inspectDeployment } from "#analysis/doctor/run-checks";
-import type { LossGrade, PathSet } from "#analysis/paths/paths";
-import type { PathNetwork } from "#analysis/reachability/index";
-import { analyzeReachability, compareReachability, isBroken } from "#analysis/reachability/index";
+import type { LossGrade, PathNetwork, PathSet } from "#analysis/paths/paths";
+import { isBroken } from "#analysis/paths/paths";
+import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import type { DeploymentStatus, HealthState } from "#analysis/status/status";
 import { deriveStatus } from "#analysis/status/status";
 import { memoizeByIdentity } from "#core/model/index";

@@ -1,5 +1,5 @@
 /** Applies a mutation, and records the databases and the packets for the judges. */
-import type { PathNetwork } from "#analysis/reachability/index";
+import type { PathNetwork } from "#analysis/paths/paths";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";

@@ -1,6 +1,6 @@
 /** Checks `status` and `attach` for false alarms on deployments that other projects have published. */
 import { beforeAll, expect, test, vi } from "vitest";
-import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
+import { evaluateAssertions } from "#analysis/reachability/index";
 import { describeAssertion } from "#core/model/transit/assertions";
 import { getSandboxConfigPath } from "#sandbox/directory";
 import { expectAssertionsOfEveryPair, expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";

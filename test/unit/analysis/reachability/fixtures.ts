@@ -1,5 +1,5 @@
 /** Changes to the two-zone fixture that the reachability tests share. */
-import type { PathNetwork } from "#analysis/reachability/index";
+import type { PathNetwork } from "#analysis/paths/paths";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 

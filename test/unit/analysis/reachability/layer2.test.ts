@@ -1,7 +1,8 @@
 /** Tests the paths between VMs whose switches are linked through a transit switch. */
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import { analyzeReachability, compareReachability, describePathSet } from "#analysis/reachability/index";
+import { describePathSet } from "#analysis/paths/descriptions";
+import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import { traceTraffic } from "#analysis/trace/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";

@@ -1,13 +1,9 @@
 /** Tests the counts and the descriptions of paths. */
 import { expect, test } from "vitest";
-import type { PathCrossing, ReachabilityChange } from "#analysis/reachability/index";
-import {
-  analyzeReachability,
-  compareReachability,
-  describePathSet,
-  summarizeReachability,
-  summarizeReachabilityChanges,
-} from "#analysis/reachability/index";
+import { describePathSet, summarizeReachabilityChanges } from "#analysis/paths/descriptions";
+import type { PathCrossing, ReachabilityChange } from "#analysis/paths/paths";
+import { summarizeReachability } from "#analysis/paths/summary";
+import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { addRoutedNetworks } from "./fixtures.ts";

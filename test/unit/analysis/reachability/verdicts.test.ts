@@ -1,7 +1,8 @@
 /** Tests the verdict of each path. Real packets judge the analysis in test/oracle. */
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import { analyzeReachability, countPaths, isBroken } from "#analysis/reachability/index";
+import { countPaths, isBroken } from "#analysis/paths/paths";
+import { analyzeReachability } from "#analysis/reachability/index";
 import { computeStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
 import { traceTraffic } from "#analysis/trace/index";

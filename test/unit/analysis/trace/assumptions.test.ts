@@ -1,7 +1,7 @@
 /** Trace verdicts where ARP, a physical network, connection tracking or the release decides about delivery. */
 import { expect, test } from "vitest";
 import { suggestFaultFixes } from "#analysis/faults/catalog";
-import type { TraceService } from "#analysis/trace/index";
+import type { TraceService } from "#analysis/routing/packet";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms, runTrace, summarizeVerdict } from "./fixtures.ts";

@@ -1,6 +1,7 @@
 /** Extends the two-zone doctor fixture with a switch and a VM in each zone. */
 
-import type { TraceDirection, TraceEndpoint, TraceResult, TraceService } from "#analysis/trace/index";
+import type { TraceService } from "#analysis/routing/packet";
+import type { TraceDirection, TraceEndpoint, TraceResult } from "#analysis/trace/index";
 import { findTraceEndpoints, tracePacket } from "#analysis/trace/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";

@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { isRejectionEnforced } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
+import { isRejectionEnforced } from "#analysis/routing/controller-rules";
 import { usesStaticRouting } from "#analysis/routing/static-routing";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import type { Diagnostic, ReasonCode, RowRef, ZoneView } from "#core/model/index";

@@ -1,8 +1,8 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { listIgnoredOptions } from "#analysis/explain/index";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { toRowRef } from "#core/model/index";
 import { describeController, detectController, getOptionRelease } from "#deployment/state/controller-release";
+import { listIgnoredOptions } from "#deployment/state/ignored-options";
 
 export const optionUnsupported = defineCheck({
   code: "IC0511",

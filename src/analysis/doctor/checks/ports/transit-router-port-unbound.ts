@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { declareChassisFix } from "#analysis/fixes/gateway-fixes";
-import { findDeclaredChassisFault } from "#analysis/reachability/ends/lost-attachments";
+import { findDeclaredChassisFault } from "#analysis/reachability/index";
 import { createMissingGatewayId, getFaultId } from "#core/model/diagnostics/faults";
 import { listDeclaredPorts } from "#deployment/ports/resolved-ports";
 

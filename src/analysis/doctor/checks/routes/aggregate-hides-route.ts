@@ -7,8 +7,8 @@ import {
   listActiveAggregates,
   listPeers,
 } from "#analysis/doctor/shared/aggregates";
-import { leadsToAggregator } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
+import { leadsToAggregator } from "#analysis/routing/aggregate-paths";
 import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
 import { listPolicies } from "#analysis/routing/router-decision";

@@ -1,9 +1,11 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import type { ActiveAggregate, AggregatePeer } from "#analysis/doctor/shared/aggregates";
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#analysis/doctor/shared/aggregates";
-import { leadsToAggregator, listFailedRules, redistributesOrigin } from "#analysis/explain/index";
+import { listFailedRules } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
+import { leadsToAggregator } from "#analysis/routing/aggregate-paths";
+import { redistributesOrigin } from "#analysis/routing/redistribution";
 import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
 import { getRouteTable } from "#analysis/routing/router-decision";

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { toAssertionFinding } from "#analysis/doctor/shared/assertion-findings";
-import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
+import { evaluateAssertions } from "#analysis/reachability/index";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 
 export const assertionInvalid = defineCheck({

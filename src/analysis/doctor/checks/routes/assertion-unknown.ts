@@ -4,7 +4,7 @@ import {
   findLostProofs,
   toAssertionFinding,
 } from "#analysis/doctor/shared/assertion-findings";
-import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
+import { evaluateAssertions } from "#analysis/reachability/index";
 
 export const assertionUnknown = defineCheck({
   code: "IC0654",

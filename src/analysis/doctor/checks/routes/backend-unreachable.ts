@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
-import { findBackendLosses } from "#analysis/reachability/backends";
+import { findBackendLosses } from "#analysis/reachability/index";
 import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys } from "#core/util/group-by";
 

@@ -8,7 +8,7 @@ import {
   MAX_FINDINGS,
 } from "#analysis/doctor/shared/advertised-networks";
 import type { Finding } from "#analysis/fixes/finding";
-import { getEdgeNetworks } from "#analysis/trace/endpoints/network-endpoints";
+import { getEdgeNetworks } from "#analysis/routing/edge-networks";
 import {
   findRoutersByStaticRoute,
   icRouteRef,

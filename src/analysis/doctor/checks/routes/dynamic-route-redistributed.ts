@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getZoneName } from "#analysis/doctor/shared/advertised-networks";
-import { isRedistributed } from "#analysis/explain/index";
+import { isRedistributed } from "#analysis/routing/redistribution";
 import {
   getLearnedRouteSource,
   groupByKeys,

@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getZoneName } from "#analysis/doctor/shared/advertised-networks";
-import { selectBestRoute } from "#analysis/explain/index";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
+import { selectBestRoute } from "#analysis/routing/best-route";
 import type { ZoneView } from "#core/model/index";
 import {
   getLearnedRouteSource,

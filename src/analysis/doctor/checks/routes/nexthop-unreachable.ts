@@ -3,7 +3,8 @@ import { findSwitchMissingNexthop } from "#analysis/doctor/shared/missing-nextho
 import { changeNexthopFix, showRowFix } from "#analysis/fixes/fixes";
 import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { PathGroup } from "#analysis/paths/paths";
-import { analyzeReachability, isBroken } from "#analysis/reachability/index";
+import { isBroken } from "#analysis/paths/paths";
+import { analyzeReachability } from "#analysis/reachability/index";
 import { listPolicies, resolveRerouteNexthops } from "#analysis/routing/router-decision";
 import { omitRouteCopies } from "#analysis/routing/row-copies";
 import { createFaultId } from "#core/model/diagnostics/faults";

@@ -10,7 +10,7 @@ import { describeCause, describeLoss } from "#analysis/paths/descriptions";
 import type { PathGroup } from "#analysis/paths/paths";
 import { isFaultCause, listEndZones } from "#analysis/paths/paths";
 import { mayWork } from "#analysis/paths/total-loss";
-import { analyzeReachability } from "#analysis/reachability/reachability";
+import { analyzeReachability } from "#analysis/reachability/index";
 import { createCutOffId, getFaultId } from "#core/model/diagnostics/faults";
 import type { DecidingRow } from "#core/model/index";
 import { groupByKeys, routerRef } from "#core/model/index";

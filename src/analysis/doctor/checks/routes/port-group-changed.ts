@@ -1,9 +1,7 @@
 import { listVmAclChanges } from "#analysis/doctor/framework/baseline/vm-acls";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { traceFix } from "#analysis/fixes/fixes";
-import { findInterface } from "#analysis/reachability/losses/ends";
-import { getProbedPairs } from "#analysis/reachability/probed-paths";
-import { formatTraceArguments } from "#analysis/reachability/probes/probes";
+import { findInterface, formatTraceArguments, getProbedPairs } from "#analysis/reachability/index";
 import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import { runSteps } from "#core/util/steps";

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { selectBestRoute } from "#analysis/explain/index";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
+import { selectBestRoute } from "#analysis/routing/best-route";
 import {
   isAggregateRoute,
   listOwnStaticRoutes,

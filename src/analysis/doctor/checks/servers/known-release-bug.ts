@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import type { Finding } from "#analysis/fixes/finding";
-import { hasStatefulAcls } from "#analysis/trace/stages/acls";
+import { hasStatefulAcls } from "#analysis/routing/switch-acls";
 import { createLagId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 import { getZoneFilter, nbGlobalRef, switchRef } from "#core/model/index";

@@ -2,7 +2,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { evaluateMatch } from "#analysis/routing/match-expression";
 import type { LogicalPorts } from "#analysis/routing/packet";
 import { resolveNamedSet } from "#analysis/routing/packet";
-import { listSwitchAcls } from "#analysis/trace/stages/acls";
+import { listSwitchAcls } from "#analysis/routing/switch-acls";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { switchPortRef, switchRef } from "#core/model/index";
 import { listSwitchPorts } from "#core/model/workloads/switch-ports";

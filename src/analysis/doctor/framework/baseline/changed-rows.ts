@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { AnyRow } from "ovsdb-client-ts";
 import type { PathCause } from "#analysis/paths/paths";
-import { listMissingPorts } from "#analysis/reachability/losses/attachments";
-import type { ComparedStates } from "#analysis/reachability/losses/compared-states";
+import type { ComparedStates } from "#analysis/reachability/index";
+import { listMissingPorts } from "#analysis/reachability/index";
 import type { DecidingRow, RowRef } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";

@@ -4,11 +4,12 @@ import type { ReportedGrade } from "#analysis/fixes/finding";
 import type { LossGrade, PathCause, PathSet } from "#analysis/paths/paths";
 import { listEndZones } from "#analysis/paths/paths";
 import { sortPathSets } from "#analysis/paths/summary";
-import type { UsedAttachment } from "#analysis/reachability/losses/attachments";
-import { listUsedAttachments } from "#analysis/reachability/losses/attachments";
-import type { ComparedStates } from "#analysis/reachability/losses/compared-states";
-import { withMemoizationInBoth } from "#analysis/reachability/losses/compared-states";
-import { compareReachabilityInSteps } from "#analysis/reachability/reachability";
+import type { ComparedStates, UsedAttachment } from "#analysis/reachability/index";
+import {
+  compareReachabilityInSteps,
+  listUsedAttachments,
+  withMemoizationInBoth,
+} from "#analysis/reachability/index";
 import { isDrained } from "#core/model/index";
 import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";

@@ -2,9 +2,9 @@
 
 import type { PathSet } from "#analysis/paths/paths";
 import { listEnds } from "#analysis/paths/paths";
-import type { UsedAttachment } from "#analysis/reachability/losses/attachments";
-import { findPort } from "#analysis/reachability/losses/attachments";
-import { listSwitchAcls, toAclRule } from "#analysis/trace/stages/acls";
+import type { UsedAttachment } from "#analysis/reachability/index";
+import { findPort } from "#analysis/reachability/index";
+import { listSwitchAcls, toAclRule } from "#analysis/routing/switch-acls";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   listLoadBalancers,

@@ -1,6 +1,6 @@
 /** Compares the ACLs that apply to single VMs. Paths end at the switch, so they do not show these ACLs. */
 
-import type { ComparedStates } from "#analysis/reachability/losses/compared-states";
+import type { ComparedStates } from "#analysis/reachability/index";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { switchRef } from "#core/model/index";
 import { listPortAddresses } from "#core/model/workloads/switch-ports";

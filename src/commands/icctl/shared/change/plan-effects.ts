@@ -1,6 +1,6 @@
 // The effects of a plan on routing domains and paths.
 
-import { countAllPaths } from "#analysis/reachability/index";
+import { countAllPaths } from "#analysis/paths/summary";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatImpact, MAX_IMPACT_ITEMS } from "#commands/shared/format/plan";
 import { shortenLines, shortenList } from "#commands/shared/format/shorten";

@@ -1,16 +1,17 @@
-import type { RouteQuery, RouterSelector } from "#analysis/explain/index";
+import type { RouteQuery } from "#analysis/explain/index";
 import {
   collectStoredPrefixes,
   explainRoute,
   isWithinConfiguredAggregate,
   needsAllRoutes,
   PREFIX_TABLES,
-  resolveRouterSelector,
   selectRelatedPrefixes,
 } from "#analysis/explain/index";
 import { showProgress } from "#commands/shared/progress";
 import { parseAddress, parsePrefix } from "#core/net/prefix";
 import { getAllDomainRows } from "#deployment/domains/domain-rows";
+import type { RouterSelector } from "#deployment/names/router-selector";
+import { resolveRouterSelector } from "#deployment/names/router-selector";
 import type { Need } from "#deployment/reader/index";
 import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";

@@ -1,12 +1,10 @@
 // The lines in which `status` and `doctor` state the evidence for their verdict.
 
 import type { PathVerdict } from "#analysis/paths/paths";
-import { LOSS_GRADES } from "#analysis/paths/paths";
-import type { LossCounts } from "#analysis/paths/summary";
-import { ASSERTION_STATES } from "#analysis/reachability/assertions/assertion-outcome";
-import type { AssertionCounts } from "#analysis/reachability/assertions/assertions";
-import type { PathCounts } from "#analysis/reachability/index";
-import { PATH_VERDICTS } from "#analysis/reachability/index";
+import { LOSS_GRADES, PATH_VERDICTS } from "#analysis/paths/paths";
+import type { LossCounts, PathCounts } from "#analysis/paths/summary";
+import type { AssertionCounts } from "#analysis/reachability/index";
+import { ASSERTION_STATES } from "#analysis/reachability/index";
 import type { ZoneStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { isOffline } from "#core/connection/component-liveness";

@@ -1,7 +1,9 @@
 /** Lists the paths of a cause or of a change, for `reachability` and `snapshot diff`. */
 
-import type { PathSet } from "#analysis/reachability/index";
-import { countAllPaths, describePathSet, splitByRouter } from "#analysis/reachability/index";
+import { describePathSet } from "#analysis/paths/descriptions";
+import type { PathSet } from "#analysis/paths/paths";
+import { splitByRouter } from "#analysis/paths/paths";
+import { countAllPaths } from "#analysis/paths/summary";
 import { shortenList } from "#commands/shared/format/shorten";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";

@@ -6,7 +6,6 @@ import type {
   RouteExplanation,
   RoutePath,
   RouterOutcome,
-  RouterSelector,
   RuleResult,
   UnattachedLearner,
 } from "#analysis/explain/index";
@@ -16,6 +15,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
+import type { RouterSelector } from "#deployment/names/router-selector";
 import type { SelectionOptions } from "./selection.ts";
 import { formatFollowUp } from "./selection.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { PathGroup } from "#analysis/reachability/index";
-import { summarizeReachability } from "#analysis/reachability/index";
+import type { PathGroup } from "#analysis/paths/paths";
+import { summarizeReachability } from "#analysis/paths/summary";
 import { formatReachability } from "#commands/icctl/reachability/format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 

@@ -1,7 +1,23 @@
 import { requireKnownNames } from "#core/util/known-names";
-import { resolveRouterName } from "#deployment/names/neutron-names";
-import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { RouterSelector } from "./rules/learn-results.ts";
+import type { DeploymentState } from "../state/deployment-state.ts";
+import { resolveRouterName } from "./neutron-names.ts";
+
+/** Selects a zone, or one router in it. */
+export interface RouterSelector {
+  readonly zone: string;
+  readonly router: string | null;
+}
+
+export function matchesSelector(
+  selector: RouterSelector | null,
+  zone: string,
+  router: string | null,
+): boolean {
+  if (selector === null) return true;
+  return (
+    selector.zone === zone && (selector.router === null || router === null || selector.router === router)
+  );
+}
 
 /**
  * Translates a Neutron router name to its NB name. An unknown name is returned unchanged.
