@@ -76,7 +76,7 @@ function defineProject(name: string, include: string, startsPrograms: boolean) {
       include: [include],
       exclude: OMITTED,
       isolate: false,
-      globalSetup: startsPrograms ? ["scripts/build-for-tests.mjs"] : [],
+      globalSetup: startsPrograms ? ["scripts/vitest/build-for-tests.mjs"] : [],
     },
   };
 }
@@ -131,7 +131,7 @@ export default defineConfig({
     expect: { poll: { timeout: 60_000 } },
     teardownTimeout: 10_000,
     allowOnly: false,
-    setupFiles: ["scripts/seed-property-tests.mjs", "scripts/restore-environment.mjs"],
+    setupFiles: ["scripts/vitest/seed-property-tests.mjs", "scripts/vitest/restore-environment.mjs"],
     globalSetup: ["scripts/build/test-modules.mjs"],
     server: { deps: { external: [/\/dist\/test-modules\//] } },
     // Reuse transformed modules across projects and runs.

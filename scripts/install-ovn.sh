@@ -9,7 +9,7 @@
 # requires root and debootstrap.
 #
 # Prints the version of ovn-ic in DIR. An existing DIR is reused; remove it to upgrade.
-# find-debian-mirror.sh selects the mirror; set DEBIAN_MIRROR to override it.
+# apt/find-debian-mirror.sh selects the mirror; set DEBIAN_MIRROR to override it.
 set -euo pipefail
 
 kind=ovn
@@ -79,7 +79,7 @@ make_bootable() {
   ((EUID == 0)) || fail "needs root: sudo $0 --bootable $suite $dir"
   type -P debootstrap >/dev/null || fail "needs debootstrap: apt-get install debootstrap"
   local mirror
-  mirror=$("$repository/scripts/find-debian-mirror.sh")
+  mirror=$("$repository/scripts/apt/find-debian-mirror.sh")
   # The maintainer scripts run in the new system, which lacks the caller's temporary directory.
   unset TMPDIR
   run "base system of Debian $suite" debootstrap --variant=minbase "$suite" "$root" "$mirror"
@@ -94,7 +94,7 @@ make_bootable() {
 
 if [[ $kind == ovn ]]; then
   say "unpacking OVN in $dir"
-  "$repository/scripts/unpack-packages.sh" "$suite" "$root" "${packages[@]}"
+  "$repository/scripts/apt/unpack-packages.sh" "$suite" "$root" "${packages[@]}"
 else
   make_bootable
 fi

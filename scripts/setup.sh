@@ -7,7 +7,7 @@
 #   scripts/setup.sh --npm       only Node.js packages: enough to build, lint and check types
 #   scripts/setup.sh --demo      OVN for the demo and the sandbox, unpacked in .cache unless it is installed
 #   scripts/setup.sh --native    Bun, to build the executable (for ARCH=arm64 or x64, if set)
-#   scripts/setup.sh --tools     the tools for `npm run docs` and `scripts/check-runtimes.sh`
+#   scripts/setup.sh --tools     the tools for `npm run docs` and `scripts/test/runtimes.sh`
 #
 # These modes install Debian packages as root, without starting or enabling their services:
 #
@@ -136,7 +136,7 @@ unpack_for_tests() {
     rm -rf "$tools"
     find_missing "${unpacked_needs[@]}"
     say "unpacking ${missing_packages[*]} in $tools"
-    scripts/unpack-packages.sh host "$tools" "${missing_packages[@]}"
+    scripts/apt/unpack-packages.sh host "$tools" "${missing_packages[@]}"
   fi
   [[ -d .cache/ovn-bookworm ]] && return
   if type -P apt-get >/dev/null; then

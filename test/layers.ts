@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 
-/** The source directories that are built on the core. `scripts/test-core.sh` removes them. */
+/** The source directories that are built on the core. `scripts/test/core.sh` removes them. */
 export const UPPER_LAYERS = [
   "src/deployment",
   "src/analysis",

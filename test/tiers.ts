@@ -1,4 +1,4 @@
-/** Divides the test files between `npm test` (the fast tier) and `scripts/test.sh remainder`. */
+/** Divides the test files between `npm test` (the fast tier) and `scripts/test/run.sh remainder`. */
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { IS_CORE_ONLY, isUpperLayerTest } from "./layers.ts";

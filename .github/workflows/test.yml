@@ -32,7 +32,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
-      - run: scripts/test.sh remainder
+      - run: scripts/test/run.sh remainder
       - run: npm run demo
 
   # The demo uses the OVN of the system's apt sources, so it also runs on newer systems.

@@ -26,7 +26,7 @@ export interface ChassisOptions {
   readonly gateway: boolean;
   /** The installation that provides ovs-vswitchd and ovn-controller. */
   readonly installation: OvnInstallation;
-  /** `netdev` is the userspace datapath. `system` is the kernel's, and needs `scripts/run-in-guest.sh`. */
+  /** `netdev` is the userspace datapath. `system` is the kernel's, and needs `scripts/test/run-in-guest.sh`. */
   readonly datapath: "netdev" | "system";
 }
 

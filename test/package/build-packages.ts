@@ -1,4 +1,4 @@
-// The vitest global setup of the package tests. It runs after scripts/build-for-tests.mjs has built the programs.
+// The vitest global setup of the package tests. It runs after scripts/vitest/build-for-tests.mjs has built the programs.
 
 import { execFile } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";

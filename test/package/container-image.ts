@@ -77,7 +77,7 @@ async function ensureDebianRoot(suite: string): Promise<string> {
   if (existsSync(root)) return root;
   const incomplete = `${root}.new`;
   await runBuildStep("rm", "-rf", "--one-file-system", incomplete);
-  const mirror = await runBuildStep(join(ROOT, "scripts/find-debian-mirror.sh"));
+  const mirror = await runBuildStep(join(ROOT, "scripts/apt/find-debian-mirror.sh"));
   await runBuildStep("debootstrap", "--variant=minbase", suite, incomplete, mirror);
   await runBuildStep("chroot", incomplete, "apt-get", "distclean");
   // Keep the host's settings for access to the mirror.

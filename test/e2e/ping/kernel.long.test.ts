@@ -21,7 +21,7 @@ beforeAll(async () => {
   const scenario = join(import.meta.dirname, "kernel-scenario.ts");
   const bundle = await runOrThrow([process.execPath, join(ROOT, "scripts/run-ts.mjs"), "--bundle", scenario]);
   const guest = [
-    join(ROOT, "scripts/run-in-guest.sh"),
+    join(ROOT, "scripts/test/run-in-guest.sh"),
     process.execPath,
     bundle.trim(),
     KEY_FRAGMENT.repeat(5),

@@ -14,7 +14,7 @@ import { splitTrailer } from "./command-host-protocol.ts";
 import type { ProgramResult } from "./process.ts";
 import { V8_OPTIONS } from "./v8-options.ts";
 
-/** scripts/build-for-tests.mjs builds this file from command-host-main.ts. */
+/** scripts/vitest/build-for-tests.mjs builds this file from command-host-main.ts. */
 const HOST_SCRIPT = join(ROOT, "dist/command-host/main.mjs");
 
 /** `sandbox` starts copies of its own program. */

@@ -19,7 +19,7 @@ function configureApt(sources: string, name = "host.list"): NodeJS.ProcessEnv {
 }
 
 const findMirror = (env: NodeJS.ProcessEnv) =>
-  spawnSync(join(ROOT, "scripts/find-debian-mirror.sh"), { env, encoding: "utf8" });
+  spawnSync(join(ROOT, "scripts/apt/find-debian-mirror.sh"), { env, encoding: "utf8" });
 
 test("one-line sources yield the mirror, and not a disabled, security or vendor source", () => {
   const sources = [

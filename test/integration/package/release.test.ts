@@ -27,7 +27,7 @@ test("release sets one version everywhere and tags it, and rejects an invalid ve
   timeout: 300_000,
 }, async () => {
   const cwd = await createCheckout();
-  const release = (version: string) => run("bash", ["scripts/release.sh", version], { cwd });
+  const release = (version: string) => run("bash", ["scripts/package/tag-release.sh", version], { cwd });
   const read = (path: string) => readFileSync(join(cwd, path), "utf8");
   await expect(release("next")).rejects.toThrow('invalid version "next"');
   writeFileSync(join(cwd, "untracked"), "");

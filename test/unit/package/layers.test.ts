@@ -6,14 +6,8 @@ import { isUpperLayerTest, UPPER_LAYERS } from "#test/layers";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
-/** The paths outside `test` that `scripts/test-core.sh` removes. */
-const REMOVED_PATHS = [
-  ...UPPER_LAYERS,
-  "bench",
-  "scripts/completion",
-  "scripts/man",
-  "scripts/screenshots.ts",
-];
+/** The paths outside `test` that `scripts/test/core.sh` removes. */
+const REMOVED_PATHS = [...UPPER_LAYERS, "bench", "scripts/completion", "scripts/docs", "scripts/man"];
 
 const ALIASES: Record<string, string> = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).imports;
 

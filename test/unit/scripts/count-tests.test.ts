@@ -22,7 +22,9 @@ test("prints progress, the time per file, snapshot diffs and errors outside test
   writeFileSync(join(directory, "page.md"), "same\nbefore\n");
   writeFileSync(join(directory, "some.test.mjs"), tests);
   writeFileSync(join(directory, "passing.test.mjs"), 'test("good", () => {});');
-  const reporters = ["progress", "outcome"].map((name) => `--reporter=${ROOT}/scripts/${name}-reporter.mjs`);
+  const reporters = ["progress", "outcome"].map(
+    (name) => `--reporter=${ROOT}/scripts/vitest/${name}-reporter.mjs`,
+  );
   const options = ["--globals", "-r", directory, ...reporters, `--outputFile=${report}`];
   const vitest = run("node_modules/vitest/vitest.mjs", "run", ...options);
   expect(vitest.stdout).toContain("2 of 2 files\n");
@@ -30,7 +32,7 @@ test("prints progress, the time per file, snapshot diffs and errors outside test
   expect(vitest.stdout).not.toContain("passing.test.mjs");
   expect(vitest.stderr).toContain("no server");
 
-  const { stdout } = run("scripts/count-tests.mjs", report, String(vitest.status));
+  const { stdout } = run("scripts/vitest/count-tests.mjs", report, String(vitest.status));
   expect(stdout).toMatch(/^== slowest files .*\n( +\d+\.\d s {2}(some|passing)\.test\.mjs\n){2}/);
   expect(stdout).toContain("some.test.mjs\n  no server\n");
   expect(stdout).toContain("  - before\n  + now\n");
@@ -38,7 +40,12 @@ test("prints progress, the time per file, snapshot diffs and errors outside test
 });
 
 test("counts a missing report and each failed check as failures", () => {
-  const { stdout, status } = run("scripts/count-tests.mjs", join(makeTempDirectory(), "none"), "0", "lint");
+  const { stdout, status } = run(
+    "scripts/vitest/count-tests.mjs",
+    join(makeTempDirectory(), "none"),
+    "0",
+    "lint",
+  );
   expect(status).toBe(1);
   expect(stdout).toMatch(/lint failed\nvitest failed.*\n0 passed, 2 failed\n$/);
 });

@@ -29,7 +29,7 @@ function listReportedLines(lines: readonly string[]): (string | undefined)[] {
   const directory = mkdtempSync(join(tmpdir(), "no-literal-keys-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const config = { plugins: ["plugin.grit"], linter: { rules: { preset: "none" } } };
-  copyFileSync(join(ROOT, "scripts/no-literal-keys.grit"), join(directory, "plugin.grit"));
+  copyFileSync(join(ROOT, "scripts/lint/no-literal-keys.grit"), join(directory, "plugin.grit"));
   writeFileSync(join(directory, "biome.json"), JSON.stringify(config));
   writeFileSync(join(directory, "input.ts"), lines.join("\n"));
   const argv = ["lint", "--reporter=github", "input.ts"];

@@ -3,7 +3,7 @@
 #
 # typedoc needs the compiler's JavaScript API, which TypeScript 7 lacks, so tools/docs has its own compiler.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 scripts/setup.sh --check --tools
 rm -rf docs/api

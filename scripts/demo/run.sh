@@ -9,7 +9,7 @@
 #
 # Prints each command with its output. Exits non-zero if expected output is missing.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 keep=false break=false page=false
 for argument in "$@"; do
@@ -118,8 +118,8 @@ printf '%s\n' "$trace"
 expect "ovn-trace" "$trace" 'output("ts1-lr2");' "ip.ttl--;"
 
 if $break; then
-  # shellcheck source=scripts/demo-break.sh
-  source scripts/demo-break.sh
+  # shellcheck source=scripts/demo/break.sh
+  source scripts/demo/break.sh
 fi
 
 title "Check the health of both zones"

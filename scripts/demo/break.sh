@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # `npm run demo -- --break`: injects three faults, then diagnoses and fixes each with the suggested commands.
-# Sourced by scripts/demo.sh.
+# Sourced by scripts/demo/run.sh.
 
 # Runs single sync passes in both zones, as cron would, until no changes remain.
 settle() {

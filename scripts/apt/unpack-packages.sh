@@ -2,7 +2,7 @@
 # Unpacks Debian packages with all their dependencies into a new directory. Requires apt but not root, runs no
 # maintainer script, and changes nothing on the system.
 #
-#   scripts/unpack-packages.sh SUITE DIR PACKAGE...
+#   scripts/apt/unpack-packages.sh SUITE DIR PACKAGE...
 #
 # SUITE is a Debian release such as trixie, or `host` for this machine's apt sources. For a Debian release,
 # find-debian-mirror.sh selects the mirror; set DEBIAN_MIRROR to override it.

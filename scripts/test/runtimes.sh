@@ -3,7 +3,7 @@
 #
 # These runtimes are large, so `npm run setup -- --tools` installs them separately, in tools/package.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 scripts/setup.sh --check
 scripts/setup.sh --check --tools

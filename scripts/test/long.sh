@@ -2,13 +2,13 @@
 # `npm run test:long`: runs the randomized tests with more cases than `npm run test:all`, the comparisons with
 # OVN on all four releases, and the files `*.long.test.ts`.
 #
-#   test-long.sh [PATH...] [VITEST-OPTION...]
+#   scripts/test/long.sh [PATH...] [VITEST-OPTION...]
 #
 # Paths select a part of these files, and the environment overrides each count:
 #
 #   OVSDB_TEST_WALKS=30 npm run test:long -- test/oracle/core/sync
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 counts=(
   OVSDB_TEST_WALKS=300
@@ -61,4 +61,4 @@ done
 
 [[ ${files[*]} != *kernel* ]] || scripts/setup.sh --guest
 echo "test:long: OVSDB_TEST_SEED=${OVSDB_TEST_SEED:-1}"
-exec scripts/test.sh long --testTimeout=600000 "${files[@]}" "$@"
+exec scripts/test/run.sh long --testTimeout=600000 "${files[@]}" "$@"

@@ -1,4 +1,4 @@
-// A vitest reporter that writes a report to `--outputFile` for scripts/count-tests.mjs to read. The built-in
+// A vitest reporter that writes a report to `--outputFile` for scripts/vitest/count-tests.mjs to read. The built-in
 // `json` reporter omits diffs, and it also omits errors that occur outside tests.
 import { writeFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Prepares and runs one suite of tests.
 #
-#   test.sh SUITE [VITEST-ARGUMENT...]
+#   scripts/test/run.sh SUITE [VITEST-ARGUMENT...]
 #
 #   check       the checks (types, lint, import rules, dead code) and the unit tests; installs nothing
 #   fast        the checks and the fast tier (see test/tiers.ts)
 #   remainder   the tests that the fast tier omits
 #   all         the checks and both tiers
-#   long        the files that test-long.sh passes
+#   long        the files that scripts/test/long.sh passes
 #   native      the tests that start programs, on the standalone executable
 #   package     the tests of the packages, the image, the chart and the guides for real hosts
 #
@@ -18,7 +18,7 @@
 # A failed check does not stop the tests. The output ends with the failures and `N passed, N failed`, where
 # each failed check counts once. Exits 0 only if nothing failed.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
 
 suite=${1-}
@@ -100,7 +100,7 @@ case $suite in
     projects=(--project package)
     ;;
   *)
-    echo "test.sh: unknown suite \"$suite\": expected check, fast, remainder, all, long, native or package" >&2
+    echo "test: unknown suite \"$suite\": expected check, fast, remainder, all, long, native or package" >&2
     exit 1
     ;;
 esac
@@ -112,9 +112,9 @@ if [[ $suite =~ ^(check|fast|all)$ ]]; then
   begin "dead code" knip --no-progress
 fi
 
-vitest run --reporter=./scripts/{progress,outcome}-reporter.mjs --outputFile="$report" "${projects[@]}" "$@"
+vitest run --reporter=./scripts/vitest/{progress,outcome}-reporter.mjs --outputFile="$report" "${projects[@]}" "$@"
 tests=$?
 for name in "${!checks[@]}"; do end "$name"; done
 [[ ! -e $report ]] || install -D -m 644 "$report" ".cache/test-report-$suite.json"
 
-node scripts/count-tests.mjs "$report" "$tests" "${failed[@]}"
+node scripts/vitest/count-tests.mjs "$report" "$tests" "${failed[@]}"

@@ -2,7 +2,7 @@
 # Builds the executable that the packages ship, and runs a subset of the tests on it. The last
 # line is `N passed, N failed`. `npm run test:native` runs all tests that start programs.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 files=(
   test/oracle/commands/ctl/differential.test.ts
@@ -17,4 +17,4 @@ files=(
 
 # vitest ignores paths that do not exist, so ls checks them.
 ls "${files[@]}" >/dev/null
-OVSDB_TEST_ALL_COMBINATIONS=1 OVSDB_TEST_RELEASES=23.03.1 exec scripts/test.sh native "${files[@]}"
+OVSDB_TEST_ALL_COMBINATIONS=1 OVSDB_TEST_RELEASES=23.03.1 exec scripts/test/run.sh native "${files[@]}"

@@ -2,11 +2,11 @@
 # `npm run test:core`: type-checks, builds and tests the core and the drop-in programs in a temporary copy of the
 # repository that lacks the upper layers and their tests (see test/layers.ts).
 #
-#   test-core.sh [PATH...] [VITEST-OPTION...]
+#   scripts/test/core.sh [PATH...] [VITEST-OPTION...]
 #
 # Runs the fast tier, unless OVSDB_TEST_TIER is `remainder` or `all`. A path selects its tests whatever their tier.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 repository=$PWD
 if [[ ${OVSDB_TEST_TIER:-fast} == fast ]]; then scripts/setup.sh; else scripts/setup.sh --all; fi
 
@@ -22,7 +22,7 @@ rm -r src/{deployment,analysis,operations,ping,web} src/commands/icctl
 find test -type d -regextype posix-extended \
   -regex '.*/(deployment|analysis|operations|ping|web|icctl|package|docs)' -prune -exec rm -r {} +
 # The benchmarks and these generators cover all subcommands.
-rm -r bench scripts/{completion,man,screenshots.ts}
+rm -r bench scripts/{completion,docs,man}
 # Each registry entry has four lines: the name, the description, the import and a closing brace.
 sed -z -i -E 's|[^\n]*\{\n[^\n]*\n[^\n]*"\.\./icctl/[^\n]*\n *\},\n||g' src/commands/ovn-ic/subcommands.ts
 

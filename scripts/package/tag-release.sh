@@ -2,7 +2,7 @@
 # `npm run release -- VERSION`: sets the version of the npm packages and the chart, dates the changelog, commits and
 # tags. It does not push. The tag's workflow builds the files with `npm run package:release` and publishes them.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 # fail MESSAGE HINT
 fail() {

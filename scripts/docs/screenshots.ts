@@ -1,14 +1,14 @@
 // Takes screenshots of the `ovn-icctl topology` web UI for docs/. The script uses real
 // database servers. To reproduce the committed images, install Debian's fonts-inter package.
 //
-//   npm run build && node scripts/run-ts.mjs scripts/screenshots.ts
+//   npm run build && node scripts/run-ts.mjs scripts/docs/screenshots.ts
 import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { DEMO_ZONES, getZoneEnv, startDemoDeployment } from "../test/harness/icctl/demo-deployment.ts";
-import { openTopology, startBrowser } from "../test/harness/web/browser.ts";
+import { DEMO_ZONES, getZoneEnv, startDemoDeployment } from "#test/harness/icctl/demo-deployment";
+import { openTopology, startBrowser } from "#test/harness/web/browser";
 
 // This script runs as a bundle in dist/run.
 const root = join(import.meta.dirname, "../..");

@@ -2,19 +2,19 @@
 # Runs a command as root under Debian's kernel, in an emulated machine without a network. The tests of the kernel
 # datapath use it, so that they need neither KVM nor the openvswitch module on the host.
 #
-#   scripts/run-in-guest.sh COMMAND [ARGUMENT...]
+#   scripts/test/run-in-guest.sh COMMAND [ARGUMENT...]
 #
 # The guest mounts the host's files read-only, and keeps its changes in memory. The command's standard output goes
 # to standard output; its standard error and the kernel log go to standard error. The script fails if the command
 # fails. The first run unpacks the kernel in .cache/guest.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 export PATH="$PATH:/usr/sbin:/sbin"
 cache=$PWD/.cache/guest
 
 unpack_kernel() {
   rm -rf "$cache.partial"
-  scripts/unpack-packages.sh host "$cache.partial" linux-image-amd64 busybox-static
+  scripts/apt/unpack-packages.sh host "$cache.partial" linux-image-amd64 busybox-static
   depmod --basedir "$cache.partial" "$(ls "$cache.partial/lib/modules")"
   mv "$cache.partial" "$cache"
 }

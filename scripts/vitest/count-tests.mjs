@@ -1,7 +1,7 @@
 // Reads the report that outcome-reporter.mjs wrote. Prints the slowest files, the failures and a final
 // `N passed, N failed` line.
 //
-//   node scripts/count-tests.mjs REPORT EXIT-STATUS [FAILED-CHECK...]
+//   node scripts/vitest/count-tests.mjs REPORT EXIT-STATUS [FAILED-CHECK...]
 //
 // Each of the following counts as one failure: a failed check, a file-level error, an unexplained nonzero
 // exit status, or a missing report. Exits with status 1 if there is any failure.
