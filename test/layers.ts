@@ -1,4 +1,4 @@
-/** Divides the tests between the core and the upper layers. See CONTRIBUTING.md, "Layers". */
+/** Divides the tests between the core and the upper layers. See test/README.md, "Layers". */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 

@@ -8,7 +8,7 @@ const TEST_DIRECTORIES = ["packages/ovsdb-client-ts/test", "test"];
 
 /**
  * The directories and files of the fast tier. Each kind of test on real servers is represented by the files
- * that cover the most for their time. CONTRIBUTING.md, "Tiers", gives the time budget. These tests must need
+ * that cover the most for their time. test/README.md, "Tiers", gives the time budget. These tests must need
  * neither root nor a program that `scripts/setup.sh` cannot unpack.
  */
 const FAST_TIER = [

@@ -10,6 +10,7 @@ const SEARCH_PATHS = [
   "docs",
   "findings",
   "packages/ovsdb-client-ts/README.md",
+  "scripts",
   "src",
   "test",
 ];

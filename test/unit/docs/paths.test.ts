@@ -6,7 +6,14 @@ import { describe, expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
-const PAGES = ["CONTRIBUTING.md", "docs/architecture.md", "test/harness/README.md"];
+const PAGES = [
+  "CONTRIBUTING.md",
+  "docs/architecture.md",
+  "scripts/package/README.md",
+  "test/README.md",
+  "test/harness/README.md",
+  "test/oracle/analysis/mutation/README.md",
+];
 
 /** Generated paths that are not committed. */
 const GENERATED_PATHS = new Set(["docs/api"]);
