@@ -113,9 +113,9 @@ export function findMismatchErrors(before: DeploymentState, edited: DeploymentSt
   // Only the edits of the IC databases can repair a mismatch. An edit of the zone would hide it, for example by
   // attaching a router to a switch of the foreign IC-NB.
   const icEdited = new DeploymentState(edited.dumps, { ...edited.rows, zones: before.rows.zones });
-  const unrepaired = [...findInconsistentZones(before)].filter(
-    ([zone]) => edited.loadedZones.has(zone) && findInconsistentZones(icEdited).has(zone),
-  );
+  const earlier = [...findInconsistentZones(before)].filter(([zone]) => edited.loadedZones.has(zone));
+  const remaining = earlier.length === 0 ? null : findInconsistentZones(icEdited);
+  const unrepaired = earlier.filter(([zone]) => remaining?.has(zone));
   return [...new Map([...unrepaired, ...findInconsistentZones(edited)])].map(([zone, text]) => ({
     zone,
     text,
@@ -128,6 +128,8 @@ export function findMismatchErrors(before: DeploymentState, edited: DeploymentSt
  * the two IC-NB databases have transit switches with the same names.
  */
 export function findOtherIcNbErrors(deployment: DeploymentState, retiredZones: readonly string[]): Problem[] {
+  const zones = [...deployment.loadedZones.values()].filter(({ view }) => isIcDatabaseReplaced(view, "icNb"));
+  if (zones.length === 0) return [];
   // A change may repair an inconsistent zone, so `findMismatchErrors` checks such zones after the edits are
   // applied.
   const skipped = new Set([...findInconsistentZones(deployment).keys(), ...retiredZones]);
@@ -137,7 +139,5 @@ export function findOtherIcNbErrors(deployment: DeploymentState, retiredZones: r
     text: "check the IC-NB remotes; if IC-NB was recreated, run in the zone",
     argv: ["ovn-nbctl", "remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY.name],
   };
-  return [...deployment.loadedZones.values()].flatMap(({ name: zone, view }) =>
-    !skipped.has(zone) && isIcDatabaseReplaced(view, "icNb") ? { zone, text, hints: [hint] } : [],
-  );
+  return zones.flatMap(({ name: zone }) => (skipped.has(zone) ? [] : { zone, text, hints: [hint] }));
 }
