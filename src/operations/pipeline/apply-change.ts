@@ -48,7 +48,8 @@ async function runPipeline(
   options: ChangeOptions,
 ): Promise<ChangeResult> {
   const { timeout = session.timeout, dryRun = false, allow = [], signal, reporter } = options;
-  requireKnownWaivers(await session.refresh(), allow);
+  // The result of the last refresh may lack a new zone, but the replicas always have the names of all zones.
+  requireKnownWaivers(session.live.replicas.deployment(), allow);
   const probe = new ComponentProbe(session, { timeout, increment: !dryRun, signal });
   const moves = new MoveGuard(session, { ...options, timeout });
   // The predictions describe all zones, so they are kept out of the plans that the caller receives.
