@@ -82,7 +82,7 @@ export class FetchPlanner implements FetchedRows {
   readonly #wanted = new Set<string>();
   /** The number of rounds in which the current search has lacked rows at each place. See `getPlace`. */
   readonly #rounds = new Map<string, number>();
-  readonly #busyTables = new Set<string>();
+  #areSwitchPortsBusy = false;
   #restrictions: DatabaseLookups = {};
   #hasNewRestrictions = false;
 
@@ -99,7 +99,7 @@ export class FetchPlanner implements FetchedRows {
 
   /** Whether Logical_Switch_Port is replicated in full, and not merely because it is busy. */
   get needsMostPorts(): boolean {
-    return this.covers("Logical_Switch_Port", null) && !this.#busyTables.has("Logical_Switch_Port");
+    return this.covers("Logical_Switch_Port", null) && !this.#areSwitchPortsBusy;
   }
 
   covers(table: string, lookup: RowLookup | null): boolean {
@@ -188,7 +188,7 @@ export class FetchPlanner implements FetchedRows {
   #requestBusyTables(missing: readonly MissingLookup[]): void {
     for (const lookup of missing) {
       if ((this.#rounds.get(getPlace(lookup)) ?? 0) < MAX_ROUNDS_PER_PLACE) continue;
-      this.#busyTables.add(lookup.table);
+      this.#areSwitchPortsBusy ||= lookup.table === "Logical_Switch_Port";
       this.requestTable(lookup.table);
     }
   }
