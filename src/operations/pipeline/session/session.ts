@@ -229,7 +229,7 @@ export class ChangeSession {
   /**
    * @internal Returns the current rows, which include every transaction that the session has committed.
    *
-   * @param added further routing domains that the session needs from now on
+   * @param added further routing domains to read. A later operation drops them; see `LiveDeployment.runOperation`.
    */
   async refresh(added?: DomainSelector): Promise<DeploymentState> {
     this.#requireOpen();
