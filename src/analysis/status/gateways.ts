@@ -28,7 +28,8 @@ import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
 import type { GatewayDrainState } from "#deployment/gateways/gateway-drains";
 import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
-import { isRouterInUse } from "#deployment/gateways/gateway-isolation";
+import type { StandbyIsolation } from "#deployment/gateways/gateway-isolation";
+import { assessGatewayLoss } from "#deployment/gateways/gateway-isolation";
 import { listIpsecMismatches } from "#deployment/gateways/ipsec";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import { findPortTunnelFault } from "#deployment/gateways/tunnel-faults";
@@ -105,13 +106,24 @@ export interface GatewayList {
   readonly faults: readonly { readonly zone: string; readonly text: string }[];
 }
 
+interface AssessedFailover extends PortFailover {
+  readonly isolation: StandbyIsolation;
+}
+
 /** A listed port, with the move to its standby if the gateways and processes allow a failover. */
 interface AssessedPort {
   readonly row: ListedTransitPort;
-  readonly failover: PortFailover | null;
+  readonly failover: AssessedFailover | null;
 }
 
 type PortVerdict = Pick<ListedTransitPort, "state" | "text">;
+
+const ISOLATION_VERDICTS: Record<StandbyIsolation, PortVerdict | null> = {
+  none: null,
+  unused: { state: "unused", text: "failover needs a third chassis" },
+  unknown: { state: "unknown", text: "the HA chassis group in SB is missing or was not read" },
+  isolated: { state: "no-failover", text: "the port needs a third gateway, or a VM on a third chassis" },
+};
 
 /**
  * Lists the gateways and transit ports of all zones. Uses IC-SB for zones whose databases were not read.
@@ -144,7 +156,8 @@ function* buildGatewayList(deployment: DeploymentState): Steps<GatewayList> {
     const ports = all
       .map(({ row, failover }) => ({
         ...row,
-        ...(failover && (judgePaths(failover, losses.get(failover)) ?? judgeIsolation(failover))),
+        ...(failover &&
+          (judgePaths(failover, losses.get(failover)) ?? ISOLATION_VERDICTS[failover.isolation])),
       }))
       .sort((left, right) => (left.name < right.name ? -1 : 1));
     return { gateways: listZoneGateways(deployment, zone, ports), ports };
@@ -191,12 +204,14 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
   return [...listed.values()];
 }
 
-function findFailover(port: ResolvedTransitPort): PortFailover | null {
-  if (!isLoaded(port.zone) || port.routerPort === undefined) return null;
-  const gateways = resolvePortGateways(port.zone.view, port.routerPort);
+function findFailover(port: ResolvedTransitPort): AssessedFailover | null {
+  const { zone, router, routerPort } = port;
+  if (!isLoaded(zone) || router === undefined || routerPort === undefined) return null;
+  const gateways = resolvePortGateways(zone.view, routerPort);
   const { active } = gateways;
-  const { standby } = predictFailover(omitBypassed(gateways));
-  return active === null || standby === undefined ? null : { port, active, standby: standby.chassis };
+  const { standby, isolation } = assessGatewayLoss(zone.view, router, gateways);
+  if (active === null || standby === undefined) return null;
+  return { port, active, standby: standby.chassis, isolation };
 }
 
 /** Returns null if all paths survive a failover. */
@@ -208,17 +223,6 @@ function judgePaths({ standby }: PortFailover, loss: FailoverLoss | undefined): 
     state: isCertain ? "no-failover" : "unknown",
     text: `${paths} on ${standby}: ${describeCause(loss.cause)}`,
   };
-}
-
-/** Returns null if the standby keeps a BFD session after a failover. */
-function judgeIsolation({ port: { zone, router, routerPort } }: PortFailover): PortVerdict | null {
-  if (!isLoaded(zone) || router === undefined || routerPort === undefined) return null;
-  const { isIsolated } = predictFailover(omitBypassed(resolvePortGateways(zone.view, routerPort)));
-  if (isIsolated === false) return null;
-  if (!isRouterInUse(zone.view, router)) return { state: "unused", text: "failover needs a third chassis" };
-  return isIsolated
-    ? { state: "no-failover", text: "the port needs a third gateway, or a VM on a third chassis" }
-    : { state: "unknown", text: "the HA chassis group in SB is missing or was not read" };
 }
 
 function findGatewayLiveness({ liveness }: ZoneState, chassis: string | null): ComponentLiveness | null {

@@ -8,7 +8,6 @@ import {
   compareGateways,
   listOtherGateways,
   listUsableStandbys,
-  omitBypassed,
   predictFailover,
   rankDrainedGateway,
   resolvePortGateways,
@@ -23,7 +22,7 @@ import type { Problem } from "#core/util/problem";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { findGatewayUse } from "#deployment/gateways/gateway-drains";
-import { ISOLATION_ADVICE, isRouterInUse } from "#deployment/gateways/gateway-isolation";
+import { assessGatewayLoss, ISOLATION_ADVICE } from "#deployment/gateways/gateway-isolation";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import {
   listActivePorts,
@@ -189,7 +188,7 @@ export function findMoveWarnings(
     moving.flatMap((port) => (hasConnectionState(view, port) ? port.router.name : [])),
   );
   const isDependent = ({ isTransit, gateways, router }: AssignedPort) =>
-    isTransit && predictFailover(omitBypassed(gateways), chassis).isIsolated && isRouterInUse(view, router);
+    isTransit && assessGatewayLoss(view, router, gateways, chassis).isolation === "isolated";
   const dependent = isDrain ? ports.filter(isDependent).map(({ name }) => name) : [];
   return [
     ...summarizeNames("port", sharing).map(

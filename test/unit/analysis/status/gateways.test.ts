@@ -7,6 +7,7 @@ import { formatGatewayList } from "#commands/icctl/gateway/list-format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { DeploymentState, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { findMoveWarnings } from "#operations/gateway/drain-checks";
 import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import {
   addBfdPeer,
@@ -246,6 +247,23 @@ test.each<[string, string, Mutation[]]>([
     ({ code }) => code === "IC0426",
   );
   expect(warnings).toHaveLength(port?.state === "no-failover" ? 1 : 0);
+});
+
+test.each([
+  { third: "a working", order: ["gw1", "gw3", "gw4"], isIsolated: false },
+  { third: "a bypassed", order: ["gw4", "gw1", "gw3"], isIsolated: true },
+])("with $third third gateway, the list, doctor and a drain warn: $isIsolated", ({ order, isIsolated }) => {
+  const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
+  const chassis = [addChassis("gw3", "registered"), addChassis("gw4", "registered")];
+  for (const mutate of [...chassis, assign(...order), ownGroup("gw1")]) mutate(fixture);
+  const deployment = new DeploymentState(fixture.dumps);
+  const zone = deployment.loadedZones.get("az1");
+  const warns = ({ text }: { text: string }) => text.includes("a third chassis");
+  expect({
+    list: listGateways(deployment).ports.some(warns),
+    doctor: runChecks(deployment, [failoverNeedsThirdChassis]).problems.some(warns),
+    drain: zone && findMoveWarnings(zone, "gw1", true).some(warns),
+  }).toEqual({ list: isIsolated, doctor: isIsolated, drain: isIsolated });
 });
 
 test("reports a failed controller and ovn-northd although no port has a standby", () => {

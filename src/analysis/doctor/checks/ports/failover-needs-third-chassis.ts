@@ -1,8 +1,9 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import type { PortGateways } from "#core/model/gateways/gateways";
-import { predictFailover, resolvePortGateways } from "#core/model/gateways/gateways";
+import { resolvePortGateways } from "#core/model/gateways/gateways";
+import type { ZoneView } from "#core/model/index";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { summarizeNames } from "#core/util/summarize-names";
-import { ISOLATION_ADVICE, isRouterInUse } from "#deployment/gateways/gateway-isolation";
+import { assessGatewayLoss, ISOLATION_ADVICE } from "#deployment/gateways/gateway-isolation";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 
 export const failoverNeedsThirdChassis = defineCheck({
@@ -16,9 +17,7 @@ export const failoverNeedsThirdChassis = defineCheck({
   validation: "skip",
   *findIn({ name: zone, view }) {
     const ports = [...view.nb.Logical_Router].flatMap((router) =>
-      listInterconnectionPorts(view, router).filter(
-        (port) => dependsOnOneGateway(resolvePortGateways(view, port)) && isRouterInUse(view, router),
-      ),
+      listInterconnectionPorts(view, router).filter((port) => dependsOnOneGateway(view, router, port)),
     );
     for (const names of summarizeNames("port", ports.map(({ name }) => name).sort())) {
       const text = `the loss of one gateway stops the traffic of ${names}, because the other gateway needs a BFD session with a third chassis; ${ISOLATION_ADVICE}`;
@@ -28,8 +27,10 @@ export const failoverNeedsThirdChassis = defineCheck({
 });
 
 /** The loss of a standby or of a drained gateway isolates the remaining gateway too. */
-function dependsOnOneGateway(gateways: PortGateways): boolean {
+function dependsOnOneGateway(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): boolean {
+  const gateways = resolvePortGateways(view, port);
   return gateways.candidates.some(
-    ({ chassis, canClaim }) => canClaim && predictFailover(gateways, chassis).isIsolated,
+    ({ chassis, canClaim }) =>
+      canClaim && assessGatewayLoss(view, router, gateways, chassis).isolation === "isolated",
   );
 }
