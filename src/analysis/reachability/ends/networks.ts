@@ -55,7 +55,7 @@ import type { TenantState } from "./linked-tenants.ts";
 import { groupLinkedTenants } from "./linked-tenants.ts";
 import { describePort } from "./port-traits.ts";
 import type { ShadowedHost } from "./shadowed-hosts.ts";
-import { listDivertedHosts, listShadowedHosts } from "./shadowed-hosts.ts";
+import { listShadowedHosts } from "./shadowed-hosts.ts";
 
 /** A network in one state of the deployment. */
 export interface NetworkState {
@@ -151,10 +151,7 @@ function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): P
     }
   }
   const earlier = domains.find(({ index }) => index === 0)?.deployment;
-  const hosts = domains.flatMap((domain) => [
-    ...listShadowedHosts(domain, space),
-    ...(earlier && domain.index > 0 ? listDivertedHosts(domain, earlier) : []),
-  ]);
+  const hosts = domains.flatMap((domain) => listShadowedHosts(domain, space, earlier));
   space.reassign(hosts);
   const shadowed = groupByKeys(hosts, ({ network }) => [network]);
   return [...networks.values()].flatMap((states) => {

@@ -29,50 +29,45 @@ export interface ShadowedHost {
   readonly label: string;
 }
 
-/** @param space must have the roles of all prefixes */
+/**
+ * Lists the VMs within the network of another router port, or within a route that a router has gained since an earlier
+ * state. In one state alone, such a route defines a network of its own.
+ *
+ * @param space must have the roles of all prefixes
+ * @param earlier the state at position 0
+ */
 export function listShadowedHosts(
   { index, deployment, routers }: DomainState,
   space: AddressSpace,
+  earlier: DeploymentState | undefined,
 ): ShadowedHost[] {
   const ports = routers.flatMap(({ view, router }) =>
     listRouterPorts(view, router).map((port) => ({ view, port })),
   );
   const byNetwork = groupByKeys(ports, ({ port }) => port.networks.map(networkKey));
-  const nesting = findNestingPrefixes([...byNetwork.keys()]);
+  const added = earlier && index > 0 ? routers.flatMap((owner) => listNewRoutes(owner, earlier)) : [];
+  const nesting = findNestingPrefixes([...byNetwork.keys(), ...added.map(({ key }) => key)]);
   if (nesting.size === 0) return [];
-  return routers
-    .flatMap((router) => listRouterVms(router, nesting))
-    .flatMap((vm) => {
-      const shadow = space.findPrefix(vm.address);
-      const shadowing = shadow === vm.network ? undefined : byNetwork.get(shadow);
-      if (shadowing === undefined) return [];
-      const links = shadowing.flatMap(({ view, port }) => {
-        const ls = findAttachedSwitch(view, port);
-        return ls === undefined ? [] : { ls, state: resolveNeighbor(deployment, view, ls, vm.address).state };
-      });
-      if (links.some(({ state }) => state === "found" || state === "unknown")) return [];
-      return { ...vm, index, shadow, switches: links.map(({ ls }) => ls._uuid) };
+  const vms = routers.flatMap((router) => listRouterVms(router, nesting));
+  const withinNetworks = vms.flatMap((vm) => {
+    const shadow = space.findPrefix(vm.address);
+    const shadowing = shadow === vm.network ? undefined : byNetwork.get(shadow);
+    if (shadowing === undefined) return [];
+    const links = shadowing.flatMap(({ view, port }) => {
+      const ls = findAttachedSwitch(view, port);
+      return ls === undefined ? [] : { ls, state: resolveNeighbor(deployment, view, ls, vm.address).state };
     });
-}
-
-/**
- * Lists the VMs within the routes that a router has gained since an earlier state. In one state alone, such a route
- * defines a network of its own.
- */
-export function listDivertedHosts({ index, routers }: DomainState, earlier: DeploymentState): ShadowedHost[] {
-  const added = routers.flatMap((owner) => listNewRoutes(owner, earlier));
-  if (added.length === 0) return [];
-  const networks = routers.flatMap(({ view, router }) => [...getEdgeNetworks(view, router).keys()]);
-  const nesting = findNestingPrefixes(networks);
-  return routers
-    .flatMap((router) => listRouterVms(router, nesting))
-    .flatMap((vm) => {
-      const route = added.find(
-        ({ prefix, port }) =>
-          port !== vm.port && prefix.length > vm.prefixLength && prefixContains(prefix, vm.address),
-      );
-      return route ? { ...vm, index, shadow: route.key, switches: [], diversion: route.diversion } : [];
-    });
+    if (links.some(({ state }) => state === "found" || state === "unknown")) return [];
+    return { ...vm, index, shadow, switches: links.map(({ ls }) => ls._uuid) };
+  });
+  const withinRoutes = vms.flatMap((vm) => {
+    const route = added.find(
+      ({ prefix, port }) =>
+        port !== vm.port && prefix.length > vm.prefixLength && prefixContains(prefix, vm.address),
+    );
+    return route ? { ...vm, index, shadow: route.key, switches: [], diversion: route.diversion } : [];
+  });
+  return [...withinNetworks, ...withinRoutes];
 }
 
 function listNewRoutes({ zone, view, router }: DomainRouter, earlier: DeploymentState) {
