@@ -1,13 +1,14 @@
 /**
- * Classifies a suggested command by the rows and columns that it writes. The lists name the harmless writes, so a
- * command that they do not cover counts as one that widens a filter.
+ * Classifies a suggested command by the rows and columns that it writes. The lists here and the declarations of the keys
+ * name the harmless writes, so a command that they do not cover counts as one that widens a filter.
  */
 
 import { isUuid } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";
 import { isLearnedRoute, listStaticRoutes, staticRouteRef } from "#core/model/index";
 import { parsePrefixList, prefixListMatches } from "#core/net/prefix-list";
-import * as keys from "#core/schema/keys/index";
+import type { WriteEffect } from "#core/schema/keys/index";
+import { ADVERTISE_DEFAULT_OPTION, getKeyEffect } from "#core/schema/keys/index";
 import { getDenyListOption } from "#core/sync/reconcilers/index";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -15,14 +16,6 @@ import { isAggregateDiscardRow } from "../routing/aggregate-discards.ts";
 import { hasStaticTransitRoute } from "../routing/static-routing.ts";
 import type { NbWrite } from "./nb-writes.ts";
 import { listNbWrites, nbCommand } from "./nb-writes.ts";
-
-/**
- * The effect of a write on the operator's configuration.
- *
- * - `widens-filter`: it may admit routes or gateways that a filter, a tag rule, a limit or a route table rejects.
- * - `changes-forwarding`: it removes, filters or changes a route, a policy, a NAT rule or an ACL.
- */
-type WriteEffect = "widens-filter" | "changes-forwarding" | "none";
 
 const HARMLESS_VERBS = new Set([
   "get",
@@ -65,40 +58,6 @@ const HARMLESS_COLUMNS = new Set([
   "networks",
 ]);
 
-const getNames = (...list: { readonly name: string }[]) => new Set(list.map(({ name }) => name));
-
-const HARMLESS_KEYS = getNames(
-  keys.EVPN_VNI_KEY,
-  keys.IC_NB_UUID_KEY,
-  keys.REDIRECT_TYPE_OPTION,
-  keys.REQUESTED_CHASSIS_OPTION,
-  keys.ROUTER_CHASSIS_OPTION,
-  keys.ROUTER_PORT_OPTION,
-  keys.TRANSIT_ROUTER_OPTION,
-  keys.TRANSIT_SWITCH_KEY,
-  keys.TUNNEL_KEY_OPTION,
-  keys.VXLAN_MODE_KEY,
-);
-
-const FORWARDING_KEYS = getNames(
-  keys.AGGREGATE_OPTION,
-  keys.FORCED_SNAT_OPTION,
-  keys.NO_DYNAMIC_LEARNING_OPTION,
-  keys.ROUTER_PORT_ACL_OPTION,
-);
-
-/** The options that start the exchange of routes. */
-const EXCHANGE_KEYS = getNames(
-  keys.ADVERTISE_OPTION,
-  keys.LEARN_OPTION,
-  keys.ADVERTISE_LB_OPTION,
-  keys.LEARN_LB_OPTION,
-);
-
-const ZONE_DENY_LIST_KEYS = getNames(keys.DENYLIST_OPTION, keys.BLACKLIST_OPTION);
-
-const DENY_LIST_KEYS = getNames(keys.DENY_ADVERTISE_OPTION, keys.DENY_LEARN_OPTION);
-
 /** Lists the writes of a command with their effects. Only a zone's NB holds filters, routes, policies, NAT rules and ACLs. */
 export function classifyFix(
   { loadedZones }: DeploymentState,
@@ -116,13 +75,14 @@ function classifyWrite(view: ZoneView | undefined, write: NbWrite): WriteEffect 
   const { verb, table, column, key } = write;
   if (HARMLESS_VERBS.has(verb)) return "none";
   if (verb === "lr-policy-add" || FORWARDING_TABLES.has(table)) return "changes-forwarding";
-  if (HARMLESS_COLUMNS.has(column) || HARMLESS_KEYS.has(key)) return "none";
-  if (FORWARDING_KEYS.has(key)) return "changes-forwarding";
+  if (HARMLESS_COLUMNS.has(column)) return "none";
+  const effect = getKeyEffect(key);
+  if (effect === "none" || effect === "changes-forwarding") return effect;
   if (view === undefined) return "widens-filter";
   if (verb === "ls-del" || verb === "lr-del" || column === "static_routes")
     return removesOperatorRows(view, write) ? "changes-forwarding" : "none";
   // In a zone with static routes, the disabled exchange is the filter.
-  if (EXCHANGE_KEYS.has(key) && !hasStaticTransitRoute(view)) return "none";
+  if (effect === "starts-exchange" && !hasStaticTransitRoute(view)) return "none";
   return onlyDeniesMore(view, write) ? "changes-forwarding" : "widens-filter";
 }
 
@@ -149,11 +109,12 @@ function removesOperatorRows(view: ZoneView, { verb, record, key }: NbWrite): bo
 /** Checks whether a write disables default routes, or sets a deny list that covers all entries of the current one. */
 function onlyDeniesMore(view: ZoneView, { verb, table, record, key, value }: NbWrite): boolean {
   if (verb !== "set") return false;
-  if (key === keys.ADVERTISE_DEFAULT_OPTION.name) return value === "false";
+  if (key === ADVERTISE_DEFAULT_OPTION.name) return value === "false";
   const keepsEntries = (current: string | undefined) =>
     parsePrefixList(current).prefixes.every((prefix) => prefixListMatches(parsePrefixList(value), prefix));
-  if (ZONE_DENY_LIST_KEYS.has(key)) return keepsEntries(getDenyListOption(view).get(view));
-  if (!DENY_LIST_KEYS.has(key) || table !== "Logical_Router_Port") return false;
+  const effect = getKeyEffect(key);
+  if (effect === "denies-in-zone") return keepsEntries(getDenyListOption(view).get(view));
+  if (effect !== "denies-at-row" || table !== "Logical_Router_Port") return false;
   const port = isUuid(record)
     ? view.nb.Logical_Router_Port.get(record)
     : view.nbIndexes.routerPortByName.get(record);

@@ -1,11 +1,7 @@
 /** Detects the type and release of a zone's controller, and checks how it behaves. */
 
 import { getRecordedIcNbUuid } from "#core/model/recovery/ic-database-reset";
-import {
-  CONTROLLER_BEHAVIORS,
-  OLDEST_TESTED_RELEASE,
-  OPTION_RELEASES,
-} from "#core/model/releases/release-table";
+import { CONTROLLER_BEHAVIORS, OLDEST_TESTED_RELEASE } from "#core/model/releases/release-table";
 import type { ControllerBehavior } from "#core/model/releases/releases";
 import { getNorthdVersion, getRelease, versionHasBehavior } from "#core/model/releases/releases";
 import { isAggregateRoute } from "#core/model/routing/route-aggregates";
@@ -13,12 +9,7 @@ import { memoizePerPass } from "#core/model/tables/memoize";
 import type { ZoneView } from "#core/model/zone/zone-view";
 import { isLinkLocalNexthop, parseAddress } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
-import {
-  DENY_LEARN_OPTION,
-  LEARN_LB_OPTION,
-  ROUTE_ROUTER_KEY,
-  ROUTE_SOURCE_KEY,
-} from "#core/schema/keys/index";
+import { IC_OPTIONS, LEARN_LB_OPTION, ROUTE_ROUTER_KEY, ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
 import type { ActiveController } from "../liveness/liveness.ts";
 import type { LoadedZone } from "./deployment-state.ts";
 
@@ -106,7 +97,8 @@ export function describeController({ kind, release }: ZoneController): string {
  * of this project's extensions. Returns undefined if the option is unrelated to interconnection.
  */
 export function getOptionRelease(option: string, table: string): string | null | undefined {
-  return option === DENY_LEARN_OPTION.name && table === "NB_Global" ? null : OPTION_RELEASES.get(option);
+  const declaration = IC_OPTIONS.get(option);
+  return declaration?.since === "extension" || declaration?.extendedTo === table ? null : declaration?.since;
 }
 
 /** Checks whether a controller supports an option in a table. Returns null if that is unknown. */

@@ -199,48 +199,6 @@ export const OLDEST_TESTED_RELEASE = "23.03";
 /** The newest release that the tables in this file describe. */
 export const NEWEST_KNOWN_RELEASE = "26.09";
 
-/**
- * The first OVN release that supports each NB_Global, router or router port option. A null value means that
- * the option is an extension that only this project's controller supports.
- * Source: ovn-nb(5) of each release, and the option names in the tested programs. `23.03` means 23.03 or earlier.
- */
-export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
-  ["ic-route-adv", "23.03"],
-  ["ic-route-adv-default", "23.03"],
-  ["ic-route-blacklist", "23.03"],
-  ["ic-route-learn", "23.03"],
-  ["ic-route-learn-default", "23.03"],
-  ["ic-route-denylist", "24.09"],
-  ["ic-route-filter-tag", "25.03"],
-  ["ic-route-tag", "25.03"],
-  ["ic-route-adv-lb", "25.09"],
-  ["ic-route-filter-adv", "25.09"],
-  ["ic-route-filter-learn", "25.09"],
-  ["ic-route-learn-lb", "25.09"],
-  ["ic-route-deny-adv", "26.03"],
-  ["ic-route-deny-learn", "26.03"],
-  ["ic-as-adv", "26.09"],
-  ["ic-as-learn", "26.09"],
-  ["ic-route-ipv4-next-hop-ipv6", "26.09"],
-  ["ic-route-learn-tag-rules", "26.09"],
-  ["ic-encap-filter", null],
-  ["ic-max-gateways", null],
-  ["ic-max-ports", null],
-  ["ic-max-routes", null],
-  ["ic-max-svc-monitors", null],
-  ["ic-port-address-check", null],
-  ["ic-route-aggregate", null],
-  ["ic-route-learn-check-nexthop", null],
-  ["ic-route-learn-ignore-override", null],
-  ["ic-route-learn-min-plen", null],
-  ["ic-route-learn-min-plen-ipv6", null],
-  ["ic-route-learn-protect-connected", null],
-  ["ic-route-usable-only", null],
-  ["ic-strict", null],
-  ["ic-svc-monitor-deny", null],
-  ["ic-svc-monitor-learn", null],
-]);
-
 /** The schema versions of some releases, newest first. Source: the .ovsschema files of each release. */
 export const SCHEMA_VERSIONS = [
   { release: "26.09", nb: "7.19", icNb: "1.4", icSb: "2.7" },

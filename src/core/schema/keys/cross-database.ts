@@ -30,7 +30,7 @@ export const WRITE_TEST_KEY = icGlobalIds.string("interconn-write-test");
 
 const portOptions = defineColumn<LogicalSwitchPort | LogicalRouterPort | PortBinding, "options">("options");
 /** The chassis to which a port must be bound. ovn-northd copies it to SB. */
-export const REQUESTED_CHASSIS_OPTION = portOptions.string("requested-chassis");
+export const REQUESTED_CHASSIS_OPTION = portOptions.string("requested-chassis", "none");
 
 const switchPortOptions = defineColumn<LogicalSwitchPort | PortBinding, "options">("options");
 /** The name of the IC-NB Transit_Switch_Port that a port represents. ovn-northd copies it to SB. */

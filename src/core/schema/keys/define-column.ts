@@ -31,14 +31,38 @@ export interface ColumnKey<R, V = unknown> {
   readonly has: (row: R | null | undefined) => boolean;
 }
 
-/** Declares the keys of one column, by the type of their value. */
+/**
+ * The effect of a write on the operator's configuration. It decides whether a fix may suggest the write.
+ *
+ * - `widens-filter`: it may admit routes or gateways that a filter, a tag rule, a limit or a route table rejects.
+ * - `changes-forwarding`: it removes, filters or changes a route, a policy, a NAT rule or an ACL.
+ */
+export type WriteEffect = "widens-filter" | "changes-forwarding" | "none";
+
+/**
+ * The effect of changing an NB key. For these keys, the `WriteEffect` depends on the zone's rows:
+ *
+ * - `starts-exchange`: the key enables the advertising or learning of routes.
+ * - `denies-in-zone`: the key is one of the names of the zone's deny list.
+ * - `denies-at-row`: the key is a deny list of the row in which it is set.
+ */
+export type KeyEffect = WriteEffect | "starts-exchange" | "denies-in-zone" | "denies-at-row";
+
+const effectByName = new Map<string, KeyEffect>();
+
+/** Returns the declared effect of the NB keys with a name. To be safe, the default is `widens-filter`. */
+export function getKeyEffect(name: string): KeyEffect {
+  return effectByName.get(name) ?? "widens-filter";
+}
+
+/** Declares the keys of one column, by the type of their value. Only a key that a fix writes needs an effect. */
 export interface KeyedColumn<R> {
   /** Declares a key whose value is not parsed. */
-  string(name: string): ColumnKey<R, string | undefined>;
+  string(name: string, effect?: KeyEffect): ColumnKey<R, string | undefined>;
   /** Declares a key that is parsed by `isTrue`. */
-  boolean(name: string): ColumnKey<R, boolean>;
+  boolean(name: string, effect?: KeyEffect): ColumnKey<R, boolean>;
   /** Declares a key that is parsed by `parseOptionNumber`. */
-  number(name: string): ColumnKey<R, number | null>;
+  number(name: string, effect?: KeyEffect): ColumnKey<R, number | null>;
 }
 
 /**
@@ -51,21 +75,26 @@ export interface KeyedColumn<R> {
 export function defineColumn<R extends { readonly _uuid: string }, C extends MapColumnOf<R>>(
   column: C,
 ): KeyedColumn<RowWithColumn<R, C>> {
-  function defineKey<V>(
-    name: string,
-    parse: (text: string | undefined) => V,
-  ): ColumnKey<Readonly<Record<C, StringMap>>, V> {
-    return {
-      name,
-      get: (row) => parse(row?.[column].get(name)),
-      getText: (row) => row?.[column].get(name),
-      has: (row) => row?.[column].has(name) ?? false,
-    };
-  }
   return {
-    string: (name) => defineKey(name, (text) => text),
-    boolean: (name) => defineKey(name, isTrue),
-    number: (name) => defineKey(name, parseOptionNumber),
+    string: (name, effect) => defineKey(column, name, (text) => text, effect),
+    boolean: (name, effect) => defineKey(column, name, isTrue, effect),
+    number: (name, effect) => defineKey(column, name, parseOptionNumber, effect),
+  };
+}
+
+/** Declares a key for any row that has the column. `defineColumn` and `defineOptions` restrict it to their tables. */
+export function defineKey<C extends string, V>(
+  column: C,
+  name: string,
+  parse: (text: string | undefined) => V,
+  effect: KeyEffect | undefined,
+): ColumnKey<Readonly<Record<C, StringMap>>, V> {
+  if (effect !== undefined) effectByName.set(name, effect);
+  return {
+    name,
+    get: (row) => parse(row?.[column].get(name)),
+    getText: (row) => row?.[column].get(name),
+    has: (row) => row?.[column].has(name) ?? false,
   };
 }
 

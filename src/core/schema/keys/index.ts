@@ -5,6 +5,7 @@
 
 export * from "./cross-database.ts";
 export * from "./define-column.ts";
+export * from "./define-options.ts";
 export * from "./ic-nb.ts";
 export * from "./ic-options.ts";
 export * from "./ic-sb.ts";

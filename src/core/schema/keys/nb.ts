@@ -1,4 +1,4 @@
-/** The keys of OVN_Northbound, except for the route options. See ovn-nb(5) and ovn-ic(8). */
+/** The keys of OVN_Northbound, except for those in `ic-options.ts`. See ovn-nb(5) and ovn-ic(8). */
 import type {
   ACL,
   AddressSet,
@@ -21,26 +21,6 @@ import { defineColumn } from "./define-column.ts";
 export type ZoneOption<V = unknown> = ColumnKey<RowWithColumn<NBGlobal, "options">, V>;
 
 const zoneOptions = defineColumn<NBGlobal, "options">("options");
-/** Makes validation stricter than in OVN's ovn-ic. See the GUARDS section of ovn-ic(8). */
-export const STRICT_OPTION = zoneOptions.boolean("ic-strict");
-/** Enables the advertising of address sets. */
-export const ADVERTISE_ADDRESS_SETS_OPTION = zoneOptions.boolean("ic-as-adv");
-/** Enables the learning of address sets. */
-export const LEARN_ADDRESS_SETS_OPTION = zoneOptions.boolean("ic-as-learn");
-/** Rejects the service monitors of all other zones if it is `false`, ignoring case. */
-export const LEARN_MONITORS_OPTION = zoneOptions.string("ic-svc-monitor-learn");
-/** The comma-separated zones whose service monitors are rejected. */
-export const DENY_MONITORS_OPTION = zoneOptions.string("ic-svc-monitor-deny");
-/** The maximum number of service monitors that are imported from each zone. */
-export const MAX_MONITORS_OPTION = zoneOptions.number("ic-max-svc-monitors");
-/** The maximum number of gateways that are imported from each zone. */
-export const MAX_GATEWAYS_OPTION = zoneOptions.number("ic-max-gateways");
-/** The maximum number of ports that are imported from each zone. */
-export const MAX_PORTS_OPTION = zoneOptions.number("ic-max-ports");
-/** The prefixes that must contain the tunnel endpoints of remote gateways. */
-export const ENCAP_FILTER_OPTION = zoneOptions.string("ic-encap-filter");
-/** Rejects a remote port whose address is invalid, or belongs to a local port or an earlier remote port. */
-export const ADDRESS_CHECK_OPTION = zoneOptions.boolean("ic-port-address-check");
 /** The value of `ic-route-adv` that `ovn-icctl az drain` saved; empty if the option was not set. */
 export const DRAINED_OPTION = zoneOptions.string("ovn-ic-drained");
 /** Whether the controller's IC-SB connection is restricted. The controller publishes it while IC-SB has RBAC. */
@@ -58,7 +38,7 @@ export const CT_INVALID_MATCH_OPTION = zoneOptions.string("use_ct_inv_match");
 
 const zoneIds = defineColumn<NBGlobal, "external_ids">("external_ids");
 /** The UUID of IC_NB_Global, which the controller records to detect a replaced database. */
-export const IC_NB_UUID_KEY = zoneIds.string("interconn-nb");
+export const IC_NB_UUID_KEY = zoneIds.string("interconn-nb", "none");
 /** The UUID of IC_SB_Global, which the controller records to detect a replaced database. */
 export const IC_SB_UUID_KEY = zoneIds.string("interconn-sb");
 /** The `instanceId` of IC-SB, which a zone that runs from cron records to detect a restored database. */
@@ -84,23 +64,26 @@ export const CRON_RESOLUTION_KEY = zoneIds.string("interconn-cron-resolution");
 
 const switchConfig = defineColumn<LogicalSwitch, "other_config">("other_config");
 /** The name of the transit switch that the switch represents. The controller writes it. */
-export const TRANSIT_SWITCH_KEY = switchConfig.string("interconn-ts");
+export const TRANSIT_SWITCH_KEY = switchConfig.string("interconn-ts", "none");
 /** The tunnel key of a switch. The controller copies it from IC-SB. */
 export const SWITCH_TUNNEL_KEY = switchConfig.string("requested-tnl-key");
 /** Enables VXLAN mode in ovn-northd 25.03 and later. Unlike the controller, ovn-northd ignores the value. */
-export const VXLAN_MODE_KEY = switchConfig.boolean("ic-vxlan_mode");
+export const VXLAN_MODE_KEY = switchConfig.boolean("ic-vxlan_mode", "none");
 /** The VNI of the EVPN to which the switch belongs. */
-export const EVPN_VNI_KEY = switchConfig.string("dynamic-routing-vni");
+export const EVPN_VNI_KEY = switchConfig.string("dynamic-routing-vni", "none");
 
 const switchPortOptions = defineColumn<LogicalSwitchPort, "options">("options");
 /** The name of the router port to which a port of type `router` is connected. */
-export const ROUTER_PORT_OPTION = switchPortOptions.string("router-port");
+export const ROUTER_PORT_OPTION = switchPortOptions.string("router-port", "none");
 /** The tunnel endpoint through which a remote port is reached. */
 export const REQUESTED_ENCAP_OPTION = switchPortOptions.string("requested-encap-ip");
 /** The physical network of a port of type `localnet`. */
 export const NETWORK_NAME_OPTION = switchPortOptions.string("network_name");
 /** Enables conntrack for ACLs on a port of type `router`. */
-export const ROUTER_PORT_ACL_OPTION = switchPortOptions.boolean("enable_router_port_acl");
+export const ROUTER_PORT_ACL_OPTION = switchPortOptions.boolean(
+  "enable_router_port_acl",
+  "changes-forwarding",
+);
 /** The guaranteed rate of the port, in bit/s. */
 export const MIN_RATE_OPTION = switchPortOptions.string("qos_min_rate");
 /** The maximum rate of the port, in bit/s. */
@@ -116,15 +99,15 @@ const portOrRouterOptions = defineColumn<LogicalSwitchPort | LogicalRouterPort |
   "options",
 );
 /** The tunnel key of a port or router. The controller copies it from IC-SB. */
-export const TUNNEL_KEY_OPTION = portOrRouterOptions.string("requested-tnl-key");
+export const TUNNEL_KEY_OPTION = portOrRouterOptions.string("requested-tnl-key", "none");
 /** The largest tunnel key of a port (ovn-sb(5) and ovn-ic-sb(5), `Port_Binding.tunnel_key`). */
 export const MAX_PORT_KEY = 32_767;
 
 const routerOptions = defineColumn<LogicalRouter, "options">("options");
 /** The chassis to which a gateway router is pinned. */
-export const ROUTER_CHASSIS_OPTION = routerOptions.string("chassis");
+export const ROUTER_CHASSIS_OPTION = routerOptions.string("chassis", "none");
 /** The source addresses of load-balanced packets, or `router_ip`. */
-export const FORCED_SNAT_OPTION = routerOptions.string("lb_force_snat_ip");
+export const FORCED_SNAT_OPTION = routerOptions.string("lb_force_snat_ip", "changes-forwarding");
 /** The connection tracking zone that a router uses for SNAT. */
 export const SNAT_ZONE_OPTION = routerOptions.string("snat-ct-zone");
 /** Enables the exchange of routes with a routing protocol. */
@@ -138,7 +121,7 @@ export const NEUTRON_ROUTER_NAME_KEY = routerIds.string("neutron:router_name");
 
 const routerOrPortOptions = defineColumn<LogicalRouter | LogicalRouterPort, "options">("options");
 /** The name of the IC-NB transit router or port that the row represents. The controller writes it. */
-export const TRANSIT_ROUTER_OPTION = routerOrPortOptions.string("interconn-tr");
+export const TRANSIT_ROUTER_OPTION = routerOrPortOptions.string("interconn-tr", "none");
 /** The comma-separated kinds of routes that are exported to the routing protocol. */
 export const REDISTRIBUTE_OPTION = routerOrPortOptions.string("dynamic-routing-redistribute");
 
@@ -148,9 +131,12 @@ export const ROUTE_TABLE_OPTION = routerPortOptions.string("route_table");
 /** The size in bytes above which the port rejects a packet with an ICMP error. */
 export const GATEWAY_MTU_OPTION = routerPortOptions.string("gateway_mtu");
 /** How packets reach the gateway chassis: `overlay` or `bridged`. */
-export const REDIRECT_TYPE_OPTION = routerPortOptions.string("redirect-type");
+export const REDIRECT_TYPE_OPTION = routerPortOptions.string("redirect-type", "none");
 /** Stops ovn-controller from learning dynamic routes at the port. */
-export const NO_DYNAMIC_LEARNING_OPTION = routerPortOptions.boolean("dynamic-routing-no-learning");
+export const NO_DYNAMIC_LEARNING_OPTION = routerPortOptions.boolean(
+  "dynamic-routing-no-learning",
+  "changes-forwarding",
+);
 
 const staticRouteOptions = defineColumn<LogicalRouterStaticRoute, "options">("options");
 /** The origin of a learned route. The controller copies it from IC-SB. */

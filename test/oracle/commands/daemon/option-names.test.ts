@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { OPTION_RELEASES } from "#core/model/releases/release-table";
+import { IC_OPTIONS } from "#core/schema/keys/index";
 import { ensureOvnRoot, INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
 
@@ -27,8 +27,8 @@ test.each(selectReleases("23.03.1", "25.03.0", "sid"))(
   (release) => {
     const executable = readFileSync(join(ensureOvnRoot(release), "usr/bin/ovn-ic"), "latin1");
     const names = new Set(executable.match(/(?<![\w-])ic-[a-z][\w-]+(?=\0)/g));
-    const expected = [...OPTION_RELEASES].flatMap(([name, since]) =>
-      since !== null && isAtLeast(release, since) ? name : [],
+    const expected = [...IC_OPTIONS].flatMap(([name, { since }]) =>
+      since !== "extension" && isAtLeast(release, since) ? name : [],
     );
     expect([...names].filter((name) => !OTHER_NAMES.has(name)).sort()).toEqual(expected.sort());
   },

@@ -64,7 +64,7 @@ function checkZonePolicy(
   view: ZoneView,
   { source_availability_zone: zone }: ServiceMonitor,
 ): MonitorRejection | null {
-  if (LEARN_MONITORS_OPTION.get(view)?.toLowerCase() === "false")
+  if (!LEARN_MONITORS_OPTION.get(view))
     return {
       reason: "monitor-learning-off",
       text: `NB_Global.options:${LEARN_MONITORS_OPTION.name} is false`,
