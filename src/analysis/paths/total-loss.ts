@@ -1,9 +1,10 @@
 /** Finds the directions between two routers in which no traffic can work. */
 
+import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { PathCause, PathGroup, PathNetwork } from "./paths.ts";
-import { splitByRouter } from "./paths.ts";
+import { isFaultCause, splitByRouter } from "./paths.ts";
 
 /**
  * Returns a test for whether a broken group of paths is part of a total loss. The paths from router A to
@@ -55,17 +56,15 @@ function isRouted(group: PathGroup): boolean {
   return mayWork(group) || !group.causes.every(isIntendedLackOfRoute);
 }
 
-function isIntendedLackOfRoute({ verdict, cause }: PathCause): boolean {
-  return verdict === "not-connected" || (verdict === "blocked" && ROUTE_CAUSES.has(cause));
+function isIntendedLackOfRoute(cause: PathCause): boolean {
+  return cause.verdict === "not-connected" || (cause.verdict === "blocked" && isMissingRoute(cause));
 }
 
 /** Checks whether a path with the given verdict is stopped because a router has no route. */
 export function lacksRoute({ causes }: PathGroup, verdict: PathCause["verdict"]): boolean {
-  return causes.some((cause) => cause.verdict === verdict && ROUTE_CAUSES.has(cause.cause));
+  return causes.some((cause) => cause.verdict === verdict && isMissingRoute(cause));
 }
 
-const ROUTE_CAUSES: ReadonlySet<PathCause["cause"]> = new Set([
-  "no-route",
-  "not-advertised",
-  "discard-route",
-]);
+function isMissingRoute(cause: PathCause): boolean {
+  return isFaultCause(cause) && isInCategory(cause.cause, "missing-route");
+}

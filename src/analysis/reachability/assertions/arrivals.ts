@@ -4,6 +4,7 @@ import { getEdgeNetworks } from "#analysis/routing/edge-networks";
 import { reversePacket } from "#analysis/routing/packet";
 import type { TraceObstacle, TraceState } from "#analysis/trace/index";
 import { findOutdatedFlows } from "#analysis/trace/index";
+import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { FaultKind } from "#core/model/diagnostics/faults";
 import { memoizeByIdentity } from "#core/model/index";
 import { findAttachedSwitch, isExternalPort } from "#core/model/routing/next-hops";
@@ -44,11 +45,6 @@ export interface ForbiddenTarget {
   readonly exposure: Exposure;
 }
 
-/** The faults that can send a packet to another port than the trace assumes, and so past a later drop. */
-const MISDIRECTIONS: readonly FaultKind[] = ["wrong-mac-binding", "tunnel-key-mismatch", "duplicate-mac"];
-/** The obstacles with which a packet passes from OVN to a next hop. */
-const EXITS: readonly FaultKind[] = ["leaves-ovn", "neighbor-unknown"];
-
 /** @param branch the final state of the branch */
 export function judgeArrival(
   deployment: DeploymentState,
@@ -59,9 +55,9 @@ export function judgeArrival(
   if (obstacles[0]?.cause === "not-advertised") return UNDECIDED;
   const outdated = findOutdatedFlows(deployment, branch);
   if (outdated !== undefined) return createUnknownOutcome(outdated);
-  const decisive = obstacles.find(({ certain, cause }) => certain || MISDIRECTIONS.includes(cause));
+  const decisive = obstacles.find(({ certain, cause }) => certain || isInCategory(cause, "misdirection"));
   if (decisive !== undefined) return decisive.certain ? SATISFIED : createUnknownOutcome(decisive);
-  const exit = obstacles.find(({ cause }) => EXITS.includes(cause));
+  const exit = obstacles.find(({ cause }) => isInCategory(cause, "exit"));
   const doubts = obstacles.filter(({ cause }) => cause !== "leaves-ovn");
   if (target.isCovered && hasArrived(branch, target)) {
     if (doubts[0] !== undefined) return createUnknownOutcome(doubts[0]);

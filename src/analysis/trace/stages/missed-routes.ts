@@ -6,7 +6,7 @@
 import type { RouteExplanation } from "#analysis/explain/index";
 import { explainRoute } from "#analysis/explain/index";
 import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "#analysis/routing/route-lookup";
-import type { FaultKind } from "#core/model/diagnostics/faults";
+import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
 import { hasTransitPort, isOnTransitSwitch } from "#core/model/transit/transit-ports";
@@ -23,12 +23,6 @@ import type { TraceState } from "../state/trace-state.ts";
 import { getPacketAtStep } from "./connections.ts";
 
 export type RouterStep = Extract<TraceStep, { kind: "router" }>;
-
-/**
- * The obstacles at which a route leads to a missing port, router or neighbor. They do not show where the
- * route was meant to lead.
- */
-const DEAD_END_CAUSES: readonly FaultKind[] = ["no-switch-port", "no-router", "no-neighbor"];
 
 /**
  * Returns the problems found on a completed path. If a less specific route or a policy diverted a packet that
@@ -49,7 +43,7 @@ export function addMissedRoute(
 function explainDeadEnds(deployment: DeploymentState, { steps, zone, obstacles }: TraceState) {
   return obstacles.map((obstacle): TraceObstacle => {
     const step = steps.findLast((candidate) => candidate.kind === "router");
-    if (step?.zone !== zone.name || !DEAD_END_CAUSES.includes(obstacle.cause)) return obstacle;
+    if (step?.zone !== zone.name || !isInCategory(obstacle.cause, "dead-end")) return obstacle;
     const found = findDivertingOverlap(deployment, zone.view, step, step.route?.kind === "connected");
     return found ? { ...obstacle, text: `${obstacle.text}; ${found.text}`, causedBy: [found.id] } : obstacle;
   });
@@ -163,7 +157,7 @@ function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): Ro
   if (obstacles.some(({ cause }) => cause === "no-route")) return undefined;
   const attached = routed.findLast(({ row }) => hasTransitPort(view, view.nb.Logical_Router.get(row.uuid)));
   // A router without a transit port learns no routes. Its default route may well lead to one that does.
-  return attached ?? (obstacles.some(({ cause }) => DEAD_END_CAUSES.includes(cause)) ? undefined : last);
+  return attached ?? (obstacles.some(({ cause }) => isInCategory(cause, "dead-end")) ? undefined : last);
 }
 
 /** Whether an endpoint is on a switch with a localnet port, and may therefore be reachable through an uplink. */

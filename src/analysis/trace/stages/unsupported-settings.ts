@@ -1,14 +1,14 @@
 /** Makes a trace's verdict unknown when the path depends on a setting that the simulation does not cover. */
 
 import { hasStatefulAcls } from "#analysis/routing/switch-acls";
-import type { Fault, FaultKind } from "#core/model/diagnostics/faults";
+import { isInCategory } from "#core/model/diagnostics/fault-kinds";
+import type { Fault } from "#core/model/diagnostics/faults";
 import { findBoundChassis } from "#core/model/gateways/chassis";
 import type { DecidingRow, RowRef, ZoneView } from "#core/model/index";
 import { memoizePerPass, nbGlobalRef, routerPortRef, switchPortRef, switchRef } from "#core/model/index";
 import type { NorthdBehavior } from "#core/model/releases/releases";
 import { detectNorthdRelease, hasBehavior, isNewerThanTable } from "#core/model/releases/releases";
 import { findStaticNeighbor } from "#core/model/routing/next-hops";
-import { GATEWAY_FAULT_KINDS } from "#core/model/routing/router-link-faults";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { prefixContains } from "#core/net/prefix";
@@ -150,12 +150,6 @@ export function checkVirtualPort(trace: TraceState, port: LogicalSwitchPort): Tr
   return reportUnsupported(trace, switchPortRef(port), `virtual port ${port.name} is not claimed by any VM`);
 }
 
-const UNUSABLE_PORT_KINDS: readonly FaultKind[] = [
-  ...GATEWAY_FAULT_KINDS,
-  "port-disabled",
-  "router-port-disabled",
-];
-
 /**
  * Checks whether a fault stops a router's only port to other zones, so that no setting can bypass it. The
  * obstacle of a request is then certain even after a setting that is not simulated. For replies, see
@@ -163,7 +157,7 @@ const UNUSABLE_PORT_KINDS: readonly FaultKind[] = [
  */
 export function isolatesRouter({ loadedZones }: DeploymentState, { cause, zone, row }: Fault): boolean {
   const view = loadedZones.get(zone)?.view;
-  if (!view || row === undefined || !UNUSABLE_PORT_KINDS.includes(cause)) return false;
+  if (!view || row === undefined || !isInCategory(cause, "no-gateway", "disabled-port")) return false;
   const link = view.nb.Logical_Switch_Port.get(row.uuid);
   const uuid = (link && findPeerRouterPort(view, link)?._uuid) ?? row.uuid;
   const router = view.nbIndexes.routerByPort.get(uuid);

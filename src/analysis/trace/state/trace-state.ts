@@ -5,11 +5,10 @@
 
 import type { EdgeNetwork } from "#analysis/routing/edge-networks";
 import type { TracePacket } from "#analysis/routing/packet";
-import type { FaultKind } from "#core/model/diagnostics/faults";
+import { FAULT_KINDS, isInCategory } from "#core/model/diagnostics/fault-kinds";
 import { listGatewayChassis } from "#core/model/gateways/chassis";
 import type { RowRef } from "#core/model/index";
 import type { PortFault } from "#core/model/routing/router-link-faults";
-import { GATEWAY_FAULT_KINDS } from "#core/model/routing/router-link-faults";
 import type { Address } from "#core/net/prefix";
 import { DATAPATH_TYPE_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
@@ -167,29 +166,6 @@ export function listTranslationSteps({ steps }: TraceState): TraceStep[] {
 }
 
 /**
- * The obstacles that can stop a set of packets. They follow from the configuration in NB. The others depend on the
- * state of chassis, tunnels and controllers, or are faults whose repair opens the path.
- */
-const ISOLATING_CAUSES: readonly FaultKind[] = [
-  "acl",
-  "policy",
-  "port-security",
-  "discard-route",
-  "no-route",
-  "no-neighbor",
-  "no-router",
-  "no-switch-port",
-  "no-service",
-  "no-backend",
-  "not-translated",
-  "duplicate-address",
-  "loop",
-  "port-disabled",
-  "router-port-disabled",
-  "router-disabled",
-];
-
-/**
  * Records a problem that may prevent delivery of the packet. By default, the problem is attributed to the
  * current zone. Recording a problem does not end the trace.
  */
@@ -199,7 +175,7 @@ export function addObstacle(
     Partial<Pick<TraceObstacle, "certain" | "zone">>,
 ): TraceState {
   const { openSegment, obstacles, steps } = trace;
-  const isDecisive = trace.packet.header === undefined || ISOLATING_CAUSES.includes(obstacle.cause);
+  const isDecisive = trace.packet.header === undefined || FAULT_KINDS[obstacle.cause].isolates;
   const certain = obstacle.certain !== false && !trace.isGuess && isDecisive;
   const met = { zone: trace.zone.name, ...obstacle, after: steps.length, certain };
   const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);
@@ -345,6 +321,6 @@ export function usesUserspaceDatapath(chassis: Chassis): boolean {
 /** Checks whether an obstacle explains why a packet tries to leave its zone from a chassis that is not a gateway. */
 function hasGatewayObstacle({ obstacles, zone }: TraceState): boolean {
   return obstacles.some(
-    (obstacle) => obstacle.zone === zone.name && GATEWAY_FAULT_KINDS.some((kind) => kind === obstacle.cause),
+    (obstacle) => obstacle.zone === zone.name && isInCategory(obstacle.cause, "no-gateway"),
   );
 }

@@ -2,10 +2,9 @@
 
 import type { TracePacket } from "#analysis/routing/packet";
 import { ICMP_ECHO_TYPES } from "#analysis/routing/packet";
-import type { FaultKind } from "#core/model/diagnostics/faults";
+import { FAULT_KINDS } from "#core/model/diagnostics/fault-kinds";
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
-import { GATEWAY_FAULT_KINDS } from "#core/model/routing/router-link-faults";
 import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import { hostKeys, isMacKey } from "#core/net/port-addresses";
 import { formatAddress } from "#core/net/prefix";
@@ -73,24 +72,10 @@ export const getPortMac = memoizePerPass((view: ZoneView, port: LogicalSwitchPor
   hostKeys([findPeerRouterPort(view, port)?.mac ?? "", ...port.addresses]).find(isMacKey),
 );
 
-/**
- * The causes of failure that are not visible in logical flows, because they depend on chassis or on other
- * zones.
- */
-const NON_LOGICAL_FLOW_CAUSES: readonly FaultKind[] = [
-  "arp-dropped",
-  "port-not-bound",
-  ...GATEWAY_FAULT_KINDS,
-  "no-tunnel",
-  "vxlan-key-range",
-  // A loop between zones is not visible within one zone, because each zone forwards the packet normally.
-  "loop",
-];
-
 export function closeSegment(open: OpenZoneSegment, rewritten: number, port: string | null): ZoneSegment {
   const { zone, entry } = open;
   const { isReply } = entry.packet;
-  const own = open.obstacles.filter(({ cause }) => !NON_LOGICAL_FLOW_CAUSES.includes(cause));
+  const own = open.obstacles.filter(({ cause }) => FAULT_KINDS[cause].affectsSegment);
   const isStopped = own.some(({ certain }) => certain);
   // ovn-trace(8) cannot reproduce the reverse translation that connection tracking applies to a reply.
   const isReverseTranslated = isReply && rewritten > open.rewritten;

@@ -1,60 +1,10 @@
-/** The faults that stop packets, and their identity. `analysis/faults/catalog.ts` describes each kind. */
+/** The faults that stop packets, and their identity. */
 import type { DecidingRow } from "./diagnostic.ts";
+import type { FAULT_KINDS } from "./fault-kinds.ts";
 import type { ReasonCode } from "./reason-codes.ts";
 
-/** The kind of a `Fault`. A kind that the controller also reports has the name of its reason code. */
-export type FaultKind =
-  | "port-disabled"
-  | "port-not-bound"
-  | "router-disabled"
-  | "router-port-disabled"
-  | "no-router"
-  | "no-route"
-  | "discard-route"
-  | "no-neighbor"
-  | "neighbor-unknown"
-  | "wrong-mac-binding"
-  | "no-switch-port"
-  | "no-localnet-port"
-  | "no-bridge-mapping"
-  | "no-service"
-  | "no-backend"
-  | "not-translated"
-  | "reply-mismatch"
-  | "unsupported"
-  | "acl"
-  | "stateless-acl"
-  | "untracked-reply"
-  | "arp-dropped"
-  | "port-security"
-  | "policy"
-  | "policy-diverts"
-  | "loop"
-  | "hop-limit"
-  | "too-many-paths"
-  | "no-southbound-port-binding"
-  | "gateway-router"
-  | "no-gateway-chassis"
-  | "gateway-not-bound"
-  | "gateway-not-interconn"
-  | "gateway-mismatch"
-  | "no-tunnel"
-  | "vxlan-key-range"
-  | "datapath-not-local"
-  | "switch-port-unusable"
-  | "tunnel-key-mismatch"
-  | "mac-mismatch"
-  | "router-mac-missing"
-  | "duplicate-mac"
-  | "multicast-mac"
-  | "remote-port-missing"
-  | "northd-not-working"
-  | "gateway-not-working"
-  | "not-advertised"
-  | "zone-unavailable"
-  | "leaves-ovn"
-  | "duplicate-address"
-  | "address-unknown";
+/** The kind of a `Fault`. */
+export type FaultKind = keyof typeof FAULT_KINDS;
 
 /** A condition that stops packets. Its kind, its zone and its row identify it. */
 export interface Fault {

@@ -4,6 +4,7 @@ import { ROUTER_PORT_OPTION } from "../../schema/keys/index.ts";
 import type { LogicalRouterPort, LogicalSwitchPort } from "../../schema/nb.ts";
 import type { RowRef } from "../diagnostics/diagnostic.ts";
 import { routerPortRef, switchPortRef } from "../diagnostics/diagnostic.ts";
+import type { FaultKindIn } from "../diagnostics/fault-kinds.ts";
 import type { Fault, FaultKind } from "../diagnostics/faults.ts";
 import { createLagId } from "../diagnostics/faults.ts";
 import {
@@ -33,16 +34,7 @@ export interface PortFault<K extends FaultKind = FaultKind> extends Fault {
   readonly reason: string;
 }
 
-/** The reasons why a router port has no gateway that other zones can use. */
-export const GATEWAY_FAULT_KINDS = [
-  "no-southbound-port-binding",
-  "gateway-router",
-  "no-gateway-chassis",
-  "gateway-not-bound",
-  "gateway-not-interconn",
-] as const;
-
-type GatewayFault = PortFault<(typeof GATEWAY_FAULT_KINDS)[number]>;
+type GatewayFault = PortFault<FaultKindIn<"no-gateway">>;
 
 /** Checks that a port of type `router` names an existing router port. */
 export function findRouterLinkFault(

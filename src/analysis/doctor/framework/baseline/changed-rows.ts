@@ -3,8 +3,10 @@
 import { isDeepStrictEqual } from "node:util";
 import type { AnyRow } from "ovsdb-client-ts";
 import type { PathCause } from "#analysis/paths/paths";
+import { isFaultCause } from "#analysis/paths/paths";
 import type { ComparedStates } from "#analysis/reachability/index";
 import { listMissingPorts } from "#analysis/reachability/index";
+import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { DecidingRow, RowRef } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";
@@ -32,16 +34,6 @@ export interface ChangedRow {
   /** @example "Transit_Switch ts1 was removed" */
   readonly text: string;
 }
-
-/** The obstacles that name the place where a packet ends, although the change is often in another row. */
-const ROUTING_CAUSES: ReadonlySet<PathCause["cause"]> = new Set([
-  "no-path",
-  "no-route",
-  "no-service",
-  "not-advertised",
-  "discard-route",
-  "shared-network",
-]);
 
 /**
  * The columns that are skipped when two versions of a row are compared. The first group does not affect
@@ -100,14 +92,16 @@ function rankForMissingPath({ table }: RowRef, change: ChangedRow): number {
  * Lists the rows whose change can explain why a packet now stops at an obstacle that has not changed itself,
  * the most likely first. For example, a packet reaches an old drop ACL after an allow ACL was deleted.
  */
-function listCandidates(deployment: DeploymentState, paths: AttachedPaths, { cause, zone, row }: PathCause) {
+function listCandidates(deployment: DeploymentState, paths: AttachedPaths, obstacle: PathCause) {
+  const { zone, row } = obstacle;
   const routers = listUsedRouters(deployment, paths);
   const local = routers.filter((router) => router.zone === zone);
   const collect = (selected: readonly ZoneRouter[], list: typeof listAclRows) =>
     selected.flatMap((router) => list(router, paths).map((found) => ({ zone: router.zone, row: found })));
   if (row?.table === "ACL") return collect(local, listAclRows);
   if (row?.table === "Logical_Router_Policy") return collect(local, listPolicyRows);
-  if (!ROUTING_CAUSES.has(cause)) return [];
+  // These categories name the place where a packet ends, although the change is often in another row.
+  if (isFaultCause(obstacle) && !isInCategory(obstacle.cause, "missing-route", "router-address")) return [];
   return [
     ...listAttachmentPorts(deployment, paths),
     ...collect(routers, listRoutingRows),
