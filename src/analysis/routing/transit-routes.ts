@@ -4,7 +4,7 @@
  */
 
 import type { ZoneView } from "#core/model/index";
-import { listOwnStaticRoutes, listStaticRoutes } from "#core/model/index";
+import { listOwnStaticRoutes, listRouterPorts, listStaticRoutes } from "#core/model/index";
 import { findOutputPort } from "#core/model/routing/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -64,4 +64,9 @@ export function buildProbePacket(
   source: Address = { family: destination.family, words: destination.words.map(() => 0) },
 ): TracePacket {
   return { source, destination, service: null, isReply: false };
+}
+
+/** Checks whether a router has a port on a transit switch, and can therefore learn routes. */
+export function hasTransitPort(view: ZoneView, router: LogicalRouter | undefined): boolean {
+  return router !== undefined && listRouterPorts(view, router).some((port) => isOnTransitSwitch(view, port));
 }

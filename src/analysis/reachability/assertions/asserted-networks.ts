@@ -1,10 +1,10 @@
 /** Selects the addresses that each end of an assertion stands for. */
 
 import { getEdgeNetworks } from "#analysis/routing/edge-networks";
+import { hasTransitPort } from "#analysis/routing/transit-routes";
 import { joinKey, listRouterPorts, memoizeByIdentity } from "#core/model/index";
 import { isExternalPort } from "#core/model/routing/next-hops";
 import type { Assertion } from "#core/model/transit/assertions";
-import { hasTransitPort } from "#core/model/transit/transit-ports";
 import type { Prefix } from "#core/net/prefix";
 import {
   isHostPrefix,

@@ -1,5 +1,6 @@
 /** Decides the assertions that are stored on the transit switches. */
 
+import { hasTransitPort } from "#analysis/routing/transit-routes";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByName,
@@ -10,7 +11,6 @@ import {
 } from "#core/model/index";
 import type { Assertion } from "#core/model/transit/assertions";
 import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/transit/assertions";
-import { hasTransitPort } from "#core/model/transit/transit-ports";
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { formatAddress, isPrivate, parsePrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";

@@ -3,11 +3,12 @@
 import type { AdvertiseResult } from "#analysis/explain/index";
 import type { PathCause } from "#analysis/paths/paths";
 import { leadsToRouter } from "#analysis/routing/route-lookup";
+import { hasTransitPort } from "#analysis/routing/transit-routes";
 import type { PacketPath, RouterStep, TraceStep } from "#analysis/trace/index";
 import { explainMissingRoute } from "#analysis/trace/index";
 import type { RowRef } from "#core/model/index";
 import { routerRef } from "#core/model/index";
-import { hasTransitPort, isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { findRouteTenant } from "#deployment/domains/tag-tenants";

@@ -6,10 +6,11 @@
 import type { RouteExplanation } from "#analysis/explain/index";
 import { explainRoute } from "#analysis/explain/index";
 import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "#analysis/routing/route-lookup";
+import { hasTransitPort } from "#analysis/routing/transit-routes";
 import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
-import { hasTransitPort, isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
 import { formatAddress, isSameAddress, parsePrefix, toHostPrefix } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";

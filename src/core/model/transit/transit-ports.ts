@@ -14,7 +14,6 @@ import {
   TRANSIT_SWITCH_PORT_OPTION,
 } from "../../schema/keys/index.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
-import { listRouterPorts } from "../gateways/gateway-ports.ts";
 import { joinKey } from "../tables/keys.ts";
 import { memoizeByIdentity, memoizePerPass } from "../tables/memoize.ts";
 import type { ChangeBatchContext, RowChange } from "../tables/row-changes.ts";
@@ -278,9 +277,4 @@ export function findMarkedTransitSwitch(
   port: LogicalSwitchPort,
 ): string | undefined {
   return TRANSIT_SWITCH_KEY.get(nbIndexes.switchByPort.get(port._uuid));
-}
-
-/** Checks whether a router has a port on a transit switch, and can therefore learn routes. */
-export function hasTransitPort(view: ZoneView, router: LogicalRouter | undefined): boolean {
-  return router !== undefined && listRouterPorts(view, router).some((port) => isOnTransitSwitch(view, port));
 }
