@@ -1,7 +1,6 @@
 /** The OVSDB clients and replicas of a controller's four databases. */
 
 import type {
-  ChangeSet,
   DatabaseSchema,
   OvsdbError,
   OvsSchema,
@@ -153,10 +152,6 @@ export class DatabaseConnection<S extends OvsSchema> {
    */
   transaction(): Transaction<OvsSchema> {
     return this.replica.transaction() as unknown as Transaction<OvsSchema>;
-  }
-
-  onChanges(listener: (changes: ChangeSet<S>) => void): void {
-    this.replica.subscribe(listener);
   }
 
   /**

@@ -3,22 +3,15 @@ import type { DatabaseName, Diagnostic, TableKey, ZoneSources } from "#core/mode
 import {
   changesMisownedRows,
   DATABASE_NAMES,
-  describeLostRbac,
   describeOrphans,
   findMissingFeatures,
-  getRecordedIcNbUuid,
   IC_DATABASES,
-  isIcDatabaseReplaced,
-  isRbacEnabled,
   SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
 } from "#core/model/index";
-import { describeForeignInterconnection, mayResume } from "#core/model/recovery/foreign-ic-database";
-import { describeForeignSb, hasOnlyForeignDatapaths } from "#core/model/recovery/foreign-sb";
 import { isTimeoutReason } from "#core/util/abort-reason";
 import { requireArguments } from "#core/util/arguments";
 import { ProblemError } from "#core/util/problem";
-import { suggestCommand } from "#core/util/suggested-commands";
 import type { ControllerView, IcSbAccess } from "../plan/controller-view.ts";
 import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../plan/index.ts";
 import { describeNameMismatch } from "../plan/name-mismatch.ts";
@@ -29,13 +22,14 @@ import { commitPlanned } from "./commit.ts";
 import { ConditionManager } from "./condition-manager.ts";
 import type { DatabaseConnections } from "./connections.ts";
 import { createConnections } from "./connections.ts";
-import type { FailoverRole } from "./failover-queue.ts";
+import type { FailoverHost, FailoverRole } from "./failover-queue.ts";
 import { FailoverQueue } from "./failover-queue.ts";
+import { ForeignDatabaseGuard } from "./foreign-database-guard.ts";
 import { LivenessReporter } from "./liveness-reporter.ts";
 import { ControllerLocks } from "./locks.ts";
 import type { ControllerConfig, ControllerState, ControllerStatus } from "./options.ts";
 import { ProbeIntervalUpdater } from "./probe-intervals.ts";
-import { RoleProbe } from "./role-probe.ts";
+import { RbacMonitor } from "./rbac-monitor.ts";
 import { SequenceBarrier } from "./sequence-barrier.ts";
 import { ZoneHandover } from "./zone-handover.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
@@ -88,21 +82,13 @@ export class Controller {
   readonly #commitsInFlight = new Set<PlannedTransaction>();
   /** Null for a read-only controller, which sends no writes. */
   readonly #accessProbe: AccessProbe | null;
-  readonly #roleProbes: ReadonlyMap<"icNb" | "icSb", RoleProbe>;
+  readonly #rbac: RbacMonitor;
+  readonly #foreignGuard: ForeignDatabaseGuard;
   readonly #failoverQueues: readonly FailoverQueue[];
   readonly #listeners = new Set<() => void>();
   #phase: Phase = { name: "connecting" };
   /** The list that was last passed to `onFeaturesDisabled`, joined by commas. */
   #disabledFeatures = "";
-  /** The current RBAC problems, which were already passed to `onRbacError`. */
-  #rbacErrors: readonly string[] = [];
-  #lostRbac: readonly string[] = [];
-  #foreignDatabase: Diagnostic | null = null;
-  /**
-   * Why the IC databases belong to another deployment, or null if they do not. It is updated only while all
-   * replicas are complete.
-   */
-  #foreignInterconnection: Diagnostic | null = null;
   #tickScheduled = false;
   #timer: NodeJS.Timeout | null = null;
   #northboundWaitOver = false;
@@ -121,6 +107,7 @@ export class Controller {
       reconcilers: options.rules.reconcilers,
     });
     this.view = this.scheduler.view;
+    this.#foreignGuard = new ForeignDatabaseGuard(this.connections, this.view);
     this.#sequenceBarrier = new SequenceBarrier(this.connections, (value) => {
       this.scheduler.setConfirmed(value);
       this.#scheduleTick();
@@ -147,31 +134,20 @@ export class Controller {
         locks: this.#locks,
         getState: () => this.state,
         isUsable: (name) => this.#isUsable(name),
-        getForeignDatabase: () => this.#foreignDatabase,
-        areDatabasesChecked: () => this.#areDatabasesChecked(),
+        getForeignDatabase: () => this.#foreignGuard.problem,
+        areDatabasesChecked: () => this.#foreignGuard.isConclusive(this.state),
         wake: () => this.#scheduleTick(),
       },
       options,
     );
     const failover = options.readOnly === true ? undefined : options.rules.failover;
-    this.#failoverQueues =
-      failover === undefined
-        ? []
-        : [
-            this.#createFailoverQueue(failover.gateways, () =>
-              this.#failoverRole() === "active" && !this.#areRowsComplete() ? "active" : "off",
-            ),
-            this.#createFailoverQueue(failover.moves, () => this.#failoverRole()),
-          ];
+    this.#failoverQueues = failover === undefined ? [] : this.#createFailoverQueues(failover);
     this.#handover = new ZoneHandover({
       connections: this.connections,
       zoneLock: this.#locks.zoneLock,
       handlesGatewayFailover: failover !== undefined,
       isUsable: (name) => this.#isUsable(name),
-      listForeignDatabases: () =>
-        IC_DATABASES.filter(
-          (name) => this.connections[name].replica.complete && isIcDatabaseReplaced(this.view, name),
-        ),
+      listForeignDatabases: () => this.#foreignGuard.listReplacedDatabases(),
       describeCertificateProblem: () =>
         this.#areRowsComplete() ? (describeNameMismatch(this.view)?.summary ?? null) : null,
       isCommitting: () =>
@@ -184,12 +160,7 @@ export class Controller {
         new ClusterSelector(name, this.connections, this.view, options, () => this.#updateState()),
       ]),
     );
-    this.#roleProbes = new Map(
-      IC_DATABASES.map((name) => [
-        name,
-        new RoleProbe(this.connections[name].client.session, SCHEMAS[name].name, () => this.#scheduleTick()),
-      ]),
-    );
+    this.#rbac = new RbacMonitor(this.connections, () => this.#scheduleTick());
     this.#accessProbe =
       options.readOnly === true ? null : new AccessProbe(icSb, (access) => this.#setAccess(access));
     for (const name of DATABASE_NAMES) this.#watchDatabase(name);
@@ -234,7 +205,7 @@ export class Controller {
    * recreated, or why a standby refuses its databases. Null if writes are not suspended.
    */
   get blockedReason(): Diagnostic | null {
-    if (this.#foreignDatabase !== null) return this.#foreignDatabase;
+    if (this.#foreignGuard.problem !== null) return this.#foreignGuard.problem;
     return this.state === "active" ? (describeNameMismatch(this.view) ?? describeOrphans(this.view)) : null;
   }
 
@@ -249,7 +220,7 @@ export class Controller {
 
   /** One message for each IC database that no longer enforces RBAC although RBAC was enabled. */
   get lostRbac(): readonly string[] {
-    return this.#lostRbac;
+    return this.#rbac.lostRbac;
   }
 
   /**
@@ -408,7 +379,7 @@ export class Controller {
    */
   async close(): Promise<void> {
     this.#phase = { name: "closed", lastState: this.state };
-    for (const probe of this.#roleProbes.values()) probe.stop();
+    this.#rbac.stop();
     this.scheduler.setEnabled(false);
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#locks.cancelGracePeriod();
@@ -440,7 +411,7 @@ export class Controller {
   }
 
   #requestLocks(): void {
-    if (this.#options.readOnly !== true && !this.#isStopped && this.#foreignDatabase === null)
+    if (this.#options.readOnly !== true && !this.#isStopped && this.#foreignGuard.problem === null)
       this.#locks.request();
   }
 
@@ -450,19 +421,16 @@ export class Controller {
    * unreachable IC-SB.
    *
    * Invariant: this check runs before every change of the controller's state, so that the controller never
-   * writes to databases that it has found to be mismatched. The check must never reject databases that belong
-   * together, because that would stop a working zone.
+   * writes to databases that it has found to be mismatched.
    */
   #checkDatabases(): void {
-    const previous = this.#foreignDatabase;
-    const { remotes } = this;
-    if (this.#areRowsComplete() && (this.#foreignInterconnection === null || mayResume(this.view)))
-      this.#foreignInterconnection = describeForeignInterconnection(this.view, remotes);
-    this.#foreignDatabase = describeForeignSb(this.view, remotes) ?? this.#foreignInterconnection;
-    if (previous === null && this.#foreignDatabase !== null) {
-      this.#options.warn?.(this.#foreignDatabase);
+    const previous = this.#foreignGuard.problem;
+    this.#foreignGuard.update(this.remotes, this.#areRowsComplete());
+    const { problem } = this.#foreignGuard;
+    if (previous === null && problem !== null) {
+      this.#options.warn?.(problem);
       this.#locks.release();
-    } else if (previous !== null && this.#foreignDatabase === null) {
+    } else if (previous !== null && problem === null) {
       // The identity was derived from databases that do not belong together.
       this.view.resetIdentity();
       this.#conditions.invalidateAll();
@@ -470,16 +438,9 @@ export class Controller {
     }
   }
 
-  /** Returns false while missing rows can still reveal a foreign database. */
-  #areDatabasesChecked(): boolean {
-    const { sb, icSb } = this.connections;
-    if (this.state === "connecting" && getRecordedIcNbUuid(this.view) === null) return false;
-    return sb.replica.complete && (icSb.replica.complete || !hasOnlyForeignDatapaths(this.view));
-  }
-
   #watchDatabase<D extends DatabaseName>(name: D): void {
     const { replica, client } = this.connections[name];
-    this.connections[name].onChanges((changes) => {
+    replica.subscribe((changes) => {
       if (this.#tracksChanges) this.scheduler.handleChanges(name, changes, performance.now());
       for (const queue of this.#failoverQueues) queue.handleChanges(name, changes);
       this.#conditions.handleChanges(name, changes);
@@ -517,23 +478,7 @@ export class Controller {
 
   #reportRbacErrors(): void {
     if (!this.#areRowsComplete()) return;
-    this.#lostRbac = [...this.#roleProbes].flatMap(([name, probe]) => {
-      if (!isRbacEnabled(this.view, name)) {
-        probe.stop();
-        return [];
-      }
-      probe.start();
-      return describeLostRbac(this.view, name, probe.hasZoneRole) ?? [];
-    });
-    const errors = this.#lostRbac.map(
-      (problem) =>
-        `${problem}. The database was probably converted to the stock schema at startup. ` +
-        `To restore the protection: ${suggestCommand("rbac", "enable")}`,
-    );
-    const mismatch = describeNameMismatch(this.view);
-    if (mismatch !== null) errors.push(mismatch.text);
-    for (const text of errors) if (!this.#rbacErrors.includes(text)) this.#options.onRbacError?.(text);
-    this.#rbacErrors = errors;
+    for (const text of this.#rbac.update(this.view)) this.#options.onRbacError?.(text);
   }
 
   #updateState(): void {
@@ -615,18 +560,23 @@ export class Controller {
     this.scheduler.setIncomplete(tables, busy.length === 0 ? ports : new Set([...ports, ...busy]));
   }
 
-  #createFailoverQueue(reconciler: FailoverReconciler, role: () => FailoverRole): FailoverQueue {
-    return new FailoverQueue(reconciler, {
+  #createFailoverQueues({
+    gateways,
+    moves,
+  }: Record<"gateways" | "moves", FailoverReconciler>): FailoverQueue[] {
+    const host: FailoverHost = {
       view: this.view,
-      role,
+      role: () => this.#failoverRole(),
       sync: (database) => this.connections[database].client.sync(),
       commit: (planned, role) => this.#commit(planned, role === "active" ? this.#locks.lease : null, true),
       wake: () => this.#scheduleTick(),
-    });
+    };
+    const getGatewayRole = () => (host.role() === "active" && !this.#areRowsComplete() ? "active" : "off");
+    return [new FailoverQueue(gateways, { ...host, role: getGatewayRole }), new FailoverQueue(moves, host)];
   }
 
   #failoverRole(): FailoverRole {
-    if (this.#foreignDatabase !== null) return "off";
+    if (this.#foreignGuard.problem !== null) return "off";
     if (this.#isStopped || !this.#isUsable("sb") || !this.#isUsable("icSb")) return "off";
     return this.#locks.ownsZone ? "active" : "standby";
   }
@@ -723,13 +673,8 @@ export class Controller {
   ): Promise<CommitOutcome> {
     const began = performance.now();
     this.#commitsInFlight.add(planned);
-    const outcome = await commitPlanned(
-      this.connections,
-      this.view.zoneName || this.view.identity.name,
-      lease,
-      planned,
-      verifyRows,
-    );
+    const zone = this.view.zoneName || this.view.identity.name;
+    const outcome = await commitPlanned(this.connections, zone, lease, planned, verifyRows);
     this.#commitsInFlight.delete(planned);
     if (outcome.denied === true && !this.view.restricted) void this.#accessProbe?.run();
     this.#options.onOutcome?.(planned, outcome, performance.now() - began);

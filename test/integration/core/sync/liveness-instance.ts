@@ -30,7 +30,7 @@ export async function startInstance(sandbox: Sandbox, options: Partial<Controlle
   const stalled = new Set<DatabaseName>();
   const history: (string | null)[] = [];
   const readStatus = () => readControllerStatus(controller.view.nb.NB_Global.first());
-  connections.nb.onChanges(() => {
+  connections.nb.replica.subscribe(() => {
     const { problem } = readStatus();
     if (problem !== (history.at(-1) ?? null)) history.push(problem);
   });
