@@ -166,9 +166,368 @@ export class Controller {
     for (const name of DATABASE_NAMES) this.#watchDatabase(name);
   }
 
-  /** @internal */
-  get remotes(): ControllerConfig["remotes"] {
-    return this.#options.remotes;
+  // Step 1: connect to the four databases, and replicate the rows that the zone needs.
+
+  /** Starts connecting and requests the locks. Connection errors go to `log`; they are not thrown. */
+  start(): void {
+    requireArguments(arguments, {});
+    this.#requestLocks();
+    for (const name of DATABASE_NAMES) this.connections[name].client.start();
+    if (this.#options.readOnly !== true) {
+      this.#handover.start();
+      this.#liveness.start();
+    }
+    setTimeout(() => {
+      this.#northboundWaitOver = true;
+      this.#scheduleTick();
+    }, NORTHBOUND_WAIT_MS).unref();
+  }
+
+  #watchDatabase<D extends DatabaseName>(name: D): void {
+    const { replica, client } = this.connections[name];
+    replica.subscribe((changes) => {
+      if (this.#tracksChanges) this.scheduler.handleChanges(name, changes, performance.now());
+      for (const queue of this.#failoverQueues) queue.handleChanges(name, changes);
+      this.#conditions.handleChanges(name, changes);
+      if (name === "icSb" && changesMisownedRows(this.view, changes)) this.#conditions.invalidateAll();
+      if (changes.some(({ table }) => table === "NB_Global" || table === "IC_NB_Global"))
+        this.#probes.update(this.view);
+      this.#scheduleTick();
+    });
+    replica.onStateChange((complete) => {
+      this.#conditions.invalidateAll();
+      // If the schema changed while the connection was down, a full reconciliation pass is required.
+      if (complete && this.connections[name].schemaChanged() && this.#phase.name === "reconnecting")
+        this.#phase = { name: "connecting" };
+      this.#updateState();
+    });
+    void client.session.closed.then(() => this.#notify());
+  }
+
+  #setAccess(access: IcSbAccess): void {
+    const before = this.view.access;
+    this.scheduler.setAccess(access);
+    if (before?.restricted !== access.restricted || before.clientName !== access.clientName) this.recompute();
+    this.#scheduleTick();
+  }
+
+  /** Checks whether a replica is in sync with its server, and that server belongs to the right cluster. */
+  #isUsable(name: DatabaseName): boolean {
+    return (
+      this.connections[name].replica.complete && (this.#clusterSelectors.get(name)?.acceptsReplica ?? true)
+    );
+  }
+
+  /** Checks whether every replica is usable, and the access to IC-SB is known. */
+  #areRowsComplete(): boolean {
+    if (this.#accessProbe?.pending === true) return false;
+    return DATABASE_NAMES.every((name) => this.#isUsable(name));
+  }
+
+  /**
+   * Updates the monitor conditions and returns whether work can start. Once work has started, missing rows
+   * delay only the reconcilers that read them.
+   */
+  #requestRows(): boolean {
+    if (!this.#tracksChanges) this.view.refreshIdentity();
+    this.#conditions.update();
+    const { incompleteTables, pendingPorts } = this.#conditions;
+    this.#setIncomplete(incompleteTables, pendingPorts);
+    const began = this.state === "active" || this.state === "standby";
+    // The controller that holds the zone lock starts work before all tables are complete. A controller
+    // without the lock waits for all rows, so that callers that read its replicas see complete data.
+    if (!this.#locks.holdsZoneLock) return began || incompleteTables.size + pendingPorts.size === 0;
+    return began || [...incompleteTables].every((table) => this.scheduler.acceptsPartialTable(table));
+  }
+
+  /**
+   * Passes two lists to the scheduler: the incomplete tables, and the ports whose rows are missing. The
+   * second list also includes the ports that a failover queue is processing, so that the scheduler does not
+   * plan changes to those ports at the same time.
+   */
+  #setIncomplete(tables: ReadonlySet<TableKey>, ports: ReadonlySet<string>): void {
+    const busy = this.#failoverQueues.flatMap((queue) => [...queue.busy]);
+    this.scheduler.setIncomplete(tables, busy.length === 0 ? ports : new Set([...ports, ...busy]));
+  }
+
+  /**
+   * Extends the monitor conditions to the IC-SB rows of all zones, so that the controller can delete misowned
+   * rows (see `isMisowned`). This applies only to an administrative controller: one whose connection is
+   * unrestricted although IC-SB has RBAC.
+   *
+   * The additional rows would delay the initial work, so they are requested after it.
+   */
+  #updateOwnedRowMonitoring(): void {
+    const { view, scheduler } = this;
+    const isAdministrative = view.hasRbac && view.access?.restricted === false;
+    if (view.monitorsOwnedRows === isAdministrative) return;
+    if (isAdministrative) {
+      if (this.state !== "active") return;
+      this.#ownedRowsDeadline ??= performance.now() + MAX_OWNED_ROWS_DELAY_MS;
+      if (!scheduler.settled && !scheduler.stuck && performance.now() < this.#ownedRowsDeadline) return;
+    }
+    view.monitorsOwnedRows = isAdministrative;
+    this.#conditions.invalidateAll();
+    this.#scheduleTick();
+  }
+
+  // Step 2: lock. The controller becomes active when it has both the rows and the zone lock.
+
+  #requestLocks(): void {
+    if (this.#options.readOnly !== true && !this.#isStopped && this.#foreignGuard.problem === null)
+      this.#locks.request();
+  }
+
+  #updateState(): void {
+    if (this.#isClosed) return;
+    this.#refreshState();
+    this.#scheduleTick();
+  }
+
+  /** @param previous the state that was last reported, if the caller has already changed the phase */
+  #refreshState(previous?: ControllerState): void {
+    this.#checkDatabases();
+    const complete = this.#areRowsComplete() && this.#requestRows();
+    this.#updateIcLock();
+    const before = previous ?? this.state;
+    const trackedChanges = this.#tracksChanges;
+    this.#phase = this.#computePhase(complete);
+    const isActive = this.#phase.name === "active";
+    if (isActive && !trackedChanges) this.scheduler.enqueueAll();
+    this.scheduler.setEnabled(isActive);
+    this.#liveness.update();
+    if (this.state === before) return;
+    this.#options.onStateChange?.(this.state);
+    if (before === "connecting") this.#reportDisabledFeatures();
+  }
+
+  /**
+   * Releases the locks while SB belongs to another zone, or the IC databases to another deployment. The first lock
+   * request cannot wait for this check, because a controller must handle gateway failover without NB, and report an
+   * unreachable IC-SB.
+   *
+   * Invariant: this check runs before every change of the controller's state, so that the controller never
+   * writes to databases that it has found to be mismatched.
+   */
+  #checkDatabases(): void {
+    const previous = this.#foreignGuard.problem;
+    this.#foreignGuard.update(this.remotes, this.#areRowsComplete());
+    const { problem } = this.#foreignGuard;
+    if (previous === null && problem !== null) {
+      this.#options.warn?.(problem);
+      this.#locks.release();
+    } else if (previous !== null && problem === null) {
+      // The identity was derived from databases that do not belong together.
+      this.view.resetIdentity();
+      this.#conditions.invalidateAll();
+      this.#requestLocks();
+    }
+  }
+
+  #updateIcLock(): void {
+    if (this.#options.readOnly === true || this.#isStopped) return;
+    const isRegistered = this.view.zone !== null && !this.scheduler.isBlocked;
+    this.#locks.updateIcLock({
+      canWrite: isRegistered && this.#areRowsComplete(),
+      isActive: this.state === "active",
+      isRestricted: this.view.access?.restricted === true,
+    });
+  }
+
+  #computePhase(complete: boolean): Phase {
+    if (this.#isStopped) return this.#phase;
+    if (complete) return { name: this.#locks.ownsZone ? "active" : "standby" };
+    // After the zone lock is lost, another controller may write to the databases, so this controller needs a
+    // full reconciliation pass when it becomes active again.
+    return { name: this.#tracksChanges && this.#locks.holdsZoneLock ? "reconnecting" : "connecting" };
+  }
+
+  /** Whether the scheduler has queued a full pass and has received every change since then. */
+  get #tracksChanges(): boolean {
+    return this.#phase.name === "active" || this.#phase.name === "reconnecting";
+  }
+
+  // Step 3: plan. Every event schedules a tick, which turns the queued work into transactions.
+
+  /** Batches all changes that arrive in one turn of the event loop. */
+  #scheduleTick(): void {
+    if (this.#tickScheduled || this.#isClosed) return;
+    this.#tickScheduled = true;
+    setImmediate(() => {
+      this.#tickScheduled = false;
+      if (this.#isClosed) return;
+      for (const selector of this.#clusterSelectors.values()) selector.update();
+      this.#refreshState();
+      this.#runFailover();
+      this.#reportRbacErrors();
+      this.#confirmSequenceNumber();
+      this.#plan();
+      this.#updateOwnedRowMonitoring();
+      this.#setTimer();
+      this.#notify();
+    });
+  }
+
+  #runFailover(): void {
+    if (this.#failoverQueues.length === 0) return;
+    if (this.#northboundWaitOver && this.#failoverRole() !== "off" && !this.#areRowsComplete())
+      this.#requestRows();
+    for (const queue of this.#failoverQueues) queue.run();
+    this.#setIncomplete(this.view.incompleteTables, this.view.pendingPorts);
+  }
+
+  #createFailoverQueues({
+    gateways,
+    moves,
+  }: Record<"gateways" | "moves", FailoverReconciler>): FailoverQueue[] {
+    const host: FailoverHost = {
+      view: this.view,
+      role: () => this.#failoverRole(),
+      sync: (database) => this.connections[database].client.sync(),
+      commit: (planned, role) => this.#commit(planned, role === "active" ? this.#locks.lease : null, true),
+      wake: () => this.#scheduleTick(),
+    };
+    const getGatewayRole = () => (host.role() === "active" && !this.#areRowsComplete() ? "active" : "off");
+    return [new FailoverQueue(gateways, { ...host, role: getGatewayRole }), new FailoverQueue(moves, host)];
+  }
+
+  #failoverRole(): FailoverRole {
+    if (this.#foreignGuard.problem !== null) return "off";
+    if (this.#isStopped || !this.#isUsable("sb") || !this.#isUsable("icSb")) return "off";
+    return this.#locks.ownsZone ? "active" : "standby";
+  }
+
+  #confirmSequenceNumber(): void {
+    const wanted = this.#sequenceNumber;
+    if (this.state !== "connecting" && wanted !== null && wanted !== this.view.confirmedNbIcCfg)
+      void this.#sequenceBarrier.confirm(wanted);
+  }
+
+  get #sequenceNumber(): number | bigint | null {
+    if (!this.view.supports(SEQUENCE_NUMBERS_FEATURE)) return null;
+    return this.view.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? null;
+  }
+
+  #plan(): void {
+    const began = performance.now();
+    const { planned } = this.scheduler.counters;
+    const transactions = this.scheduler.planNext(began);
+    if (this.scheduler.counters.planned > planned) this.#options.onPlanned?.(performance.now() - began);
+    for (const transaction of transactions) void this.#commitScheduled(transaction);
+    // More work items may become ready before these transactions complete. Plan those items in the next turn
+    // of the event loop, so that incoming messages are processed first.
+    if (transactions.length > 0 || this.scheduler.interrupted) this.#scheduleTick();
+  }
+
+  #setTimer(): void {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    const { deadline } = this.scheduler;
+    this.#timer =
+      deadline === null
+        ? null
+        : setTimeout(() => this.#scheduleTick(), Math.max(1, deadline - performance.now()));
+  }
+
+  /** Queues every work item for a full reconciliation pass. */
+  recompute(): void {
+    if (this.#tracksChanges) this.scheduler.enqueueAll();
+    this.#scheduleTick();
+  }
+
+  // Step 4: commit. The outcome goes back to the scheduler, which retries the work of a rejected transaction.
+
+  async #commitScheduled(planned: PlannedTransaction): Promise<void> {
+    const outcome = await this.#commit(planned, this.#locks.lease, false);
+    this.scheduler.handleOutcome(planned, outcome, performance.now());
+    this.#scheduleTick();
+  }
+
+  /** Commits a transaction and reports its outcome. The parameters are those of `commitPlanned`. */
+  async #commit(
+    planned: PlannedTransaction,
+    lease: ZoneLockLease | null,
+    verifyRows: boolean,
+  ): Promise<CommitOutcome> {
+    const began = performance.now();
+    this.#commitsInFlight.add(planned);
+    const zone = this.view.zoneName || this.view.identity.name;
+    const outcome = await commitPlanned(this.connections, zone, lease, planned, verifyRows);
+    this.#commitsInFlight.delete(planned);
+    if (outcome.denied === true && !this.view.restricted) void this.#accessProbe?.run();
+    this.#options.onOutcome?.(planned, outcome, performance.now() - began);
+    if (outcome.status === "committed") this.#options.onCommitted?.(planned);
+    else if (outcome.status !== "unchanged") this.#options.onRejected?.(planned, outcome);
+    return outcome;
+  }
+
+  // Pausing and closing.
+
+  /**
+   * Releases both locks and stops writing. An active controller first publishes in NB that it is paused.
+   * Transactions in flight are not cancelled.
+   */
+  pause(): void {
+    if (this.#isStopped) return;
+    const previous = this.state;
+    this.#phase = { name: "paused" };
+    // Report the state first, so that listeners can distinguish a released lock from a lost one.
+    this.#refreshState(previous);
+    this.#liveness.publishPause();
+    this.#locks.release();
+    this.#scheduleTick();
+  }
+
+  /** Requests the locks again after `pause()`. Does nothing unless the controller is paused. */
+  resume(): void {
+    if (this.#phase.name !== "paused") return;
+    this.#phase = { name: "connecting" };
+    this.#requestLocks();
+    this.#refreshState("paused");
+    this.#scheduleTick();
+  }
+
+  /**
+   * Closes the connections and thereby releases the locks. Pending calls of `waitUntil` reject. A closed controller
+   * cannot be restarted.
+   */
+  async close(): Promise<void> {
+    this.#phase = { name: "closed", lastState: this.state };
+    this.#rbac.stop();
+    this.scheduler.setEnabled(false);
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#locks.cancelGracePeriod();
+    this.#handover.stop();
+    this.#liveness.stop();
+    this.#notify();
+    await Promise.all([
+      ...DATABASE_NAMES.map((name) => this.connections[name].client.close()),
+      ...[...this.#clusterSelectors.values()].map((selector) => selector.stopPolling()),
+    ]);
+  }
+
+  /** Closes the controller at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  get #isClosed(): boolean {
+    return this.#phase.name === "closed";
+  }
+
+  get #isStopped(): boolean {
+    return this.#phase.name === "paused" || this.#isClosed;
+  }
+
+  // Status and reports.
+
+  /**
+   * The current state. After `close()` is called, this property keeps the value that it had at the time of
+   * the call.
+   */
+  get state(): ControllerState {
+    const phase = this.#phase;
+    if (phase.name === "closed") return phase.lastState;
+    return phase.name === "reconnecting" ? "connecting" : phase.name;
   }
 
   /** The current state and pending work. */
@@ -185,19 +544,19 @@ export class Controller {
     };
   }
 
+  /** Whether the state is `paused`. */
+  get paused(): boolean {
+    return this.state === "paused";
+  }
+
+  /** @internal */
+  get remotes(): ControllerConfig["remotes"] {
+    return this.#options.remotes;
+  }
+
   /** @internal Whether this instance holds the IC-SB lock, and so writes the rows that belong to no zone. */
   get holdsIcLock(): boolean {
     return this.#locks.holdsIcLock;
-  }
-
-  /**
-   * The current state. After `close()` is called, this property keeps the value that it had at the time of
-   * the call.
-   */
-  get state(): ControllerState {
-    const phase = this.#phase;
-    if (phase.name === "closed") return phase.lastState;
-    return phase.name === "reconnecting" ? "connecting" : phase.name;
   }
 
   /**
@@ -248,55 +607,6 @@ export class Controller {
     return this.#sequenceNumber === this.view.confirmedNbIcCfg;
   }
 
-  get #sequenceNumber(): number | bigint | null {
-    if (!this.view.supports(SEQUENCE_NUMBERS_FEATURE)) return null;
-    return this.view.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? null;
-  }
-
-  /** Starts connecting and requests the locks. Connection errors go to `log`; they are not thrown. */
-  start(): void {
-    requireArguments(arguments, {});
-    this.#requestLocks();
-    for (const name of DATABASE_NAMES) this.connections[name].client.start();
-    if (this.#options.readOnly !== true) {
-      this.#handover.start();
-      this.#liveness.start();
-    }
-    setTimeout(() => {
-      this.#northboundWaitOver = true;
-      this.#scheduleTick();
-    }, NORTHBOUND_WAIT_MS).unref();
-  }
-
-  /**
-   * Releases both locks and stops writing. An active controller first publishes in NB that it is paused.
-   * Transactions in flight are not cancelled.
-   */
-  pause(): void {
-    if (this.#isStopped) return;
-    const previous = this.state;
-    this.#phase = { name: "paused" };
-    // Report the state first, so that listeners can distinguish a released lock from a lost one.
-    this.#refreshState(previous);
-    this.#liveness.publishPause();
-    this.#locks.release();
-    this.#scheduleTick();
-  }
-
-  /** Requests the locks again after `pause()`. Does nothing unless the controller is paused. */
-  resume(): void {
-    if (this.#phase.name !== "paused") return;
-    this.#phase = { name: "connecting" };
-    this.#requestLocks();
-    this.#refreshState("paused");
-    this.#scheduleTick();
-  }
-
-  /** Whether the state is `paused`. */
-  get paused(): boolean {
-    return this.state === "paused";
-  }
-
   /**
    * @internal Records in NB that a run in the mode `cron` has succeeded. A rejected write goes to `onStatusError`.
    * @throws `signal.reason` if the signal is aborted.
@@ -306,11 +616,21 @@ export class Controller {
     await this.waitUntil(() => !this.#liveness.isPublishing, signal);
   }
 
-  /** Queues every work item for a full reconciliation pass. */
-  recompute(): void {
-    if (this.#tracksChanges) this.scheduler.enqueueAll();
-    this.#scheduleTick();
+  #reportRbacErrors(): void {
+    if (!this.#areRowsComplete()) return;
+    for (const text of this.#rbac.update(this.view)) this.#options.onRbacError?.(text);
   }
+
+  #reportDisabledFeatures(): void {
+    const disabled = findMissingFeatures(this.view.schemas, this.#options.rules.reconcilers).map(
+      ({ text }) => text,
+    );
+    if (disabled.join() === this.#disabledFeatures) return;
+    this.#disabledFeatures = disabled.join();
+    if (disabled.length > 0) this.#options.onFeaturesDisabled?.(disabled);
+  }
+
+  // Waiting for a condition.
 
   /**
    * Resolves when `condition` returns true. The controller calls `condition` immediately, and again after
@@ -345,6 +665,24 @@ export class Controller {
     });
   }
 
+  #notify(): void {
+    for (const listener of [...this.#listeners]) listener();
+  }
+
+  #explainAbort(reason: unknown): unknown {
+    if (!isTimeoutReason(reason)) return reason;
+    const detail = this.describeAwaitedDatabases() || `in the state ${this.state}`;
+    return new ProblemError(`the controller timed out ${detail}`, { code: "timeout", cause: reason });
+  }
+
+  /** @internal Names the databases that are unavailable or have a transaction in flight, or returns "". */
+  describeAwaitedDatabases(): string {
+    const unavailable = this.listUnavailableDatabases();
+    const committing = new Set([...this.#commitsInFlight].map(({ database }) => SCHEMAS[database].name));
+    const awaited = unavailable.length > 0 ? unavailable : [...committing];
+    return awaited.length === 0 ? "" : `waiting for ${awaited.join("; ")}`;
+  }
+
   /**
    * @internal Describes each database whose replica is incomplete, with its last connection error. If a database has
    * only unusable remotes, waiting is futile, and the other databases are omitted.
@@ -357,330 +695,6 @@ export class Controller {
       const { failure } = connections[name];
       return failure === null ? SCHEMAS[name].name : `${SCHEMAS[name].name} (${failure})`;
     });
-  }
-
-  /** @internal Names the databases that are unavailable or have a transaction in flight, or returns "". */
-  describeAwaitedDatabases(): string {
-    const unavailable = this.listUnavailableDatabases();
-    const committing = new Set([...this.#commitsInFlight].map(({ database }) => SCHEMAS[database].name));
-    const awaited = unavailable.length > 0 ? unavailable : [...committing];
-    return awaited.length === 0 ? "" : `waiting for ${awaited.join("; ")}`;
-  }
-
-  #explainAbort(reason: unknown): unknown {
-    if (!isTimeoutReason(reason)) return reason;
-    const detail = this.describeAwaitedDatabases() || `in the state ${this.state}`;
-    return new ProblemError(`the controller timed out ${detail}`, { code: "timeout", cause: reason });
-  }
-
-  /**
-   * Closes the connections and thereby releases the locks. Pending calls of `waitUntil` reject. A closed controller
-   * cannot be restarted.
-   */
-  async close(): Promise<void> {
-    this.#phase = { name: "closed", lastState: this.state };
-    this.#rbac.stop();
-    this.scheduler.setEnabled(false);
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#locks.cancelGracePeriod();
-    this.#handover.stop();
-    this.#liveness.stop();
-    this.#notify();
-    await Promise.all([
-      ...DATABASE_NAMES.map((name) => this.connections[name].client.close()),
-      ...[...this.#clusterSelectors.values()].map((selector) => selector.stopPolling()),
-    ]);
-  }
-
-  /** Closes the controller at the end of an `await using` block. */
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
-
-  get #isClosed(): boolean {
-    return this.#phase.name === "closed";
-  }
-
-  get #isStopped(): boolean {
-    return this.#phase.name === "paused" || this.#isClosed;
-  }
-
-  /** Whether the scheduler has queued a full pass and has received every change since then. */
-  get #tracksChanges(): boolean {
-    return this.#phase.name === "active" || this.#phase.name === "reconnecting";
-  }
-
-  #requestLocks(): void {
-    if (this.#options.readOnly !== true && !this.#isStopped && this.#foreignGuard.problem === null)
-      this.#locks.request();
-  }
-
-  /**
-   * Releases the locks while SB belongs to another zone, or the IC databases to another deployment. The first lock
-   * request cannot wait for this check, because a controller must handle gateway failover without NB, and report an
-   * unreachable IC-SB.
-   *
-   * Invariant: this check runs before every change of the controller's state, so that the controller never
-   * writes to databases that it has found to be mismatched.
-   */
-  #checkDatabases(): void {
-    const previous = this.#foreignGuard.problem;
-    this.#foreignGuard.update(this.remotes, this.#areRowsComplete());
-    const { problem } = this.#foreignGuard;
-    if (previous === null && problem !== null) {
-      this.#options.warn?.(problem);
-      this.#locks.release();
-    } else if (previous !== null && problem === null) {
-      // The identity was derived from databases that do not belong together.
-      this.view.resetIdentity();
-      this.#conditions.invalidateAll();
-      this.#requestLocks();
-    }
-  }
-
-  #watchDatabase<D extends DatabaseName>(name: D): void {
-    const { replica, client } = this.connections[name];
-    replica.subscribe((changes) => {
-      if (this.#tracksChanges) this.scheduler.handleChanges(name, changes, performance.now());
-      for (const queue of this.#failoverQueues) queue.handleChanges(name, changes);
-      this.#conditions.handleChanges(name, changes);
-      if (name === "icSb" && changesMisownedRows(this.view, changes)) this.#conditions.invalidateAll();
-      if (changes.some(({ table }) => table === "NB_Global" || table === "IC_NB_Global"))
-        this.#probes.update(this.view);
-      this.#scheduleTick();
-    });
-    replica.onStateChange((complete) => {
-      this.#conditions.invalidateAll();
-      // If the schema changed while the connection was down, a full reconciliation pass is required.
-      if (complete && this.connections[name].schemaChanged() && this.#phase.name === "reconnecting")
-        this.#phase = { name: "connecting" };
-      this.#updateState();
-    });
-    void client.session.closed.then(() => this.#notify());
-  }
-
-  #updateIcLock(): void {
-    if (this.#options.readOnly === true || this.#isStopped) return;
-    const isRegistered = this.view.zone !== null && !this.scheduler.isBlocked;
-    this.#locks.updateIcLock({
-      canWrite: isRegistered && this.#areRowsComplete(),
-      isActive: this.state === "active",
-      isRestricted: this.view.access?.restricted === true,
-    });
-  }
-
-  #setAccess(access: IcSbAccess): void {
-    const before = this.view.access;
-    this.scheduler.setAccess(access);
-    if (before?.restricted !== access.restricted || before.clientName !== access.clientName) this.recompute();
-    this.#scheduleTick();
-  }
-
-  #reportRbacErrors(): void {
-    if (!this.#areRowsComplete()) return;
-    for (const text of this.#rbac.update(this.view)) this.#options.onRbacError?.(text);
-  }
-
-  #updateState(): void {
-    if (this.#isClosed) return;
-    this.#refreshState();
-    this.#scheduleTick();
-  }
-
-  /** @param previous the state that was last reported, if the caller has already changed the phase */
-  #refreshState(previous?: ControllerState): void {
-    this.#checkDatabases();
-    const complete = this.#areRowsComplete() && this.#requestRows();
-    this.#updateIcLock();
-    const before = previous ?? this.state;
-    const trackedChanges = this.#tracksChanges;
-    this.#phase = this.#computePhase(complete);
-    const isActive = this.#phase.name === "active";
-    if (isActive && !trackedChanges) this.scheduler.enqueueAll();
-    this.scheduler.setEnabled(isActive);
-    this.#liveness.update();
-    if (this.state === before) return;
-    this.#options.onStateChange?.(this.state);
-    if (before === "connecting") this.#reportDisabledFeatures();
-  }
-
-  #computePhase(complete: boolean): Phase {
-    if (this.#isStopped) return this.#phase;
-    if (complete) return { name: this.#locks.ownsZone ? "active" : "standby" };
-    // After the zone lock is lost, another controller may write to the databases, so this controller needs a
-    // full reconciliation pass when it becomes active again.
-    return { name: this.#tracksChanges && this.#locks.holdsZoneLock ? "reconnecting" : "connecting" };
-  }
-
-  #reportDisabledFeatures(): void {
-    const disabled = findMissingFeatures(this.view.schemas, this.#options.rules.reconcilers).map(
-      ({ text }) => text,
-    );
-    if (disabled.join() === this.#disabledFeatures) return;
-    this.#disabledFeatures = disabled.join();
-    if (disabled.length > 0) this.#options.onFeaturesDisabled?.(disabled);
-  }
-
-  /** Checks whether a replica is in sync with its server, and that server belongs to the right cluster. */
-  #isUsable(name: DatabaseName): boolean {
-    return (
-      this.connections[name].replica.complete && (this.#clusterSelectors.get(name)?.acceptsReplica ?? true)
-    );
-  }
-
-  /** Checks whether every replica is usable, and the access to IC-SB is known. */
-  #areRowsComplete(): boolean {
-    if (this.#accessProbe?.pending === true) return false;
-    return DATABASE_NAMES.every((name) => this.#isUsable(name));
-  }
-
-  /**
-   * Updates the monitor conditions and returns whether work can start. Once work has started, missing rows
-   * delay only the reconcilers that read them.
-   */
-  #requestRows(): boolean {
-    if (!this.#tracksChanges) this.view.refreshIdentity();
-    this.#conditions.update();
-    const { incompleteTables, pendingPorts } = this.#conditions;
-    this.#setIncomplete(incompleteTables, pendingPorts);
-    const began = this.state === "active" || this.state === "standby";
-    // The controller that holds the zone lock starts work before all tables are complete. A controller
-    // without the lock waits for all rows, so that callers that read its replicas see complete data.
-    if (!this.#locks.holdsZoneLock) return began || incompleteTables.size + pendingPorts.size === 0;
-    return began || [...incompleteTables].every((table) => this.scheduler.acceptsPartialTable(table));
-  }
-
-  /**
-   * Passes two lists to the scheduler: the incomplete tables, and the ports whose rows are missing. The
-   * second list also includes the ports that a failover queue is processing, so that the scheduler does not
-   * plan changes to those ports at the same time.
-   */
-  #setIncomplete(tables: ReadonlySet<TableKey>, ports: ReadonlySet<string>): void {
-    const busy = this.#failoverQueues.flatMap((queue) => [...queue.busy]);
-    this.scheduler.setIncomplete(tables, busy.length === 0 ? ports : new Set([...ports, ...busy]));
-  }
-
-  #createFailoverQueues({
-    gateways,
-    moves,
-  }: Record<"gateways" | "moves", FailoverReconciler>): FailoverQueue[] {
-    const host: FailoverHost = {
-      view: this.view,
-      role: () => this.#failoverRole(),
-      sync: (database) => this.connections[database].client.sync(),
-      commit: (planned, role) => this.#commit(planned, role === "active" ? this.#locks.lease : null, true),
-      wake: () => this.#scheduleTick(),
-    };
-    const getGatewayRole = () => (host.role() === "active" && !this.#areRowsComplete() ? "active" : "off");
-    return [new FailoverQueue(gateways, { ...host, role: getGatewayRole }), new FailoverQueue(moves, host)];
-  }
-
-  #failoverRole(): FailoverRole {
-    if (this.#foreignGuard.problem !== null) return "off";
-    if (this.#isStopped || !this.#isUsable("sb") || !this.#isUsable("icSb")) return "off";
-    return this.#locks.ownsZone ? "active" : "standby";
-  }
-
-  #runFailover(): void {
-    if (this.#failoverQueues.length === 0) return;
-    if (this.#northboundWaitOver && this.#failoverRole() !== "off" && !this.#areRowsComplete())
-      this.#requestRows();
-    for (const queue of this.#failoverQueues) queue.run();
-    this.#setIncomplete(this.view.incompleteTables, this.view.pendingPorts);
-  }
-
-  /** Batches all changes that arrive in one turn of the event loop. */
-  #scheduleTick(): void {
-    if (this.#tickScheduled || this.#isClosed) return;
-    this.#tickScheduled = true;
-    setImmediate(() => {
-      this.#tickScheduled = false;
-      if (this.#isClosed) return;
-      for (const selector of this.#clusterSelectors.values()) selector.update();
-      this.#refreshState();
-      this.#runFailover();
-      this.#reportRbacErrors();
-      this.#confirmSequenceNumber();
-      this.#plan();
-      this.#updateOwnedRowMonitoring();
-      this.#setTimer();
-      this.#notify();
-    });
-  }
-
-  #plan(): void {
-    const began = performance.now();
-    const { planned } = this.scheduler.counters;
-    const transactions = this.scheduler.planNext(began);
-    if (this.scheduler.counters.planned > planned) this.#options.onPlanned?.(performance.now() - began);
-    for (const transaction of transactions) void this.#commitScheduled(transaction);
-    // More work items may become ready before these transactions complete. Plan those items in the next turn
-    // of the event loop, so that incoming messages are processed first.
-    if (transactions.length > 0 || this.scheduler.interrupted) this.#scheduleTick();
-  }
-
-  /**
-   * Extends the monitor conditions to the IC-SB rows of all zones, so that the controller can delete misowned
-   * rows (see `isMisowned`). This applies only to an administrative controller: one whose connection is
-   * unrestricted although IC-SB has RBAC.
-   *
-   * The additional rows would delay the initial work, so they are requested after it.
-   */
-  #updateOwnedRowMonitoring(): void {
-    const { view, scheduler } = this;
-    const isAdministrative = view.hasRbac && view.access?.restricted === false;
-    if (view.monitorsOwnedRows === isAdministrative) return;
-    if (isAdministrative) {
-      if (this.state !== "active") return;
-      this.#ownedRowsDeadline ??= performance.now() + MAX_OWNED_ROWS_DELAY_MS;
-      if (!scheduler.settled && !scheduler.stuck && performance.now() < this.#ownedRowsDeadline) return;
-    }
-    view.monitorsOwnedRows = isAdministrative;
-    this.#conditions.invalidateAll();
-    this.#scheduleTick();
-  }
-
-  #confirmSequenceNumber(): void {
-    const wanted = this.#sequenceNumber;
-    if (this.state !== "connecting" && wanted !== null && wanted !== this.view.confirmedNbIcCfg)
-      void this.#sequenceBarrier.confirm(wanted);
-  }
-
-  #setTimer(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    const { deadline } = this.scheduler;
-    this.#timer =
-      deadline === null
-        ? null
-        : setTimeout(() => this.#scheduleTick(), Math.max(1, deadline - performance.now()));
-  }
-
-  #notify(): void {
-    for (const listener of [...this.#listeners]) listener();
-  }
-
-  async #commitScheduled(planned: PlannedTransaction): Promise<void> {
-    const outcome = await this.#commit(planned, this.#locks.lease, false);
-    this.scheduler.handleOutcome(planned, outcome, performance.now());
-    this.#scheduleTick();
-  }
-
-  /** Commits a transaction and reports its outcome. The parameters are those of `commitPlanned`. */
-  async #commit(
-    planned: PlannedTransaction,
-    lease: ZoneLockLease | null,
-    verifyRows: boolean,
-  ): Promise<CommitOutcome> {
-    const began = performance.now();
-    this.#commitsInFlight.add(planned);
-    const zone = this.view.zoneName || this.view.identity.name;
-    const outcome = await commitPlanned(this.connections, zone, lease, planned, verifyRows);
-    this.#commitsInFlight.delete(planned);
-    if (outcome.denied === true && !this.view.restricted) void this.#accessProbe?.run();
-    this.#options.onOutcome?.(planned, outcome, performance.now() - began);
-    if (outcome.status === "committed") this.#options.onCommitted?.(planned);
-    else if (outcome.status !== "unchanged") this.#options.onRejected?.(planned, outcome);
-    return outcome;
   }
 }
 
