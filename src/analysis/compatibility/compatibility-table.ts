@@ -15,7 +15,7 @@ import {
 import type { Route } from "#core/schema/ic-sb";
 import { LEARN_LB_OPTION, VXLAN_MODE_KEY } from "#core/schema/keys/index";
 import {
-  countDatapaths,
+  countLocalDatapaths,
   evaluateOffers,
   isNearVxlanKeyLimit,
   MAX_VXLAN_DATAPATH_KEYS,
@@ -178,7 +178,7 @@ export function findUnneededVxlanKeys(zone: string, { nb, vxlanMode }: ZoneView)
 /** Describes the effect of `VXLAN_MODE_KEY` after an upgrade. Returns null if the zone is small or already upgraded. */
 export function describeFutureKeyLimit(zone: string, view: ZoneView): { text: string; hint: string } | null {
   if (hasBehavior(view, "vxlan-key-limits-datapaths")) return null;
-  const used = countDatapaths(view).localKeys;
+  const used = countLocalDatapaths(view);
   if (!isNearVxlanKeyLimit(view)) return null;
   return {
     text:
@@ -196,7 +196,7 @@ const checkVxlanModeKey: CompatibilityRule = (zone, { version }) => {
   const limit = describeFutureKeyLimit(name, view);
   if (limit === null) return null;
   const { fix } = findUnneededVxlanKeys(name, view);
-  const harm = countDatapaths(view).localKeys > MAX_VXLAN_DATAPATH_KEYS ? "expected" : "possible";
+  const harm = countLocalDatapaths(view) > MAX_VXLAN_DATAPATH_KEYS ? "expected" : "possible";
   return fix.length === 0 ? null : { ...limit, harm, fix };
 };
 
@@ -205,7 +205,7 @@ const checkNewVxlanModeKey: CompatibilityRule = (zone, release, { listWrites }) 
   if (!isLoaded(zone)) return null;
   const { view } = zone;
   if (view.vxlanMode || release.runsOwnController || !release.has("vxlan-mode")) return null;
-  const used = countDatapaths(view).localKeys;
+  const used = countLocalDatapaths(view);
   if (used <= MAX_VXLAN_DATAPATH_KEYS) return null;
   const addsSwitch = listWrites?.(zone, "nb").some(
     ({ table, action }) => table === "Logical_Switch" && action === "insert",

@@ -31,7 +31,7 @@ export type { RouteRejection } from "./shared/rejection.ts";
 export { DISCARD_WARNINGS, describeRejection } from "./shared/rejection.ts";
 export type { RuleEvaluation } from "./shared/rules.ts";
 export {
-  countDatapaths,
+  countLocalDatapaths,
   HIGH_KEY_USAGE,
   isNearVxlanKeyLimit,
   MAX_VXLAN_DATAPATH_KEYS,

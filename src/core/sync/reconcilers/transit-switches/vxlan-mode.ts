@@ -13,11 +13,18 @@ export const HIGH_KEY_USAGE = 0.75;
 
 /** Checks whether a zone's switches and routers would use most of the tunnel keys of VXLAN mode. */
 export function isNearVxlanKeyLimit(view: ZoneView): boolean {
-  const threshold = MAX_VXLAN_DATAPATH_KEYS * HIGH_KEY_USAGE;
-  // Counting the datapaths requires a scan, so first rule out a small zone by the sizes of its tables.
-  const upperBound =
-    view.nb.Logical_Switch.size + view.nb.Logical_Router.size + (view.sources.omittedDatapaths ?? 0);
-  return upperBound >= threshold && countDatapaths(view).localKeys >= threshold;
+  return countLocalDatapaths(view) >= MAX_VXLAN_DATAPATH_KEYS * HIGH_KEY_USAGE;
+}
+
+/** Counts the switches and routers that need a local tunnel key. Watches call it, so it must not scan the tables. */
+export function countLocalDatapaths({ nb, sources }: ZoneView): number {
+  const switches = nb.Logical_Switch.indexBy("switch needs local key", (ls) => !TRANSIT_SWITCH_KEY.has(ls));
+  // ovn-northd creates no datapath for a disabled router.
+  const routers = nb.Logical_Router.indexBy(
+    "router needs local key",
+    (router) => router.enabled !== false && !TRANSIT_ROUTER_OPTION.has(router),
+  );
+  return switches.count(true) + routers.count(true) + (sources.omittedDatapaths ?? 0);
 }
 
 /**
@@ -29,7 +36,7 @@ export const listLimitingSwitches = memoizePerPass((view: ZoneView): ReadonlySet
   const index = view.nb.Logical_Switch.indexBy("VXLAN mode off", (ls) =>
     TRANSIT_SWITCH_KEY.has(ls) && VXLAN_MODE_KEY.has(ls) && !VXLAN_MODE_KEY.get(ls) ? "off" : undefined,
   );
-  return index.has("off") && isNearVxlanKeyLimit(view) ? countDatapaths(view).marked : new Set();
+  return index.has("off") && isNearVxlanKeyLimit(view) ? groupTransitSwitches(view).marked : new Set();
 });
 
 /**
@@ -47,25 +54,17 @@ export function selectVxlanModeValue(view: ZoneView, transitSwitch: string): "tr
   // An older ovn-northd ignores the key, so the zone could outgrow the limit unnoticed until its upgrade.
   const release = detectSchemaRelease(view, "nb");
   if (release === undefined || !versionHasBehavior(`${release}.0`, "vxlan-key-limits-datapaths")) return null;
-  const { marked, unmarked } = countDatapaths(view);
+  const { marked, unmarked } = groupTransitSwitches(view);
   const hasOther = (names: ReadonlySet<string>) => names.size > (names.has(transitSwitch) ? 1 : 0);
   return isNearVxlanKeyLimit(view) || (hasOther(unmarked) && !hasOther(marked)) ? null : "false";
 }
 
-/**
- * Counts the datapaths that need a local tunnel key, and groups the names of the transit switches by whether
- * they have `VXLAN_MODE_KEY`.
- */
-export const countDatapaths = memoizePerPass((view: ZoneView) => {
+/** Groups the names of the transit switches by whether they have `VXLAN_MODE_KEY`. */
+const groupTransitSwitches = memoizePerPass((view: ZoneView) => {
   const [marked, unmarked] = [new Set<string>(), new Set<string>()];
-  let localKeys = view.sources.omittedDatapaths ?? 0;
   for (const ls of view.nb.Logical_Switch) {
     const name = TRANSIT_SWITCH_KEY.get(ls);
-    if (name === undefined) localKeys++;
-    else (VXLAN_MODE_KEY.has(ls) ? marked : unmarked).add(name);
+    if (name !== undefined) (VXLAN_MODE_KEY.has(ls) ? marked : unmarked).add(name);
   }
-  // ovn-northd creates no datapath for a disabled router.
-  for (const router of view.nb.Logical_Router)
-    if (router.enabled !== false && !TRANSIT_ROUTER_OPTION.has(router)) localKeys++;
-  return { localKeys, marked, unmarked };
+  return { marked, unmarked };
 });
