@@ -64,6 +64,8 @@ export class LivenessReporter {
   readonly #cronInterval: string | null;
   readonly #echoProbes: InstanceState["echoProbes"];
   readonly #certificates: InstanceState["certificates"];
+  /** The distinct files of `#certificates`, by path. The databases usually share a certificate. */
+  readonly #certificateFiles = new Map<string, CertificateFile>();
   readonly #sbResponder: ChallengeResponder;
   readonly #standbyResponder: ChallengeResponder;
   readonly #icSbResponder: ChallengeResponder;
@@ -93,7 +95,8 @@ export class LivenessReporter {
     this.#certificates = new Map(
       DATABASE_NAMES.flatMap((name) => {
         const path = usesTls(remotes[name]) ? tls?.[name].certificate : undefined;
-        return path === undefined ? [] : [[name, new CertificateFile(path)] as const];
+        if (path === undefined) return [];
+        return [[name, getOrCreate(this.#certificateFiles, path, () => new CertificateFile(path))] as const];
       }),
     );
     this.#publisher = new StatusPublisher(nb, () => host.wake(), onStatusError);
@@ -121,7 +124,7 @@ export class LivenessReporter {
 
   /** Starts the periodic checks, which normally send nothing. */
   start(): void {
-    for (const certificate of this.#certificates.values()) certificate.reload();
+    for (const certificate of this.#certificateFiles.values()) certificate.reload();
     this.#timer ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref();
     this.#updateSbResponders();
   }
@@ -203,7 +206,7 @@ export class LivenessReporter {
   }
 
   #check(): void {
-    for (const certificate of this.#certificates.values()) certificate.reload();
+    for (const certificate of this.#certificateFiles.values()) certificate.reload();
     for (const name of DATABASE_NAMES) this.#echoProbes[name].check();
     const problems = this.#host.locks.holdsZoneLock ? this.#findProblems() : [];
     this.#isLoadingSlowly = isOnlyLoading(problems);
