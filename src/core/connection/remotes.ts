@@ -3,6 +3,7 @@ import type { TlsOptions } from "ovsdb-client-ts";
 import { ConnectionError } from "ovsdb-client-ts";
 import { checkCredentials, formatRemote, getCipherOptions, parseRemotes } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "../util/default-remotes.ts";
+import { DATABASE_NAMES } from "../util/default-remotes.ts";
 import { ProblemError } from "../util/problem.ts";
 
 /** Resolves relative socket paths in `remotes` against `directory`. */
@@ -68,6 +69,5 @@ export function requireValidControllerRemotes({
   readonly readFrom?: Readonly<Partial<Record<DatabaseName, string>>> | undefined;
   readonly tls: TlsByDatabase;
 }): void {
-  for (const name of ["nb", "sb", "icNb", "icSb"] as const)
-    requireValidRemotes([remotes[name], readFrom[name]], tls[name]);
+  for (const name of DATABASE_NAMES) requireValidRemotes([remotes[name], readFrom[name]], tls[name]);
 }

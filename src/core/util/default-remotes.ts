@@ -8,6 +8,13 @@ import { existsSync } from "node:fs";
 /** One of the four databases: a zone's NB or SB, IC-NB or IC-SB. */
 export type DatabaseName = "nb" | "sb" | "icNb" | "icSb";
 
+/**
+ * The names of the four databases.
+ *
+ * @example for (const name of DATABASE_NAMES) console.log(SCHEMAS[name].name);
+ */
+export const DATABASE_NAMES: readonly DatabaseName[] = ["nb", "sb", "icNb", "icSb"];
+
 /** Environment variables, such as `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -37,14 +37,8 @@ export type TableOf<D extends DatabaseName> = TableName<Schemas[D]>;
 /** A row of a table, such as `RowOf<"icSb", "Route">`. */
 export type RowOf<D extends DatabaseName, T extends TableOf<D>> = Row<Schemas[D], T>;
 
+export { DATABASE_NAMES } from "../../util/default-remotes.ts";
 export type { DatabaseName };
-
-/**
- * The names of the four databases.
- *
- * @example for (const name of DATABASE_NAMES) console.log(SCHEMAS[name].name);
- */
-export const DATABASE_NAMES: readonly DatabaseName[] = ["nb", "sb", "icNb", "icSb"];
 
 /** The short name of each database, for messages. */
 export const DATABASE_LABELS = { nb: "NB", sb: "SB", icNb: "IC-NB", icSb: "IC-SB" } as const;
