@@ -4,7 +4,7 @@ import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import { LeaderError } from "#core/connection/leader-error";
 import { isLockHeld } from "#core/connection/lock-probes";
-import { isLocalGateway } from "#core/model/gateways/chassis";
+import { listLocalGatewayNames } from "#core/model/zone/local-gateways";
 import { IS_INTERCONN_KEY, IS_REMOTE_KEY } from "#core/schema/keys/index";
 import type { ZoneLiveness } from "../liveness/liveness.ts";
 import type { LeaderClient } from "./leader-client.ts";
@@ -101,11 +101,8 @@ async function probeChassis(
   if (rows instanceof LeaderError) return [[], []];
   const [[global], chassis] = rows;
   const request = { value: Number(global?.nb_cfg ?? 0), isNew };
-  const names = chassis
-    .filter(isLocalGateway)
-    .map(({ name }) => name)
-    .filter((name) => options.gateways?.includes(name) !== false);
-  const probes = names.sort().map(async (name) => {
+  const names = listLocalGatewayNames(chassis).filter((name) => options.gateways?.includes(name) !== false);
+  const probes = names.map(async (name) => {
     const liveness = await settle(`gateway ${name}`, [sb], options, async () => {
       const where = [["name", "==", name]] as const;
       const [row] = await sb.run((client) => client.select("Chassis_Private", { where, ...limits }));

@@ -22,11 +22,6 @@ export function isIcGateway(chassis: Chassis): boolean {
   return IS_INTERCONN_KEY.get(chassis);
 }
 
-/** Checks whether a chassis is marked as a gateway, and not as the copy of another zone's gateway. */
-export function isLocalGateway(chassis: Pick<Chassis, "other_config">): boolean {
-  return IS_INTERCONN_KEY.get(chassis) && !IS_REMOTE_KEY.get(chassis);
-}
-
 /** Checks whether a chassis represents a remote gateway. `is-interconn` takes precedence over `is-remote`. */
 export function isRemoteChassis(chassis: Pick<Chassis, "other_config">): boolean {
   return IS_REMOTE_KEY.get(chassis) && !IS_INTERCONN_KEY.get(chassis);

@@ -8,13 +8,7 @@ import { parsePrefixList } from "../../net/prefix-list.ts";
 import { icNb } from "../../schema/ic-nb.ts";
 import type { Gateway } from "../../schema/ic-sb.ts";
 import { icSb } from "../../schema/ic-sb.ts";
-import {
-  IS_INTERCONN_KEY,
-  IS_REMOTE_KEY,
-  PORT_ROUTER_KEY,
-  RBAC_RESTRICTED_OPTION,
-  VXLAN_MODE_OPTION,
-} from "../../schema/keys/index.ts";
+import { PORT_ROUTER_KEY, RBAC_RESTRICTED_OPTION, VXLAN_MODE_OPTION } from "../../schema/keys/index.ts";
 import { nb } from "../../schema/nb.ts";
 import { sb } from "../../schema/sb.ts";
 import { getOrCreate } from "../../util/maps.ts";
@@ -26,6 +20,7 @@ import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes 
 import { memoizeByIdentity, memoizePerPass, PassCache } from "../tables/memoize.ts";
 import type { SchemaFeature, ServerSchemas } from "../tables/schema-features.ts";
 import { findUnmetRequirement } from "../tables/schema-features.ts";
+import { isLocalGateway } from "./local-gateways.ts";
 import { createOwnerFilters } from "./row-owners.ts";
 import type { ZoneIdentity } from "./zone-identity.ts";
 import { NO_IDENTITY, resolveIdentity } from "./zone-identity.ts";
@@ -161,11 +156,8 @@ export class ZoneView {
   /** Checks whether an IC-SB gateway matches a local chassis by name and tunnel endpoints. */
   isOwnGateway(gateway: Gateway): boolean {
     const chassis = this.sbIndexes.chassisByName.get(gateway.name);
-    if (chassis === undefined) return false;
-    const isLocal = IS_INTERCONN_KEY.get(chassis) && !IS_REMOTE_KEY.get(chassis);
-    return (
-      isLocal && this.#formatTunnelEndpoints("sb", chassis) === this.#formatTunnelEndpoints("icSb", gateway)
-    );
+    if (chassis === undefined || !isLocalGateway(chassis)) return false;
+    return this.#formatTunnelEndpoints("sb", chassis) === this.#formatTunnelEndpoints("icSb", gateway);
   }
 
   /** Checks whether a zone owns any gateway, port or route. */

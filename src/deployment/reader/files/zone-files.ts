@@ -1,9 +1,9 @@
 /** Pairs NB files with SB files. Only NB has the name of its zone, and file names are the same in every zone. */
 
 import type { ComponentLiveness } from "#core/connection/component-liveness";
-import { isLocalGateway } from "#core/model/gateways/chassis";
 import { SCHEMAS } from "#core/model/index";
 import { getDatapathNbUuid } from "#core/model/transit/datapaths";
+import { listLocalGatewayNames } from "#core/model/zone/local-gateways";
 import { MONITOR_MAC_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
@@ -102,10 +102,6 @@ export function describeUntestedZone({ name: zone, sb }: ZoneDumps, configIndex:
   const chassis = isDatabaseDump(sb)
     ? loadDump(SCHEMAS.sb, selectTables(sb, "Chassis")).table("Chassis")
     : [];
-  const gateways = [...chassis]
-    .filter(isLocalGateway)
-    .map(({ name }) => name)
-    .sort()
-    .map((name) => ({ name, liveness: NOT_TESTED }));
+  const gateways = listLocalGatewayNames(chassis).map((name) => ({ name, liveness: NOT_TESTED }));
   return { zone, configIndex, activeController: null, controller: NOT_TESTED, northd: NOT_TESTED, gateways };
 }
