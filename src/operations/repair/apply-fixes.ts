@@ -1,7 +1,7 @@
 // Applies the automatic fixes of the doctor checks through the change pipeline.
 
 import type { DoctorCheck, DoctorProblem, Mute } from "#analysis/doctor/index";
-import { applyMutes, DOCTOR_CHECKS, getCheck, runChecks } from "#analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { omitOtherTenants } from "#analysis/status/attribution";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
@@ -62,9 +62,7 @@ export async function applyFixes(
       mutes,
       new Date(),
     );
-    const fixable = diagnosis.problems.filter(
-      ({ code, fix }) => getCheck(code).fixable && listFixEdits(fix).length > 0,
-    );
+    const fixable = diagnosis.problems.filter(({ fix }) => listFixEdits(fix).length > 0);
     const refusals = await findRefusals(session, fixable, options);
     const accepted = fixable.filter((problem) => !refusals.has(problem));
     skipped = [...refusals.keys()];

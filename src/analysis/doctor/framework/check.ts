@@ -113,8 +113,6 @@ export interface CheckMetadata {
   ) => Exclude<ChangeVerdict, "refuse"> | null;
   /** Whether the check evaluates paths itself. The verification of a change omits it, because it runs repeatedly. */
   readonly needsPaths?: true;
-  /** Whether `doctor --fix` may apply the check's fixes. */
-  readonly fixable?: true;
   /** Whether a waiver must name one finding, because the check reports unrelated faults. By default, the code suffices. */
   readonly requiresIdentity?: true;
   /**

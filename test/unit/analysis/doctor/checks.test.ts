@@ -110,7 +110,7 @@ test("only the automatic cases have edits, and exactly the fixable checks have e
   );
   expect(withEdits).toEqual(AUTOMATIC_CASES);
   const problems = CASES.flatMap(({ mutate }) => getCaseProblems(mutate)).filter(hasEdits);
-  const fixable = new Set(DOCTOR_CHECKS.filter((check) => check.fixable).map(({ code }) => code));
+  const fixable = new Set(["IC0403", "IC0409", "IC0701", "IC0702", "IC0704", "IC0801"]);
   expect(new Set(problems.map(({ code }) => code))).toEqual(fixable);
   expect(new Set(AUTOMATIC_CASES.map(({ code }) => code))).toEqual(fixable);
 });

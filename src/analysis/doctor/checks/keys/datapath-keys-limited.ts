@@ -13,7 +13,6 @@ export const datapathKeysLimited = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "ovn-northd limits datapath tunnel keys although VXLAN is not in use",
-  fixable: true,
   needsAllDomains: true,
   *findIn({ name, view }) {
     const { rows, fix } = findUnneededVxlanKeys(name, view);

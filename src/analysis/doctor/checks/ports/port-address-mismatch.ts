@@ -17,7 +17,6 @@ export const portAddressMismatch = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a switch port's address does not match its router port",
-  fixable: true,
   *findIn({ name, view }) {
     for (const port of view.nbIndexes.switchPortByType.find("router")) {
       const routerPort = findConnectedRouterPort(view, port.name);

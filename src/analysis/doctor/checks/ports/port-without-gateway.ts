@@ -8,6 +8,5 @@ export const portWithoutGateway = defineCheck({
   severity: "error",
   title: "a router port on a transit switch has no gateway chassis",
   worksWithoutIc: true,
-  fixable: true,
   findIn: reportPortFaults(),
 });

@@ -23,7 +23,6 @@ export const learnedRouteStale = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a learned route is no longer advertised or accepted",
-  fixable: true,
   awaits: "controller",
   findIn: (zone, planned, deployment) => findStaleRows(LEARNED_ROUTES, zone, planned, deployment),
 });

@@ -13,7 +13,6 @@ export const remoteChassisStale = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "a remote chassis remains after its gateway was deleted",
-  fixable: true,
   needsAllDomains: true,
   awaits: "controller",
   findIn: (zone, planned, deployment) => findStaleRows(REMOTE_CHASSIS, zone, planned, deployment),

@@ -12,7 +12,6 @@ export const rowStale = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "a row remains after its gateway, port, transit switch, transit router or aggregate was deleted",
-  fixable: true,
   awaits: "controller",
   *findIn(zone, planned, deployment) {
     for (const kind of KINDS) yield* findStaleRows(kind, zone, planned, deployment);
