@@ -11,9 +11,10 @@ import type { PortOutage } from "#deployment/gateways/port-outages";
 import { findPortOutages } from "#deployment/gateways/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { mergeBrokenPaths } from "./framework/broken-paths.ts";
+import { getAssertionKind } from "./framework/check.ts";
 import { buildPeerContact } from "./framework/peer-contact.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
-import { compareProblems, getCheck } from "./run-checks.ts";
+import { compareProblems, getCheck, isLossCode } from "./run-checks.ts";
 
 const MAX_EXAMPLES = 3;
 
@@ -48,12 +49,12 @@ export function createCauseFinder(
   // finding is linked to its cause by rows instead: the cause is an error whose first row is among the
   // finding's rows.
   const errors = groupByKeys(ranked, ({ code, severity, rows }) =>
-    severity === "error" && !getCheck(code).reportsLosses && getCheck(code).assertionKind === undefined
+    severity === "error" && !isLossCode(code) && getAssertionKind(getCheck(code)) === undefined
       ? rows.slice(0, 1).map(({ uuid }) => uuid)
       : [],
   );
   const listErrorsOfRows = ({ code, rows }: DoctorProblem): DoctorProblem[] => {
-    if (!getCheck(code).reportsLosses) return [];
+    if (!isLossCode(code)) return [];
     return rows
       .filter(({ table }, i) => i === 0 || table !== "Logical_Router")
       .flatMap(({ uuid }) => errors.get(uuid) ?? []);
@@ -121,7 +122,7 @@ function listGroups(problems: readonly DoctorProblem[], findCause: CauseFinder):
   // Violated assertions are grouped separately from their cause. The operator wrote the assertion, and must
   // see its violation under its own code.
   const groups = groupByKeys(problems.toSorted(compareProblems), (problem) => [
-    joinKey(getCheck(problem.code).assertionKind ?? "", findCause(problem).key),
+    joinKey(getAssertionKind(getCheck(problem.code)) ?? "", findCause(problem).key),
   ]);
   return [...groups.values()].flatMap(([first, ...others]): CauseGroup[] =>
     first ? [[first, ...others]] : [],
@@ -149,7 +150,7 @@ function mergeProblems(members: CauseGroup, findCause: CauseFinder): DoctorProbl
   // broken is also listed by the finding about its cause, and would count twice.
   const listPaths = (own: readonly DoctorProblem[]) => own.flatMap((member) => member.paths ?? []);
   const paths =
-    mergeBrokenPaths(listPaths(members.filter(({ code }) => !getCheck(code).reportsLosses))) ??
+    mergeBrokenPaths(listPaths(members.filter(({ code }) => !isLossCode(code)))) ??
     mergeBrokenPaths(listPaths(members));
   const rows = [head, ...members].flatMap((member) => member.rows);
   const examples = members

@@ -16,6 +16,7 @@ import type { NewlyBrokenPaths, PathPrediction } from "../reachability/index.ts"
 import { analyzeReachability } from "../reachability/index.ts";
 import { groupByCause } from "./causes.ts";
 import type { DoctorCheck } from "./framework/check.ts";
+import { getAssertionKind } from "./framework/check.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
 import { toProblem } from "./framework/problem.ts";
 import type { ZoneDryRuns } from "./framework/zone-dry-run.ts";
@@ -191,7 +192,7 @@ function createJudge(
     const broken = brokenBy.get(problem) ?? [];
     if (broken.length === 0 && !(added.has(problem) && isSimulated(check))) return "ignore";
     const zone = problem.zone ?? "";
-    const isRecovering = recovering.includes(zone) && check.assertionKind === undefined;
+    const isRecovering = recovering.includes(zone) && getAssertionKind(check) === undefined;
     if (!isRecovering && broken.some(({ wasUsed }) => wasUsed)) return "refuse";
     const excused = check.excuse?.(problem, change);
     if (excused) return excused;

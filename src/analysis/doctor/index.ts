@@ -10,7 +10,7 @@ export {
   toChangeProblem,
 } from "./diagnose-change.ts";
 export type { DoctorCheck, StatusStage } from "./framework/check.ts";
-export { CHECK_GROUPS } from "./framework/check.ts";
+export { CHECK_GROUPS, getAssertionKind } from "./framework/check.ts";
 export { findIdentityCode, formatIdentity } from "./framework/identity.ts";
 export { buildPeerContact } from "./framework/peer-contact.ts";
 export type { DoctorProblem, Occurrences, PeerContact } from "./framework/problem.ts";
@@ -22,5 +22,5 @@ export type { Mute, MuteState } from "./mutes.ts";
 export { applyMutes, isObsoleteMute, omitExpiredMutes } from "./mutes.ts";
 export { ProblemTracker } from "./problem-tracker.ts";
 export type { BaselineOptions, DoctorReport } from "./run-checks.ts";
-export { DOCTOR_CHECKS, getCheck, runChecks } from "./run-checks.ts";
+export { DOCTOR_CHECKS, getCheck, isLossCode, runChecks } from "./run-checks.ts";
 export type { SkippedChecks } from "./skipped-checks.ts";

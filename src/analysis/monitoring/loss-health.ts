@@ -8,6 +8,7 @@ import { findCutOffZones, isStopped, pathLost, reportLosses } from "../doctor/ch
 import { zoneCutOff } from "../doctor/checks/routes/zone-cut-off.ts";
 import { toProblem } from "../doctor/framework/problem.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
+import { isLossCode } from "../doctor/index.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
 import { mergeHealth, summarizeHealth } from "./health-summary.ts";
 import type { SharedInputs } from "./shared-inputs.ts";
@@ -85,9 +86,7 @@ export function listCutOffZones({ zones, problems }: HealthSummary): string[] {
   const reported = new Set(problems.flatMap(({ faults = [], causedBy = [] }) => [...faults, ...causedBy]));
   const broken = new Set(
     problems
-      .filter(
-        ({ code, severity }) => severity === "error" && code !== zoneCutOff.code && code !== pathLost.code,
-      )
+      .filter(({ code, severity }) => severity === "error" && code !== zoneCutOff.code && !isLossCode(code))
       .flatMap(({ paths }) => paths?.zones ?? []),
   );
   return zones.flatMap(({ zone }) => (reported.has(createCutOffId(zone)) && !broken.has(zone) ? zone : []));

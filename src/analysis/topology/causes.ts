@@ -1,7 +1,7 @@
 import { groupByKeys } from "#core/util/group-by";
 import { describeUnreachable } from "#deployment/state/database-dump";
 import type { DoctorProblem } from "../doctor/index.ts";
-import { getCheck, getProblemState } from "../doctor/index.ts";
+import { getAssertionKind, getCheck, getProblemState } from "../doctor/index.ts";
 import { describeCause } from "../paths/descriptions.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
@@ -10,7 +10,7 @@ import { HEALTH_STATES } from "../status/status.ts";
 import { listTenantFaults, listVerdictSubjects } from "../status/verdict.ts";
 import type { TopologyCause, ViolatedAssertion } from "./model.ts";
 
-const isViolation = ({ code }: DoctorProblem) => getCheck(code).assertionKind !== undefined;
+const isViolation = ({ code }: DoctorProblem) => getAssertionKind(getCheck(code)) !== undefined;
 
 /**
  * Lists the reasons for the states that are not healthy, worst first.

@@ -61,13 +61,14 @@ export interface CheckMetadata {
   readonly subject: FindingSubject;
   /** The severity of a finding that breaks no path; a finding can set a lower one. See `assessProblem`. */
   readonly severity: Severity;
-  /** The kind of assertion whose violations the check reports. An assertion states the intent, so it is proof enough. */
-  readonly assertionKind?: Assertion["expect"];
   /**
-   * Whether the check reports the paths that were lost since a baseline. Such a finding is an effect: if another
-   * check reports an error for one of its rows, `groupByCause` shows the loss as part of that error.
+   * The kind of the findings. By default, a check reports one kind of fault.
+   * - `unrelated-faults`: faults of many kinds. A waiver must name one finding, and not only the code.
+   * - `losses`: the paths that were lost since a baseline. Such a finding is an effect: if another check reports an
+   *   error for one of its rows, `groupByCause` shows the loss as part of that error.
+   * - `required-paths`, `forbidden-paths`: violated assertions. An assertion states the intent, so it is proof enough.
    */
-  readonly reportsLosses?: true;
+  readonly reports?: "unrelated-faults" | "losses" | "required-paths" | "forbidden-paths";
   /** Why the check's warnings degrade the state. Without a reason they are advice, and leave it healthy. */
   readonly degrades?: Degradation;
   /**
@@ -113,8 +114,6 @@ export interface CheckMetadata {
   ) => Exclude<ChangeVerdict, "refuse"> | null;
   /** Whether the check evaluates paths itself. The verification of a change omits it, because it runs repeatedly. */
   readonly needsPaths?: true;
-  /** Whether a waiver must name one finding, because the check reports unrelated faults. By default, the code suffices. */
-  readonly requiresIdentity?: true;
   /**
    * The code of a check that reports a possible symptom of this problem. If there are several such checks,
    * use the lowest code. The report uses this field to list a cause before its symptom.
@@ -179,6 +178,12 @@ export type DoctorCheck = (DeploymentCheck | ZoneCheck) & DerivedProperties;
 export function defineCheck(check: DeploymentCheck | ZoneCheck): DoctorCheck {
   const group = getCheckGroup(check.code);
   return { group, stage: STAGE_BY_GROUP[group], ...check };
+}
+
+/** Returns the kind of assertion whose violations a check reports, if there is one. */
+export function getAssertionKind({ reports }: CheckMetadata): Assertion["expect"] | undefined {
+  if (reports === "required-paths") return "reachable";
+  return reports === "forbidden-paths" ? "unreachable" : undefined;
 }
 
 export function isDeploymentCheck(check: DoctorCheck): check is DeploymentCheck & DerivedProperties {

@@ -4,6 +4,7 @@ import type { CronJob } from "#core/model/liveness/cron-job";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "./check.ts";
+import { getAssertionKind } from "./check.ts";
 import type { Detection, DoctorProblem } from "./problem.ts";
 
 /** Returns a problem with its final severity and, for a warning that is more than advice, why it degrades the state. */
@@ -54,7 +55,7 @@ export function findAwaitedCronJob(
 function decideSeverity(check: DoctorCheck, { problem, pending }: Detection, isOverdue: boolean): Severity {
   const { subject, severity, paths } = problem;
   if (pending.length > 0) return isOverdue && check.awaits !== "gateways" ? "error" : severity;
-  if (subject === "interconnection" || check.assertionKind !== undefined)
+  if (subject === "interconnection" || getAssertionKind(check) !== undefined)
     return paths === undefined ? severity : "error";
   if (paths !== undefined) return paths.isTotalLoss ? "error" : "warning";
   return severity === "error" ? "warning" : severity;

@@ -1,9 +1,9 @@
-import { pathLost } from "#analysis/doctor/checks/routes/path-lost";
 import { portGroupChanged } from "#analysis/doctor/checks/routes/port-group-changed";
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
 import {
   findIdentityCode,
   getProblemState,
+  isLossCode,
   isObsoleteMute,
   listFixesWithTrace,
 } from "#analysis/doctor/index";
@@ -109,12 +109,12 @@ export function formatDiagnosis(
 
 const isAdvice = (problem: DoctorProblem) =>
   getProblemState(problem) === "healthy" && !isSinceBaseline(problem);
-const isSinceBaseline = ({ code }: DoctorProblem) => code === pathLost.code || code === portGroupChanged.code;
+const isSinceBaseline = ({ code }: DoctorProblem) => isLossCode(code) || code === portGroupChanged.code;
 
 /** Checks whether traffic may have been lost since the baseline. Retired paths and muted findings do not count. */
 function mayHaveLostTraffic({ problems, losses, checks }: DoctorReport): boolean {
   if (!losses) return false;
-  const unreported = checks.includes(pathLost.code) ? 0 : losses.closed + losses.removed + losses.narrowed;
+  const unreported = checks.some(isLossCode) ? 0 : losses.closed + losses.removed + losses.narrowed;
   return losses.unknown + unreported > 0 || problems.some(isSinceBaseline);
 }
 
@@ -271,12 +271,7 @@ function formatProblemText({ zone, text }: DoctorProblem): string {
 
 /** Checks whether the reason for skipped checks calls for action, and is therefore shown without `--verbose`. */
 function isGap({ failed, transit, checks }: SkippedChecks, report: DoctorReport): boolean {
-  return (
-    failed ||
-    transit !== undefined ||
-    checks.includes(pathLost.code) ||
-    checks.length === report.checks.length
-  );
+  return failed || transit !== undefined || checks.some(isLossCode) || checks.length === report.checks.length;
 }
 
 function formatCheckSummary(
@@ -311,7 +306,7 @@ function formatMute({ mute, problems }: MuteState): string {
   const suggest = (verb: string) => shellQuote(suggestArgv("doctor", verb, target));
   if (isObsoleteMute(mute))
     return `${name} is no longer muted, because the mute has an old format. Renew it with ${suggest("mute")}, or remove it with ${suggest("unmute")}`;
-  if (problems === 0 && code === pathLost.code) return `${name} is muted for --baseline and the monitor.`;
+  if (problems === 0 && isLossCode(code)) return `${name} is muted for --baseline and the monitor.`;
   if (problems === 0) return `${name} is muted but no longer occurs. Remove the mute: ${suggest("unmute")}`;
   return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
 }
@@ -367,7 +362,7 @@ function formatNextStep(diagnosis: DoctorReport, next: string, palette: Terminal
     return palette.heading(`${next}: ${suggestCommand("doctor", "--explain", worst.code)}`);
   // No server is at fault if a zone is missing only from the baseline.
   const affectsOnlyComparison = ({ zone, checks }: SkippedChecks) =>
-    zone !== null && checks.every((code) => code === pathLost.code);
+    zone !== null && checks.every(isLossCode);
   const hint = findServerHint(diagnosis.skipped.filter((gap) => gap.failed && !affectsOnlyComparison(gap)));
   return hint === undefined ? "" : palette.heading(palette.wrap(`${next}: ${hint}`));
 }

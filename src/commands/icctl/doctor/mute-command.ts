@@ -1,7 +1,12 @@
 import { Command, InvalidArgumentError } from "commander";
-import { pathLost } from "#analysis/doctor/checks/routes/path-lost";
 import type { DoctorCheck, DoctorProblem } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, findIdentityCode, runChecks, selectWithEffects } from "#analysis/doctor/index";
+import {
+  DOCTOR_CHECKS,
+  findIdentityCode,
+  isLossCode,
+  runChecks,
+  selectWithEffects,
+} from "#analysis/doctor/index";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { loadConfig } from "#core/connection/config-file";
@@ -60,7 +65,7 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
   const ids = selectWithEffects(deployment, problems, isSelected).map(({ id }) => id);
   // Accept the identity of a lost path even if no finding matches here. A running monitor also reports the
   // loss of paths that it has seen working, and this command cannot reproduce those findings.
-  if (ids.length === 0 && row !== null && findIdentityCode(row) === pathLost.code) ids.push(row);
+  if (ids.length === 0 && row !== null && isLossCode(findIdentityCode(row) ?? "")) ids.push(row);
   if (ids.length === 0)
     throw new CommandError(`nothing to mute: no current finding matches ${formatMuteTarget({ check, row })}`);
   const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();

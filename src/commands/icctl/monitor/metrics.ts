@@ -1,7 +1,7 @@
 /** Converts the results of a `HealthMonitor` to Prometheus metrics. */
 
 import { listSummarizedPaths } from "#analysis/doctor/framework/broken-paths";
-import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, getAssertionKind } from "#analysis/doctor/index";
 import { listCertificates } from "#analysis/doctor/shared/certificates";
 import { listComponentStates, listDatabaseStates, listZoneStates } from "#analysis/monitoring/infrastructure";
 import { listCutOffZones } from "#analysis/monitoring/loss-health";
@@ -205,10 +205,11 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
     listCutOffZones(read().health).map((az) => [{ az }, 1] as const),
   );
   series.gauge("ovn_ic_violated_assertions", ["transit_switch", "expect"], () =>
-    DOCTOR_CHECKS.flatMap(({ code, assertionKind: expect }) => {
+    DOCTOR_CHECKS.flatMap((check) => {
+      const expect = getAssertionKind(check);
       if (expect === undefined) return [];
       const rows = read().health.problems.flatMap((problem) =>
-        problem.code === code ? problem.rows.slice(0, 1) : [],
+        problem.code === check.code ? problem.rows.slice(0, 1) : [],
       );
       return countByLabels(rows.map(({ name }) => ({ transit_switch: name, expect })));
     }),

@@ -41,7 +41,7 @@ function isJoinWaiver(reason: string): boolean {
 }
 
 function isWaivableByCode(code: string): boolean {
-  return getCheck(code).requiresIdentity !== true;
+  return getCheck(code).reports !== "unrelated-faults";
 }
 
 /**

@@ -4,7 +4,7 @@ import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults"
 export const brokenPath = defineCheck({
   code: "IC0650",
   name: "broken-path",
-  requiresIdentity: true,
+  reports: "unrelated-faults",
   // Each finding takes the subject of its fault.
   subject: "interconnection",
   severity: "error",

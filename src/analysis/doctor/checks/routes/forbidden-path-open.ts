@@ -6,7 +6,7 @@ export const forbiddenPathOpen = defineCheck({
   name: "forbidden-path-open",
   subject: "tenant",
   severity: "error",
-  assertionKind: "unreachable",
+  reports: "forbidden-paths",
   title: "traffic that an assertion forbids is delivered",
   needsPaths: true,
   excuse: excuseAwaitedPeer,

@@ -26,7 +26,7 @@ export const pathLost = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a path delivers less traffic than in the baseline",
-  reportsLosses: true,
+  reports: "losses",
   worksWithoutIc: true,
   needsPaths: true,
   requires: ["icNb", "icSb"],

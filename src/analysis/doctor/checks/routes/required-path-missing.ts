@@ -6,7 +6,7 @@ export const requiredPathMissing = defineCheck({
   name: "required-path-missing",
   subject: "tenant",
   severity: "error",
-  assertionKind: "reachable",
+  reports: "required-paths",
   title: "traffic that an assertion requires does not arrive",
   needsPaths: true,
   excuse: excuseAwaitedPeer,
