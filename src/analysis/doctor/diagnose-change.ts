@@ -42,12 +42,12 @@ interface ChangeDiagnosis {
   readonly listKnown: () => readonly DoctorProblem[];
 }
 
-function isSimulated({ group, validation }: DoctorCheck): boolean {
-  return group !== "servers" && validation !== "skip";
+function isSimulated({ group, inChange }: DoctorCheck): boolean {
+  return group !== "servers" && inChange?.validation !== "skip";
 }
 
 const ROW_CHECKS = DOCTOR_CHECKS.filter(
-  (check) => isSimulated(check) && check.severity !== "info" && !check.needsPaths,
+  (check) => isSimulated(check) && check.severity !== "info" && !check.inChange?.needsPaths,
 );
 
 /** Returns the problems that the rows of a state show without an evaluation of its paths. */
@@ -144,7 +144,7 @@ function identifyByRows({ code, rows }: DoctorProblem): string {
 }
 
 /**
- * Runs `findInChange` of each check. If the same check reports the rows of an error in `problems`, those
+ * Runs `inChange.find` of each check. If the same check reports the rows of an error in `problems`, those
  * problems are returned in `confirmed`. The findings that they do not fully cover are returned in `others`.
  */
 function compareStates(change: SimulatedChange, problems: readonly DoctorProblem[]) {
@@ -153,7 +153,7 @@ function compareStates(change: SimulatedChange, problems: readonly DoctorProblem
   const hints = new Map<string, readonly Hint[] | undefined>();
   const others = new Map<string, DoctorProblem>();
   for (const check of DOCTOR_CHECKS)
-    for (const finding of check.findInChange?.(change) ?? []) {
+    for (const finding of check.inChange?.find?.(change) ?? []) {
       const rows = finding.severity === "error" ? finding.rows : [];
       const reporters = rows.map(({ uuid }) => byRow.get(joinKey(check.code, uuid)) ?? []);
       for (const problem of reporters.flat()) {
@@ -194,7 +194,7 @@ function createJudge(
     const zone = problem.zone ?? "";
     const isRecovering = recovering.includes(zone) && getAssertionKind(check) === undefined;
     if (!isRecovering && broken.some(({ wasUsed }) => wasUsed)) return "refuse";
-    const excused = check.excuse?.(problem, change);
+    const excused = check.inChange?.excuse?.(problem, change);
     if (excused) return excused;
     if (isRecovering) return "warn";
     // An existing fault in another zone does not prevent an attachment.
@@ -203,8 +203,8 @@ function createJudge(
       problem.severity === "error" ||
       isInvalidInput(problem) ||
       isAddressConflict(problem) ||
-      check.validation === "local-harm" ||
-      (check.validation === "lost-paths" && losesPaths);
+      check.inChange?.validation === "local-harm" ||
+      (check.inChange?.validation === "lost-paths" && losesPaths);
     return isHarmful ? "refuse" : "warn";
   };
 }
@@ -223,11 +223,11 @@ function assignBrokenPaths(broken: readonly NewlyBrokenPaths[], problems: readon
 }
 
 function isInvalidInput({ code }: DoctorProblem): boolean {
-  return getCheck(code).validation === "invalid-input";
+  return getCheck(code).inChange?.validation === "invalid-input";
 }
 
 function isAddressConflict({ code }: DoctorProblem): boolean {
-  return getCheck(code).validation === "address-conflict";
+  return getCheck(code).inChange?.validation === "address-conflict";
 }
 
 function describeWithPaths({ text, paths }: DoctorProblem): string {

@@ -83,8 +83,29 @@ export interface CheckMetadata {
   readonly title: string;
   /** The stage under which `status` shows the findings. By default, it follows from the group. */
   readonly stage?: StatusStage;
+  /** How write commands use the check. By default, they refuse a change that adds an error. */
+  readonly inChange?: ChangeRules;
   /**
-   * How write commands use the check. By default, they refuse a change that adds an error.
+   * The code of a check that reports a possible symptom of this problem. If there are several such checks,
+   * use the lowest code. The report uses this field to list a cause before its symptom.
+   */
+  readonly leadsTo?: CheckCode;
+  /**
+   * The component of a zone that clears the findings when it applies a pending change. `ProblemTracker` waits for
+   * it, and raises a finding to an error if it remains. A port that the gateways do not move still works, so such a
+   * finding keeps its severity. Only a `ZoneCheck` may set this field.
+   */
+  readonly awaits?: "controller" | "northd" | "gateways";
+  /** Whether the check also runs on database files that lack an IC database, which then appears empty. */
+  readonly worksWithoutIc?: true;
+  /** Whether the check needs the rows of all routing domains. It is skipped if only some domains are selected. */
+  readonly needsAllDomains?: true;
+}
+
+/** The exceptions of a check to the rules by which `diagnoseChange` judges a change. */
+interface ChangeRules {
+  /**
+   * Selects the findings that refuse a change. Default: the new errors.
    * - `skip`: a finding counts only if the change breaks paths through it, usually because the check reports a
    *   daemon's progress, which is not simulated.
    * - `invalid-input`: a new warning is refused too. An invalid value that is already in the database may be
@@ -102,7 +123,7 @@ export interface CheckMetadata {
    * The check may also report the rows of such an error in the state after the change. These ordinary
    * findings are then shown instead, and refuse the change whatever their severity is.
    */
-  readonly findInChange?: (change: SimulatedChange) => Iterable<ChangeFinding>;
+  readonly find?: (change: SimulatedChange) => Iterable<ChangeFinding>;
   /**
    * Lets a write command accept a finding that a later step will clear, such as a next hop in a zone that has
    * not attached yet. Returns `warn` or `ignore` to accept the finding, and null to apply the usual rules. A
@@ -114,21 +135,6 @@ export interface CheckMetadata {
   ) => Exclude<ChangeVerdict, "refuse"> | null;
   /** Whether the check evaluates paths itself. The verification of a change omits it, because it runs repeatedly. */
   readonly needsPaths?: true;
-  /**
-   * The code of a check that reports a possible symptom of this problem. If there are several such checks,
-   * use the lowest code. The report uses this field to list a cause before its symptom.
-   */
-  readonly leadsTo?: CheckCode;
-  /**
-   * The component of a zone that clears the findings when it applies a pending change. `ProblemTracker` waits for
-   * it, and raises a finding to an error if it remains. A port that the gateways do not move still works, so such a
-   * finding keeps its severity. Only a `ZoneCheck` may set this field.
-   */
-  readonly awaits?: "controller" | "northd" | "gateways";
-  /** Whether the check also runs on database files that lack an IC database, which then appears empty. */
-  readonly worksWithoutIc?: true;
-  /** Whether the check needs the rows of all routing domains. It is skipped if only some domains are selected. */
-  readonly needsAllDomains?: true;
 }
 
 /** A check that runs once, on the IC databases and all loaded zones. */

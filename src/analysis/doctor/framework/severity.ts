@@ -18,7 +18,7 @@ export function assessProblem(
   const { degrades: declared = check.degrades, ...problem } = detection.problem;
   // An invalid value is a mistake even if no path needs it, and write commands must refuse it.
   if (detection.isUnconfirmed)
-    return { ...problem, severity: check.validation === "invalid-input" ? "warning" : "info" };
+    return { ...problem, severity: check.inChange?.validation === "invalid-input" ? "warning" : "info" };
   const severity =
     !isOverdue && findAwaitedCronJob(deployment, check, detection) !== undefined
       ? "warning"

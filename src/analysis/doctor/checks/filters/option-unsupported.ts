@@ -10,7 +10,7 @@ export const optionUnsupported = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "a zone's controller ignores an option that is set",
-  validation: "invalid-input",
+  inChange: { validation: "invalid-input" },
   requires: ["icNb", "icSb"],
   *find(deployment, rawDeployment) {
     for (const zone of rawDeployment.loadedZones.values()) {

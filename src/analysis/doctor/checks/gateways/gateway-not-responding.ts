@@ -10,7 +10,7 @@ export const gatewayNotResponding = defineCheck({
   severity: "error",
   degrades: "redundancy-lost",
   title: "ovn-controller on a gateway is not responding",
-  validation: "skip",
+  inChange: { validation: "skip" },
   *findIn(state, _planned, deployment) {
     const { name: zone, view } = state;
     for (const { name, liveness } of state.liveness.gateways) {

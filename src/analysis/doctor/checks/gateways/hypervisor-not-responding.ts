@@ -9,7 +9,7 @@ export const hypervisorNotResponding = defineCheck({
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "ovn-controller on a hypervisor is not responding",
-  validation: "skip",
+  inChange: { validation: "skip" },
   *findIn(zone, _planned, deployment) {
     const late = listLateHypervisors(deployment, zone);
     const [first] = late;

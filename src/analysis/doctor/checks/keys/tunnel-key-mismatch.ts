@@ -23,7 +23,7 @@ export const tunnelKeyMismatch = defineCheck({
   severity: "error",
   awaits: "northd",
   title: "a transit switch or its port has different tunnel keys in a zone and in IC-SB",
-  validation: "skip",
+  inChange: { validation: "skip" },
   findIn: (zone) => [...findSwitchMismatches(zone), ...findPortMismatches(zone)],
 });
 

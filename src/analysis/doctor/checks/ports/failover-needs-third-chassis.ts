@@ -14,7 +14,7 @@ export const failoverNeedsThirdChassis = defineCheck({
   title: "the surviving gateway of a transit port would have no BFD session",
   stage: "gateways",
   // The simulation of a change does not update the HA chassis groups in SB.
-  validation: "skip",
+  inChange: { validation: "skip" },
   *findIn({ name: zone, view }) {
     const ports = [...view.nb.Logical_Router].flatMap((router) =>
       listInterconnectionPorts(view, router).filter((port) => dependsOnOneGateway(view, router, port)),

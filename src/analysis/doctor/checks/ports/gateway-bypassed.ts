@@ -16,7 +16,7 @@ export const gatewayBypassed = defineCheck({
   // A lower-priority gateway also holds the port briefly after an undrain or a change of priorities, so allow
   // time for the port to move.
   awaits: "gateways",
-  validation: "skip",
+  inChange: { validation: "skip" },
   *findIn({ name: zone, view }) {
     const ports = [...view.nb.Logical_Router]
       .flatMap((router) => listInterconnectionPorts(view, router))

@@ -12,7 +12,7 @@ export const gatewayDrainIncomplete = defineCheck({
   degrades: "failure-foreseeable",
   title: "a drained gateway is still active, or has the highest priority again",
   stage: "gateways",
-  findInChange: findDrainedGatewayUses,
+  inChange: { find: findDrainedGatewayUses },
   *findIn(zone, _planned, deployment) {
     for (const { name, state, ports } of listGatewayDrains(deployment, zone)) {
       // Check IC0416 reports an outdated binding in IC-SB or in another zone.

@@ -13,7 +13,7 @@ export const portAddressUnusable = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "a transit port has an address that no port can use",
-  validation: "invalid-input",
+  inChange: { validation: "invalid-input" },
   requires: ["icNb"],
   *find({ loadedZones, ic: { icNb } }) {
     for (const { name: zone, view } of loadedZones.values())

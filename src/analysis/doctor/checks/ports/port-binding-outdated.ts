@@ -8,7 +8,7 @@ export const portBindingOutdated = defineCheck({
   severity: "error",
   awaits: "controller",
   title: "the new gateway or address of a transit port has not reached other zones",
-  validation: "skip",
+  inChange: { validation: "skip" },
   // If the outdated row is the port's declaration in IC-NB, waiting does not help, because no controller
   // updates that row.
   findIn: reportPortFaults(({ row }) => (row.database === "icNb" ? { pending: [] } : {})),

@@ -10,7 +10,7 @@ export const portNetworkOverlaps = defineCheck({
   subject: "interconnection",
   severity: "info",
   title: "the network of a transit port overlaps another network of its router",
-  validation: "address-conflict",
+  inChange: { validation: "address-conflict" },
   *findIn({ name: zone, view }) {
     for (const router of view.nb.Logical_Router)
       for (const { id, text, transit, other } of listNetworkOverlaps(view, router))

@@ -9,7 +9,7 @@ export const aggregateInvalid = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a route aggregate is invalid and is ignored",
-  validation: "invalid-input",
+  inChange: { validation: "invalid-input" },
   *findIn({ name: zone, view }) {
     const rows = [
       ...[...view.nb.Logical_Router].map((row) => ({ subject: routerRef(row), row })),

@@ -41,7 +41,7 @@ export const aggregateNotUsed = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a router cannot reach the networks that an aggregate suppresses",
-  validation: "lost-paths",
+  inChange: { validation: "lost-paths" },
   requires: ["icNb", "icSb"],
   find: (deployment) =>
     withMemoization(deployment, () => {

@@ -26,7 +26,7 @@ export const aggregateOverlaps = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "an aggregate overlaps another zone's aggregate or network",
-  validation: "lost-paths",
+  inChange: { validation: "lost-paths" },
   requires: ["icSb"],
   find: (deployment) =>
     listTransitDomainRows(deployment).flatMap((domain) => [...findOverlaps(deployment, domain)]),

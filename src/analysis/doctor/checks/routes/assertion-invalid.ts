@@ -9,7 +9,7 @@ export const assertionInvalid = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "an assertion cannot be read, or names a router that does not exist",
-  needsPaths: true,
+  inChange: { needsPaths: true },
   requires: ["icNb", "icSb"],
   *find(deployment) {
     yield* evaluateAssertions(deployment)

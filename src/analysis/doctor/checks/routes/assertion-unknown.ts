@@ -12,9 +12,7 @@ export const assertionUnknown = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "an assertion can be neither proved nor refuted",
-  needsPaths: true,
-  findInChange: findLostProofs,
-  excuse: excuseLostProof,
+  inChange: { needsPaths: true, find: findLostProofs, excuse: excuseLostProof },
   requires: ["icNb", "icSb"],
   find: (deployment) =>
     evaluateAssertions(deployment)

@@ -18,9 +18,11 @@ export const backendUnreachable = defineCheck({
   severity: "warning",
   degrades: "backends-unreachable",
   title: "a load balancer cannot reach or probe a backend in another zone",
-  // A change that only reveals the loss, such as a zone's first attach, must remain possible.
-  validation: "lost-paths",
-  needsPaths: true,
+  inChange: {
+    // A change that only reveals the loss, such as a zone's first attach, must remain possible.
+    validation: "lost-paths",
+    needsPaths: true,
+  },
   *findIn({ name: zone }, _planned, deployment) {
     const losses = groupByKeys(
       findBackendLosses(deployment).filter((loss) => loss.zone === zone),

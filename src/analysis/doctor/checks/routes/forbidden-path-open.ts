@@ -8,8 +8,7 @@ export const forbiddenPathOpen = defineCheck({
   severity: "error",
   reports: "forbidden-paths",
   title: "traffic that an assertion forbids is delivered",
-  needsPaths: true,
-  excuse: excuseAwaitedPeer,
+  inChange: { needsPaths: true, excuse: excuseAwaitedPeer },
   requires: ["icNb", "icSb"],
   find: (deployment) => findViolations(deployment, "unreachable"),
 });

@@ -27,7 +27,7 @@ export const learnedOverConnected = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a learned route overrides a connected network",
-  validation: "local-harm",
+  inChange: { validation: "local-harm" },
   *findIn(zone, _planned, deployment) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {

@@ -19,7 +19,7 @@ export const loadBalancerOnOnePort = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "ovn-northd serves a load balancer on only one of a router's gateway ports",
-  validation: "local-harm",
+  inChange: { validation: "local-harm" },
   *findIn({ name: zone, view }) {
     if (hasBehavior(view, FIXED_BEHAVIOR)) return;
     const { release, certain } = detectNorthdRelease(view);

@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
+import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { isGatewayRouter } from "#core/model/gateways/chassis";
 import { hasGatewayChassis, joinKey, listNatPorts, listRouterPorts, routerRef } from "#core/model/index";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
@@ -11,32 +12,7 @@ export const natRuleIgnored = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "ovn-northd ignores a NAT rule of a router with several gateway ports",
-  validation: "local-harm",
-  *findInChange({ after, diff }) {
-    // A rule keeps applying at a port that the change attaches to a transit switch.
-    const kept = new Set(
-      [...diff.added.values()].map(({ uuid = "", location = "" }) => joinKey(uuid, location)),
-    );
-    for (const {
-      kind,
-      zone,
-      router,
-      name,
-      transitSwitch,
-      uuid = "",
-      location = "",
-    } of diff.removed.values()) {
-      const rule = kind === "nat" ? after.loadedZones.get(zone)?.view.nb.NAT.get(uuid) : undefined;
-      if (rule === undefined || transitSwitch !== undefined || kept.has(joinKey(uuid, location))) continue;
-      yield {
-        zone,
-        severity: "error",
-        text: `router ${router} would stop applying NAT rule ${name}`,
-        rows: [{ database: "nb", table: "NAT", uuid, name: rule.external_ip }],
-        hints: ["set gateway_port on the NAT rule"],
-      };
-    }
-  },
+  inChange: { validation: "local-harm", find: findStoppedRules },
   *findIn({ name: zone, view }) {
     const hasColumn = view.has("nb", "NAT", "gateway_port");
     for (const router of view.nb.Logical_Router) {
@@ -66,4 +42,22 @@ function describeGatewayPortFault(gatewayPort: string | null): string {
   return gatewayPort === null
     ? "the router has several gateway ports, and the rule has no gateway_port"
     : "the rule's gateway_port is not a gateway port of the router";
+}
+
+function* findStoppedRules({ after, diff }: SimulatedChange): Iterable<ChangeFinding> {
+  // A rule keeps applying at a port that the change attaches to a transit switch.
+  const kept = new Set(
+    [...diff.added.values()].map(({ uuid = "", location = "" }) => joinKey(uuid, location)),
+  );
+  for (const { kind, zone, router, name, transitSwitch, uuid = "", location = "" } of diff.removed.values()) {
+    const rule = kind === "nat" ? after.loadedZones.get(zone)?.view.nb.NAT.get(uuid) : undefined;
+    if (rule === undefined || transitSwitch !== undefined || kept.has(joinKey(uuid, location))) continue;
+    yield {
+      zone,
+      severity: "error",
+      text: `router ${router} would stop applying NAT rule ${name}`,
+      rows: [{ database: "nb", table: "NAT", uuid, name: rule.external_ip }],
+      hints: ["set gateway_port on the NAT rule"],
+    };
+  }
 }

@@ -46,11 +46,13 @@ export const nexthopUnreachable = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "the next hop of a static route or a policy does not exist on the transit switch",
-  needsPaths: true,
-  // A write command only warns about a missing next hop that breaks no path. Otherwise, neither of two zones
-  // with static routes to each other could attach first.
-  excuse: ({ paths }) => (paths === undefined ? "warn" : null),
-  findInChange: findLostNexthops,
+  inChange: {
+    needsPaths: true,
+    // A write command only warns about a missing next hop that breaks no path. Otherwise, neither of two zones
+    // with static routes to each other could attach first.
+    excuse: ({ paths }) => (paths === undefined ? "warn" : null),
+    find: findLostNexthops,
+  },
   *findIn({ name: zone, view }, _planned, deployment) {
     for (const router of view.nb.Logical_Router) {
       const missing = listForwardingRules(view, router).flatMap((rule) => {

@@ -28,7 +28,7 @@ export const pathLost = defineCheck({
   title: "a path delivers less traffic than in the baseline",
   reports: "losses",
   worksWithoutIc: true,
-  needsPaths: true,
+  inChange: { needsPaths: true },
   requires: ["icNb", "icSb"],
   find(deployment, _raw, comparison) {
     if (comparison === undefined) return [];

@@ -13,7 +13,7 @@ export const portGroupChanged = defineCheck({
   subject: "tenant",
   severity: "info",
   title: "the ACLs of a port group, or those for single ports, differ from the baseline",
-  needsPaths: true,
+  inChange: { needsPaths: true },
   requires: ["icNb", "icSb"],
   *find(deployment, _raw, comparison) {
     if (comparison === undefined) return;

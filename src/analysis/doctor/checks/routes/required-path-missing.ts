@@ -8,8 +8,7 @@ export const requiredPathMissing = defineCheck({
   severity: "error",
   reports: "required-paths",
   title: "traffic that an assertion requires does not arrive",
-  needsPaths: true,
-  excuse: excuseAwaitedPeer,
+  inChange: { needsPaths: true, excuse: excuseAwaitedPeer },
   requires: ["icNb", "icSb"],
   find: (deployment) => findViolations(deployment, "reachable"),
 });

@@ -32,7 +32,7 @@ export const routeOptionOff = defineCheck({
   confirmedBy: "not-connected",
   title: "a zone does not advertise or learn routes because an option is disabled",
   // Write commands compare the paths before and after the change instead.
-  validation: "skip",
+  inChange: { validation: "skip" },
   *findInUnread(zone, deployment) {
     const port = isPeer(zone) ? findPortWithoutRoutes(zone, deployment) : undefined;
     if (port === undefined) return;

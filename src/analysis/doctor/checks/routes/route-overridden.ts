@@ -25,7 +25,7 @@ export const routeOverridden: DoctorCheck = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a router policy or src-ip route overrides a route to another zone",
-  excuse: (problem) => (isAwaitingKubeOvn(problem) ? "ignore" : null),
+  inChange: { excuse: (problem) => (isAwaitingKubeOvn(problem) ? "ignore" : null) },
   *findIn(zone) {
     for (const router of zone.view.nb.Logical_Router) {
       const diversions = findDiversions(zone.view, router, listTransitRoutes(zone.view, router));

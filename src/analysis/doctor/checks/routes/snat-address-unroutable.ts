@@ -35,19 +35,21 @@ export const snatAddressUnroutable = defineCheck({
   severity: "warning",
   title: "other zones have no route back to a router's SNAT address",
   // Other zones may rely on the untranslated addresses, even if they have a route back.
-  *findInChange({ diff }) {
-    for (const { kind, zone, router, name, transitSwitch, uuid = "" } of diff.added.values()) {
-      if (kind !== "nat" || transitSwitch === undefined) continue;
-      yield {
-        zone,
-        severity: "error",
-        text: `router ${router} would apply NAT rule ${name} to traffic between zones on ${transitSwitch}`,
-        rows: [{ database: "nb", table: "NAT", uuid, name }],
-        hints: [
-          "give the router's external port a gateway chassis, and set it as the gateway_port of the NAT rule",
-        ],
-      };
-    }
+  inChange: {
+    *find({ diff }) {
+      for (const { kind, zone, router, name, transitSwitch, uuid = "" } of diff.added.values()) {
+        if (kind !== "nat" || transitSwitch === undefined) continue;
+        yield {
+          zone,
+          severity: "error",
+          text: `router ${router} would apply NAT rule ${name} to traffic between zones on ${transitSwitch}`,
+          rows: [{ database: "nb", table: "NAT", uuid, name }],
+          hints: [
+            "give the router's external port a gateway chassis, and set it as the gateway_port of the NAT rule",
+          ],
+        };
+      }
+    },
   },
   *findIn({ name: zone, view }, _planned, deployment) {
     if (isDrained(view)) return;

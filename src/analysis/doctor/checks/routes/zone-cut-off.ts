@@ -31,9 +31,11 @@ export const zoneCutOff = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "an attached zone learns no routes, and none of its paths works",
-  // A deployment passes through this state while it is built. Write commands compare the paths instead.
-  validation: "skip",
-  needsPaths: true,
+  inChange: {
+    // A deployment passes through this state while it is built. Write commands compare the paths instead.
+    validation: "skip",
+    needsPaths: true,
+  },
   needsAllDomains: true,
   *findIn(zone, _planned, deployment) {
     const { name, view } = zone;

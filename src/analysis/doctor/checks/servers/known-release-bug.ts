@@ -69,12 +69,15 @@ export const knownReleaseBug = defineCheck({
   title: "a known bug in the zone's OVN release affects this configuration",
   findIn: (zone) => findBugs(zone),
   // Write commands skip the checks of servers, so a new trigger needs its own warning.
-  *findInChange({ current, after }) {
-    for (const zone of after.loadedZones.values()) {
-      const now = current.loadedZones.get(zone.name) ?? zone;
-      const known = new Set([...findBugs(now)].map(({ text }) => text));
-      for (const bug of findBugs(zone, now)) if (!known.has(bug.text)) yield { ...bug, severity: "warning" };
-    }
+  inChange: {
+    *find({ current, after }) {
+      for (const zone of after.loadedZones.values()) {
+        const now = current.loadedZones.get(zone.name) ?? zone;
+        const known = new Set([...findBugs(now)].map(({ text }) => text));
+        for (const bug of findBugs(zone, now))
+          if (!known.has(bug.text)) yield { ...bug, severity: "warning" };
+      }
+    },
   },
 });
 

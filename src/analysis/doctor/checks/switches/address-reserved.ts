@@ -13,9 +13,11 @@ export const addressReserved = defineCheck({
   subject: "interconnection",
   severity: "info",
   title: "a transit port has an address that is reserved for another owner",
-  validation: "address-conflict",
-  // A restored IC-NB brings back the reservations of addresses that ports already have.
-  excuse: (_, { isIcOnly }) => (isIcOnly ? "warn" : null),
+  inChange: {
+    validation: "address-conflict",
+    // A restored IC-NB brings back the reservations of addresses that ports already have.
+    excuse: (_, { isIcOnly }) => (isIcOnly ? "warn" : null),
+  },
   *findIn({ name: zone, view }) {
     for (const port of view.nb.Logical_Router_Port) {
       const router = view.nbIndexes.routerByPort.get(port._uuid);

@@ -16,15 +16,17 @@ export const ruleNotInstalled = defineCheck({
   name: "rule-not-installed",
   subject: "tenant",
   severity: "warning",
-  validation: "lost-paths",
   title: "OVN does not install an ACL or a router policy",
   requires: [],
   find: findUninstalledRules,
-  // Refuse a change after which an installed rule is no longer installed. A comparison of paths would miss
-  // this for a drop rule, because no path is lost when such a rule stops working.
-  *findInChange({ current, after }) {
-    for (const finding of findUninstalledRules(after))
-      if (wasInstalled(current, finding)) yield { ...finding, severity: "error" };
+  inChange: {
+    validation: "lost-paths",
+    // Refuse a change after which an installed rule is no longer installed. A comparison of paths would miss
+    // this for a drop rule, because no path is lost when such a rule stops working.
+    *find({ current, after }) {
+      for (const finding of findUninstalledRules(after))
+        if (wasInstalled(current, finding)) yield { ...finding, severity: "error" };
+    },
   },
 });
 

@@ -11,7 +11,7 @@ export const controllerNotResponding = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a zone's controller is not responding or cannot work",
-  validation: "skip",
+  inChange: { validation: "skip" },
   // No controller can respond without the IC databases.
   requires: ["icNb", "icSb"],
   *find({ zones }) {

@@ -11,7 +11,7 @@ export const controllerNotRunning = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "no controller is running in a zone",
-  validation: "skip",
+  inChange: { validation: "skip" },
   // A zone that runs from cron is judged by its last run (IC0221).
   skipReasonIn: ({ liveness: { activeController, controller } }) =>
     activeController === "cron" ? null : skipIfUnknown("the controller", controller),

@@ -10,7 +10,7 @@ export const cronJobOverdue = defineCheck({
   severity: "warning",
   degrades: "sync-overdue",
   title: "the cron job of a zone has not completed a run in time",
-  validation: "skip",
+  inChange: { validation: "skip" },
   skipReasonIn: ({ liveness: { cronJob } }) =>
     cronJob?.state === "unknown" ? `sync runs from cron ${describeCronJob(cronJob)}` : null,
   *findIn(zone) {

@@ -15,7 +15,7 @@ export const northdBehind = defineCheck({
   awaits: "northd",
   title: "ovn-northd is not working, or has not processed changes in the NB",
   stage: "databases",
-  validation: "skip",
+  inChange: { validation: "skip" },
   skipReasonIn: ({ liveness, view }) =>
     listPendingNorthdRows(view).length > 0 ? null : skipIfUnknown("ovn-northd", liveness.northd),
   *findIn({ name: zone, liveness: { northd } }, { northdRows: missing }) {

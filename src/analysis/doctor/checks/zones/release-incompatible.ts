@@ -32,9 +32,11 @@ export const releaseIncompatible = defineCheck({
   severity: "error",
   degrades: "failure-foreseeable",
   title: "a zone's OVN release is incompatible with another zone, a schema or a feature",
-  // Simulated rows do not show the releases.
-  validation: "skip",
-  findInChange: findReleaseConflicts,
+  inChange: {
+    // Simulated rows do not show the releases.
+    validation: "skip",
+    find: findReleaseConflicts,
+  },
   requires: ["icNb", "icSb"],
   find(deployment) {
     const found = findIncompatibilities({ deployment, mix: detectReleaseMix(deployment), listWrites });

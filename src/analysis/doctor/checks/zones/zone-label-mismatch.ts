@@ -9,7 +9,7 @@ export const zoneLabelMismatch = defineCheck({
   title: "a zone is configured under a name that differs from its NB_Global.name",
   stage: "databases",
   // `az rename` reports this problem itself, with the line of the config file.
-  validation: "skip",
+  inChange: { validation: "skip" },
   requires: [],
   *find({ zones }) {
     for (const zone of zones.values()) {

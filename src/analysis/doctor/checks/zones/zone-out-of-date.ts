@@ -19,7 +19,7 @@ export const zoneOutOfDate = defineCheck({
   severity: "error",
   awaits: "controller",
   title: "a zone has pending changes that its controller has not applied",
-  validation: "skip",
+  inChange: { validation: "skip" },
   *findIn(zone, { changes, diagnostics }, deployment) {
     const { name, row } = zone;
     const { controller } = zone.liveness;

@@ -36,7 +36,7 @@ test.each(EDIT_CASES)(
 
     const refused = errors.filter(({ code }) => code !== undefined).map(({ waiver }) => waiver);
     const missed = problems.filter(({ id, code, severity, paths }) => {
-      const { validation, group, excuse } = getCheck(code);
+      const { group, inChange: { validation, excuse } = {} } = getCheck(code);
       // The paths of a zone that is cut off are not connected, as they are while a deployment is built.
       const breaksPaths = paths !== undefined && code !== zoneCutOff.code;
       const isSimulated = (validation !== "skip" && group !== "servers") || breaksPaths;
@@ -51,7 +51,7 @@ test.each(EDIT_CASES)(
     // Only a rule that compares both states can refuse a change for a reason that doctor does not report.
     const additional = errors.filter(
       ({ code, waiver }) =>
-        code !== undefined && !getCheck(code).findInChange && !problems.some(({ id }) => id === waiver),
+        code !== undefined && !getCheck(code).inChange?.find && !problems.some(({ id }) => id === waiver),
     );
     expect(additional, JSON.stringify(problems.map(({ id }) => id))).toEqual([]);
   },
