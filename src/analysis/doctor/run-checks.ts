@@ -51,6 +51,8 @@ import { describeIcOutage, isUnreachable } from "./shared/zone-liveness.ts";
 import { listDuplicateNamePairs } from "./shared/zones.ts";
 import type { SkippedChecks } from "./skipped-checks.ts";
 import {
+  createSkipRecorder,
+  DUPLICATE_NAME_REASON,
   describeNotLoaded,
   findUnreachableIcDatabase,
   listUncomparedZones,
@@ -58,6 +60,7 @@ import {
   listUnknownDomains,
   listUnknownLosses,
   listUnreadDatabases,
+  SCOPE_REASON,
 } from "./skipped-checks.ts";
 
 /** All checks, sorted by code. */
@@ -166,14 +169,8 @@ export function* inspectInSteps(
       });
     }
   };
-  const skipped = new Map<string, SkippedChecks & { readonly checks: CheckCode[] }>();
   const selected = new Set(checks.map(({ code }) => code));
-  const skip = ({ code }: DoctorCheck, zone: string | null, reason: string, failed: boolean) => {
-    if (!selected.has(code)) return;
-    const key = `${zone ?? ""}\n${reason}`;
-    const known = getOrCreate(skipped, key, () => ({ zone, reason, failed, checks: [] }));
-    if (!known.checks.includes(code)) known.checks.push(code);
-  };
+  const { skip, listSkipped } = createSkipRecorder(selected);
   const planned = new Map<ZoneState, ZoneDryRun>();
   const getZonePlan = (zone: LoadedZone) =>
     getOrCreate(planned, zone, () => putOverdueFirst(zone.name, dryRuns.get(zone), overdue));
@@ -240,6 +237,7 @@ export function* inspectInSteps(
     const canCount = reportsPaths && (groups.length > 0 || hasAllZones());
     const assertions = hasPaths ? yield* evaluateAssertionsInSteps(deployment) : [];
     const icImpact = describeIcOutage(deployment);
+    const skipped = listSkipped();
     const report = {
       problems: detections
         .filter(({ problem }) => selected.has(problem.code))
@@ -250,8 +248,8 @@ export function* inspectInSteps(
       peers,
       ...(icImpact && { icImpact }),
       skipped: [
-        ...skipped.values(),
-        ...(withoutPaths || [...skipped.values()].some(({ failed }) => failed)
+        ...skipped,
+        ...(withoutPaths || skipped.some(({ failed }) => failed)
           ? []
           : listUnreadDatabases(rawDeployment, [...selected])),
         ...(reportsPaths ? listUnknownDomains(deployment, groups) : []),
@@ -331,10 +329,6 @@ function countSelectedLosses(
     [baseline, deployment].every((state) => getTenantSelection(state)?.excludesPaths(paths));
   return countByGrade(losses.filter((loss) => !isOfOtherTenant(loss)));
 }
-
-const SCOPE_REASON = "only some routing domains are selected";
-
-const DUPLICATE_NAME_REASON = `another deployment has the same zone name (${registry.duplicateZoneName.code}), so the owner of its IC-SB rows cannot be determined`;
 
 /** Orders problems by severity. Within one severity, a cause comes before its effects. */
 export function compareProblems(left: DoctorProblem, right: DoctorProblem): number {

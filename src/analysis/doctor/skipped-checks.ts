@@ -2,6 +2,7 @@
 
 import { IC_DATABASES, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import { formatTenant } from "#deployment/domains/tag-tenants";
 import { listRouterTenants } from "#deployment/domains/tenant-domains";
 import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
@@ -33,6 +34,28 @@ export interface SkippedChecks {
    */
   readonly failed: boolean;
   readonly checks: readonly CheckCode[];
+}
+
+/** @internal The reason to skip a check that sets `needsAllDomains`. */
+export const SCOPE_REASON = "only some routing domains are selected";
+
+/** @internal The reason to skip the checks of a zone whose name is not unique. */
+export const DUPLICATE_NAME_REASON = `another deployment has the same zone name (${registry.duplicateZoneName.code}), so the owner of its IC-SB rows cannot be determined`;
+
+/** @internal Groups the skipped checks by zone and reason. Checks that are not selected are omitted. */
+export function createSkipRecorder(selected: ReadonlySet<CheckCode>) {
+  const groups = new Map<string, SkippedChecks & { readonly checks: CheckCode[] }>();
+  const skip = ({ code }: DoctorCheck, zone: string | null, reason: string, failed: boolean) => {
+    if (!selected.has(code)) return;
+    const group = getOrCreate(groups, `${zone ?? ""}\n${reason}`, () => ({
+      zone,
+      reason,
+      failed,
+      checks: [],
+    }));
+    if (!group.checks.includes(code)) group.checks.push(code);
+  };
+  return { skip, listSkipped: (): SkippedChecks[] => [...groups.values()] };
 }
 
 /** @internal Returns the first of the given IC databases that is unavailable. */
