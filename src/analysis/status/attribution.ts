@@ -22,9 +22,10 @@ import { listSelectedMembers } from "#deployment/scope/select-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { createCauseFinder } from "../doctor/causes.ts";
-import type { DoctorProblem } from "../doctor/index.ts";
+import type { DoctorCheck, DoctorProblem } from "../doctor/index.ts";
 import { getProblemState } from "../doctor/index.ts";
-import type { DoctorReport } from "../doctor/run-checks.ts";
+import type { DoctorReport, InspectOptions } from "../doctor/run-checks.ts";
+import { runChecks } from "../doctor/run-checks.ts";
 import type { SkippedChecks } from "../doctor/skipped-checks.ts";
 import { findIntendedSwitch } from "../fixes/former-switches.ts";
 import type { PathGroup } from "../paths/paths.ts";
@@ -143,6 +144,15 @@ function createSelectionTest(deployment: DeploymentState): (transit: string) => 
     return member.kind === "router" ? listNearestTransits(deployment, member) : member.name;
   });
   return (transit) => selected.includes(transit);
+}
+
+/** Runs the checks, and applies `omitOtherTenants` to their report. */
+export function checkSelectedTenants(
+  deployment: DeploymentState,
+  checks: readonly DoctorCheck[],
+  options: InspectOptions,
+): DoctorReport {
+  return omitOtherTenants(deployment, runChecks(deployment, checks, options), options.baseline);
 }
 
 /**

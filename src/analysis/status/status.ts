@@ -42,14 +42,13 @@ import {
   getProblemState,
   groupByCause,
   listFixesWithTrace,
-  runChecks,
 } from "../doctor/index.ts";
 import { BASELINE_OPTIONS } from "../doctor/run-checks.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
 import type { LossCounts, PathCounts } from "../paths/summary.ts";
 import type { AssertionCounts } from "../reachability/index.ts";
 import type { AttributedProblem } from "./attribution.ts";
-import { attributeProblems, omitOtherTenants, selectTransitStatuses } from "./attribution.ts";
+import { attributeProblems, checkSelectedTenants, selectTransitStatuses } from "./attribution.ts";
 import type { ZoneMode } from "./stages.ts";
 import { describeStage, getZoneMode, STATUS_STAGES } from "./stages.ts";
 import type { ZoneVersions } from "./versions.ts";
@@ -157,11 +156,7 @@ export interface DeploymentStatus {
  */
 export function computeStatus(deployment: DeploymentState, options: BaselineOptions = {}): DeploymentStatus {
   requireArguments(arguments, { deployment: DEPLOYMENT, options: BASELINE_OPTIONS });
-  const report = omitOtherTenants(
-    deployment,
-    runChecks(deployment, DOCTOR_CHECKS, options),
-    options.baseline,
-  );
+  const report = checkSelectedTenants(deployment, DOCTOR_CHECKS, options);
   return selectShownStatus(deployment, deriveStatus(deployment, report));
 }
 

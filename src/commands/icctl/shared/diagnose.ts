@@ -1,8 +1,8 @@
 // Reads the databases and runs the checks, for `status` and `doctor`.
 
 import type { DoctorCheck, DoctorReport, Mute, MuteState } from "#analysis/doctor/index";
-import { applyMutes, confirmProblems, runChecks } from "#analysis/doctor/index";
-import { omitOtherTenants } from "#analysis/status/attribution";
+import { applyMutes, confirmProblems } from "#analysis/doctor/index";
+import { checkSelectedTenants, omitOtherTenants } from "#analysis/status/attribution";
 import { getCommandClock } from "#commands/shared/command-clock";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { getResponseTimeout } from "#core/connection/timeouts";
@@ -37,10 +37,7 @@ export async function readAndDiagnose(
   const hideMuted = (report: DoctorReport) => applyMutes(report, mutes, new Date());
   const { deployment: first, baseline, readAgain } = await readWithBaseline(options);
   if (options.from !== undefined)
-    return {
-      deployment: first,
-      ...hideMuted(omitOtherTenants(first, runChecks(first, checks, { verbose, baseline }), baseline)),
-    };
+    return { deployment: first, ...hideMuted(checkSelectedTenants(first, checks, { verbose, baseline })) };
   const { deployment, report } = await confirmProblems(first, {
     checks,
     verbose,
