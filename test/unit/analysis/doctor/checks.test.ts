@@ -7,7 +7,9 @@ import type { DoctorProblem } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { deriveStatus } from "#analysis/status/status";
+import { shellQuote } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
+import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
 import { expectJsonDefinition } from "#test/harness/json-output";
@@ -17,9 +19,20 @@ import type { FixtureMutation } from "./cases/mutations.ts";
 import { listFindings } from "./cases/mutations.ts";
 import { addHosts } from "./cases/ports.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
+import { addProbeRoutes, changesForwarding, listAdmittedRoutes } from "./fix-judges.ts";
 
-const findProblems = (fixture: DeploymentFixture): readonly DoctorProblem[] =>
-  runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS, { verbose: true }).problems;
+interface Diagnosis {
+  readonly dumps: DeploymentDumps;
+  readonly deployment: DeploymentState;
+  readonly problems: readonly DoctorProblem[];
+}
+
+function diagnose(dumps: DeploymentDumps): Diagnosis {
+  const deployment = new DeploymentState(dumps);
+  return { dumps, deployment, problems: runChecks(deployment, DOCTOR_CHECKS, { verbose: true }).problems };
+}
+
+const findProblems = ({ dumps }: DeploymentFixture) => diagnose(dumps).problems;
 
 function buildFixture(mutate: FixtureMutation): DeploymentFixture {
   const fixture = new DeploymentFixture();
@@ -27,14 +40,16 @@ function buildFixture(mutate: FixtureMutation): DeploymentFixture {
   return fixture;
 }
 
-const problemsByMutation = new Map<FixtureMutation, readonly DoctorProblem[]>();
+const diagnosesByMutation = new Map<FixtureMutation, Diagnosis>();
 
-/** Returns the problems of a case. Several tests examine them, so the checks run only once per case. */
-function getCaseProblems(mutate: FixtureMutation): readonly DoctorProblem[] {
-  const problems = problemsByMutation.get(mutate) ?? findProblems(buildFixture(mutate));
-  problemsByMutation.set(mutate, problems);
-  return problems;
+/** Diagnoses a case once. Other files run in other workers, so a test of every case's findings belongs here. */
+function diagnoseCase(mutate: FixtureMutation): Diagnosis {
+  const diagnosis = diagnosesByMutation.get(mutate) ?? diagnose(buildFixture(mutate).dumps);
+  diagnosesByMutation.set(mutate, diagnosis);
+  return diagnosis;
 }
+
+const getCaseProblems = (mutate: FixtureMutation) => diagnoseCase(mutate).problems;
 
 /** Formats a fix as `az1: ovn-nbctl ...`. Appends `?` if the fix has a placeholder or condition. */
 function formatFix({ zone, argv, placeholders, condition }: Fix): string {
@@ -89,7 +104,7 @@ test("every upper-case word in a command is a placeholder, and such a command ha
 });
 
 test.each(CASES)("status is not healthier than doctor for $code (case %$)", ({ mutate }) => {
-  const deployment = new DeploymentState(buildFixture(mutate).dumps);
+  const { deployment } = diagnoseCase(mutate);
   const report = runChecks(deployment, DOCTOR_CHECKS);
   const { zones, ic } = deriveStatus(deployment, report);
   for (const { zone, severity, code } of report.problems) {
@@ -99,6 +114,44 @@ test.each(CASES)("status is not healthier than doctor for $code (case %$)", ({ m
     if (severity === "warning" && degrades !== undefined) expect(state, code).not.toBe("healthy");
   }
 });
+
+const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g;
+
+/** Inverts the digits of every UUID, which also reverses the order of the references in a set. */
+function invertUuids(text: string): string {
+  const invertDigit = (digit: string) => (15 - Number.parseInt(digit, 16)).toString(16);
+  return text.replace(UUID, (uuid) => uuid.replace(/[\da-f]/g, invertDigit));
+}
+
+/** These checks report rows that share a name, which only a UUID distinguishes. */
+const DUPLICATE_NAME_CODES = ["IC0301", "IC0302"];
+
+test.each(CASES)(
+  "the identities of $code survive the recreation of all rows (case %$)",
+  ({ code, mutate }) => {
+    const { dumps, problems } = diagnoseCase(mutate);
+    const identities = problems.map(({ id }) => id).sort();
+    const recreated = diagnose(JSON.parse(invertUuids(JSON.stringify(dumps)))).problems;
+    expect(recreated.map(({ id }) => invertUuids(id)).sort()).toEqual(identities);
+    if (!DUPLICATE_NAME_CODES.includes(code)) expect(identities.join(" ")).not.toMatch(UUID);
+    expect(shellQuote(identities)).toBe(identities.join(" "));
+    expect(identities.join(" ")).not.toContain(",");
+  },
+);
+
+test.each(CASES)(
+  "no command for $code admits a route, or changes forwarding for a warning (case %$)",
+  ({ mutate }) => {
+    const fixture = buildFixture(mutate);
+    const { deployment, problems } = diagnoseCase(mutate);
+    const { dumps } = fixture.has("ic.sb", "Availability_Zone", "az2") ? addProbeRoutes(fixture) : fixture;
+    for (const { severity, fix: commands } of problems)
+      for (const fix of commands) {
+        expect(listAdmittedRoutes(dumps, fix), fix.argv.join(" ")).toEqual([]);
+        if (severity !== "error") expect(changesForwarding(deployment, fix), fix.argv.join(" ")).toBe(false);
+      }
+  },
+);
 
 const AUTOMATIC_CASES = CASES.filter(({ isAutomatic }) => isAutomatic);
 

@@ -1,13 +1,9 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, formatIdentity, runChecks } from "#analysis/doctor/index";
-import { shellQuote } from "#core/util/printable";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { CASES } from "./cases/all.ts";
 import type { FixtureMutation } from "./cases/mutations.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
-
-const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g;
 
 function buildDumps(mutate: FixtureMutation): DeploymentDumps {
   const fixture = new DeploymentFixture();
@@ -19,28 +15,6 @@ function listIdentities(dumps: DeploymentDumps): string[] {
   const { problems } = runChecks(new DeploymentState(dumps), DOCTOR_CHECKS, { verbose: true });
   return problems.map(({ id }) => id).sort();
 }
-
-/** Inverts the digits of every UUID, which also reverses the order of the references in a set. */
-function invertUuids(text: string): string {
-  const invertDigit = (digit: string) => (15 - Number.parseInt(digit, 16)).toString(16);
-  return text.replace(UUID, (uuid) => uuid.replace(/[\da-f]/g, invertDigit));
-}
-
-/** These checks report rows that share a name, which only a UUID distinguishes. */
-const DUPLICATE_NAME_CODES = ["IC0301", "IC0302"];
-
-test.each(CASES)(
-  "the identities of $code survive the recreation of all rows (case %$)",
-  ({ code, mutate }) => {
-    const dumps = buildDumps(mutate);
-    const identities = listIdentities(dumps);
-    const recreated = listIdentities(JSON.parse(invertUuids(JSON.stringify(dumps))));
-    expect(recreated.map(invertUuids).sort()).toEqual(identities);
-    if (!DUPLICATE_NAME_CODES.includes(code)) expect(identities.join(" ")).not.toMatch(UUID);
-    expect(shellQuote(identities)).toBe(identities.join(" "));
-    expect(identities.join(" ")).not.toContain(",");
-  },
-);
 
 const setRouterOption =
   (option: string) =>
