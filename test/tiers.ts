@@ -39,6 +39,7 @@ const FAST_TIER = [
 const TOO_SLOW = [
   "packages/ovsdb-client-ts/test/relays/relay-manager.test.ts",
   "test/unit/analysis/absent-databases.test.ts",
+  "test/unit/analysis/doctor/path-lost.test.ts",
   "test/unit/analysis/doctor/platforms.test.ts",
   "test/unit/analysis/loss-agreement.test.ts",
   "test/unit/analysis/monitoring/incremental-health.test.ts",
@@ -47,9 +48,12 @@ const TOO_SLOW = [
   "test/unit/analysis/reachability/meshes.test.ts",
   "test/unit/analysis/reachability/traffic-classes.test.ts",
   "test/unit/analysis/repeated-rows.test.ts",
+  "test/unit/core/sync/scheduler/liveness.test.ts",
   "test/unit/deployment/scope/interconnection.test.ts",
   "test/unit/deployment/scope/scope-tracker.test.ts",
   "test/unit/deployment/scope/select-domains.test.ts",
+  "test/unit/operations/pipeline/plan/joins.test.ts",
+  "test/unit/operations/pipeline/plan/refusals.test.ts",
 ];
 
 /**

@@ -3,7 +3,7 @@
 #
 #   scripts/test/run.sh SUITE [VITEST-ARGUMENT...]
 #
-#   check       the checks (types, lint, import rules, dead code) and the unit tests; installs nothing
+#   check       the checks (types, lint, import rules, dead code) and the fast tier's unit tests; installs nothing
 #   fast        the checks and the fast tier (see test/tiers.ts)
 #   remainder   the tests that the fast tier omits
 #   all         the checks and both tiers
@@ -23,8 +23,11 @@ export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
 
 suite=${1-}
 shift
-export OVSDB_TEST_TIER=all
-[[ $suite != fast && $suite != remainder ]] || OVSDB_TEST_TIER=$suite
+case $suite in
+  check | fast) export OVSDB_TEST_TIER=fast ;;
+  remainder) export OVSDB_TEST_TIER=remainder ;;
+  *) export OVSDB_TEST_TIER=all ;;
+esac
 for word; do
   [[ $word == -* ]] || OVSDB_TEST_TIER=all
 done
