@@ -108,7 +108,7 @@ case $suite in
     ;;
 esac
 if [[ $suite =~ ^(check|fast|all)$ ]]; then
-  begin types scripts/check-types.sh
+  begin types scripts/lint/check-types.sh
   begin lint biome ci --colors=off --error-on-warnings .
   # SWC, the parser of depcruise, would unpack itself in the home directory.
   begin "import rules" env XDG_CACHE_HOME="$outputs" depcruise src packages/*/src

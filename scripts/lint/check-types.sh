@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Type-checks the repository. Multiple checkers would duplicate most of the work.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 # The compiler is written in Go. Collecting garbage less often saves a fifth of its CPU time.
 export GOGC=400
 status=0
