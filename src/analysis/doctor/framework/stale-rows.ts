@@ -3,6 +3,7 @@ import { syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/diagnostics/faults";
 import type { DatabaseName, RowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys } from "#core/util/group-by";
 import type { Fix } from "#core/util/problem";
 import { formatNameList } from "#core/util/summarize-names";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -39,6 +40,11 @@ export interface StaleRowKind {
   readonly isShared?: boolean;
   /** Selects the rows to report. Default: all. */
   readonly filterRows?: (rows: readonly RowRef[], zone: LoadedZone, deployment: DeploymentState) => RowRef[];
+  /** Overrides the defaults for the rows that the zone's own controller never deletes. */
+  readonly assessLeftovers?: (
+    rows: readonly RowRef[],
+    zone: LoadedZone,
+  ) => Pick<Finding, "severity" | "faults">;
   /** Returns the commands that delete a row. */
   readonly remove: (row: RowRef, zone: LoadedZone, deployment: DeploymentState) => readonly Fix[];
 }
@@ -55,17 +61,28 @@ export function isStaleRowDeletion({ database, table, action }: PlannedRowChange
  */
 const MAX_LISTED_ROWS = 20;
 
-/** Reports the stale rows of one kind. A row is stale if the zone's controller would delete it. */
+/**
+ * Reports the stale rows of one kind. A row is stale if this project's controller would delete it. The *leftovers*,
+ * which the zone's own controller never deletes, have a separate finding, because waiting cannot clear it.
+ */
 export function* findStaleRows(
-  { table, what, why, isShared = false, filterRows, remove }: StaleRowKind,
+  kind: StaleRowKind,
   zone: LoadedZone,
   { changes }: ZoneDryRun,
   deployment: DeploymentState,
 ): Iterable<Finding> {
+  const deletions = changes.filter((change) => change.table === kind.table && isStaleRowDeletion(change));
+  for (const [isLeftover, own] of groupByKeys(deletions, (change) => [isOvnLeftover(zone, change)]))
+    yield* reportDeletions(kind, zone, { deletions: own, isLeftover }, deployment);
+}
+
+function* reportDeletions(
+  { table, what, why, isShared = false, filterRows, assessLeftovers, remove }: StaleRowKind,
+  zone: LoadedZone,
+  { deletions, isLeftover }: { deletions: readonly PlannedRowChange[]; isLeftover: boolean },
+  deployment: DeploymentState,
+): Iterable<Finding> {
   const database = STALE_ROW_TABLES[table];
-  const deletions = changes.filter(
-    (change) => change.action === "delete" && change.database === database && change.table === table,
-  );
   const all = deletions.map(({ uuid, name }): RowRef => ({ database, table, uuid: uuid ?? "", name }));
   const rows = all.length > 0 && filterRows !== undefined ? filterRows(all, zone, deployment) : all;
   if (rows.length === 0) return;
@@ -73,17 +90,13 @@ export function* findStaleRows(
   const own = deletions.filter(({ uuid }) => stale.has(uuid ?? ""));
   const names = formatNameList(rows.map(({ name }) => name));
   const several = what.endsWith("switch") ? `${what}es` : what === "chassis" ? what : `${what}s`;
-  // Waiting cannot clear the finding if the controller leaves one of the rows behind.
-  const pending = own.some((change) => isOvnLeftover(zone, change))
-    ? []
-    : own.map((change) => getChangeKey(zone.name, change));
   yield {
     zone: isShared ? null : zone.name,
     text: `${isShared ? "IC-SB" : `zone ${zone.name}`} has ${formatCountedNoun(rows.length, what, several)} ${why}: ${names}`,
     rows: rows.slice(0, MAX_LISTED_ROWS),
-    key: [table],
-    pending,
-    faults: pending.length === 0 ? [] : [createLagId(zone.name)],
+    key: isLeftover ? [table, "leftover"] : [table],
+    pending: isLeftover ? [] : own.map((change) => getChangeKey(zone.name, change)),
+    ...(isLeftover ? assessLeftovers?.(rows, zone) : { faults: [createLagId(zone.name)] }),
     fix:
       rows.length > MAX_LISTED_ROWS
         ? [syncOnceFix(zone.name)]

@@ -9,6 +9,7 @@ import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanat
 import { detectController } from "#deployment/state/controller-release";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
+import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { nbUuid, setPortOptions, setZoneOptions } from "./cases/mutations.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
 
@@ -75,6 +76,72 @@ test("reports a learned route that remains after its network was deleted", () =>
   expect(explain(fixture)).toBe(
     "10.0.2.0/24 is not advertised by any zone. A learned route to it remains on az1/lr1.",
   );
+});
+
+/** Moves the attachment of az1 to a new router. lr1 keeps its learned route, and gets a default route to that router. */
+function detachBehindNewRouter(): DeploymentFixture {
+  const link = (name: string, peer: string, n: number) => ({
+    name,
+    peer,
+    mac: `aa:aa:aa:aa:09:0${n}`,
+    networks: [`100.64.0.${n}/30`],
+  });
+  return createDeploymentWithVms(buildOvnDeployment("26.03.1"))
+    .add("az1.nb", "Logical_Router_Port", link("down", "up", 1), link("up", "down", 2))
+    .add(
+      "az1.nb",
+      "Logical_Router_Static_Route",
+      { _uuid: "default", ip_prefix: "0.0.0.0/0", nexthop: "100.64.0.1" },
+      { _uuid: "in", ip_prefix: "10.0.1.0/24", nexthop: "100.64.0.2" },
+      { _uuid: "out", ip_prefix: "10.0.2.0/24", nexthop: "169.254.100.2" },
+    )
+    .add("az1.nb", "Logical_Router", {
+      name: "edge",
+      ports: ["lr1-ts1", "down"],
+      static_routes: ["in", "out"],
+    })
+    .set("az1.nb", "Logical_Router", "lr1", {
+      ports: ["lr1-ls1", "up"],
+      static_routes: ["10.0.2.1/24", "default"],
+    })
+    .set("ic.sb", "Port_Binding", "ts1-az1", {
+      external_ids: { "router-id": nbUuid("Logical_Router", "edge") },
+    });
+}
+
+const listStaleRoutes = (fixture: DeploymentFixture) =>
+  diagnose(fixture).filter(({ code }) => code === "IC0701");
+
+test("a learned route that OVN leaves on a detached router is a warning that does not degrade", () => {
+  expect(
+    listStaleRoutes(detachBehindNewRouter()).map(({ severity, degrades }) => [severity, degrades]),
+  ).toEqual([["warning", undefined]]);
+});
+
+test("a learned route that OVN leaves on a detached router is an error if it breaks a path", () => {
+  const fixture = detachBehindNewRouter()
+    .add("az1.nb", "Logical_Router_Port", {
+      name: "old",
+      mac: "aa:aa:aa:aa:09:09",
+      networks: ["169.254.100.9/24"],
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1", "up", "old"] });
+  expect(listStaleRoutes(fixture)).toMatchObject([{ severity: "error", paths: { count: 2 } }]);
+});
+
+test("the routes of a detached router do not lower the severity of an attached router's stale route", () => {
+  const fixture = detachBehindNewRouter()
+    .add("az1.nb", "Logical_Router_Static_Route", {
+      _uuid: "withdrawn",
+      ip_prefix: "10.0.9.0/24",
+      nexthop: "169.254.100.2",
+      external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", "withdrawn") },
+    })
+    .set("az1.nb", "Logical_Router", "edge", { static_routes: ["in", "out", "withdrawn"] });
+  expect(listStaleRoutes(fixture)).toMatchObject([
+    { severity: "error", text: expect.stringContaining("10.0.9.0/24") },
+    { severity: "warning", text: expect.stringContaining("10.0.2.0/24") },
+  ]);
 });
 
 test("accepts a second copy of a learned route only under OVN's controller", () => {

@@ -6,6 +6,8 @@ import { evaluateAdvertising, listFailedRules } from "#analysis/explain/index";
 import { deleteRouteFix } from "#analysis/fixes/automatic-fixes";
 import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
+import type { FaultId } from "#core/model/diagnostics/faults";
+import { createFaultId } from "#core/model/diagnostics/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findRoutersByStaticRoute, listRouterPorts, memoizeByIdentity, networkKey } from "#core/model/index";
 import { hasAdjacentPort, resolveNexthop, selectOutputPort } from "#core/model/routing/next-hops";
@@ -37,6 +39,11 @@ const LEARNED_ROUTES: StaleRowKind = {
       zone,
       deployment,
     ),
+  // Every detach leaves these routes under OVN's controller. They become an error if a path stops at their port.
+  assessLeftovers: (rows, zone) => ({
+    severity: "warning",
+    faults: [...new Set(rows.flatMap((row) => listDeadEnds(zone, row)))],
+  }),
   remove: ({ uuid }, { name, view }, deployment) => {
     const route = view.nb.Logical_Router_Static_Route.get(uuid);
     if (route === undefined) return [];
@@ -53,6 +60,15 @@ const LEARNED_ROUTES: StaleRowKind = {
     ];
   },
 };
+
+/** Lists the faults at which a packet stops if it follows a route of a detached router. */
+function listDeadEnds({ name, view }: LoadedZone, { uuid }: RowRef): FaultId[] {
+  const route = view.nb.Logical_Router_Static_Route.get(uuid);
+  if (route === undefined) return [];
+  return findRoutersByStaticRoute(view, route)
+    .flatMap((router) => selectOutputPort(listRouterPorts(view, router), route) ?? [])
+    .map((port) => createFaultId("no-switch-port", name, port._uuid));
+}
 
 /**
  * Returns whether a port in IC-SB or in the zone's NB has a route's next hop address. Such a route may still
