@@ -197,23 +197,23 @@ function assessService(
   { view, router }: LaterOwner,
   hasLostOnlyVips: boolean,
 ): EndState {
-  // Ignore the entries without a protocol. These are SNAT rules, which accept no requests and only translate
-  // the replies to their address.
-  const remaining =
-    (router &&
-      getServices(view, router)
-        .get(key)
-        ?.filter(({ protocol }) => protocol)) ??
-    [];
-  const missing = (getServices(owner.view, owner.router).get(key) ?? []).filter(
-    ({ text, protocol }) =>
-      protocol && !remaining.some((vip) => vip.text === text && vip.protocol === protocol),
+  const remaining = router ? listActiveServices(view, router, key) : [];
+  const missing = listActiveServices(owner.view, owner.router, key).filter(
+    ({ text, protocol }) => !remaining.some((vip) => vip.text === text && vip.protocol === protocol),
   );
   if (missing.length === 0 || (remaining.length > 0 && !hasLostOnlyVips)) return "present";
   const detached = listDetachedLoadBalancers(owner, { view, router }).find(({ vips }) =>
     missing.some(({ text }) => vips.has(text)),
   );
   return detached ? { zone, row: loadBalancerRef(detached) } : "retired";
+}
+
+/**
+ * Lists the VIPs and NAT rules that accept requests for an address. This omits a VIP with an empty list of backends,
+ * and an SNAT rule, which has no protocol and only translates replies.
+ */
+function listActiveServices(view: ZoneView, router: LogicalRouter, key: string) {
+  return (getServices(view, router).get(key) ?? []).filter(({ protocol, isIdle }) => protocol && !isIdle);
 }
 
 /** Lists the load balancers that still exist, but that the router no longer has. */

@@ -52,7 +52,7 @@ export class LossGrader {
       // unknown.
       if (change.effect === "unknown" || (states.includes("unknown") && !isDamaged))
         return [withGrade("unknown")];
-      if (isTotal) return [withGrade("closed")];
+      if (isTotal) return [withGrade(endsAtStoppedVms(this.#states, change) ? "removed" : "closed")];
       const smaller = remaining.some(isUnknown) ? "unknown" : "narrowed";
       if (pair.partialLoss === undefined) return [withGrade(smaller)];
       return divideByExtent(pair.partialLoss, sources, destinations).map((part) =>
@@ -105,6 +105,17 @@ export class LossGrader {
 }
 
 const indexEnds = memoizeByIdentity(({ ends }: EndGroup) => new Map(ends.map((end) => [end.network, end])));
+
+/**
+ * Checks whether traffic is lost only because the VMs that are its next hops have stopped. Stopping such a VM must not
+ * be more severe than deleting its route.
+ */
+function endsAtStoppedVms([, after]: ComparedStates, { causes }: ReachabilityChange): boolean {
+  const isStoppedVm = ({ cause, zone, row }: PathCause) =>
+    cause === "port-not-bound" &&
+    after.loadedZones.get(zone)?.view.nb.Logical_Switch_Port.get(row?.uuid)?.type === "";
+  return causes.length > 0 && causes.every(isStoppedVm);
+}
 
 /**
  * Selects the causes to report for a closed path. A rule for a single port is omitted if a broader rule stops

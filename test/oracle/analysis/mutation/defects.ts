@@ -76,8 +76,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     title: "a closed path that is graded as narrowed",
     file: "src/analysis/reachability/losses/grader.ts",
-    original: 'withGrade("closed")',
-    replacement: 'withGrade("narrowed")',
+    original: '"removed" : "closed"',
+    replacement: '"removed" : "narrowed"',
     caughtBy: "underrated",
   },
   {

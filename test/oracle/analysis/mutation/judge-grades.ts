@@ -3,7 +3,13 @@ import type { LossGrade } from "#analysis/paths/paths";
 import { listGrades } from "./judge.ts";
 import type { WorkingFlow } from "./mutation-testbed.ts";
 import type { MutationRecording } from "./record-mutation.ts";
-import { hasDynamicEnd, hasRemovedAttachment, hasRemovedEnd, hasRetiredEnd } from "./removed-networks.ts";
+import {
+  hasDynamicEnd,
+  hasIdleVip,
+  hasRemovedAttachment,
+  hasRemovedEnd,
+  hasRetiredEnd,
+} from "./removed-networks.ts";
 
 /** From the least severe report to the most severe one. */
 const GRADES: readonly LossGrade[] = ["retired", "narrowed", "removed", "closed"];
@@ -14,7 +20,7 @@ export function getRequiredGrade(
   flow: WorkingFlow,
 ): Exclude<LossGrade, "unknown"> {
   const { before, after, narrowed } = recording;
-  if (hasRetiredEnd(before, after, flow)) return "retired";
+  if (hasRetiredEnd(before, after, flow) || hasIdleVip(after, flow)) return "retired";
   if (narrowed.includes(flow)) return "narrowed";
   // A routing protocol can withdraw a route without an operator, so that is not a removal.
   const isWithdrawn = hasDynamicEnd(before, flow) && !hasDynamicEnd(after, flow);

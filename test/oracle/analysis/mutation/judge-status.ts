@@ -28,6 +28,7 @@ import { hasIdleVip, hasRedirectedEnd, hasRemovedEnd, hasUndeclaredEnd } from ".
 export const STATUS_MISSES = {
   "loss-accepted": "a path is lost, but the status with a baseline reports less than its grade requires",
   underrated: "the rows and the packets require a more severe grade",
+  overrated: "a VIP has an empty list of backends, but its path is not retired",
   "outage-healthy": "a path is lost, but the status without a baseline is healthy",
   "error-not-failed": "a path is lost and the status has an error, but nothing has failed",
   "false-fault": "no path is lost, but the state is lowered without a listed defect",
@@ -125,7 +126,11 @@ function judgeBaseline(
     return !(unknown.includes(flow) && grade !== "retired" ? isLowered : isReported[grade]);
   });
   const underrated = lost.filter((flow) => !unknown.includes(flow) && isUnderrated(recording, flow));
+  const overrated = lost
+    .filter((flow) => hasIdleVip(recording.after, flow))
+    .filter((flow) => !listGrades(recording.before, recording.after, flow).includes("retired"));
   return [
+    ...reportFlows("overrated", run, recording, overrated),
     ...reportFlows("loss-accepted", run, recording, accepted),
     ...reportFlows("underrated", run, recording, underrated),
   ];

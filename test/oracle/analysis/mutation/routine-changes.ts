@@ -80,6 +80,15 @@ export const ROUTINE_CHANGES: readonly RoutineChange[] = [
     title: "a transit port with new addresses",
     steps: [[`az2 set Logical_Router_Port lr2-ts1 networks='"169.254.1.20/24","fd99:1::20/64"'`]],
   },
+  {
+    title: "a service that is scaled to zero",
+    grade: "retired",
+    steps: [[`az1 set Load_Balancer web 'vips:"10.1.8.5:80"=""'`]],
+  },
+  {
+    title: "a service that is scaled up from zero",
+    steps: [["az1 --may-exist lb-add web 10.1.8.5:80 10.1.1.10:80 tcp"]],
+  },
   { title: "a deleted load balancer", grade: "retired", steps: [["az1 lb-del web"]] },
   {
     title: "a network that is deleted with its VM",

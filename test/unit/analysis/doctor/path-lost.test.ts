@@ -89,6 +89,21 @@ test.each(["169.254.100.77", "192.0.2.1"])(
   },
 );
 
+test.each([
+  ["no ACL", withRoutedNetwork],
+  ["an ACL for one port", () => addAcl(withRoutedNetwork(), "tcp.dst == 23")],
+])("a route whose next-hop VM has stopped is removed, on a switch with %s", (_, build) => {
+  const now = build().set("az2.sb", "Port_Binding", "vm2", { chassis: null });
+  expect(findLosses(now, build()).problems).toMatchObject([
+    { zone: "az2", severity: "warning", grade: "removed", text: expect.stringContaining("vm2 is not bound") },
+  ]);
+});
+
+test("a route whose next-hop VM has a disabled port is closed", () => {
+  const now = withRoutedNetwork().set("az2.nb", "Logical_Switch_Port", "vm2", { enabled: false });
+  expect(findLosses(now, withRoutedNetwork()).problems).toMatchObject([{ grade: "closed" }]);
+});
+
 test("a route that follows its network to another zone is not a loss", () => {
   const moved = setRoutes(setNexthop("169.254.100.1"), "keep", {
     ip_prefix: "172.16.1.0/24",
@@ -343,6 +358,34 @@ test.each([
   ["loses all VIPs", withLoadBalancer([]), { retired: 1 }],
 ])("the path to a load balancer that %s has its own grade", (_, now, counts) => {
   expect(findLosses(now, withLoadBalancer([80, 443])).losses).toMatchObject({ closed: 0, ...counts });
+});
+
+test.each([
+  ["one port", { "10.0.8.1:80": "" }],
+  ["all ports", { "10.0.8.1:80": "", "10.0.8.1:443": "" }],
+])("a VIP with an empty list of backends on %s is retired", (_, vips) => {
+  const now = withLoadBalancer([80, 443]).set("az2.nb", "Load_Balancer", "web", { vips });
+  expect(findLosses(now, withLoadBalancer([80, 443]))).toMatchObject({ ...NO_LOSS, losses: { retired: 1 } });
+});
+
+test("a VIP whose only backend fails its health check is closed", () => {
+  const withBackend = (status: string) =>
+    withLoadBalancer([80])
+      .add("az2.nb", "Load_Balancer_Health_Check", { _uuid: "check", vip: "10.0.8.1:80" })
+      .set("az2.nb", "Load_Balancer", "web", {
+        health_check: ["check"],
+        ip_port_mappings: { "10.0.2.10": "vm2:10.0.2.250" },
+      })
+      .add("az2.sb", "Service_Monitor", {
+        ip: "10.0.2.10",
+        port: 80,
+        protocol: "tcp",
+        logical_port: "vm2",
+        status,
+      });
+  expect(findLosses(withBackend("offline"), withBackend("online")).problems).toMatchObject([
+    { grade: "closed", severity: "error" },
+  ]);
 });
 
 const DENY: AclRule = ["drop", "outport == @sg && ip"];
