@@ -1,6 +1,6 @@
 /**
  * The incompatible pairs of releases. `doctor`, the validation of changes and the upgrade plan evaluate the same
- * table. The versions that have each behavior are in `deployment/release-table.ts`.
+ * table. The versions that have each behavior are in `core/model/releases/release-table.ts`.
  */
 
 import type { ZoneView } from "#core/model/index";

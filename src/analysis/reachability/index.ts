@@ -17,9 +17,10 @@
  *   trace stands for many; `reachability.ts` lists the mechanisms, and `../trace/index.ts` the rules on which
  *   they rely. The tests compare the results with `test/harness/analysis/every-pair.ts`, which traces every pair
  *   of networks separately.
- * - Only `compareReachability` and `predictReachability` compare the paths of two states, so that all commands
+ * - Only `compareReachability` and `predictReachability` grade the paths of two states, so that all commands
  *   judge a lost path alike. Both use the rules in `losses`, and `doctor` adds the row that has changed.
  *   `monitor` has no rules of its own: it keeps the earlier rows, and makes the same comparison.
+ *   `findFailoverLosses` assigns no grades: it reports only the paths that become broken or unknown.
  */
 
 // The paths of one state.
