@@ -172,10 +172,9 @@ export class WebApp {
         : topology,
     );
     this.#search.search = new TopologySearch(this.#topologyIndex);
-    const { timestamp, changes } = topology;
+    const { timestamp } = topology;
     this.#footer.replaceChildren(
       ...(timestamp === null ? [] : [h("span", {}, `As of ${formatUtcDate(timestamp)}`)]),
-      ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "Changes")]),
       renderLink({ view: "findings", code: null }, "Findings"),
       h(
         "span",

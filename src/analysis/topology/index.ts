@@ -6,7 +6,6 @@ export type {
   TopologyPort,
   TransitDatapath,
 } from "./model.ts";
-export { overlayTopologies } from "./overlay.ts";
 export {
   describeActiveGateway,
   describeStandbyGateways,

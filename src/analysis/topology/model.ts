@@ -2,21 +2,16 @@
 
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { DoctorProblem } from "../doctor/index.ts";
-import type { ResourceDiff } from "../events/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
 import type { PathNetwork, PathVerdict } from "../paths/paths.ts";
 import type { NextStep } from "../status/next-steps.ts";
 import type { HealthState, StageResult } from "../status/status.ts";
 import type { DeploymentVerdict } from "../status/verdict.ts";
 
-/** How an element differs from an earlier topology. */
-export type TopologyChangeKind = "added" | "removed" | "changed";
-
 /** The members that all elements of a `Topology` have. */
 export interface TopologyElement {
   /** Indexes into `Topology.problems`. */
   readonly problems: readonly number[];
-  readonly change?: TopologyChangeKind;
 }
 
 /** An interconnection gateway of a zone. */
@@ -121,7 +116,6 @@ export interface TransitRoute {
   readonly ruleChain: number | null;
   /** The results at the receiving routers, in the zones whose databases are available. */
   readonly outcomes: readonly LearnOutcome[];
-  readonly change?: TopologyChangeKind;
 }
 
 /** An ordered list of rule evaluation results. Routes that have the same results share one list. */
@@ -173,14 +167,6 @@ export interface ViolatedAssertion {
   readonly text: string;
 }
 
-/** The differences from an earlier topology. */
-export interface TopologyChanges {
-  /** The timestamp of the earlier topology. */
-  readonly since: string | null;
-  readonly differences: readonly ResourceDiff[];
-  readonly unknown: readonly string[];
-}
-
 /** The zones, transit switches, transit routers and routes of a deployment. See json-schema/topology.json. */
 export interface Topology {
   /** Time of the latest dump, ISO 8601; null if no database was read. */
@@ -205,20 +191,9 @@ export interface Topology {
   readonly problems: readonly DoctorProblem[];
   /** The databases that are missing from the topology. */
   readonly unavailable: readonly { readonly zone: string | null; readonly reason: string }[];
-  /** @internal Set only by `overlayTopologies`. */
-  readonly changes?: TopologyChanges;
 }
 
-export type {
-  DoctorProblem,
-  HealthState,
-  NextStep,
-  PathVerdict,
-  ResourceDiff,
-  RouteState,
-  RuleResult,
-  StageResult,
-};
+export type { DoctorProblem, HealthState, NextStep, PathVerdict, RouteState, RuleResult, StageResult };
 
 /** An entry of the event log. */
 export interface ActivityEntry {

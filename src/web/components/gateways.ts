@@ -1,7 +1,6 @@
 /** Shows the role of each gateway in a zone. */
 import type { TopologyGateway, TopologyZone } from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
-import { isPresent } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import { renderHtmlTable } from "./table.ts";
@@ -12,7 +11,7 @@ export function describeGatewayRole(
   zone: TopologyZone,
   { name, drained }: TopologyGateway,
 ): string {
-  const ports = index.getPorts(zone.name).flatMap(({ port }) => (isPresent(port) ? [port] : []));
+  const ports = index.getPorts(zone.name).map(({ port }) => port);
   const active = ports.filter((port) => port.active?.name === name).length;
   const standby = ports.filter((port) => port.standby?.some((gateway) => gateway.name === name)).length;
   const roles = [

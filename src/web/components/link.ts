@@ -1,5 +1,5 @@
 /** Links and badges. */
-import type { TopologyChangeKind, TopologyElement } from "#analysis/topology/model";
+import type { TopologyElement } from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import type { ViewLocation } from "../model/view-location.ts";
 import { formatLocationHash } from "../model/view-location.ts";
@@ -8,11 +8,6 @@ import { formatQuantity } from "../util/format.ts";
 
 export function renderLink(target: ViewLocation, text: string): HTMLElement {
   return h("a", { href: formatLocationHash(target) }, text);
-}
-
-/** Renders a badge that shows how a topology element has changed since the earlier snapshot. */
-export function renderChangeBadge(change: TopologyChangeKind | undefined): HTMLElement | null {
-  return change === undefined ? null : h("span", { class: `change ${change}` }, change);
 }
 
 /** Renders the number of errors and warnings, colored by the highest severity. */

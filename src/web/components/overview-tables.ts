@@ -6,10 +6,10 @@
 import type { TopologyZone, TransitDatapath } from "#analysis/topology/model";
 import { isPortBound } from "#analysis/topology/port-gateways";
 import type { TopologyIndex } from "../model/topology-index.ts";
-import { getTransitLocation, isPresent } from "../model/topology-index.ts";
+import { getTransitLocation } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";
 import { describeGatewayRole } from "./gateways.ts";
-import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
+import { renderFindingsBadge, renderLink } from "./link.ts";
 import { renderHtmlTable } from "./table.ts";
 import { HEALTH_ICONS } from "./zone-checks.ts";
 
@@ -24,7 +24,6 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
         renderLink(getTransitLocation(transit), transit.name),
         transit.kind === "router" ? " (router)" : "",
         renderFindingsBadge(index, transit),
-        renderChangeBadge(transit.change),
       ],
     },
     { title: "Zones", kind: "number", cell: ({ ports }) => new Set(ports.map(({ zone }) => zone)).size },
@@ -40,7 +39,7 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
 /** Lists the transit switches and routers that have a fault of their own. Returns null for an empty list. */
 export function renderTransitFaultTable({ topology }: TopologyIndex): HTMLElement | null {
   const rows = topology.transits.flatMap((transit) =>
-    transit.fault === undefined || !isPresent(transit) ? [] : { transit, ...transit.fault },
+    transit.fault === undefined ? [] : { transit, ...transit.fault },
   );
   if (rows.length === 0) return null;
   return renderHtmlTable("Transit switches with a fault", rows, [
@@ -61,7 +60,6 @@ export function renderZoneTable(index: TopologyIndex): HTMLElement {
       cell: (zone) => [
         renderLink({ view: "zone", zone: zone.name }, zone.name),
         renderFindingsBadge(index, zone),
-        renderChangeBadge(zone.change),
       ],
     },
     { title: "Ports", kind: "number", cell: ({ name }) => index.getPorts(name).length },

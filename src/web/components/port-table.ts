@@ -2,7 +2,7 @@ import { formatPortGateway } from "#analysis/topology/port-gateways";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
-import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
+import { renderFindingsBadge, renderLink } from "./link.ts";
 import type { HtmlTableColumn } from "./table.ts";
 import { renderHtmlTable } from "./table.ts";
 
@@ -31,7 +31,6 @@ export function renderPortTable(
           ? attached.port.name
           : renderLink(getPortLocation(attached), formatRouterName(attached)),
         renderFindingsBadge(index, attached.port),
-        renderChangeBadge(attached.port.change),
       ],
     },
     { title: "Addresses", cell: ({ port }) => port.addresses.join(", ") },
@@ -47,5 +46,5 @@ export function renderPortTable(
     },
     { title: "Routes", kind: "number", cell: ({ port }) => index.countAdvertisedRoutes(port.name) },
   ];
-  return renderHtmlTable("Ports", ports, columns, ({ port }) => port.change);
+  return renderHtmlTable("Ports", ports, columns);
 }

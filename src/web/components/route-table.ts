@@ -4,7 +4,7 @@ import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
 import { normalizePrefix } from "../model/topology-index.ts";
 import type { Child, IconName } from "../util/dom.ts";
 import { h, icon } from "../util/dom.ts";
-import { renderChangeBadge, renderLink } from "./link.ts";
+import { renderLink } from "./link.ts";
 import type { HtmlTableColumn } from "./table.ts";
 import { renderHtmlTable } from "./table.ts";
 
@@ -54,20 +54,15 @@ export function renderOutgoingRoutes(
     zone: [{ title: "Router", cell: ({ router }) => router ?? "" }, TRANSIT_SWITCH_COLUMN],
     router: [TRANSIT_SWITCH_COLUMN],
   };
-  return renderHtmlTable(
-    title,
-    routes,
-    [
-      { title: "Prefix", cell: (route) => [renderPrefixLink(route), renderChangeBadge(route.change)] },
-      ...scopeColumns[common],
-      {
-        title: "State",
-        cell: ({ state, ruleChain: evaluationIndex }) => renderRouteState(index, state, evaluationIndex),
-      },
-      { title: "Origin", cell: ({ origin, isAggregate }) => (isAggregate ? "aggregate" : (origin ?? "")) },
-    ],
-    ({ change }) => change,
-  );
+  return renderHtmlTable(title, routes, [
+    { title: "Prefix", cell: renderPrefixLink },
+    ...scopeColumns[common],
+    {
+      title: "State",
+      cell: ({ state, ruleChain: evaluationIndex }) => renderRouteState(index, state, evaluationIndex),
+    },
+    { title: "Origin", cell: ({ origin, isAggregate }) => (isAggregate ? "aggregate" : (origin ?? "")) },
+  ]);
 }
 
 const TRANSIT_SWITCH_COLUMN: HtmlTableColumn<TransitRoute> = {
@@ -85,16 +80,11 @@ export function renderIncomingRoutes(
     title: "Router",
     cell: ({ port }) => index.ports.get(port)?.port.router ?? port,
   };
-  return renderHtmlTable(
-    "Incoming routes",
-    routes,
-    [
-      { title: "Prefix", cell: ({ route }) => [renderPrefixLink(route), renderChangeBadge(route.change)] },
-      { title: "From", cell: ({ route: { zone } }) => renderLink({ view: "zone", zone }, zone) },
-      { title: "Transit switch", cell: ({ route }) => TRANSIT_SWITCH_COLUMN.cell(route) },
-      ...(common === "zone" ? [into] : []),
-      { title: "State", cell: ({ outcome }) => renderRouteState(index, outcome.state, outcome.ruleChain) },
-    ],
-    ({ route }) => route.change,
-  );
+  return renderHtmlTable("Incoming routes", routes, [
+    { title: "Prefix", cell: ({ route }) => renderPrefixLink(route) },
+    { title: "From", cell: ({ route: { zone } }) => renderLink({ view: "zone", zone }, zone) },
+    { title: "Transit switch", cell: ({ route }) => TRANSIT_SWITCH_COLUMN.cell(route) },
+    ...(common === "zone" ? [into] : []),
+    { title: "State", cell: ({ outcome }) => renderRouteState(index, outcome.state, outcome.ruleChain) },
+  ]);
 }

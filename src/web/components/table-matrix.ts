@@ -17,7 +17,7 @@ import { formatRouterName, getTransitLocation } from "../model/topology-index.ts
 import { formatLocationHash } from "../model/view-location.ts";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
-import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
+import { renderFindingsBadge, renderLink } from "./link.ts";
 import { renderMatrixLegend } from "./matrix-legend.ts";
 import { HEALTH_ICONS } from "./zone-checks.ts";
 
@@ -42,7 +42,7 @@ export class TableMatrix implements Diagram {
       "figure",
       { class: "overview" },
       h("div", { class: "scroll", role: "region", tabindex: 0, "aria-label": label }, content),
-      h("figcaption", {}, renderMatrixLegend(index, palette)),
+      h("figcaption", {}, renderMatrixLegend(palette)),
     );
   }
 
@@ -56,7 +56,7 @@ export class TableMatrix implements Diagram {
 }
 
 function renderZoneHeader(index: TopologyIndex, zone: TopologyZone): HTMLElement {
-  const { name, state, change } = zone;
+  const { name, state } = zone;
   const found = renderFindingsBadge(index, zone);
   // Omit the state icon of a degraded zone if there is a findings badge, which has the same icon. A failed or
   // unknown zone always needs its own icon.
@@ -69,13 +69,12 @@ function renderZoneHeader(index: TopologyIndex, zone: TopologyZone): HTMLElement
     // Spell out the state "affected", because such a zone has no finding that would explain its icon.
     state === "affected" ? h("small", { "aria-hidden": "true" }, state) : null,
     found,
-    renderChangeBadge(change),
   );
   return h("th", { scope: "col" }, content);
 }
 
 function renderTransitRow(index: TopologyIndex, transit: TransitDatapath, palette: Palette): HTMLElement {
-  const { name, kind, change } = transit;
+  const { name, kind } = transit;
   const matrixCells = buildMatrixRow(index, transit);
   const [first, last] = [matrixCells[0]?.column ?? -1, matrixCells.at(-1)?.column ?? -1];
   const cells = index.topology.zones.map(() => h("td"));
@@ -89,14 +88,13 @@ function renderTransitRow(index: TopologyIndex, transit: TransitDatapath, palett
     { scope: "row" },
     renderLink(getTransitLocation(transit), name),
     renderFindingsBadge(index, transit),
-    renderChangeBadge(change),
     kind === "router" ? h("small", {}, "transit router") : null,
   );
   return h("tr", {}, head, ...cells);
 }
 
 function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palette): HTMLElement {
-  const { transit, ports, routes, change } = matrixCell;
+  const { transit, ports, routes } = matrixCell;
   const [port] = ports;
   const single = ports.length === 1 ? port : undefined;
   const renderLines = (lines: readonly string[], className?: string) =>
@@ -116,10 +114,10 @@ function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palet
       single === undefined
         ? formatQuantity(ports.length, "port")
         : formatRouterName({ port: single, transit }),
-      h("small", {}, ` ${change === "removed" ? "removed" : formatQuantity(routes, "route")}`),
+      h("small", {}, ` ${formatQuantity(routes, "route")}`),
       renderFindingsBadge(index, { problems: ports.flatMap(({ problems }) => problems) }),
     ),
     ...renderLines(single?.addresses ?? []),
-    ...(change === "removed" ? [] : gateways),
+    ...gateways,
   );
 }

@@ -16,13 +16,12 @@ export function renderHtmlTable<T>(
   caption: string,
   rows: readonly T[],
   columns: readonly HtmlTableColumn<T>[],
-  getRowClass: (row: T) => string | undefined = () => undefined,
 ): HTMLElement {
   const body = h("tbody");
   const rest = h("button", { type: "button", class: "more" });
   const add = (number: number) => {
     const shown = body.rows.length;
-    body.append(...rows.slice(shown, shown + number).map((row) => renderRow(row, columns, getRowClass(row))));
+    body.append(...rows.slice(shown, shown + number).map((row) => renderRow(row, columns)));
     const left = rows.length - body.rows.length;
     rest.hidden = left === 0;
     rest.textContent =
@@ -44,16 +43,12 @@ export function renderHtmlTable<T>(
   );
 }
 
-function renderRow<T>(
-  row: T,
-  columns: readonly HtmlTableColumn<T>[],
-  className: string | undefined,
-): HTMLElement {
+function renderRow<T>(row: T, columns: readonly HtmlTableColumn<T>[]): HTMLElement {
   const cells = columns.map(({ title, cell, kind }, i) => {
     const content = [cell(row)].flat();
     return i === 0
       ? h("th", { scope: "row", class: kind }, ...content)
       : h("td", { class: kind, "data-title": title }, ...content);
   });
-  return h("tr", { class: className }, ...cells);
+  return h("tr", {}, ...cells);
 }

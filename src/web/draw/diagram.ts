@@ -136,8 +136,6 @@ const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
   blocked: "blocked or not connected",
   unknown: "unknown",
   unbound: "not bound to a gateway",
-  added: "added",
-  removed: "removed",
 };
 
 /** Renders a legend for the link states that appear in a diagram. */

@@ -84,10 +84,7 @@ export interface GraphSides {
 }
 
 function getDefaultLinkStatus({ port }: AttachedPort): LinkStatus {
-  const { change } = port;
-  const state =
-    change === "added" || change === "removed" ? change : isPortBound(port) ? "default" : "unbound";
-  return { state, toRouter: false, toTransit: false };
+  return { state: isPortBound(port) ? "default" : "unbound", toRouter: false, toTransit: false };
 }
 
 export function layoutScene(
@@ -267,8 +264,8 @@ type PortLabel = Pick<SceneBox, "kind" | "label">;
 
 /** Returns a port's labels. The port's name is used if the port has no address. */
 function listPortLabels({ port }: AttachedPort): Record<"addresses" | "gateways", PortLabel[]> {
-  const { addresses, name, change } = port;
-  const lines = [...(addresses.length === 0 ? [name] : addresses), ...(change ? [change] : [])];
+  const { addresses, name } = port;
+  const lines = addresses.length === 0 ? [name] : addresses;
   return {
     addresses: lines.map((label) => ({ kind: "address", label })),
     gateways: [

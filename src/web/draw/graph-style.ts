@@ -78,8 +78,6 @@ export function getLineStyle(
     broken: { color: danger, width: 1.8, dashes: [7, 5] },
     blocked: { color: muted, width: 1.8, dashes: [7, 5] },
     unknown: { color: muted, width: 1.5, dashes: [1, 5] },
-    added: { color: accent, width: 2.5, dashes: [] },
-    removed: { color: muted, width: 1.5, dashes: [7, 5] },
   };
   return styles[state];
 }

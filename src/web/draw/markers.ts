@@ -7,7 +7,7 @@ import type { MatrixCell } from "../model/matrix-cells.ts";
 import { s } from "../util/dom.ts";
 import type { Palette } from "./palette.ts";
 
-export type MarkerState = Pick<MatrixCell, "state" | "hasFindings" | "change">;
+export type MarkerState = Pick<MatrixCell, "state" | "hasFindings">;
 
 /** A shape centered on the origin. */
 export interface MarkerShape {
@@ -16,7 +16,6 @@ export interface MarkerShape {
   readonly fill: string;
   readonly stroke: string;
   readonly width: number;
-  readonly dashes: readonly number[];
 }
 
 /** Radius of a marker, including its ring. */
@@ -30,32 +29,26 @@ function circlePath(r: number): string {
   return `M${r} 0A${r} ${r} 0 1 1 ${-r} 0A${r} ${r} 0 1 1 ${r} 0Z`;
 }
 
-export function getMarkerShapes(
-  { state, hasFindings: found, change }: MarkerState,
-  palette: Palette,
-): MarkerShape[] {
-  const { accent, danger, muted, background } = palette;
-  const plain = { fill: background, width: 2, dashes: [] };
-  if (change === "removed") return [{ ...plain, d: DISC, stroke: muted, dashes: [2.5, 2.5] }];
-  const ring = { d: RING, fill: "none", width: 1.6, dashes: [] };
+export function getMarkerShapes({ state, hasFindings: found }: MarkerState, palette: Palette): MarkerShape[] {
+  const { accent, danger, background } = palette;
+  const plain = { fill: background, width: 2 };
+  const ring = { d: RING, fill: "none", width: 1.6 };
   return [
     state === "unbound"
       ? { ...plain, d: DIAMOND, stroke: danger }
       : { ...plain, d: DISC, stroke: accent, fill: state === "advertising" ? accent : background },
     ...(found ? [{ ...ring, stroke: danger }] : []),
-    ...(change === "added" && !found ? [{ ...ring, stroke: accent, dashes: [2, 3] }] : []),
   ];
 }
 
 /** Renders a marker at a position in an SVG document. */
 export function renderMarkerAt(marker: MarkerState, x: number, y: number, palette: Palette): SVGElement[] {
-  return getMarkerShapes(marker, palette).map(({ d, fill, stroke, width, dashes }) =>
+  return getMarkerShapes(marker, palette).map(({ d, fill, stroke, width }) =>
     s("path", {
       d,
       fill,
       stroke,
       "stroke-width": width,
-      "stroke-dasharray": dashes.join(" ") || null,
       transform: x === 0 && y === 0 ? null : `translate(${x} ${y})`,
     }),
   );

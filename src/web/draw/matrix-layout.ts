@@ -1,7 +1,6 @@
 /** Computes the positions and sizes of the matrix's cells and its sticky row and column headers. */
 import type { TopologyElement } from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
-import { isPresent } from "../model/topology-index.ts";
 import { MARKER_RADIUS_PX } from "./markers.ts";
 import type { Palette } from "./palette.ts";
 import { measureTextWidth, truncateToWidth } from "./palette.ts";
@@ -17,7 +16,6 @@ export interface MatrixLabel {
   readonly text: string;
   /** Whether the resource has errors or warnings. */
   readonly hasFindings: boolean;
-  readonly isPresent: boolean;
 }
 
 /** Sizes in pixels. */
@@ -66,7 +64,6 @@ export function computeMatrixLayout(
   const toLabel = (resource: TopologyElement & { readonly name: string }, maxWidth: number): MatrixLabel => ({
     text: truncateToWidth(resource.name, font, maxWidth),
     hasFindings: index.getErrorsAndWarnings(resource).length > 0,
-    isPresent: isPresent(resource),
   });
   return {
     rows: transits.map((transit) => toLabel(transit, wide)),

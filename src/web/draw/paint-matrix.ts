@@ -128,7 +128,7 @@ export class MarkerSpriteCache {
   }
 
   draw(context: CanvasRenderingContext2D, marker: MarkerState, x: number, y: number): void {
-    const key = `${marker.state} ${marker.hasFindings} ${marker.change} ${devicePixelRatio}`;
+    const key = `${marker.state} ${marker.hasFindings} ${devicePixelRatio}`;
     const sprite = this.#sprites.get(key) ?? this.#renderSprite(marker);
     this.#sprites.set(key, sprite);
     context.drawImage(
@@ -148,13 +148,12 @@ export class MarkerSpriteCache {
     if (context === null) return canvas;
     context.scale(devicePixelRatio, devicePixelRatio);
     context.translate(MARKER_RADIUS_PX, MARKER_RADIUS_PX);
-    for (const { d, fill, stroke, width, dashes } of getMarkerShapes(marker, this.#palette)) {
+    for (const { d, fill, stroke, width } of getMarkerShapes(marker, this.#palette)) {
       const path = new Path2D(d);
       context.fillStyle = fill;
       if (fill !== "none") context.fill(path);
       context.strokeStyle = stroke;
       context.lineWidth = width;
-      context.setLineDash([...dashes]);
       context.stroke(path);
     }
     return canvas;
@@ -185,7 +184,7 @@ function paintLabel(
   context.translate(x, y);
   if (orientation === "upright") context.rotate(-Math.PI / 2);
   context.font = `${isHighlighted ? 600 : 400} ${size}px ${palette.font}`;
-  context.fillStyle = name.isPresent ? palette.foreground : palette.muted;
+  context.fillStyle = palette.foreground;
   context.textAlign = orientation === "column" ? "center" : "left";
   const below = orientation === "column" ? size - head : size * 0.35;
   context.fillText(name.text, orientation === "upright" ? LABEL_MARGIN_PX - 4 : 0, below);

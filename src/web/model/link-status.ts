@@ -6,19 +6,9 @@ import type { AttachedPort, TopologyIndex } from "./topology-index.ts";
 
 /**
  * The states of a link between a router and a transit switch. `unbound` means that the port has no gateway.
- * `reachable`, `broken`, `blocked` and `unknown` show the verdicts of the paths to the selected network. `added`
- * and `removed` show differences from an earlier snapshot.
+ * `reachable`, `broken`, `blocked` and `unknown` show the verdicts of the paths to the selected network.
  */
-export const LINK_STATES = [
-  "default",
-  "unbound",
-  "reachable",
-  "broken",
-  "blocked",
-  "unknown",
-  "added",
-  "removed",
-] as const;
+export const LINK_STATES = ["default", "unbound", "reachable", "broken", "blocked", "unknown"] as const;
 
 export interface LinkStatus {
   readonly state: (typeof LINK_STATES)[number];

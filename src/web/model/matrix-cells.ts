@@ -1,10 +1,10 @@
 /** The cells of the overview matrix, which shows zones and transit switches. */
 
-import type { TopologyChangeKind, TopologyPort, TransitDatapath } from "#analysis/topology/model";
+import type { TopologyPort, TransitDatapath } from "#analysis/topology/model";
 import { isPortBound } from "#analysis/topology/port-gateways";
 import { groupByKeys } from "#core/util/group-by";
 import type { TopologyIndex } from "./topology-index.ts";
-import { getPortLocation, getTransitLocation, isPresent } from "./topology-index.ts";
+import { getPortLocation, getTransitLocation } from "./topology-index.ts";
 import type { ViewLocation } from "./view-location.ts";
 
 /**
@@ -22,7 +22,6 @@ export interface MatrixCell {
   readonly routes: number;
   /** Whether any of the ports has an error or warning. */
   readonly hasFindings: boolean;
-  readonly change: TopologyChangeKind | undefined;
 }
 
 /**
@@ -43,8 +42,6 @@ export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): 
         state: !isBound ? "unbound" : routes > 0 ? "advertising" : "bound",
         routes,
         hasFindings: index.getErrorsAndWarnings(...ports).length > 0,
-        // A cell counts as removed only if all of its ports were removed.
-        change: ports.some(isPresent) ? ports.find(isPresent)?.change : "removed",
       },
     ];
   });

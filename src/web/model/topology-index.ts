@@ -3,7 +3,6 @@
 import type {
   DoctorProblem,
   Topology,
-  TopologyChangeKind,
   TopologyElement,
   TopologyPort,
   TopologyZone,
@@ -129,16 +128,8 @@ export class TopologyIndex {
   }
 }
 
-/**
- * Returns whether an element exists in the current topology. This check is needed because removed elements
- * are also present when the topology is compared with an earlier snapshot.
- */
-export function isPresent({ change }: { readonly change?: TopologyChangeKind }): boolean {
-  return change !== "removed";
-}
-
 export function isAdvertised(route: TransitRoute): boolean {
-  return route.state === "advertised" && isPresent(route);
+  return route.state === "advertised";
 }
 
 /**

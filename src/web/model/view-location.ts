@@ -9,8 +9,7 @@ export type ViewLocation =
   | { readonly view: "switch" | "transit-router"; readonly name: string }
   | { readonly view: "router"; readonly zone: string; readonly router: string }
   | { readonly view: "route"; readonly prefix: string }
-  | { readonly view: "findings"; readonly code: string | null }
-  | { readonly view: "changes" };
+  | { readonly view: "findings"; readonly code: string | null };
 
 export const OVERVIEW_LOCATION: ViewLocation = { view: "overview" };
 
@@ -42,8 +41,6 @@ function toPathSegments(target: ViewLocation): string[] {
       return [target.view, target.prefix];
     case "findings":
       return target.code === null ? [target.view] : [target.view, target.code];
-    case "changes":
-      return [target.view];
   }
 }
 
@@ -53,7 +50,6 @@ function toPathSegments(target: ViewLocation): string[] {
  */
 export function parseLocationHash(hash: string): ViewLocation {
   const [view, first, second] = hash.replace(/^#\/?/, "").split("/").map(decodeSegment);
-  if (view === "changes") return { view };
   if (view === "findings") return { view, code: first ?? null };
   if (first === undefined) return OVERVIEW_LOCATION;
   if (view === "zone") return { view, zone: first };

@@ -14,7 +14,7 @@ import type { Diagram } from "../draw/diagram.ts";
 import { NARROW_SCREEN } from "../draw/diagram.ts";
 import { readPalette } from "../draw/palette.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
-import { isAdvertised, isPresent } from "../model/topology-index.ts";
+import { isAdvertised } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
 import { formatQuantity, formatUtcDate } from "../util/format.ts";
 import type { WebView } from "./view.ts";
@@ -32,15 +32,13 @@ function createMatrixDiagram(index: TopologyIndex): Diagram {
     !NARROW_SCREEN.matches && zones.length <= limits.zones && transits.length <= limits.transits;
   if (fits(DETAILED_MATRIX_LIMITS)) return new TableMatrix(index, "detailed");
   if (fits(COMPACT_MATRIX_LIMITS)) return new TableMatrix(index, "compact");
-  return new CanvasMatrix(index, renderMatrixLegend(index, readPalette()));
+  return new CanvasMatrix(index, renderMatrixLegend(readPalette()));
 }
 
 export function buildOverview(index: TopologyIndex): WebView {
-  const { timestamp, verdict, transits, routes, problems, unavailable, changes } = index.topology;
-  const zones = index.topology.zones.filter(isPresent);
-  const switches = transits.filter((transit) => transit.kind === "switch" && isPresent(transit)).length;
-  const routers = transits.filter((transit) => transit.kind === "router" && isPresent(transit)).length;
-  const ports = [...index.ports.values()].filter(({ port }) => isPresent(port)).length;
+  const { timestamp, verdict, zones, transits, routes, problems, unavailable } = index.topology;
+  const switches = transits.filter((transit) => transit.kind === "switch").length;
+  const routers = transits.filter((transit) => transit.kind === "router").length;
   const findings = problems.filter(({ severity }) => severity !== "info").length;
   const unreadZones = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
   const peers = zones.filter(({ name, peer }) => peer && !unreadZones.includes(name)).length;
@@ -55,12 +53,11 @@ export function buildOverview(index: TopologyIndex): WebView {
         : [h("time", { datetime: timestamp }, `As of ${formatUtcDate(timestamp)}`)]),
       `${formatQuantity(zones.length, "zone")} on ${formatQuantity(switches, "transit switch", "transit switches")}`,
       ...(routers === 0 ? [] : [formatQuantity(routers, "transit router")]),
-      formatQuantity(ports, "port"),
+      formatQuantity(index.ports.size, "port"),
       formatQuantity(routes.filter(isAdvertised).length, "advertised route"),
       ...(findings === 0
         ? []
         : [renderLink({ view: "findings", code: null }, formatQuantity(findings, "finding"))]),
-      ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "Changes")]),
     ],
     summary: renderSummary(index, index.topology),
     diagram,

@@ -1,6 +1,5 @@
 import type { TopologyIndex } from "../model/topology-index.ts";
 import type { ViewLocation } from "../model/view-location.ts";
-import { buildChangesView } from "./changes.ts";
 import { buildFindingsView } from "./findings.ts";
 import { buildRouterView } from "./logical-router.ts";
 import { buildOverview } from "./overview.ts";
@@ -25,7 +24,5 @@ export function buildView(index: TopologyIndex, target: ViewLocation): WebView {
       return buildRouteView(index, target.prefix);
     case "findings":
       return buildFindingsView(index, target.code);
-    case "changes":
-      return buildChangesView(index);
   }
 }

@@ -1,6 +1,5 @@
 import type { TransitRoute } from "#analysis/topology/model";
 import { formatNameList } from "#core/util/summarize-names";
-import { renderChangeBadge } from "../components/link.ts";
 import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
 import { renderOutgoingRoutes, renderRouteState } from "../components/route-table.ts";
 import { renderRuleEvaluation } from "../components/rule-evaluation.ts";
@@ -8,7 +7,7 @@ import { GraphDiagram } from "../draw/diagram.ts";
 import { createLinkStatusLookup } from "../model/link-status.ts";
 import { countVerdicts, findDestinations } from "../model/paths.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
-import { formatRouterName, isPresent, normalizePrefix } from "../model/topology-index.ts";
+import { formatRouterName, normalizePrefix } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
@@ -21,7 +20,7 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
   const aggregate = routes.some(({ state }) => state === "advertised")
     ? undefined
     : routes.find(({ suppressedBy }) => suppressedBy)?.suppressedBy;
-  const current = [...aggregates, ...routes].filter(isPresent);
+  const current = [...aggregates, ...routes];
   const nexthops = [...index.ports.values()].filter(({ port }) =>
     current.some((route) => route.port === port.name),
   );
@@ -80,7 +79,7 @@ function describeNexthops(nexthops: readonly AttachedPort[]): string {
  * are expanded.
  */
 function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTMLElement {
-  const { zone, router, transitSwitch, state, prefix, outcomes, change } = route;
+  const { zone, router, transitSwitch, state, prefix, outcomes } = route;
   const step = (
     title: string,
     evaluationIndex: number | null,
@@ -106,7 +105,6 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
       {},
       h("span", { class: "prefix" }, prefix),
       ` from ${zone}${router === null ? "" : ` / ${router}`} on ${transitSwitch}`,
-      renderChangeBadge(change),
     ),
     step(
       "Advertising",

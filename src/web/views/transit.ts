@@ -1,6 +1,5 @@
 import type { TransitDatapath } from "#analysis/topology/model";
 import { renderFindings } from "../components/findings.ts";
-import { renderChangeBadge } from "../components/link.ts";
 import { renderPortTable } from "../components/port-table.ts";
 import { renderOutgoingRoutes } from "../components/route-table.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
@@ -16,7 +15,6 @@ export function buildTransitDatapathView(
 ): WebView {
   const transit = index.findTransit(kind, name);
   if (transit === undefined) return buildNotFoundView(`transit ${kind} ${name}`);
-  const { change } = transit;
   const ports = transit.ports.map((port) => ({ port, transit }));
   // Split the ports between the left and right sides of the diagram. This halves the diagram's height and
   // shortens the edges.
@@ -26,11 +24,7 @@ export function buildTransitDatapathView(
   return {
     kind: `Transit ${kind}`,
     title: name,
-    facts: [
-      formatQuantity(zones, "zone"),
-      formatQuantity(ports.length, "port"),
-      ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
-    ],
+    facts: [formatQuantity(zones, "zone"), formatQuantity(ports.length, "port")],
     diagram:
       ports.length === 0
         ? null

@@ -1,7 +1,6 @@
 import type { TopologyZone } from "#analysis/topology/model";
 import { renderFindings } from "../components/findings.ts";
 import { renderGatewayTable } from "../components/gateways.ts";
-import { renderChangeBadge } from "../components/link.ts";
 import { renderComponentTable } from "../components/liveness.ts";
 import { renderPortTable } from "../components/port-table.ts";
 import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
@@ -9,7 +8,6 @@ import { renderSummary } from "../components/summary.ts";
 import { renderZoneChecks } from "../components/zone-checks.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
-import { isPresent } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
@@ -26,7 +24,7 @@ const MAX_DIAGRAM_PORTS = 6;
 export function buildZoneView(index: TopologyIndex, name: string): WebView {
   const zone = index.zones.get(name);
   if (zone === undefined) return buildNotFoundView(`zone ${name}`);
-  const { gateways, change, verdict } = zone;
+  const { gateways, verdict } = zone;
   const ports = index.getPorts(name);
   const summary = renderZoneSummary(index, zone);
   const state = verdict.state === "healthy" && zone.state === "affected" ? zone.state : verdict.state;
@@ -34,13 +32,13 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
   const title = verdict.text.includes(name) ? verdict.text : `${verdict.text} (zone ${name})`;
   return {
     kind: "Availability zone",
-    // The verdict of a removed zone is that of the earlier snapshot.
-    ...(isPresent(zone) ? { title, state, summary } : { title: name }),
+    title,
+    state,
+    summary,
     facts: [
       formatQuantity(gateways.length, "gateway"),
       formatQuantity(ports.length, "port"),
       ...(zone.loaded ? [] : [zone.peer ? "peer: only IC-SB was read" : "databases unavailable"]),
-      ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
     ],
     diagram: ports.length > MAX_DIAGRAM_PORTS ? null : createPortDiagram(index, ports, name),
     sections: [

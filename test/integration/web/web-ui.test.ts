@@ -16,21 +16,10 @@ const file = () => join(demoDeployment.directory, "topology.html");
 let browser: Browser;
 
 beforeAll(async () => {
-  const compare = ["--compare", demoDeployment.snapshot];
-  for (const [path, args] of [
-    [file(), []],
-    [join(demoDeployment.directory, "changes.html"), compare],
-  ] as const) {
-    // Make a change after the snapshot, for the comparison page.
-    if (args.length > 0) await demoDeployment.sandbox.run("ovn-ic-nbctl", ["ts-add", "mgmt"]);
-    const env = { ...process.env, ...demoDeployment.sandbox.env };
-    const { stdout, status } = await runProgram(
-      [...OVN_IC_COMMAND, "topology", "--format=html", ...args],
-      env,
-    );
-    expect(status).toBe(0);
-    writeFileSync(path, stdout);
-  }
+  const env = { ...process.env, ...demoDeployment.sandbox.env };
+  const { stdout, status } = await runProgram([...OVN_IC_COMMAND, "topology", "--format=html"], env);
+  expect(status).toBe(0);
+  writeFileSync(file(), stdout);
   browser = await startBrowser();
 }, 2 * WAIT_TIMEOUT_MS);
 afterAll(() => browser.close());
@@ -340,14 +329,6 @@ test("resizes the diagram with the window", async () => {
   await expect
     .poll(async () => Number(await widthOf()), { timeout: WAIT_TIMEOUT_MS })
     .toBeGreaterThan(before + 500);
-});
-
-test("marks a transit switch that was added since the snapshot", async () => {
-  const page = await openView("", {}, join(demoDeployment.directory, "changes.html"));
-  expect(await page.getByRole("row", { name: /^mgmt/ }).textContent()).toContain("added");
-  await page.getByRole("link", { name: "Changes" }).first().click();
-  await waitForTitle(page, "1 change");
-  expect(await page.getByRole("row", { name: /^mgmt/ }).textContent()).toContain("added");
 });
 
 test("reports unreachable IC databases instead of suggesting ts-add", async () => {

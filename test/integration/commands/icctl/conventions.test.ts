@@ -103,7 +103,6 @@ describe("options", () => {
     ["--overwrite", /[Rr]eplace an existing file/],
     ["--dry-run", /without \w+.*exit 2/],
     ["--yes", /confirmation/],
-    ["--compare", /changes since a snapshot/],
     ["--json", /^Print JSON/],
     ["--timeout", /0 disables it/],
   ])("%s has one meaning", (name, meaning) => {

@@ -99,10 +99,6 @@ test("files without the IC databases show paths and port faults, and no outage o
       .soft(stdout + stderr, line)
       .not.toMatch(/\bdown\b|cannot read|not registered|without ports|No routes|Next:/);
   }
-  expect(await run(`topology --json --compare ${bundle}`)).toMatchObject({
-    status: 1,
-    stdout: containing("both states must have the IC databases"),
-  });
 
   await nbctl("az1", "lsp-set-enabled", "ts1-az1", "disabled");
   await settled();

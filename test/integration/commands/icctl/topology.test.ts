@@ -30,13 +30,9 @@ describe("six zones on five transit switches", () => {
     },
   );
 
-  it("JSON output matches its schema, also when compared with an earlier snapshot", async () => {
+  it("JSON output matches its schema", async () => {
     const { stdout } = await runTopologyFromSnapshot("--json");
     expect(parseJsonOutput(stdout)).toMatchObject({ command: "topology", unavailable: [] });
-    const compared = parseJsonOutput(
-      (await runTopologyFromSnapshot("--json", "--compare", demoDeployment.snapshot)).stdout,
-    );
-    expect(compared).toMatchObject({ changes: { differences: [], unknown: [] } });
   });
 
   it("the tree lists each port once with its problems", async () => {
@@ -75,9 +71,6 @@ describe("six zones on five transit switches", () => {
       stdout: "",
       stderr: expect.stringMatching(/^ovn-icctl topology: unknown zone "rom1"\nhint: expected one of ams1, /),
     });
-    expect((await runTopologyFromSnapshot("--compare", demoDeployment.snapshot)).stderr).toMatch(
-      /--compare requires --format html or --json/,
-    );
   });
 
   it("the image has a label for every zone and transit switch", async () => {

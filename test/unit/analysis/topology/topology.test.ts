@@ -1,15 +1,12 @@
-// The topology of a two-zone fixture: ports, routes, findings, overlays and filters.
+// The topology of a two-zone fixture: ports, routes, findings and filters.
 import { describe, expect, it, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import { compareDeployments } from "#analysis/events/index";
 import { listRoutes } from "#analysis/explain/index";
-import type { Topology } from "#analysis/topology/index";
 import {
   buildTopology,
   describeActiveGateway,
   describeStandbyGateways,
   filterTopology,
-  overlayTopologies,
 } from "#analysis/topology/index";
 import { orderMatrix } from "#analysis/topology/matrix-order";
 import { formatGatewayDrainOption } from "#core/model/index";
@@ -204,52 +201,6 @@ test.each(CASES.filter(({ code }) => ["IC0412", "IC0416", "IC0606", "IC0701"].in
     expect(nextSteps).not.toEqual([]);
   },
 );
-
-describe("overlayTopologies", () => {
-  const before = new DeploymentState(new DeploymentFixture().dumps);
-  const compared = (fixture: DeploymentFixture): Topology => {
-    const now = new DeploymentState(fixture.dumps);
-    return overlayTopologies(
-      buildDeploymentTopology(before),
-      buildDeploymentTopology(now),
-      compareDeployments(before, now),
-    );
-  };
-  const marksOf = ({ zones, transits, routes }: Topology) =>
-    [
-      ...zones.map((zone) => [zone.name, zone.change]),
-      ...transits.flatMap(({ name, change, ports }) => [
-        [name, change],
-        ...ports.map((port) => [port.name, port.change]),
-      ]),
-      ...routes.map((route) => [route.prefix, route.change]),
-    ].filter(([, change]) => change !== undefined);
-
-  it("does not mark unchanged elements", () => {
-    const same = compared(new DeploymentFixture());
-    expect(marksOf(same)).toEqual([]);
-    expect(same.changes).toMatchObject({ differences: [] });
-  });
-
-  it("marks added, changed and removed elements, and keeps the removed ones", () => {
-    const fixture = new DeploymentFixture()
-      .add("ic.nb", "Transit_Switch", { name: "ts2" })
-      .drop("ic.sb", "Port_Binding", "ts1-az2")
-      .drop("ic.sb", "Route", "az2")
-      .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
-    const now = compared(fixture);
-    expect(marksOf(now)).toEqual(
-      expect.arrayContaining([
-        ["ts2", "added"],
-        ["ts1-az1", "changed"],
-        ["ts1-az2", "removed"],
-      ]),
-    );
-    for (const { ruleChain, outcomes } of now.routes)
-      for (const place of [ruleChain, ...outcomes.map((outcome) => outcome.ruleChain)])
-        if (place !== null) expect(now.ruleChains[place]).toBeDefined();
-  });
-});
 
 test("filtering by zone keeps its transit switches and their other zones", () => {
   const fixture = new DeploymentFixture().add("ic.nb", "Transit_Switch", { name: "ts2" });

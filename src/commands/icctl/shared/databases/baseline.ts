@@ -1,13 +1,14 @@
 import { InvalidArgumentError, Option } from "commander";
 import { CommandError } from "#commands/shared/index";
 import { toPrintable } from "#core/util/printable";
-import { EVERYTHING } from "#deployment/reader/index";
+import { EVERYTHING, needInterconnection } from "#deployment/reader/index";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
-import { selectDomainsInBoth } from "#deployment/scope/select-domains";
+import { selectCompared, selectDomainsInBoth } from "#deployment/scope/select-domains";
+import { uniteSelectors } from "#deployment/state/deployment-scope";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { describeDeploymentMismatch } from "#operations/snapshot/restore-checks";
 import type { DeploymentOptions } from "./read-deployment.ts";
-import { needComparison, readSelected } from "./read-deployment.ts";
+import { readSelected } from "./read-deployment.ts";
 import { toDomainSelector } from "./scope-options.ts";
 
 export interface ComparisonOptions extends DeploymentOptions {
@@ -46,7 +47,9 @@ export async function readWithBaseline(options: ComparisonOptions): Promise<Depl
     return { deployment: await read(), readAgain: read };
   }
   const saved = await readSelected({ ...options, from: [file] }, EVERYTHING);
-  const read = (before?: DeploymentDumps) => readSelected(options, needComparison(options, saved), before);
+  // Also read the domains that were interconnected only in the baseline.
+  const need = needInterconnection(uniteSelectors(toDomainSelector(options) ?? {}, selectCompared(saved)));
+  const read = (before?: DeploymentDumps) => readSelected(options, need, before);
   const first = await read();
   const defect = describeDefect(saved.withOptionalIc(), first.withOptionalIc());
   if (defect !== null)

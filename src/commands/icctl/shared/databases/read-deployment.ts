@@ -8,8 +8,6 @@ import { showProgress } from "#commands/shared/progress";
 import { parseSeconds } from "#commands/shared/seconds";
 import type { DeploymentSource, LivenessMode, Need } from "#deployment/reader/index";
 import { needInterconnection, readDeployment } from "#deployment/reader/index";
-import { selectCompared } from "#deployment/scope/select-domains";
-import { uniteSelectors } from "#deployment/state/deployment-scope";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { setUpV8 } from "#platform/v8-tuning";
@@ -86,12 +84,4 @@ export async function readSelected(
 export function getSelectedNeed(options: ScopeOptions): Need | null {
   const domains = toDomainSelector(options);
   return domains && { domains };
-}
-
-/**
- * Returns a request for the rows that a comparison with `earlier` needs. These are the interconnected routing
- * domains, the domains that the options select, and the domains that were interconnected in `earlier`.
- */
-export function needComparison(options: ScopeOptions, earlier: DeploymentState): Need {
-  return needInterconnection(uniteSelectors(toDomainSelector(options) ?? {}, selectCompared(earlier)));
 }
