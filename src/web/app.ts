@@ -14,6 +14,7 @@ import type { Diagram } from "./draw/diagram.ts";
 import { NARROW_SCREEN } from "./draw/diagram.ts";
 import { withdrawVerdicts } from "./model/paths.ts";
 import { TopologySearch } from "./model/search.ts";
+import { withdrawTenantStates } from "./model/tenants.ts";
 import { TopologyIndex } from "./model/topology-index.ts";
 import type { ViewLocation } from "./model/view-location.ts";
 import {
@@ -167,6 +168,7 @@ export class WebApp {
             violatedAssertions: [],
             nextSteps: [],
             zones: withdrawZoneStates(topology.zones),
+            tenants: withdrawTenantStates(topology.tenants),
             destinations: withdrawVerdicts(topology.destinations),
           }
         : topology,
@@ -302,7 +304,10 @@ function getFocusKey(element: Element | null): string {
 
 function renderBreadcrumbs(target: ViewLocation, kind: string): HTMLElement {
   const parent = getParentLocation(target);
-  const above = parent.view === "zone" ? [renderLink(parent, parent.zone)] : [];
+  const above = [
+    ...(parent.view === "zone" ? [renderLink(parent, parent.zone)] : []),
+    ...(parent.view === "switch" ? [renderLink(parent, parent.name)] : []),
+  ];
   const links = target.view === "overview" ? [] : [renderLink(OVERVIEW_LOCATION, "All zones"), ...above];
   return h("nav", { class: "breadcrumbs", "aria-label": "Breadcrumb" }, ...links, h("span", {}, kind));
 }

@@ -101,6 +101,14 @@ export function summarizeStatus(status: DeploymentStatus, isSelected = false): D
   return { state, text: joinClauses(selectClauses(status, isSelected)) };
 }
 
+/** Returns the worst state of some tenants, and a text such as "ts1 has failed". */
+export function summarizeTenants(tenants: readonly TenantStatus[]): DeploymentVerdict {
+  return {
+    state: HEALTH_STATES.find((worst) => tenants.some(({ state }) => state === worst)) ?? "unknown",
+    text: joinClauses(describeSelectedTenants(tenants)),
+  };
+}
+
 /** Returns the clauses of `summarizeStatus` about faults. The text is empty without a fault. */
 export function summarizeFaults(status: DeploymentStatus, isSelected = false): string {
   return status.unreachable.length > 0
@@ -135,7 +143,7 @@ function listClauses(status: DeploymentStatus, isSelected: boolean): Clause[] {
   }));
   const paths = describePaths(status);
   return isSelected
-    ? [...ic, ...describeSelectedTenants(status), ...zones, ...paths]
+    ? [...ic, ...describeSelectedTenants([...status.transits, ...status.detachedRouters]), ...zones, ...paths]
     : [...ic, ...zones, ...describeTenantFaults(status), ...paths];
 }
 
@@ -231,13 +239,11 @@ function describeTenantFaults(status: DeploymentStatus): Clause[] {
 }
 
 /** Returns clauses such as "ts1 is healthy". */
-function describeSelectedTenants({ transits, detachedRouters }: DeploymentStatus): Clause[] {
+function describeSelectedTenants(tenants: readonly TenantStatus[]): Clause[] {
   // Omit a switch on which route tags define tenants, because the states of these tenants include the faults
   // of the switch.
-  const divided = new Set(transits.map(({ transit }) => transit));
-  const shown = [...transits, ...detachedRouters].filter(
-    ({ kind, name }) => kind !== "transit-switch" || !divided.has(name),
-  );
+  const divided = new Set(tenants.map(({ transit }) => transit));
+  const shown = tenants.filter(({ kind, name }) => kind !== "transit-switch" || !divided.has(name));
   return HEALTH_STATES.flatMap((state) => {
     const own = shown.filter((tenant) => tenant.state === state);
     if (own.length === 0) return [];

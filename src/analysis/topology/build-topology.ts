@@ -32,6 +32,7 @@ import type {
 } from "./model.ts";
 import { ProblemIndex } from "./problem-index.ts";
 import { buildTransitRoutes } from "./routes.ts";
+import { buildTenants } from "./tenants.ts";
 import { buildTransits } from "./transits.ts";
 
 /** Builds the topology of a deployment. `report` must come from `runChecks` on the same deployment state. */
@@ -75,6 +76,7 @@ export function assembleTopology(
     ...(status.ic.impact && { impact: status.ic.impact }),
     nextSteps: listNextSteps(judged),
     ...arrangeTopology(zones, transits),
+    tenants: buildTenants(deployment, status),
     ruleChains,
     routes: routes.toSorted(byPrefix),
     destinations: buildDestinations(paths),

@@ -11,19 +11,17 @@ interface DescribedPaths extends PathGroup {
   readonly cause: string | null;
 }
 
-/** Arranges the routed paths by destination, so that a large class of networks is listed only once. */
+/** Arranges the paths by destination, so that a large class of networks is listed only once. */
 export function buildDestinations(paths: readonly PathGroup[]): TopologyDestination[] {
-  const routed = paths.filter(
-    ({ sources, destinations }) => (sources[0]?.switch ?? destinations[0]?.switch) === undefined,
-  );
-  const groups = sortPathSets(routed).flatMap(splitWithCause);
+  const groups = sortPathSets(paths).flatMap(splitWithCause);
   const byNetworks = groupByKeys(groups, ({ destinations }) => [getListKey(destinations)]);
   return [...byNetworks.values()].flatMap((own) => {
     const networks = own[0]?.destinations ?? [];
     const [first] = networks;
     if (first === undefined) return [];
     const prefixes = networks.map(({ prefix }) => prefix);
-    return { zone: first.zone, router: first.router, prefixes, sources: own.flatMap(buildSource) };
+    const { prefix: _prefix, ...owner } = first;
+    return { ...owner, prefixes, sources: own.flatMap(buildSource) };
   });
 }
 
@@ -42,16 +40,17 @@ function splitWithCause(group: PathGroup): DescribedPaths[] {
 }
 
 function getListKey(networks: readonly PathNetwork[]): string {
-  const { zone, router } = networks[0] ?? {};
-  return JSON.stringify([zone, router, networks.map(({ prefix }) => prefix)]);
+  const { zone, router, switch: vmSwitch } = networks[0] ?? {};
+  return JSON.stringify([zone, router, vmSwitch, networks.map(({ prefix }) => prefix)]);
 }
 
-function buildSource({ sources, verdict, cause, crossings }: DescribedPaths): TopologySource[] {
+function buildSource({ sources, transits, verdict, cause, crossings }: DescribedPaths): TopologySource[] {
   const listPorts = (end: "from" | "to") =>
     [...new Set(crossings.map((crossing) => crossing[end].port))].sort(compareNatural);
   return sources.slice(0, 1).map((first) => ({
     ...first,
     networkCount: sources.length,
+    transits,
     verdict,
     cause,
     sendingPorts: listPorts("from"),

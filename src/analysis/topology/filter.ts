@@ -10,6 +10,7 @@ export function filterTopology(topology: Topology, zones: readonly string[]): To
     ...topology,
     zones: topology.zones.filter(({ name }) => seen.has(name)),
     transits: kept,
+    tenants: topology.tenants.filter(({ transit }) => kept.some(({ name }) => name === transit)),
     routes: topology.routes.filter(({ transitSwitch }) => switches.has(transitSwitch)),
     destinations: topology.destinations.flatMap((destination) => {
       const sources = destination.sources.filter(isKept);

@@ -87,6 +87,20 @@ export interface TransitDatapath extends TopologyElement {
   readonly fault?: { readonly state: HealthState; readonly text: string };
 }
 
+/** The health of a transit switch, a transit router, or a tenant that a route tag defines on a switch. */
+export interface TopologyTenant {
+  readonly kind: TransitDatapath["kind"];
+  /** SWITCH/TAG for a tenant by tag, and otherwise equal to `transit`. */
+  readonly name: string;
+  readonly transit: string;
+  /** The names of the ports of a tenant by tag. Other tenants have all ports of `transit`. */
+  readonly ports?: readonly string[];
+  /** The verdict of a switch includes its tenants by tag. */
+  readonly verdict: DeploymentVerdict;
+  readonly causes: readonly TopologyCause[];
+  readonly nextSteps: readonly NextStep[];
+}
+
 /** A group of routers that have the same result for a route. */
 export interface LearnOutcome {
   readonly state: RouteState;
@@ -134,6 +148,8 @@ export interface TopologyDestination extends Omit<PathNetwork, "prefix"> {
 /** Networks of one router whose paths to a destination have the same verdict. `prefix` is the first of them. */
 export interface TopologySource extends PathNetwork {
   readonly networkCount: number;
+  /** The transit switches and routers to which the paths are attributed. */
+  readonly transits: readonly string[];
   readonly verdict: PathVerdict;
   /** A description of the most severe cause; null if the paths are reachable. */
   readonly cause: string | null;
@@ -147,7 +163,7 @@ export interface TopologySource extends PathNetwork {
 export interface TopologyCause {
   readonly state: HealthState;
   readonly text: string;
-  /** The zones in which the cause was found; empty for the IC databases. */
+  /** The zones in which the cause was found; empty for the IC databases, and in a `TopologyTenant`. */
   readonly zones: readonly string[];
   /** The zones at the ends of the paths that the cause breaks. */
   readonly affectedZones: readonly string[];
@@ -184,6 +200,7 @@ export interface Topology {
   /** Zones and transit datapaths are ordered so that connected elements are next to each other. */
   readonly zones: readonly TopologyZone[];
   readonly transits: readonly TransitDatapath[];
+  readonly tenants: readonly TopologyTenant[];
   readonly routes: readonly TransitRoute[];
   readonly ruleChains: readonly RuleChain[];
   /** The result of `analyzeReachability`. */

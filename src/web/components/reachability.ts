@@ -60,16 +60,16 @@ export function renderReachabilityMatrix({ zones, destinations }: Topology): HTM
   ]);
 }
 
-/** Renders the verdict and the cause for each source of the destinations. Returns null if there is no path. */
+/** Renders the verdict and the cause for each source of the destinations, failures first. Returns null if there is no path. */
 export function renderPathTable(
-  network: string,
+  title: string,
   destinations: readonly TopologyDestination[],
 ): HTMLElement | null {
   const rows = destinations
     .flatMap((destination) => destination.sources.map((source) => ({ source, destination })))
-    .sort((a, b) => VERDICT_ORDER.indexOf(a.source.verdict) - VERDICT_ORDER.indexOf(b.source.verdict));
+    .sort((a, b) => rankFailuresFirst(a.source.verdict) - rankFailuresFirst(b.source.verdict));
   if (rows.length === 0) return null;
-  return renderHtmlTable(`Reachability of ${network}`, rows, [
+  return renderHtmlTable(title, rows, [
     {
       title: "Router",
       cell: ({ source: { zone, router } }) =>
@@ -84,6 +84,12 @@ export function renderPathTable(
     { title: "Verdict", cell: ({ source }) => renderVerdict(source.verdict, formatVerdict(source.verdict)) },
     { title: "Cause", cell: ({ source }) => source.cause },
   ]);
+}
+
+function rankFailuresFirst(verdict: PathVerdict): number {
+  return verdict === "reachable" || verdict === "peer"
+    ? VERDICT_ORDER.length
+    : VERDICT_ORDER.indexOf(verdict);
 }
 
 function renderVerdict(verdict: PathVerdict, label: string): HTMLElement {

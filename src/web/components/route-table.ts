@@ -1,5 +1,6 @@
 /** Tables of outgoing and incoming routes. */
 import type { RouteState, TransitRoute } from "#analysis/topology/model";
+import { getRouteTenantName } from "../model/tenants.ts";
 import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
 import { normalizePrefix } from "../model/topology-index.ts";
 import type { Child, IconName } from "../util/dom.ts";
@@ -33,8 +34,9 @@ export function renderRouteState(
   return [h("span", { class: `state ${state}` }, icon(STATE_ICONS[state]), `${state}${why}`)];
 }
 
-function renderPrefixLink({ prefix }: TransitRoute): HTMLElement {
-  return renderLink({ view: "route", prefix: normalizePrefix(prefix) }, prefix);
+function renderPrefixLink(index: TopologyIndex, route: TransitRoute): HTMLElement {
+  const tenant = getRouteTenantName(index, route);
+  return renderLink({ view: "route", prefix: normalizePrefix(route.prefix), tenant }, route.prefix);
 }
 
 /**
@@ -55,7 +57,7 @@ export function renderOutgoingRoutes(
     router: [TRANSIT_SWITCH_COLUMN],
   };
   return renderHtmlTable(title, routes, [
-    { title: "Prefix", cell: renderPrefixLink },
+    { title: "Prefix", cell: (route) => renderPrefixLink(index, route) },
     ...scopeColumns[common],
     {
       title: "State",
@@ -81,7 +83,7 @@ export function renderIncomingRoutes(
     cell: ({ port }) => index.ports.get(port)?.port.router ?? port,
   };
   return renderHtmlTable("Incoming routes", routes, [
-    { title: "Prefix", cell: ({ route }) => renderPrefixLink(route) },
+    { title: "Prefix", cell: ({ route }) => renderPrefixLink(index, route) },
     { title: "From", cell: ({ route: { zone } }) => renderLink({ view: "zone", zone }, zone) },
     { title: "Transit switch", cell: ({ route }) => TRANSIT_SWITCH_COLUMN.cell(route) },
     ...(common === "zone" ? [into] : []),

@@ -64,7 +64,8 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
   const problem = cause.problem === undefined ? undefined : topology.problems[cause.problem];
   const details = [
     ...zones.map((zone) => renderLink({ view: "zone", zone }, zone)),
-    problem?.paths && formatQuantity(problem.paths.count, "broken path"),
+    // The paths of a loss may be blocked or no longer exist, so they are not necessarily broken.
+    problem?.paths && formatQuantity(problem.paths.count, "affected path"),
     since && h("time", { datetime: since }, `since ${formatUtcDate(since)}`),
     problem && renderLink({ view: "findings", code: problem.code }, problem.code),
   ];

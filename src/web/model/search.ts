@@ -86,9 +86,14 @@ function rankMatch({ text }: SearchEntry, query: string): number | null {
 }
 
 function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {
-  const { zones, transits } = index.topology;
-  for (const { name } of zones) {
+  const { zones, transits, tenants } = index.topology;
+  for (const { name, gateways } of zones) {
     yield createEntry({ kind: "zone", name, detail: "", target: { view: "zone", zone: name } });
+    for (const { name: chassis, hostname, tunnels } of gateways)
+      yield createEntry(
+        { kind: "gateway", name: chassis, detail: name, target: { view: "zone", zone: name } },
+        [hostname, ...tunnels],
+      );
     for (const router of index.getRouterNames(name))
       yield createEntry({
         kind: "router",
@@ -101,6 +106,8 @@ function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {
     const kind = transit.kind === "switch" ? "switch" : "transit router";
     yield createEntry({ kind, name: transit.name, detail: "", target: getTransitLocation(transit) });
   }
+  for (const tenant of tenants.filter(({ ports }) => ports !== undefined))
+    yield createEntry({ kind: "tenant", name: tenant.name, detail: "", target: getTransitLocation(tenant) });
   for (const prefix of index.networks)
     yield createEntry({
       kind: "route",
@@ -111,10 +118,7 @@ function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {
   for (const attached of index.ports.values()) {
     const { name, zone, addresses } = attached.port;
     const detail = `${zone}, on ${attached.transit.name}`;
-    yield {
-      ...createEntry({ kind: "port", name, detail, target: getPortLocation(attached) }),
-      ...buildPortSearchText(name, addresses),
-    };
+    yield createEntry({ kind: "port", name, detail, target: getPortLocation(attached) }, addresses);
   }
 }
 
@@ -122,11 +126,7 @@ function formatOriginZones(index: TopologyIndex, network: string): string {
   return [...new Set(index.getRoutesToNetwork(network).map(({ zone }) => zone))].join(", ");
 }
 
-function createEntry(hit: SearchResult): SearchEntry {
-  return { ...hit, text: hit.name.toLowerCase() };
-}
-
-/** Makes a port searchable by its addresses. */
-function buildPortSearchText(name: string, addresses: readonly string[]): Pick<SearchEntry, "text"> {
-  return { text: [name, ...addresses].join(" ").toLowerCase() };
+/** @param aliases further texts that find the entry, such as its addresses */
+function createEntry(hit: SearchResult, aliases: readonly string[] = []): SearchEntry {
+  return { ...hit, text: [hit.name, ...aliases].join(" ").toLowerCase() };
 }

@@ -5,6 +5,7 @@ import type {
   Topology,
   TopologyElement,
   TopologyPort,
+  TopologyTenant,
   TopologyZone,
   TransitDatapath,
   TransitRoute,
@@ -62,6 +63,10 @@ export class TopologyIndex {
 
   findTransit(kind: TransitDatapath["kind"], name: string): TransitDatapath | undefined {
     return this.topology.transits.find((transit) => transit.kind === kind && transit.name === name);
+  }
+
+  findTenant(kind: TopologyTenant["kind"], name: string): TopologyTenant | undefined {
+    return this.topology.tenants.find((tenant) => tenant.kind === kind && tenant.name === name);
   }
 
   getPorts(zone: string, router?: string): readonly AttachedPort[] {
@@ -150,7 +155,7 @@ export function getPortLocation({ port, transit }: AttachedPort): ViewLocation {
   return router === null ? getTransitLocation(transit) : { view: "router", zone, router };
 }
 
-export function getTransitLocation({ kind, name }: TransitDatapath): ViewLocation {
+export function getTransitLocation({ kind, name }: TransitDatapath | TopologyTenant): ViewLocation {
   return { view: kind === "switch" ? "switch" : "transit-router", name };
 }
 

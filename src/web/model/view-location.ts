@@ -8,7 +8,7 @@ export type ViewLocation =
   | { readonly view: "zone"; readonly zone: string }
   | { readonly view: "switch" | "transit-router"; readonly name: string }
   | { readonly view: "router"; readonly zone: string; readonly router: string }
-  | { readonly view: "route"; readonly prefix: string }
+  | { readonly view: "route"; readonly prefix: string; readonly tenant?: string }
   | { readonly view: "findings"; readonly code: string | null };
 
 export const OVERVIEW_LOCATION: ViewLocation = { view: "overview" };
@@ -38,7 +38,7 @@ function toPathSegments(target: ViewLocation): string[] {
     case "router":
       return [target.view, target.zone, target.router];
     case "route":
-      return [target.view, target.prefix];
+      return [target.view, target.prefix, ...(target.tenant === undefined ? [] : [target.tenant])];
     case "findings":
       return target.code === null ? [target.view] : [target.view, target.code];
   }
@@ -54,7 +54,7 @@ export function parseLocationHash(hash: string): ViewLocation {
   if (first === undefined) return OVERVIEW_LOCATION;
   if (view === "zone") return { view, zone: first };
   if (view === "switch" || view === "transit-router") return { view, name: first };
-  if (view === "route") return { view, prefix: first };
+  if (view === "route") return { view, prefix: first, ...(second && { tenant: second }) };
   return view === "router" && second !== undefined
     ? { view, zone: first, router: second }
     : OVERVIEW_LOCATION;
@@ -70,5 +70,6 @@ function decodeSegment(segment: string): string {
 
 /** Returns the location of the view that opens when the user presses Escape. */
 export function getParentLocation(target: ViewLocation): ViewLocation {
+  if (target.view === "route" && target.tenant !== undefined) return { view: "switch", name: target.tenant };
   return target.view === "router" ? { view: "zone", zone: target.zone } : OVERVIEW_LOCATION;
 }

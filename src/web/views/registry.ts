@@ -21,7 +21,7 @@ export function buildView(index: TopologyIndex, target: ViewLocation): WebView {
     case "router":
       return buildRouterView(index, target.zone, target.router);
     case "route":
-      return buildRouteView(index, target.prefix);
+      return buildRouteView(index, target.prefix, target.tenant);
     case "findings":
       return buildFindingsView(index, target.code);
   }

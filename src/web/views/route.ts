@@ -6,15 +6,20 @@ import { renderRuleEvaluation } from "../components/rule-evaluation.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
 import { createLinkStatusLookup } from "../model/link-status.ts";
 import { countVerdicts, findDestinations } from "../model/paths.ts";
+import { hasPort, hasRoute, selectTenantPaths } from "../model/tenants.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, normalizePrefix } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 
-export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
+/** @param tenantName restricts the view to a transit switch or a tenant by tag */
+export function buildRouteView(index: TopologyIndex, prefix: string, tenantName?: string): WebView {
+  const tenant =
+    tenantName === undefined ? null : (index.findTenant("switch", tenantName) ?? { transit: tenantName });
+  const isShown = (route: TransitRoute) => tenant === null || hasRoute(tenant, route);
   const network = normalizePrefix(prefix);
-  const routes = index.getRoutesToNetwork(network);
+  const routes = index.getRoutesToNetwork(network).filter(isShown);
   if (routes.length === 0) return buildNotFoundView(`route to ${prefix}`);
   const aggregates = routes.flatMap((route) => findAggregates(index, route));
   const aggregate = routes.some(({ state }) => state === "advertised")
@@ -24,13 +29,14 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
   const nexthops = [...index.ports.values()].filter(({ port }) =>
     current.some((route) => route.port === port.name),
   );
-  const destinations = findDestinations(index.topology, network, current);
+  const paths = tenant === null ? index.topology.destinations : selectTenantPaths(index, tenant);
+  const destinations = findDestinations(paths, network, current);
   const contributors = routes.some(({ isAggregate }) => isAggregate)
-    ? index.topology.routes.filter(({ suppressedBy }) => suppressedBy === network)
+    ? index.topology.routes.filter(({ suppressedBy }) => suppressedBy === network).filter(isShown)
     : [];
   const sides = {
     left: nexthops,
-    right: index.getPeerPorts(nexthops),
+    right: index.getPeerPorts(nexthops).filter(({ port }) => tenant === null || hasPort(tenant, port.name)),
     getLinkStatus: createLinkStatusLookup(
       index,
       destinations.flatMap(({ sources }) => sources),
@@ -48,7 +54,7 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
     ],
     diagram: nexthops.length === 0 ? null : new GraphDiagram(index, sides, label),
     sections: [
-      renderPathTable(network, destinations),
+      renderPathTable(`Reachability of ${network}`, destinations),
       renderOutgoingRoutes(index, contributors, "transit", "Contributors"),
       h(
         "section",

@@ -141,6 +141,38 @@ test("a tenant's fault and a violated assertion are on the first screen, and the
   expect(await page.locator("h1").textContent()).toContain("az2");
 });
 
+test("a tenant's page has its own state, paths and routes, and blocked paths precede reachable ones", async () => {
+  const sandbox = await getTenants();
+  const enable = "lrp-set-enabled lrp-vpc-t27-ts-t27 enabled";
+  await changeForTest(sandbox, "ovn-nbctl", {
+    zone: "az2",
+    commands: ["lrp-set-enabled lrp-vpc-t27-ts-t27 disabled", "acl-add net-t30 to-lport 100 ip4 drop"],
+    undo: [enable, "acl-del net-t30"],
+  });
+  const { page } = await openPage(sandbox, /^1 of 30 transit switches has failed: ts-t27/);
+  expect(await page.locator(".cause").textContent()).toContain("2 affected paths");
+  const open = async (hash: string, title: string) => {
+    await page.goto(new URL(hash, page.url()).href);
+    await page.locator("h1", { hasText: title }).waitFor();
+  };
+  const listVerdicts = () => page.locator('[data-title="Verdict"]').allTextContents();
+  await open("#/switch/ts-t27", "ts-t27 has failed");
+  expect(await listVerdicts()).toEqual(["broken", "broken"]);
+  expect(await listOnScreen(page.locator(".next-step code"))).toEqual([`ovn-nbctl ${enable}`]);
+
+  await open("#/switch/ts-t30", "ts-t30 is healthy");
+  expect(await listVerdicts()).toEqual(["blocked", "blocked"]);
+  expect(await page.locator("main").textContent()).not.toContain("broken");
+  await page.getByRole("link", { name: /^10\.2\.0\./ }).click();
+  await page.locator("h1", { hasText: "10.2.0.0/24" }).waitFor();
+  expect(new Set((await page.locator("main").innerText()).match(/-t\d+/g))).toEqual(new Set(["-t30"]));
+  await page.keyboard.press("Escape");
+  await page.locator("h1", { hasText: "ts-t30" }).waitFor();
+
+  await open("#/route/10.2.0.0%2F24", "10.2.0.0/24");
+  expect((await listVerdicts()).slice(0, 3)).toEqual(["broken", "blocked", "reachable"]);
+});
+
 test("a matrix that is too large for a table shows 20 switches next to the summary", async () => {
   const sandbox = await getTenants();
   await unbindAllPorts(sandbox);

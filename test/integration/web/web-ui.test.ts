@@ -117,6 +117,17 @@ describe("search", () => {
     expect(await title(again)).toBe("10.6.16.0/24");
   });
 
+  it("finds a gateway and opens its zone", async () => {
+    const page = await openView();
+    await page.getByRole("combobox").fill("mad1-gw2");
+    expect(await page.getByRole("option").first().textContent()).toContain("gateway");
+    await page.keyboard.press("Enter");
+    await page
+      .getByRole("table", { name: "Gateways" })
+      .getByRole("rowheader", { name: "mad1-gw2" })
+      .waitFor();
+  });
+
   it("matches substrings, selects with the arrow keys and reports no match", async () => {
     const page = await openView();
     const box = page.getByRole("combobox");

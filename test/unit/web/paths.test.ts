@@ -14,7 +14,7 @@ function describePaths(fixture: DeploymentFixture, network = "10.0.1.0/24") {
   const deployment = new DeploymentState(fixture.dumps);
   const topology = buildTopology(deployment, diagnoseDeployment(deployment));
   const index = new TopologyIndex(topology);
-  const destinations = findDestinations(topology, network, index.getRoutesFromPort("ts1-az1"));
+  const destinations = findDestinations(topology.destinations, network, index.getRoutesFromPort("ts1-az1"));
   const getStatus = createLinkStatusLookup(
     index,
     destinations.flatMap(({ sources }) => sources),

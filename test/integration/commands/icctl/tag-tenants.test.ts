@@ -18,6 +18,7 @@ import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { openTopology, startBrowser } from "#test/harness/web/browser";
 import { startGatewayElection } from "#test/harness/zones/gateway-election";
 
 const [ZONES, TAGS] = [
@@ -244,6 +245,26 @@ test("a disabled port fails only its own tenant, and does not block another tena
       status: 0,
       stderr: "",
     });
+});
+
+test("the web UI has a page for each tenant by tag, which omits the other tenants", async () => {
+  await disableTenant2("az2");
+  const file = join(createTempDirectory(), "topology.html");
+  writeFileSync(file, (await icctl("topology", "--format=html")).stdout);
+  const browser = await startBrowser();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  await openTopology(page, file);
+  const follow = async (name: RegExp, title: string) => {
+    await page.getByRole("link", { name }).first().click();
+    await page.locator("h1", { hasText: title }).waitFor();
+    return page.locator("main").innerText();
+  };
+  await follow(/^shared$/, "shared/t2 has failed");
+  const tenant = await follow(/^shared\/t1$/, "shared/t1 is healthy");
+  const route = await follow(/^10\.2\.0\./, "10.2.0.0/24");
+  expect(tenant).toContain("2 paths reachable");
+  expect(tenant + route).not.toMatch(/vpc-t[23]/);
 });
 
 test("--router omits the other tenants and their faults", async () => {

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { describePathSet } from "#analysis/paths/descriptions";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
+import { buildTopology } from "#analysis/topology/index";
 import { traceTraffic } from "#analysis/trace/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
@@ -51,6 +52,15 @@ function addDropAcl(fixture: DeploymentFixture, match: string): DeploymentFixtur
 }
 
 const disableLink: Change = (f) => f.set("az2.nb", "Logical_Switch_Port", "down2", { enabled: false });
+
+test("the topology attributes layer 2 paths to their transit switch", () => {
+  const deployment = new DeploymentState(createStretchedDeployment().dumps);
+  const { destinations } = buildTopology(deployment, runChecks(deployment, DOCTOR_CHECKS));
+  expect(destinations.find((destination) => destination.switch === "leaf2")).toMatchObject({
+    prefixes: ["172.16.0.2/32"],
+    sources: [{ switch: "leaf1", transits: ["ts1"], verdict: "reachable" }],
+  });
+});
 
 test("two VMs on one chassis form one class, whose paths are named by switch and address", () => {
   const groups = listLayer2Paths(addVm(createStretchedDeployment(), "172.16.0.3 fe80::3"));

@@ -8,6 +8,7 @@ function createTopology(text: string): Topology {
     ...lists,
     unavailable: [],
     timestamp: null,
+    tenants: [],
     causes: [],
     violatedAssertions: [],
     nextSteps: [],

@@ -1,0 +1,46 @@
+/** Selects the ports, routes and paths of a tenant. Tenants can have equal prefixes. */
+
+import type { TopologyDestination, TopologyTenant, TransitRoute } from "#analysis/topology/model";
+import type { TopologyIndex } from "./topology-index.ts";
+
+/** The members of a tenant that select its part of a topology. */
+export type TenantScope = Pick<TopologyTenant, "transit" | "ports">;
+
+/** Checks whether a port of the tenant's transit datapath belongs to the tenant. */
+export function hasPort({ ports }: TenantScope, port: string | null): boolean {
+  return ports === undefined || ports.some((name) => name === port);
+}
+
+export function hasRoute(tenant: TenantScope, { transitSwitch, port }: TransitRoute): boolean {
+  return transitSwitch === tenant.transit && hasPort(tenant, port);
+}
+
+/** Returns the name of the tenant by tag that a route belongs to, or else that of its transit switch. */
+export function getRouteTenantName({ topology }: TopologyIndex, route: TransitRoute): string {
+  return (
+    topology.tenants.find((tenant) => tenant.ports && hasRoute(tenant, route))?.name ?? route.transitSwitch
+  );
+}
+
+/** Selects the paths of a transit datapath. For a tenant by tag, they must start or end at one of its routers. */
+export function selectTenantPaths(index: TopologyIndex, tenant: TenantScope): TopologyDestination[] {
+  const ports = tenant.ports?.flatMap((name) => index.ports.get(name)?.port ?? []);
+  const isOwn = ({ zone, router }: Pick<TopologyDestination, "zone" | "router">) =>
+    ports === undefined || ports.some((port) => port.zone === zone && port.router === router);
+  return index.topology.destinations.flatMap((destination) => {
+    const sources = destination.sources.filter(
+      (source) => source.transits.includes(tenant.transit) && (isOwn(source) || isOwn(destination)),
+    );
+    return sources.length === 0 ? [] : { ...destination, sources };
+  });
+}
+
+/** Marks all tenants as unknown, for a live page that receives no updates. */
+export function withdrawTenantStates(tenants: readonly TopologyTenant[]): TopologyTenant[] {
+  return tenants.map((tenant) => ({
+    ...tenant,
+    verdict: { state: "unknown", text: `Status of ${tenant.name} unknown: not connected to the monitor` },
+    causes: [],
+    nextSteps: [],
+  }));
+}
