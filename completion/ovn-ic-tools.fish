@@ -168,10 +168,10 @@ _ovn_ic_value() {
     --certificate) _ovn_ic_files -f ;;
     --ca-cert) _ovn_ic_files -f ;;
     --bootstrap-ca-cert) _ovn_ic_files -f ;;
-    --compare) _ovn_ic_files -f ;;
     --source) _ovn_ic_names zones-and-routers ;;
     --to) _ovn_ic_names zones-and-routers ;;
     --prefix) _ovn_ic_list prefixes ;;
+    --compare) _ovn_ic_files -f ;;
     --http-token-file) _ovn_ic_files -f ;;
     --except) _ovn_ic_list zones ;;
     --out) _ovn_ic_files -f ;;
@@ -205,7 +205,7 @@ _ovn_ic() {
     nbctl | sbctl) _ovn_ic_ctl "${words[1]}" 2 ;;
     help) _ovn_ic_offer "apply attach az detach doctor export gateway gather ipam monitor nbctl rbac reachability route sandbox sbctl snapshot status sync topology trace wait watch connection" ;;
     status) _ovn_ic_value || { [[ $cur == -* ]] || :; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--zone --verbose --baseline --probe --watch --json --fail-on --switch --router --from --timeout --config --az --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
-    topology) _ovn_ic_value || { [[ $cur == -* ]] || :; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--format --verbose --json --zone --compare --switch --router --from --timeout --config --az --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
+    topology) _ovn_ic_value || { [[ $cur == -* ]] || :; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--format --verbose --json --zone --switch --router --from --timeout --config --az --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
     route) _ovn_ic_value || { [[ $cur == -* ]] || { if [[ ${#words[@]} -eq 3 ]]; then _ovn_ic_offer "explain list"; else case ${words[2]} in explain) _ovn_ic_names prefixes ;; list) : ;; esac; fi; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--source --to --verbose --json --fail-on --switch --router --from --timeout --config --az --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --state --zone --origin --prefix --help"; } ;;
     watch) _ovn_ic_value || { [[ $cur == -* ]] || :; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--compare --zone --switch --router --prefix --kind --verbose --json --half-life --config --az --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
     monitor) _ovn_ic_value || { [[ $cur == -* ]] || :; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--metrics-listen --metrics-host --http-token-file --interval --timeout --config --az --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;

@@ -40,7 +40,7 @@ type ToWords<T extends string> = T extends `${infer First}_${infer Rest}`
 
 /**
  * The `kind` of a difference or event. The value "database" means that a database became reachable or
- * unreachable.
+ * unreachable, and "finding" that a finding of `doctor` appeared or cleared.
  */
 export type ResourceKindName =
   | "zone"
@@ -52,7 +52,8 @@ export type ResourceKindName =
   | "option"
   | "router option"
   | "learned route"
-  | "database";
+  | "database"
+  | "finding";
 
 /** The tables that are read to report changes and to explain withdrawn routes. */
 export const CHANGE_TABLES: TableSelection = {
@@ -266,6 +267,7 @@ export function getLearnedRouteNexthop({ name }: { readonly name: string }): str
 export const RESOURCE_KIND_NAMES: readonly ResourceKindName[] = [
   ...RESOURCE_KINDS.map(({ name }) => name),
   "database",
+  "finding",
 ];
 
 /** A table that contains resources of one kind. */

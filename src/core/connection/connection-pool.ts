@@ -105,6 +105,11 @@ export class ConnectionPool {
     return this.#closed.signal;
   }
 
+  /** Creates a pool with the same options and separate connections. The caller must close it. */
+  createSibling(): ConnectionPool {
+    return new ConnectionPool(this.#options);
+  }
+
   /** Returns the control connections of a database, which are opened on first use. */
   getServers(database: DatabaseName, endpoint: DatabaseEndpoint): DatabaseServers {
     const key = JSON.stringify([database, endpoint.remotes, endpoint.tls]);

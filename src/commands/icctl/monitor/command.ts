@@ -1,5 +1,4 @@
 import { Command } from "commander";
-import type { Mute } from "#analysis/doctor/index";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { getConnections } from "#commands/shared/databases/connections";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
@@ -14,8 +13,8 @@ import { toPrintable } from "#core/util/printable";
 import { setUpV8 } from "#platform/v8-tuning";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
-import { HealthMonitor } from "./health-monitor.ts";
+import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "../shared/health-monitor.ts";
+import { followMuteFile } from "../shared/mute-file.ts";
 import { createMonitorExporter } from "./metrics.ts";
 import { createTransitionLog } from "./transition-log.ts";
 import { WebUi } from "./web-ui.ts";
@@ -33,7 +32,7 @@ export function monitorCommand(): Command {
       "--interval <SECONDS>",
       "Pause between liveness probes, and between analyses of changed VM ports",
       parseSeconds,
-      10,
+      DEFAULT_INTERVAL_SECONDS,
     );
   return addDeploymentOptions(command, true).action((options: MonitorOptions) =>
     runSubcommand("monitor", () => runMonitor(options)),
@@ -47,7 +46,7 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
   const monitor = new HealthMonitor(endpoints, {
     ...getConnections(),
     interval: toTimeoutMs(options.interval),
-    readMutes: followMuteFile(getMuteFilePath(options.config, process.env)),
+    readMutes: followMuteFile(options.config, log),
   });
   const signals = new TerminationSignals();
   try {
@@ -85,21 +84,4 @@ async function serve(
 
 function log(line: string): void {
   writeEscaped(2, `ovn-icctl monitor: ${toPrintable(line)}\n`);
-}
-
-/** Returns a reader of the mutes. An invalid file must not stop the monitoring, so it mutes nothing. */
-function followMuteFile(path: string): () => readonly Mute[] {
-  let lastError: string | null = null;
-  return () => {
-    try {
-      const mutes = readMutes(path);
-      lastError = null;
-      return mutes;
-    } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
-      if (error.message !== lastError) log(`no findings are muted: ${error.message}`);
-      lastError = error.message;
-      return [];
-    }
-  };
 }

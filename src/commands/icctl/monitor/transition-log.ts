@@ -1,44 +1,41 @@
 /** Logs the errors and the causes of broken and lost paths as they appear and disappear, because the metrics do not include their text. */
 
+import { FindingTracker } from "#analysis/monitoring/finding-tracker";
 import { listDatabaseStates } from "#analysis/monitoring/infrastructure";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import type { Severity } from "#core/util/severity";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { isPeer } from "#deployment/state/deployment-state";
 
 /** One fault of a gateway can cause an error for each of 1,000 tenants. */
 const MAX_LINES_PER_UPDATE = 10;
 
-interface LogEntry {
-  readonly severity: Severity;
-  readonly text: string;
-}
-
 /** Returns a function that logs the differences between each report and the previous one. */
 export function createTransitionLog(log: (line: string) => void): (report: MonitorReport) => void {
-  let known = new Map<string, LogEntry>();
-  return ({ deployment, health }) => {
+  const findings = new FindingTracker(
+    ({ severity, degrades }) =>
+      severity === "error" || degrades === "paths-broken" || degrades === "paths-lost",
+  );
+  let knownErrors = new Map<string, string>();
+  return (report) => {
+    const { deployment } = report;
     const locate = (zone: string | null, text: string) =>
       zone === null ? text : `${isPeer(deployment.zones.get(zone)) ? "peer " : ""}${zone}: ${text}`;
-    const current = new Map<string, LogEntry>();
+    const errors = new Map<string, string>();
     for (const { zone, name, error } of listDatabaseStates(deployment))
-      if (error !== null)
-        current.set(locate(zone, name), {
-          severity: "error",
-          text: locate(zone, `cannot read ${name}: ${error}`),
-        });
-    for (const { id, zone, code, severity, degrades, text } of health.problems)
-      if (severity === "error" || degrades === "paths-broken" || degrades === "paths-lost")
-        current.set(id, { severity, text: `${code} ${locate(zone, text)}` });
+      if (error !== null) errors.set(locate(zone, name), locate(zone, `cannot read ${name}: ${error}`));
     const lines = [
-      ...[...current].flatMap(([id, { severity, text }]) =>
-        known.get(id)?.severity === severity ? [] : `${severity}: ${text}`,
-      ),
+      ...[...errors].flatMap(([id, text]) => (knownErrors.has(id) ? [] : `error: ${text}`)),
+      ...[...knownErrors].flatMap(([id, text]) => (errors.has(id) ? [] : `no longer reported: ${text}`)),
       // A finding also disappears if its database becomes unreadable, so it is not necessarily resolved.
-      ...[...known].flatMap(([id, { text }]) => (current.has(id) ? [] : `no longer reported: ${text}`)),
+      ...findings
+        .takeChanges(report)
+        .map(
+          ({ change, problem: { severity, code, zone, text } }) =>
+            `${change === "added" ? severity : "no longer reported"}: ${code} ${locate(zone, text)}`,
+        ),
     ];
-    known = current;
+    knownErrors = errors;
     for (const line of lines.slice(0, MAX_LINES_PER_UPDATE)) log(line);
     const omitted = lines.length - MAX_LINES_PER_UPDATE;
     if (omitted > 0)

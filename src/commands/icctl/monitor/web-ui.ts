@@ -10,8 +10,8 @@ import type { HttpResponse } from "#daemon/http-server";
 import { isLoopback, sendResponse, textResponse } from "#daemon/http-server";
 import { HttpTokenAuth } from "#daemon/http-token";
 import { renderHtml } from "../shared/format/topology-html.ts";
+import type { HealthMonitor } from "../shared/health-monitor.ts";
 import { EventHistory } from "./event-history.ts";
-import type { HealthMonitor } from "./health-monitor.ts";
 import { SseClients } from "./sse-clients.ts";
 
 const PATHS = { page: "/", topology: "/api/v1/topology", events: "/api/v1/events" };

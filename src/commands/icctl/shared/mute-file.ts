@@ -35,6 +35,26 @@ export function readMutes(path: string): Mute[] {
   return list;
 }
 
+/** Returns a reader of the mutes. An invalid file must not stop the monitoring, so it mutes nothing. */
+export function followMuteFile(
+  config: string | undefined,
+  log: (line: string) => void,
+): () => readonly Mute[] {
+  let lastError: string | null = null;
+  return () => {
+    try {
+      const mutes = readMutes(getMuteFilePath(config, process.env));
+      lastError = null;
+      return mutes;
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      if (error.message !== lastError) log(`no findings are muted: ${error.message}`);
+      lastError = error.message;
+      return [];
+    }
+  };
+}
+
 /**
  * Runs all checks, and hides the muted findings. The config file's location determines which mute list is
  * used.

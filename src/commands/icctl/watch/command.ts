@@ -19,6 +19,7 @@ import { readSelected } from "../shared/databases/read-deployment.ts";
 import { addZoneEndpointOptions } from "../shared/databases/zone-endpoint-options.ts";
 import type { EventPrinterOptions } from "./event-printer.ts";
 import { addEventPrinterOptions, EventPrinter } from "./event-printer.ts";
+import { followFindings } from "./findings.ts";
 
 interface WatchOptions extends EndpointOptions, EventPrinterOptions {
   readonly compare?: string;
@@ -36,16 +37,18 @@ const IDLE_INTERVAL_MS = 60_000;
 
 async function runWatch(options: WatchOptions): Promise<number> {
   const signals = new TerminationSignals();
+  const stop = new AbortController();
+  const signal = AbortSignal.any([signals.abortSignal, stop.signal]);
   const { pool, timeout } = getConnections();
   try {
     const endpoints = resolveDeploymentEndpoints(options, process.env);
     const printer = new EventPrinter(options, await selectPalette(process.stdout, process.env));
     const clients = pool.openAll(endpoints, { retry: true });
     const settings = { pool, timeout, tables: CHANGE_TABLES, listsRows: true };
-    const { watcher, replicas } = new LiveDeployment(clients, EVERYTHING, settings);
+    const live = new LiveDeployment(clients, EVERYTHING, settings);
+    const { watcher, replicas } = live;
     const { databases } = replicas;
-    const outages = new OutageEventSource(databases);
-    await watcher.ready(AbortSignal.any([signals.abortSignal, pool.splitSignal]));
+    await watcher.ready(AbortSignal.any([signal, pool.splitSignal]));
     // A later split is reported as an outage.
     pool.splitSignal.throwIfAborted();
     const deployment = replicas.deployment();
@@ -58,28 +61,44 @@ async function runWatch(options: WatchOptions): Promise<number> {
     for (const missing of printer.filter.listMissingObjects(deployment))
       writeEscaped(2, `ovn-icctl watch: ${missing} not found; waiting for it to appear\n`);
     if (!printer.printEvents(await listChangesSince(options, deployment, printer))) return EXIT_STATUS.ok;
-    while (signals.firstSignal === undefined) {
-      const at = new Date().toISOString();
-      if (!printer.printEvents(outages.poll(at, replicas.deployment())) || !printer.printStabilized(at))
-        return EXIT_STATUS.ok;
-      const deadline = Math.min(
-        performance.now() + IDLE_INTERVAL_MS,
-        outages.nextDeadline,
-        printer.nextStableAt ?? Number.POSITIVE_INFINITY,
-      );
-      const batch = await watcher.next(deadline, signals.abortSignal);
-      for (const [database, tables] of batch.touched) tracker.markChanged(database, tables);
-      const now = replicas.deployment();
-      printer.filter.updateDomains(now);
-      const isOutputOpen = printer.printEvents(
-        buildChangeEvents(tracker.takeDifferences(now), now, batch.at),
-      );
-      if (batch.loaded.length > 0) tracker.resetBaseline(now);
-      if (!isOutputOpen) return EXIT_STATUS.ok;
-    }
+    const printFindings = (events: readonly ChangeEvent[]) => {
+      if (!printer.printEvents(events)) stop.abort();
+      // A finding that has started to flap changes the deadline of `followRows`.
+      watcher.invalidate();
+    };
+    await Promise.all([
+      followRows(live, tracker, printer, signal).finally(() => stop.abort()),
+      printer.filter.includesKind("finding") && followFindings(options, signal, printFindings),
+    ]);
     return EXIT_STATUS.ok;
   } finally {
+    stop.abort();
     signals.release();
+  }
+}
+
+/** Prints row changes and database outages until `signal` is aborted or stdout is closed. */
+async function followRows(
+  { watcher, replicas }: LiveDeployment,
+  tracker: ChangeTracker,
+  printer: EventPrinter,
+  signal: AbortSignal,
+): Promise<void> {
+  const outages = new OutageEventSource(replicas.databases);
+  while (!signal.aborted) {
+    const at = new Date().toISOString();
+    if (!printer.printEvents(outages.poll(at, replicas.deployment())) || !printer.printStabilized(at)) return;
+    const deadline = Math.min(
+      performance.now() + IDLE_INTERVAL_MS,
+      outages.nextDeadline,
+      printer.nextStableAt ?? Number.POSITIVE_INFINITY,
+    );
+    const batch = await watcher.next(deadline, signal);
+    for (const [database, tables] of batch.touched) tracker.markChanged(database, tables);
+    const now = replicas.deployment();
+    printer.filter.updateDomains(now);
+    if (!printer.printEvents(buildChangeEvents(tracker.takeDifferences(now), now, batch.at))) return;
+    if (batch.loaded.length > 0) tracker.resetBaseline(now);
   }
 }
 

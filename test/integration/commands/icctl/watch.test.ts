@@ -77,10 +77,36 @@ test("watch reports that it waits for an unknown switch or router", async () => 
   await end();
 });
 
+test("watch reports a disabled port and an ACL that closes paths as findings of their tenants, until they are undone", async () => {
+  const sandbox = await getTenants();
+  const nbctl = (command: string) => sandbox.run("ovn-nbctl", command.split(" "), "az2");
+  const text = await startWatch(sandbox, "--half-life=0");
+  const json = await startWatch(sandbox, "--json", "--kind=finding", "--switch=ts-t2");
+  const waitForLine = ({ lines }: typeof text, pattern: RegExp) =>
+    waitUntil(() => lines.some((line) => pattern.test(line)), `watch prints ${pattern}`);
+  await nbctl("lrp-set-enabled lrp-vpc-t2-ts-t2 disabled");
+  await waitForLine(
+    text,
+    /^az2: finding IC0412:\S+ \(error\) reported: router port lrp-vpc-t2-ts-t2 is disabled/,
+  );
+  await waitForLine(json, /"added".*IC0412/);
+  await nbctl("acl-add net-t1 to-lport 100 ip4 drop");
+  await waitForLine(text, /finding IC0655:.*\) reported: .*ACL/);
+  await nbctl("acl-del net-t1 -- lrp-set-enabled lrp-vpc-t2-ts-t2 enabled");
+  await waitForLine(text, /finding IC0655:.* no longer reported/);
+  await waitForLine(json, /"removed".*IC0412/);
+  await Promise.all([text.end(), json.end()]);
+  expect(json.lines.map(parseJsonOutput)).toContainEqual(
+    expect.objectContaining({ kind: "finding", new: "error", tenants: [{ transit: "ts-t2", tag: null }] }),
+  );
+  expect(json.lines.join("\n")).not.toContain("-t1");
+});
+
 test("watch --switch reports the routers of one tenant, and --router=!ROUTER the others", async () => {
   const sandbox = await getTenants();
-  const others = await startWatch(sandbox, "--verbose", "--router=!az1/vpc-t2");
-  const { lines, says, end } = await startWatch(sandbox, "--switch=az1/ts-t2");
+  // The filters cut off a whole zone, which is a finding of both tenants.
+  const others = await startWatch(sandbox, "--verbose", "--router=!az1/vpc-t2", "--kind=!finding");
+  const { lines, says, end } = await startWatch(sandbox, "--switch=az1/ts-t2", "--kind=!finding");
   for (const router of ["vpc-t1", "vpc-t2"])
     await sandbox.run(
       "ovn-nbctl",
@@ -109,7 +135,7 @@ test("watch --switch reports the routers of one tenant, and --router=!ROUTER the
 test("watch reports a database outage and only the changes made during it", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-  const { lines, says, end } = await startWatch(sandbox, "--zone=!az7");
+  const { lines, says, end } = await startWatch(sandbox, "--zone=!az7", "--kind=!finding");
   const server = sandbox.processes.get("ic-nb");
   if (server === undefined) throw new Error("no such server");
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);

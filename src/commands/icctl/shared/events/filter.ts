@@ -113,21 +113,37 @@ export class EventFilter {
     ];
   }
 
+  includesKind(kind: ChangeEvent["kind"]): boolean {
+    return matchesFilter(this.#options.kind, (value) => value === kind);
+  }
+
   /** Filters the resources of an event. Returns null if no resource matches the filters. */
   apply(event: ChangeEvent): ChangeEvent | null {
-    const { zone, kind } = this.#options;
     const isWanted =
-      matchesFilter(kind, (value) => value === event.kind) &&
-      matchesFilter(zone, (value) => value === event.zone);
+      this.includesKind(event.kind) && matchesFilter(this.#options.zone, (value) => value === event.zone);
     const resources = isWanted ? event.resources.filter((resource) => this.#matches(event, resource)) : [];
     return resources.length === 0 ? null : { ...event, resources };
   }
 
-  #matches(
-    { kind, zone }: ChangeEvent,
-    { name, router, transitSwitch, tag, prefix }: ExplainedChange,
-  ): boolean {
+  #matches(event: ChangeEvent, resource: ExplainedChange): boolean {
+    const { name, prefix, tenants } = resource;
     const network = prefix === undefined ? null : parsePrefix(prefix);
+    const owners = tenants?.map(({ transit, tag }) => ({
+      name,
+      transitSwitch: transit,
+      ...(tag !== null && { tag }),
+    })) ?? [resource];
+    return (
+      // A finding without a tenant, such as a stopped controller, concerns every routing domain.
+      (owners.length === 0 || owners.some((owner) => this.#isInSelectedDomain(event, owner))) &&
+      matchesFilter(this.#options.prefix, (value) => network !== null && prefixContains(value, network))
+    );
+  }
+
+  #isInSelectedDomain(
+    { kind, zone }: ChangeEvent,
+    { name, router, transitSwitch, tag }: ExplainedChange,
+  ): boolean {
     const transit = kind === "transit router" ? name : transitSwitch;
     const isIn = (members: DomainMembers) =>
       (transit !== undefined && members.hasTransit(transit, tag)) ||
@@ -135,11 +151,7 @@ export class EventFilter {
     // A change without a tag can concern every tenant of its transit switch, so it matches if any of them is
     // selected. Examples are a change of the switch itself, and of a port whose tag is unknown.
     const isShared = transit !== undefined && tag === undefined && this.#included.hasTenantOn(transit);
-    return (
-      (this.#included.isEmpty || isShared || isIn(this.#included)) &&
-      !isIn(this.#excluded) &&
-      matchesFilter(this.#options.prefix, (value) => network !== null && prefixContains(value, network))
-    );
+    return (this.#included.isEmpty || isShared || isIn(this.#included)) && !isIn(this.#excluded);
   }
 }
 

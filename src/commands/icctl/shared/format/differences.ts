@@ -25,6 +25,7 @@ const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> =
   option: { singular: "option", added: "set", removed: "unset" },
   "router option": { singular: "option", added: "set", removed: "unset" },
   database: { singular: "database", added: "available again", removed: "unavailable" },
+  finding: { singular: "finding", added: "reported", removed: "no longer reported" },
 };
 
 /**
@@ -42,11 +43,12 @@ export function formatDifference({ kind, zone, change, resources }: ResourceDiff
   return `${zonePrefix}${many} ${change === "changed" ? "changed" : words[change]}`;
 }
 
-/** Returns the color of added, changed or removed resources. */
+/** Returns the color of added, changed or removed resources. The colors of findings are reversed, so a new fault is red. */
 export function getChangeStyle(
-  { change }: Pick<ResourceDiff, "change">,
+  { kind, change }: Pick<ResourceDiff, "kind" | "change">,
   palette: TerminalPalette,
 ): TextStyle {
+  if (kind === "finding") return change === "added" ? palette.delete : palette.insert;
   return { added: palette.insert, changed: palette.update, removed: palette.delete }[change];
 }
 

@@ -133,12 +133,12 @@ async function recordHeaps(followers: Followers) {
   };
 }
 
-/** Returns the results of all programs. The events of `watch` have no times, and are sorted. */
+/** Returns the results of all programs. The row changes of `watch` have no times, and are sorted. */
 async function readResults({ monitor, watch, status, session }: Followers, tenant: number) {
   return {
     metrics: await Promise.all(COMPARED_METRICS.map((name) => monitor.read(`ovn_ic_${name}`))),
     events: watch.lines
-      .filter((line) => line.includes("172.16.0.0/16"))
+      .filter((line) => line.includes("172.16.0.0/16") && !line.includes(" finding "))
       .map((line) => line.replace(/^\S+ /, ""))
       .sort(),
     status: JSON.parse(status.lines.at(-1) ?? "null"),

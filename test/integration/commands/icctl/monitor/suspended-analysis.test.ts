@@ -3,8 +3,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { Shard } from "#analysis/monitoring/shard";
-import { HealthMonitor } from "#commands/icctl/monitor/health-monitor";
 import { createMonitorExporter } from "#commands/icctl/monitor/metrics";
+import { HealthMonitor } from "#commands/icctl/shared/health-monitor";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { serveExporter } from "#commands/shared/metrics/exporter";
 import { LiveDeployment } from "#deployment/reader/index";

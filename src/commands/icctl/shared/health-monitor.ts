@@ -20,6 +20,9 @@ interface HealthMonitorOptions extends ConnectionLimits {
   readonly readMutes: () => readonly Mute[];
 }
 
+/** The default pause between two runs of the liveness analysis. */
+export const DEFAULT_INTERVAL_SECONDS = 10;
+
 /** How long to wait after a change, so that one evaluation covers the reactions of the controllers. */
 const BATCH_WINDOW_MS = 200;
 

@@ -1,0 +1,37 @@
+import type { DoctorProblem } from "../doctor/index.ts";
+import { compareProblems } from "../doctor/run-checks.ts";
+import type { AttributedProblem } from "../status/attribution.ts";
+import { attributeProblems } from "../status/attribution.ts";
+import type { MonitorReport } from "./monitor-report.ts";
+
+/** A finding that has appeared or has a new severity (`added`), or that is no longer reported (`removed`). */
+export interface FindingChange extends Pick<AttributedProblem, "problem" | "transits" | "tenants"> {
+  readonly change: "added" | "removed";
+}
+
+/** Follows some of the findings in a monitor's reports. */
+export class FindingTracker {
+  /** Keeps the tenants of each finding, because its rows may no longer exist when it clears. */
+  readonly #known = new Map<string, FindingChange>();
+  readonly #isFollowed: (problem: DoctorProblem) => boolean;
+
+  constructor(isFollowed: (problem: DoctorProblem) => boolean) {
+    this.#isFollowed = isFollowed;
+  }
+
+  /** Returns the differences from the previous report, starting with the most severe new finding. */
+  takeChanges({ deployment, health }: MonitorReport): FindingChange[] {
+    const faults = health.problems.filter(this.#isFollowed);
+    const isNew = ({ id, severity }: DoctorProblem) => this.#known.get(id)?.problem.severity !== severity;
+    const added = attributeProblems(deployment, faults.filter(isNew).sort(compareProblems)).map(
+      ({ problem, transits, tenants }): FindingChange => ({ change: "added", problem, transits, tenants }),
+    );
+    const ids = new Set(faults.map(({ id }) => id));
+    const removed = [...this.#known.values()]
+      .filter(({ problem }) => !ids.has(problem.id))
+      .map((finding): FindingChange => ({ ...finding, change: "removed" }));
+    for (const finding of added) this.#known.set(finding.problem.id, finding);
+    for (const { problem } of removed) this.#known.delete(problem.id);
+    return [...added, ...removed];
+  }
+}
