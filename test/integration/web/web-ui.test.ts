@@ -333,7 +333,8 @@ test("uses the canvas matrix on a phone, with keyboard navigation", async () => 
 });
 
 test("resizes the diagram with the window", async () => {
-  const page = await openView("#/switch/backbone", { viewport: { width: 1000, height: 800 } });
+  // This view has no summary, which would move next to the diagram in a wide window.
+  const page = await openView("#/router/sto1/edge", { viewport: { width: 1000, height: 800 } });
   const widthOf = () => page.locator(".canvas canvas").first().getAttribute("width");
   const before = Number(await widthOf());
   await page.setViewportSize({ width: 1600, height: 800 });
