@@ -9,7 +9,10 @@ tests:
     input_series:
       - &m1 { series: 'ovn_ic_analysis_timestamp_seconds{instance="m1"}', values: "1+10x60" }
       - &ping { series: 'up{job="ovn-ic-gateway-ping", instance="g1"}', values: "1x60" }
-      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "0 4 0x58" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts1", code="IC0412", check="port-disabled", check_group="ports", state="failed", instance="m1"}', values: "_ 1 stale" }
+      - { series: 'ovn_ic_fault{kind="zone", az="az1", code="IC0205", check="controller-not-responding", check_group="zones", state="failed", instance="m1"}', values: "_ 1 1 stale" }
+      - { series: 'ovn_ic_fault{kind="ic", code="IC0903", check="server-without-quorum", check_group="servers", state="failed", instance="m1"}', values: "_x4 1 1 stale" }
+      - { series: 'ovn_ic_fault{kind="ic", code="IC0907", check="server-unreachable", check_group="servers", state="degraded", instance="m1"}', values: "_ 1 1 1 stale" }
       - { series: 'ovn_ic_paths{verdict="blocked", instance="m1"}', values: "9x60" }
       - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g2", remote_az="az2", state="down", instance="g1"}', values: "0 1 0x58" }
       - { series: 'ovn_ic_component_state{az="az1", component="controller", state="not-working", instance="m1"}', values: "0 1 1 0x57" }
@@ -22,81 +25,56 @@ tests:
       - expr: *firing
         eval_time: 9m
         exp_samples: []
-  - name: two monitors report a broken tenant once, and a failed scrape does not resolve the alert
+  - name: two monitors report a failed tenant once, and a failed scrape does not resolve the alert
     interval: 10s
     input_series:
       - *m1
-      - &m2 { series: 'ovn_ic_analysis_timestamp_seconds{instance="m2"}', values: "1+10x60" }
       - *ping
-      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "2 2 stale 2 stale" }
-      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts1", severity="error", instance="m1"}', values: "2 2 stale 2 stale" }
-      - { series: 'ovn_ic_broken_paths{severity="error", instance="m2"}', values: "2 2 stale 2 stale" }
-      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts1", severity="error", instance="m2"}', values: "2 2 stale 2 stale" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts1", code="IC0412", check="port-disabled", check_group="ports", state="failed", instance="m1"}', values: "1 1 1 stale 1 stale" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts1", code="IC0412", check="port-disabled", check_group="ports", state="failed", instance="m2"}', values: "1 1 1 stale 1 stale" }
     promql_expr_test:
-      - expr: *firing
-        eval_time: 10s
-        exp_samples:
-          - { labels: '{alertname="OvnIcPathsBroken", severity="critical", transit_switch="ts1"}', value: 1 }
       - expr: *firing
         eval_time: 20s
         exp_samples:
-          - { labels: '{alertname="OvnIcPathsBroken", severity="critical", transit_switch="ts1"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="tenant", tenant="ts1", code="IC0412", check="port-disabled", check_group="ports"}', value: 1 }
+      - expr: *firing
+        eval_time: 30s
+        exp_samples:
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="tenant", tenant="ts1", code="IC0412", check="port-disabled", check_group="ports"}', value: 1 }
       - expr: *firing
         eval_time: 2m
         exp_samples: []
     alert_rule_test:
-      - eval_time: 10s
-        alertname: OvnIcPathsBroken
+      - eval_time: 20s
+        alertname: OvnIcFailed
         exp_alerts:
-          - exp_labels: { severity: critical, transit_switch: ts1 }
+          - exp_labels: { severity: critical, kind: tenant, tenant: ts1, code: IC0412, check: port-disabled, check_group: ports }
             exp_annotations:
-              summary: "2 paths between zones are broken on ts1"
-              runbook_url: docs/runbook.md#ovnicpathsbroken
-  - name: paths that a warning breaks raise a warning, and do not page
+              summary: "tenant ts1 has failed: port-disabled"
+              description: For help, run ovn-icctl doctor --explain IC0412
+              help_url: src/analysis/doctor/checks/ports/port-disabled.md
+              runbook_url: docs/runbook.md#ovnicfailed
+  - name: a degraded tenant warns, and does not page
     interval: 10s
     input_series:
       - *m1
       - *ping
-      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "0x60" }
-      - { series: 'ovn_ic_broken_paths{severity="warning", instance="m1"}', values: "2x60" }
-      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts1", severity="warning", instance="m1"}', values: "2x60" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts1", code="IC0650", check="broken-path", check_group="routes", state="degraded", instance="m1"}', values: "1x60" }
     promql_expr_test:
       - expr: *firing
         eval_time: 2m
         exp_samples:
-          - { labels: '{alertname="OvnIcPathsDegraded", severity="warning", transit_switch="ts1"}', value: 1 }
+          - { labels: '{alertname="OvnIcDegraded", severity="warning", kind="tenant", tenant="ts1", code="IC0650", check="broken-path", check_group="routes"}', value: 1 }
     alert_rule_test:
       - eval_time: 2m
-        alertname: OvnIcPathsDegraded
+        alertname: OvnIcDegraded
         exp_alerts:
-          - exp_labels: { severity: warning, transit_switch: ts1 }
+          - exp_labels: { severity: warning, kind: tenant, tenant: ts1, code: IC0650, check: broken-path, check_group: routes }
             exp_annotations:
-              summary: "a tenant's configuration breaks 2 paths between zones on ts1"
-              runbook_url: docs/runbook.md#ovnicpathsdegraded
-  - name: lost paths raise a warning, and two zones that lose all paths page once
-    interval: 10s
-    input_series:
-      - *m1
-      - *m2
-      - *ping
-      - { series: 'ovn_ic_transit_lost_paths{transit_switch="ts1", instance="m1"}', values: "2x60" }
-      - { series: 'ovn_ic_zone_cut_off{az="az1", instance="m1"}', values: "_x18 1x42" }
-      - { series: 'ovn_ic_zone_cut_off{az="az2", instance="m1"}', values: "_x18 1x42" }
-      - { series: 'ovn_ic_zone_cut_off{az="az2", instance="m2"}', values: "_x18 1x42" }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 2m
-        exp_samples:
-          - { labels: '{alertname="OvnIcPathsLost", severity="warning", transit_switch="ts1"}', value: 1 }
-    alert_rule_test:
-      - eval_time: 4m
-        alertname: OvnIcZoneCutOff
-        exp_alerts:
-          - exp_labels: { severity: critical }
-            exp_annotations:
-              summary: "2 zones have lost all paths to other zones"
-              description: az1, az2
-              runbook_url: docs/runbook.md#ovniczonecutoff
+              summary: "tenant ts1 is degraded: broken-path"
+              description: For help, run ovn-icctl doctor --explain IC0650
+              help_url: src/analysis/doctor/checks/routes/broken-path.md
+              runbook_url: docs/runbook.md#ovnicdegraded
   - name: removed paths of two tenants raise one alert of severity info
     interval: 10s
     input_series:
@@ -104,6 +82,12 @@ tests:
       - *ping
       - { series: 'ovn_ic_transit_removed_paths{transit_switch="ts1", instance="m1"}', values: "2x60" }
       - { series: 'ovn_ic_transit_removed_paths{transit_switch="ts2", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts1", code="IC0655", check="path-lost", check_group="routes", state="degraded", instance="m1"}', values: "1x60" }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="OvnIcPathsRemoved", severity="info"}', value: 1 }
     alert_rule_test:
       - eval_time: 2m
         alertname: OvnIcPathsRemoved
@@ -112,146 +96,58 @@ tests:
             exp_annotations:
               summary: "3 paths between zones were removed"
               runbook_url: docs/runbook.md#ovnicpathsremoved
-  - name: a deleted port that cuts off two zones pages only as a disconnected tenant
+  - name: five failed tenants have an alert each, six share one, and another check has its own
     interval: 10s
     input_series:
       - *m1
       - *ping
-      - { series: 'ovn_ic_zone_cut_off{az="az1", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_zone_cut_off{az="az2", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_doctor_findings{az="az2", check="port-without-router", severity="error", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts1", code="IC0412", check="port-disabled", check_group="ports", state="failed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts2", code="IC0412", check="port-disabled", check_group="ports", state="failed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts3", code="IC0412", check="port-disabled", check_group="ports", state="failed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts4", code="IC0412", check="port-disabled", check_group="ports", state="failed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts5", code="IC0412", check="port-disabled", check_group="ports", state="failed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts6", code="IC0412", check="port-disabled", check_group="ports", state="failed", instance="m1"}', values: "_x6 1x54" }
+      - { series: 'ovn_ic_fault{kind="tenant", tenant="ts1", code="IC0655", check="path-lost", check_group="routes", state="failed", instance="m1"}', values: "_x24 1x36" }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20s
+        exp_samples:
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="tenant", tenant="ts1", code="IC0412", check="port-disabled", check_group="ports"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="tenant", tenant="ts2", code="IC0412", check="port-disabled", check_group="ports"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="tenant", tenant="ts3", code="IC0412", check="port-disabled", check_group="ports"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="tenant", tenant="ts4", code="IC0412", check="port-disabled", check_group="ports"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="tenant", tenant="ts5", code="IC0412", check="port-disabled", check_group="ports"}', value: 1 }
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="tenant", code="IC0412", check="port-disabled", check_group="ports"}', value: 1 }
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="tenant", code="IC0412", check="port-disabled", check_group="ports"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="tenant", tenant="ts1", code="IC0655", check="path-lost", check_group="routes"}', value: 1 }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: OvnIcFailed
+        exp_alerts:
+          - exp_labels: { severity: critical, kind: tenant, code: IC0412, check: port-disabled, check_group: ports }
+            exp_annotations:
+              summary: "6 tenants have failed: port-disabled"
+              description: For help, run ovn-icctl doctor --explain IC0412
+              help_url: src/analysis/doctor/checks/ports/port-disabled.md
+              runbook_url: docs/runbook.md#ovnicfailed
+  - name: a reset of IC-NB that a monitor and a controller detect pages once
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_fault{kind="ic", code="IC0211", check="foreign-ic-database", check_group="zones", state="failed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_findings{zone="az1", reason="ic-nb-recreated"}', values: "1x60" }
     promql_expr_test:
       - expr: *firing
         eval_time: 2m
         exp_samples:
-          - { labels: '{alertname="OvnIcTenantDisconnected", severity="critical"}', value: 1 }
-  - name: six blocked tenants share one alert, and a leak beside them has its own
-    interval: 10s
-    input_series:
-      - *m1
-      - *ping
-      - { series: 'ovn_ic_violated_assertions{transit_switch="ts1", expect="reachable", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_violated_assertions{transit_switch="ts2", expect="reachable", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_violated_assertions{transit_switch="ts3", expect="reachable", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_violated_assertions{transit_switch="ts4", expect="reachable", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_violated_assertions{transit_switch="ts5", expect="reachable", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_violated_assertions{transit_switch="ts6", expect="reachable", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_violated_assertions{transit_switch="ts7", expect="unreachable", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_violated_assertions{transit_switch="ts7", expect="unreachable", instance="m2"}', values: "1x60" }
-    alert_rule_test:
-      - eval_time: 10s
-        alertname: OvnIcAssertionViolated
-        exp_alerts:
-          - exp_labels: { severity: critical, expect: reachable }
-            exp_annotations:
-              summary: "required traffic is stopped on more than five transit switches"
-              runbook_url: docs/runbook.md#ovnicassertionviolated
-          - exp_labels: { severity: critical, expect: unreachable, transit_switch: ts7 }
-            exp_annotations:
-              summary: "forbidden traffic is delivered on ts7"
-              runbook_url: docs/runbook.md#ovnicassertionviolated
-  - name: five broken tenants have an alert each, and six share one
-    interval: 10s
-    input_series:
-      - *m1
-      - *ping
-      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "5x5 6x54" }
-      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts1", severity="error", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts2", severity="error", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts3", severity="error", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts4", severity="error", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts5", severity="error", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts6", severity="error", instance="m1"}', values: "_x6 1x54" }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 10s
-        exp_samples:
-          - { labels: '{alertname="OvnIcPathsBroken", severity="critical", transit_switch="ts1"}', value: 1 }
-          - { labels: '{alertname="OvnIcPathsBroken", severity="critical", transit_switch="ts2"}', value: 1 }
-          - { labels: '{alertname="OvnIcPathsBroken", severity="critical", transit_switch="ts3"}', value: 1 }
-          - { labels: '{alertname="OvnIcPathsBroken", severity="critical", transit_switch="ts4"}', value: 1 }
-          - { labels: '{alertname="OvnIcPathsBroken", severity="critical", transit_switch="ts5"}', value: 1 }
-      - expr: *firing
-        eval_time: 3m
-        exp_samples:
-          - { labels: '{alertname="OvnIcPathsBroken", severity="critical"}', value: 1 }
-    alert_rule_test:
-      - eval_time: 3m
-        alertname: OvnIcPathsBroken
-        exp_alerts:
-          - exp_labels: { severity: critical }
-            exp_annotations:
-              summary: "6 paths between zones are broken"
-              runbook_url: docs/runbook.md#ovnicpathsbroken
-  - name: one disconnected tenant is named, and six share one alert
-    interval: 10s
-    input_series:
-      - *m1
-      - *ping
-      - { series: 'ovn_ic_doctor_findings{az="az1", code="IC0414", check="zone-without-port", severity="error", instance="m1"}', values: "1x5 6x54" }
-      - { series: 'ovn_ic_tenant_fault{name="az1/lr1", state="failed", check="zone-without-port", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_tenant_fault{name="az1/lr2", state="failed", check="zone-without-port", instance="m1"}', values: "_x6 1x54" }
-      - { series: 'ovn_ic_tenant_fault{name="az1/lr3", state="failed", check="zone-without-port", instance="m1"}', values: "_x6 1x54" }
-      - { series: 'ovn_ic_tenant_fault{name="az1/lr4", state="failed", check="zone-without-port", instance="m1"}', values: "_x6 1x54" }
-      - { series: 'ovn_ic_tenant_fault{name="az1/lr5", state="failed", check="zone-without-port", instance="m1"}', values: "_x6 1x54" }
-      - { series: 'ovn_ic_tenant_fault{name="az1/lr6", state="failed", check="zone-without-port", instance="m1"}', values: "_x6 1x54" }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 10s
-        exp_samples:
-          - { labels: '{alertname="OvnIcTenantDisconnected", severity="critical", name="az1/lr1"}', value: 1 }
-      - expr: *firing
-        eval_time: 6m
-        exp_samples:
-          - { labels: '{alertname="OvnIcTenantDisconnected", severity="critical"}', value: 1 }
-          - { labels: '{alertname="OvnIcDoctorErrors", severity="warning", code="IC0414", check="zone-without-port"}', value: 1 }
-    alert_rule_test:
-      - eval_time: 10s
-        alertname: OvnIcTenantDisconnected
-        exp_alerts:
-          - exp_labels: { severity: critical, name: az1/lr1 }
-            exp_annotations:
-              summary: "a transit port of az1/lr1 is disconnected"
-              runbook_url: docs/runbook.md#ovnictenantdisconnected
-      - eval_time: 6m
-        alertname: OvnIcTenantDisconnected
-        exp_alerts:
-          - exp_labels: { severity: critical }
-            exp_annotations:
-              summary: "6 transit ports are disconnected"
-              runbook_url: docs/runbook.md#ovnictenantdisconnected
-      - eval_time: 6m
-        alertname: OvnIcDoctorErrors
-        exp_alerts:
-          - exp_labels: { severity: warning, code: IC0414, check: zone-without-port }
-            exp_annotations:
-              summary: "6 errors (zone-without-port): run ovn-icctl doctor --check IC0414"
-              runbook_url: docs/runbook.md#ovnicdoctorerrors
-  - name: a summary uses the singular for one error
-    interval: 10s
-    input_series:
-      - { series: 'ovn_ic_doctor_findings{code="IC0412", check="port-disabled", severity="error", instance="m1"}', values: "1x60" }
-    alert_rule_test:
-      - eval_time: 6m
-        alertname: OvnIcDoctorErrors
-        exp_alerts:
-          - exp_labels: { severity: warning, code: IC0412, check: port-disabled }
-            exp_annotations:
-              summary: "1 error (port-disabled): run ovn-icctl doctor --check IC0412"
-              runbook_url: docs/runbook.md#ovnicdoctorerrors
-  - name: faults that belong to no tenant page too
-    interval: 10s
-    input_series:
-      - *m1
-      - *ping
-      - { series: 'ovn_ic_doctor_findings{az="az1", code="IC0414", check="zone-without-port", severity="error", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "1x60" }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 10s
-        exp_samples:
-          - { labels: '{alertname="OvnIcPathsBroken", severity="critical"}', value: 1 }
-          - { labels: '{alertname="OvnIcTenantDisconnected", severity="critical"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="ic", code="IC0211", check="foreign-ic-database", check_group="zones"}', value: 1 }
   - name: each end of a tunnel has an alert, and more than ten share one
     interval: 10s
     input_series:
@@ -306,78 +202,41 @@ tests:
       - *m1
       - *ping
       - { series: 'ovn_ic_component_state{az="az1", component="controller", state="not-working", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_overdue_changes{az="az1", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="zone", az="az1", code="IC0205", check="controller-not-responding", check_group="zones", state="failed", instance="m1"}', values: "1x60" }
       - { series: 'ovn_ic_transit_ports{az="az2", state="no-failover", instance="m1"}', values: "1x60" }
     promql_expr_test:
       - expr: *firing
         eval_time: 9m
         exp_samples:
-          - { labels: '{alertname="OvnIcChangesNotPropagating", severity="critical", az="az1", component="controller"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="zone", az="az1", code="IC0205", check="controller-not-responding", check_group="zones"}', value: 1 }
     alert_rule_test:
       - eval_time: 9m
-        alertname: OvnIcChangesNotPropagating
+        alertname: OvnIcFailed
         exp_alerts:
-          - exp_labels: { severity: critical, az: az1, component: controller }
+          - exp_labels: { severity: critical, kind: zone, az: az1, code: IC0205, check: controller-not-responding, check_group: zones }
             exp_annotations:
-              summary: "zone az1 does not apply changes: its controller is not working"
-              runbook_url: docs/runbook.md#ovnicchangesnotpropagating
-  - name: overdue changes page although all components seem to work
+              summary: "zone az1 has failed: controller-not-responding"
+              description: For help, run ovn-icctl doctor --explain IC0205
+              help_url: src/analysis/doctor/checks/zones/controller-not-responding.md
+              runbook_url: docs/runbook.md#ovnicfailed
+  - name: each failed standby gateway warns, and a failed active gateway pages
     interval: 10s
     input_series:
       - *m1
       - *ping
-      - { series: 'ovn_ic_overdue_changes{az="az1", instance="m1"}', values: "1x60" }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 20s
-        exp_samples:
-          - { labels: '{alertname="OvnIcChangesNotPropagating", severity="critical", az="az1"}', value: 1 }
-    alert_rule_test:
-      - eval_time: 20s
-        alertname: OvnIcChangesNotPropagating
-        exp_alerts:
-          - exp_labels: { severity: critical, az: az1 }
-            exp_annotations:
-              summary: "zone az1 does not apply changes"
-              runbook_url: docs/runbook.md#ovnicchangesnotpropagating
-  - name: unbound ports page only as broken paths, and do not hide another overdue change
-    interval: 10s
-    input_series:
-      - *m1
-      - *ping
-      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "302x60" }
-      - { series: 'ovn_ic_doctor_findings{az="az1", check="port-not-bound", severity="error", instance="m1"}', values: "151x60" }
-      - { series: 'ovn_ic_overdue_changes{az="az1", instance="m1"}', values: "151x60" }
-      - { series: 'ovn_ic_doctor_findings{az="az2", check="port-not-bound", severity="error", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_overdue_changes{az="az2", instance="m1"}', values: "2x60" }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 20s
-        exp_samples:
-          - { labels: '{alertname="OvnIcPathsBroken", severity="critical"}', value: 1 }
-          - { labels: '{alertname="OvnIcChangesNotPropagating", severity="critical", az="az2"}', value: 1 }
-  - name: a failed standby gateway only warns
-    interval: 10s
-    input_series:
-      - *m1
-      - *ping
-      - { series: 'ovn_ic_component_state{az="az1", component="gateway", chassis="g1", state="not-working", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="zone", az="az1", code="IC0108", check="gateway-not-responding", check_group="gateways", finding="IC0108:az1/g1", state="degraded", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="zone", az="az1", code="IC0108", check="gateway-not-responding", check_group="gateways", finding="IC0108:az1/g2", state="degraded", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="zone", az="az1", code="IC0108", check="gateway-not-responding", check_group="gateways", finding="IC0108:az1/g3", state="failed", instance="m1"}', values: "1x60" }
       - { series: 'ovn_ic_transit_ports{az="az1", state="no-failover", instance="m1"}', values: "151x60" }
-      - { series: 'ovn_ic_transit_ports{az="az1", state="down", instance="m1"}', values: "0x60" }
     promql_expr_test:
       - expr: *firing
         eval_time: 6m
         exp_samples:
-          - { labels: '{alertname="OvnIcGatewayNotResponding", severity="warning", az="az1", chassis="g1"}', value: 1 }
+          - { labels: '{alertname="OvnIcDegraded", severity="warning", kind="zone", az="az1", code="IC0108", check="gateway-not-responding", check_group="gateways", finding="IC0108:az1/g1"}', value: 1 }
+          - { labels: '{alertname="OvnIcDegraded", severity="warning", kind="zone", az="az1", code="IC0108", check="gateway-not-responding", check_group="gateways", finding="IC0108:az1/g2"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="zone", az="az1", code="IC0108", check="gateway-not-responding", check_group="gateways", finding="IC0108:az1/g3"}', value: 1 }
           - { labels: '{alertname="OvnIcNoFailover", severity="warning", az="az1"}', value: 1 }
     alert_rule_test:
-      - eval_time: 6m
-        alertname: OvnIcGatewayNotResponding
-        exp_alerts:
-          - exp_labels: { severity: warning, az: az1, chassis: g1 }
-            exp_annotations:
-              summary: "ovn-controller on gateway g1 in zone az1 is not responding"
-              runbook_url: docs/runbook.md#ovnicgatewaynotresponding
       - eval_time: 6m
         alertname: OvnIcNoFailover
         exp_alerts:
@@ -385,41 +244,31 @@ tests:
             exp_annotations:
               summary: "151 transit ports in zone az1 cannot fail over"
               runbook_url: docs/runbook.md#ovnicnofailover
-  - name: a failed active gateway pages
-    interval: 10s
-    input_series:
-      - *m1
-      - *ping
-      - { series: 'ovn_ic_component_state{az="az1", component="gateway", chassis="g1", state="not-working", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_ports{az="az1", state="down", instance="m1"}', values: "1x60" }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 20s
-        exp_samples:
-          - { labels: '{alertname="OvnIcChangesNotPropagating", severity="critical", az="az1", component="gateway"}', value: 1 }
   - name: an IC database without quorum raises one alert for all zones
     interval: 10s
     input_series:
       - *m1
       - *ping
       - { series: 'ovn_ic_database_state{database="OVN_IC_Southbound", state="not-working", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_database_members{database="OVN_IC_Southbound", state="unreachable", instance="m1"}', values: "2x60" }
-      - { series: 'ovn_ic_component_state{az="az1", component="controller", state="not-working", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_component_state{az="az2", component="controller", state="not-working", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="ic", code="IC0903", check="server-without-quorum", check_group="servers", state="failed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="zone", az="az1", code="IC0205", check="controller-not-responding", check_group="zones", state="failed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="zone", az="az2", code="IC0205", check="controller-not-responding", check_group="zones", state="failed", instance="m1"}', values: "1x60" }
       - { series: 'ovn_ic_zone_state{az="az3", state="unknown", instance="m1"}', values: "1x60" }
     promql_expr_test:
       - expr: *firing
         eval_time: 9m
         exp_samples:
-          - { labels: '{alertname="OvnIcDatabaseDown", severity="critical", database="OVN_IC_Southbound"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="ic", code="IC0903", check="server-without-quorum", check_group="servers"}', value: 1 }
     alert_rule_test:
       - eval_time: 9m
-        alertname: OvnIcDatabaseDown
+        alertname: OvnIcFailed
         exp_alerts:
-          - exp_labels: { severity: critical, database: OVN_IC_Southbound }
+          - exp_labels: { severity: critical, kind: ic, code: IC0903, check: server-without-quorum, check_group: servers }
             exp_annotations:
-              summary: "OVN_IC_Southbound has no quorum or is split"
-              runbook_url: docs/runbook.md#ovnicdatabasedown
+              summary: "the IC databases have failed: server-without-quorum"
+              description: For help, run ovn-icctl doctor --explain IC0903
+              help_url: src/analysis/doctor/checks/servers/server-without-quorum.md
+              runbook_url: docs/runbook.md#ovnicfailed
   - name: unreadable databases share one alert, and do not hide a fault in another zone
     interval: 10s
     input_series:
@@ -427,14 +276,14 @@ tests:
       - *ping
       - { series: 'ovn_ic_database_state{az="az1", database="OVN_Northbound", state="unknown", instance="m1"}', values: "1x60" }
       - { series: 'ovn_ic_database_state{az="az2", database="OVN_Northbound", state="unknown", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_component_state{az="az1", component="controller", state="not-working", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_component_state{az="az3", component="controller", state="not-working", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="zone", az="az1", code="IC0205", check="controller-not-responding", check_group="zones", state="failed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_fault{kind="zone", az="az3", code="IC0205", check="controller-not-responding", check_group="zones", state="failed", instance="m1"}', values: "1x60" }
     promql_expr_test:
       - expr: *firing
         eval_time: 40s
         exp_samples:
           - { labels: '{alertname="OvnIcDatabaseUnreadable", severity="critical"}', value: 1 }
-          - { labels: '{alertname="OvnIcChangesNotPropagating", severity="critical", az="az3", component="controller"}', value: 1 }
+          - { labels: '{alertname="OvnIcFailed", severity="critical", kind="zone", az="az3", code="IC0205", check="controller-not-responding", check_group="zones"}', value: 1 }
     alert_rule_test:
       - eval_time: 40s
         alertname: OvnIcDatabaseUnreadable
@@ -537,58 +386,18 @@ tests:
           - { labels: '{alertname="OvnIcTunnelsNotProbed", severity="warning", instance="g2"}', value: 1 }
           - { labels: '{alertname="OvnIcTunnelsNotProbed", severity="warning", instance="g3"}', value: 1 }
           - { labels: '{alertname="OvnIcTunnelsNotProbed", severity="warning", instance="g4"}', value: 1 }
-  - name: an overdue cron job warns although no change is pending
+  - name: an unknown zone warns
     interval: 10s
     input_series:
       - *m1
       - *ping
-      - { series: 'ovn_ic_doctor_findings{az="az1", code="IC0221", check="cron-job-overdue", severity="warning", instance="m1"}', values: "1x60" }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 2m
-        exp_samples:
-          - { labels: '{alertname="OvnIcCronJobOverdue", severity="warning", az="az1"}', value: 1 }
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: OvnIcCronJobOverdue
-        exp_alerts:
-          - exp_labels: { severity: warning, az: az1 }
-            exp_annotations:
-              summary: "the sync from cron in zone az1 is overdue"
-              runbook_url: docs/runbook.md#ovniccronjoboverdue
-  - name: a lost member, an expiring certificate and an unknown zone warn
-    interval: 10s
-    input_series:
-      - *m1
-      - *ping
-      - { series: 'ovn_ic_database_state{database="OVN_IC_Southbound", state="working", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_database_members{database="OVN_IC_Southbound", state="unreachable", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_certificate_expiry_timestamp_seconds{az="az1", role="CA", subject="ca", instance="m1"}', values: "1123200x60" }
-      - { series: 'ovn_ic_certificate_expiry_timestamp_seconds{az="az2", role="CA", subject="ca", instance="m1"}', values: "1123200x60" }
-      - { series: 'ovn_ic_certificate_expiry_timestamp_seconds{role="server", subject="db", instance="m1"}', values: "1296000x60" }
       - { series: 'ovn_ic_zone_state{az="az3", state="unknown", instance="m1"}', values: "1x60" }
     promql_expr_test:
       - expr: *firing
         eval_time: 6m
         exp_samples:
-          - { labels: '{alertname="OvnIcDatabaseMemberLost", severity="warning", database="OVN_IC_Southbound"}', value: 1 }
-          - { labels: '{alertname="OvnIcCertificateExpiring", severity="warning", role="CA", subject="ca"}', value: 1 }
           - { labels: '{alertname="OvnIcZoneUnknown", severity="warning", az="az3"}', value: 1 }
     alert_rule_test:
-      - eval_time: 6m
-        alertname: OvnIcDatabaseMemberLost
-        exp_alerts:
-          - exp_labels: { severity: warning, database: OVN_IC_Southbound }
-            exp_annotations:
-              summary: "OVN_IC_Southbound has lost 1 of its servers"
-              runbook_url: docs/runbook.md#ovnicdatabasememberlost
-      - eval_time: 6m
-        alertname: OvnIcCertificateExpiring
-        exp_alerts:
-          - exp_labels: { severity: warning, role: CA, subject: ca }
-            exp_annotations:
-              summary: "CA certificate of ca is valid only until 1970-01-14 00:00:00 +0000 UTC"
-              runbook_url: docs/runbook.md#ovniccertificateexpiring
       - eval_time: 6m
         alertname: OvnIcZoneUnknown
         exp_alerts:

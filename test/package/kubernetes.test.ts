@@ -197,14 +197,20 @@ test("an upgrade that disables the controller removes it, and a rollback recreat
 
 test("the PrometheusRule and the dashboard have the contents of the files in contrib", async () => {
   const runbook = "https://docs.example.com/runbook";
+  const checks = "https://docs.example.com/checks";
   await install({
     "prometheusRule.runbookUrl": runbook,
+    "prometheusRule.checksUrl": checks,
     "prometheusRule.labels": { release: "prometheus" },
     "prometheusRule.externalJobs": ["ovn-ic-gateway-ping"],
   });
   const rules = readFileSync(join(CONTRIB, "prometheus/ovn-ic.rules.yml"), "utf8");
   const rule = await getObject("prometheusrule/ovn-ic");
-  expect(rule.spec).toEqual(parse(rules.replaceAll("docs/runbook.md#", `${runbook}#`)));
+  expect(rule.spec).toEqual(
+    parse(
+      rules.replaceAll("docs/runbook.md#", `${runbook}#`).replaceAll("src/analysis/doctor/checks", checks),
+    ),
+  );
   expect(rule.metadata.labels).toMatchObject({ release: "prometheus" });
   expect(await getObject("configmap/ovn-ic-dashboard")).toMatchObject({
     metadata: { labels: { grafana_dashboard: "1" } },

@@ -180,6 +180,8 @@ prometheusRule:
   labels: {}
   # The address at which the recipients of the alerts can read docs/runbook.md.
   runbookUrl: docs/runbook.md
+  # The address of this directory of the source tree, which has a help page for each check.
+  checksUrl: src/analysis/doctor/checks
   # The Prometheus jobs that you run outside this chart: ovn-ic-gateway-ping, ovn-ic-monitor or both. The rules alert
   # if a listed job has no targets.
   externalJobs: []

@@ -79,10 +79,18 @@ export function groupByCause(
   deployment: DeploymentState,
   problems: readonly DoctorProblem[],
 ): DoctorProblem[] {
-  const findCause = createCauseFinder(deployment, problems);
-  return listGroups(problems, findCause)
-    .map((members) => mergeProblems(members, findCause))
+  return listCauses(deployment, problems)
+    .map(({ cause }) => cause)
     .sort(compareProblems);
+}
+
+/** @internal Returns one finding for each cause, with the single findings that report it under the same code. */
+export function listCauses(deployment: DeploymentState, problems: readonly DoctorProblem[]) {
+  const findCause = createCauseFinder(deployment, problems);
+  return listGroups(problems, findCause).map((members) => {
+    const cause = mergeProblems(members, findCause);
+    return { cause, reporters: members.filter(({ code }) => code === cause.code) };
+  });
 }
 
 /**

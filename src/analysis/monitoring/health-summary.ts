@@ -8,17 +8,19 @@ import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PathLoss } from "../doctor/framework/baseline/comparison.ts";
 import type { DoctorProblem, DoctorReport, Mute, ProblemTracker } from "../doctor/index.ts";
-import { applyMutes } from "../doctor/index.ts";
+import { applyMutes, getProblemState } from "../doctor/index.ts";
 import { createPathMatcher } from "../doctor/problem-tracker.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
 import type { PathCounts } from "../paths/summary.ts";
-import { countAllPaths, countByVerdict } from "../paths/summary.ts";
+import { countByVerdict } from "../paths/summary.ts";
+import { attributeProblems } from "../status/attribution.ts";
 import type { ListedTransitPort } from "../status/gateways.ts";
 import { listGatewaysInSteps } from "../status/gateways.ts";
-import type { TenantStatus, ZoneStatus } from "../status/status.ts";
+import type { FaultOwner, TenantStatus, ZoneStatus } from "../status/status.ts";
 import {
   deriveStatus,
+  getFaultOwner,
   getShownState,
   isDoubtful,
   listTagZones,
@@ -47,15 +49,15 @@ export interface HealthSummary {
   /** The paths by the first of their `transits`, so that each path counts once. */
   readonly paths: readonly {
     readonly transit: string;
-    /** Omits the broken paths that raise no alert. */
+    /** Omits the broken paths that are muted or wait for cron. */
     readonly counts: PathCounts;
-    /** The number of broken and partly broken paths, by the highest severity of their causes. */
-    readonly broken: Readonly<Record<"error" | "warning", number>>;
     readonly groups: readonly PathGroup[];
   }[];
   readonly ports: readonly Pick<ListedTransitPort, "zone" | "name" | "state">[];
   /** The confirmed findings that are not muted. */
   readonly problems: readonly DoctorProblem[];
+  /** The owners of the findings that fail or degrade a state. */
+  readonly owners: readonly FaultOwner[];
   readonly skipped: DoctorReport["skipped"];
   /** The changes that a controller or ovn-northd has not applied in time, although it appears to work. */
   readonly overdueChanges: readonly { readonly zone: string | null; readonly key: string }[];
@@ -85,17 +87,12 @@ export function* summarizeHealth(
   const { diagnosis } = applyMutes(report, mutes, new Date());
   const { problems } = diagnosis;
   const { zones, ic, transits, detachedRouters } = deriveStatus(deployment, diagnosis, unscoped);
-  // The paths of a muted problem, and those that wait for cron, must not raise an alert.
-  const matchPaths = (causes: readonly DoctorProblem[]) =>
-    createPathMatcher(causes.flatMap(({ id }) => pathsByProblem.get(id) ?? []));
-  const hasError = matchPaths(problems.filter(({ severity }) => severity === "error"));
-  const hasWarning = matchPaths(problems.filter(({ degrades }) => degrades === "paths-broken"));
-  const countPaths = (own: readonly PathGroup[]) => {
-    const shown = own.filter((group) => !isBroken(group.verdict) || hasError(group) || hasWarning(group));
-    const broken = shown.filter(({ verdict }) => isBroken(verdict));
-    const error = countAllPaths(broken.filter(hasError));
-    return { counts: countByVerdict(shown), broken: { error, warning: countAllPaths(broken) - error } };
-  };
+  const faults = problems.filter((problem) => getProblemState(problem) !== "healthy");
+  const isReported = createPathMatcher(
+    faults
+      .filter(({ degrades }) => degrades !== "paths-waiting")
+      .flatMap(({ id }) => pathsByProblem.get(id) ?? []),
+  );
   const isKnown = ({ code, isAffected }: Pick<ZoneStatus, "code" | "isAffected">) =>
     reportsPaths || code !== undefined || isAffected;
   const listZones = ({ kind, name, transit = name, tag = null }: TenantStatus) => {
@@ -116,11 +113,12 @@ export function* summarizeHealth(
       .map((tenant) => ({ ...tenant, zones: listZones(tenant) })),
     paths: [...groupByKeys(groups, ({ transits }) => transits.slice(0, 1))].map(([transit, own]) => ({
       transit,
-      ...countPaths(own),
+      counts: countByVerdict(own.filter((group) => !isBroken(group.verdict) || isReported(group))),
       groups: own,
     })),
     ports: ports.map(({ zone, name, state }) => ({ zone, name, state })),
     problems,
+    owners: attributeProblems(deployment, faults, unscoped).map((fault) => getFaultOwner(deployment, fault)),
     skipped: report.skipped,
     lostPaths: [],
     overdueChanges: problems
@@ -137,7 +135,6 @@ export function toUnknownHealth({ tenants, paths, ports }: HealthSummary): Healt
     paths: paths.map(({ transit, counts, groups }) => ({
       transit,
       counts: { ...countByVerdict([]), unknown: Object.values(counts).reduce((a, b) => a + b) },
-      broken: { error: 0, warning: 0 },
       groups: groups.map((group) => ({ ...group, verdict: "unknown", causes: [], crossings: [] })),
     })),
     ports: ports.map((port) => ({ ...port, state: "unknown" })),
@@ -199,6 +196,7 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
       ({ state }) => Number(state === "redundant"),
     ),
     problems: merge(({ problems }) => problems, getId, bySeverity),
+    owners: parts.flatMap(({ owners }) => owners),
     skipped: merge(
       ({ skipped }) => skipped,
       ({ zone, reason, checks }) => joinKey(zone ?? "", reason, checks.join()),

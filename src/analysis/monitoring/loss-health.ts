@@ -1,14 +1,13 @@
 /** Turns the losses of a `PathMemory` into findings and states. */
 
-import { createCutOffId } from "#core/model/diagnostics/faults";
 import type { Steps } from "#core/util/steps";
 import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { findCutOffZones, isStopped, pathLost, reportLosses } from "../doctor/checks/routes/path-lost.ts";
-import { zoneCutOff } from "../doctor/checks/routes/zone-cut-off.ts";
+import { findCutOffZones, pathLost, reportLosses } from "../doctor/checks/routes/path-lost.ts";
+import { listSummarizedPaths } from "../doctor/framework/broken-paths.ts";
 import { toProblem } from "../doctor/framework/problem.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
-import { isLossCode } from "../doctor/index.ts";
+import { createPathMatcher } from "../doctor/problem-tracker.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
 import { mergeHealth, summarizeHealth } from "./health-summary.ts";
 import type { SharedInputs } from "./shared-inputs.ts";
@@ -38,9 +37,14 @@ export class LossHealth {
     }
     const groups = current?.paths.flatMap((domain) => domain.groups);
     const cutOffZones = groups ? findCutOffZones(deployment, lost, groups) : [];
-    const key = JSON.stringify([inputs.key, cutOffZones]);
+    const warnings = current?.problems.filter(({ severity, paths }) => severity === "warning" && paths) ?? [];
+    const key = JSON.stringify([
+      inputs.key,
+      cutOffZones,
+      warnings.map(({ id, paths }) => [id, paths?.count]),
+    ]);
     if (this.#last?.lost === lost && this.#last.key === key) return this.#last.health;
-    const problems = listLossProblems(deployment, lost, cutOffZones);
+    const problems = listLossProblems(deployment, lost, cutOffZones, warnings);
     const report = { problems, checks: [], skipped: [], peers: [], paths: null };
     const observation = {
       report,
@@ -58,36 +62,21 @@ export class LossHealth {
   }
 }
 
-/** A closed path is only a warning, because no operator has confirmed that the earlier state is the intended one. */
-const SEVERITY_BY_GRADE = { closed: "warning", removed: "warning", narrowed: "info" } as const;
-
 function listLossProblems(
   deployment: DeploymentState,
   lost: readonly LostPaths[],
   cutOffZones: readonly string[],
+  warnings: readonly DoctorProblem[],
 ): DoctorProblem[] {
-  // A broken path already has a finding, with its own severity and its own mute.
-  const unreported = lost
-    .filter(isStopped)
-    .map((loss) => ({ ...loss, causes: loss.causes.filter(({ verdict }) => verdict !== "broken") }));
-  const options = { cutOffZones, severities: SEVERITY_BY_GRADE, since: "" };
-  return reportLosses(deployment, unreported, options).map((finding) => {
+  // A broken path already has a finding. The loss raises a warning to an error, as with a baseline, but must
+  // neither repeat an error nor undo a mute.
+  const hasWarning = createPathMatcher(warnings.flatMap(({ paths }) => listSummarizedPaths(paths)));
+  const unreported = lost.map((loss) =>
+    hasWarning(loss) ? loss : { ...loss, causes: loss.causes.filter(({ verdict }) => verdict !== "broken") },
+  );
+  return reportLosses(deployment, unreported, { cutOffZones, since: "" }).map((finding) => {
     const problem = toProblem(deployment, pathLost, finding);
     const argv = suggestArgv("doctor", "mute", "--for=24h", problem.id);
     return { ...problem, fix: [...problem.fix, { zone: null, argv, condition: "the loss is intended" }] };
   });
-}
-
-/**
- * Lists the zones that a finding reports as cut off. A zone is omitted if an error of another check breaks
- * its paths, because that error already raises an alert.
- */
-export function listCutOffZones({ zones, problems }: HealthSummary): string[] {
-  const reported = new Set(problems.flatMap(({ faults = [], causedBy = [] }) => [...faults, ...causedBy]));
-  const broken = new Set(
-    problems
-      .filter(({ code, severity }) => severity === "error" && code !== zoneCutOff.code && !isLossCode(code))
-      .flatMap(({ paths }) => paths?.zones ?? []),
-  );
-  return zones.flatMap(({ zone }) => (reported.has(createCutOffId(zone)) && !broken.has(zone) ? zone : []));
 }

@@ -287,6 +287,30 @@ export function deriveStatus(
   };
 }
 
+/** @internal The tenant, the zone or the IC databases against which a finding counts. */
+export interface FaultOwner {
+  /** The identity of the finding. */
+  readonly id: string;
+  readonly kind: "tenant" | "zone" | "ic";
+  /** Empty for the IC databases. */
+  readonly name: string;
+}
+
+/** @internal Returns the owner of a finding. A tenant with several transit switches is named by the first one. */
+export function getFaultOwner(
+  { zones }: DeploymentState,
+  { problem: { id }, isTenantFault, zone, tenants, transits, domains }: AttributedProblem,
+): FaultOwner {
+  if (!isTenantFault)
+    return zone !== null && zones.has(zone) ? { id, kind: "zone", name: zone } : { id, kind: "ic", name: "" };
+  const [name = ""] = [
+    ...tenants.map(formatTenant),
+    ...transits,
+    ...domains.flatMap(listTenants).map((tenant) => tenant.name),
+  ];
+  return { id, kind: "tenant", name };
+}
+
 /**
  * Returns a skipped check for each gateway fault that is attributed to a tenant, if only some routing domains
  * were read. The gateway may have failed for the unread tenants too, which would be a fault of the zone.

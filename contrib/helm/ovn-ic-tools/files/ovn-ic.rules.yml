@@ -1,7 +1,7 @@
 # Alert rules for OVN Interconnection, for Prometheus 2.42 or later. prometheus.yml shows the jobs and labels that they need.
 # Page on the severity `critical`. docs/runbook.md explains each alert, and docs/monitoring.md the setup.
 groups:
-  # Symptoms. `for` outlasts a normal failover, and `keep_firing_for` outlasts a failed scrape or a restart of an exporter.
+  # Pages. `for` outlasts a normal failover, and `keep_firing_for` outlasts a failed scrape or a restart of an exporter.
   # Several monitors report the same deployment, so their values are combined with `max` or `min`, never with `sum`.
   - name: ovn-ic-service
     interval: 2s
@@ -19,88 +19,41 @@ groups:
             ovn_ic_database_state{state="unknown"} and on (instance) instance:ovn_ic_monitor_current:group
           ) == 1
 
-      - record: transit_switch:ovn_ic_broken_paths:max
-        expr: max by (transit_switch) (ovn_ic_transit_broken_paths{severity="error"})
-
-      - record: transit_switch:ovn_ic_degraded_paths:max
-        expr: max by (transit_switch) (ovn_ic_transit_broken_paths{severity="warning"})
-
-      - record: transit_switch:ovn_ic_lost_paths:max
-        expr: max by (transit_switch) (ovn_ic_transit_lost_paths)
-
-      - record: name:ovn_ic_tenant_disconnected:group
-        expr: group by (name) (ovn_ic_tenant_fault{state="failed", check=~"zone-without-port|port-without-router"})
-
-      - record: transit_switch:ovn_ic_violated_assertions:max
-        expr: max by (transit_switch, expect) (ovn_ic_violated_assertions)
-
-      # Up to five tenants get an alert each, so that a known fault does not hide a new one. More tenants probably have a
-      # common cause, and share one alert.
-      - alert: OvnIcPathsBroken
+      # A controller cannot work without its databases, which have their own alerts.
+      - record: cause:ovn_ic_fault:group
         expr: >-
-          (transit_switch:ovn_ic_broken_paths:max and on () count(transit_switch:ovn_ic_broken_paths:max) <= 5)
-          or on () max(ovn_ic_broken_paths{severity="error"}) > 0
-        for: 10s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones {{ if eq $value 1.0 }}is{{ else }}are{{ end }} broken{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
-          runbook_url: docs/runbook.md#ovnicpathsbroken
-
-      # A disconnected router has no paths, so none is broken. The alerts are combined as in OvnIcPathsBroken.
-      - alert: OvnIcTenantDisconnected
-        expr: >-
-          (name:ovn_ic_tenant_disconnected:group and on () count(name:ovn_ic_tenant_disconnected:group) <= 5)
-          or on () max(sum by (instance) (
-            ovn_ic_doctor_findings{severity="error", check=~"zone-without-port|port-without-router"}
-          ))
-        for: 10s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ with $labels.name }}a transit port of {{ . }} is{{ else }}{{ $value }} transit {{ if eq $value 1.0 }}port is{{ else }}ports are{{ end }}{{ end }} disconnected"
-          runbook_url: docs/runbook.md#ovnictenantdisconnected
-
-      # One change can cut off several zones, so all zones share one alert. A deleted port pages as OvnIcTenantDisconnected.
-      - alert: OvnIcZoneCutOff
-        expr: >-
-          count(group by (az) (ovn_ic_zone_cut_off))
-          unless on () (
-            ovn_ic_zone_cut_off
-            and on (az) ovn_ic_doctor_findings{severity="error", check=~"zone-without-port|port-without-router"}
+          group by (kind, az, tenant, state, code, check, check_group, finding) (
+            ovn_ic_fault
+            unless (ovn_ic_fault{kind="zone", check_group="zones"} and on (az) database:ovn_ic_database_unavailable:group)
+            unless (ovn_ic_fault{kind="zone", check_group="zones"} and on () database:ovn_ic_database_unavailable:group{az=""})
           )
-        for: 10s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $value }} {{ if eq $value 1.0 }}zone has{{ else }}zones have{{ end }} lost all paths to other zones"
-          runbook_url: docs/runbook.md#ovniczonecutoff
-          description: >-
-            {{ range $i, $z := query "topk(10, group by (az) (ovn_ic_zone_cut_off))" | sortByLabel "az" }}
-            {{- if $i }}, {{ end }}{{ $z.Labels.az }}{{ end }}
 
-      # The alerts are combined as in OvnIcPathsBroken, but for each kind, so that an outage does not hide a leak.
-      - alert: OvnIcAssertionViolated
-        expr: >-
-          (
-            transit_switch:ovn_ic_violated_assertions:max
-            and on (expect) count by (expect) (transit_switch:ovn_ic_violated_assertions:max) <= 5
-          )
-          or on (expect) sum by (expect) (transit_switch:ovn_ic_violated_assertions:max)
-        for: 10s
+      - record: check:ovn_ic_faulty_subjects:count
+        expr: count without (az, tenant) (group without (finding) (cause:ovn_ic_fault:group))
+
+      # Up to five tenants or zones get an alert each for one check, so that a known fault does not hide a new one. More
+      # probably have a common cause, and share one alert.
+      - record: alert:ovn_ic_faulty_subjects:count
+        expr: check:ovn_ic_faulty_subjects:count > 5 or on (kind, state, code) cause:ovn_ic_fault:group
+
+      # A standby controller takes over within 10 s. The monitor probes every 10 s, so one probe during a failover or a
+      # leader election must not be sufficient.
+      - alert: OvnIcFailed
+        expr: max without (state) (alert:ovn_ic_faulty_subjects:count{state="failed"})
+        for: 16s
         keep_firing_for: 1m
         labels:
           severity: critical
         annotations:
           summary: >-
-            {{ if eq $labels.expect "reachable" }}required traffic is stopped{{ else }}forbidden traffic is delivered{{ end }}
-            on {{ or $labels.transit_switch "more than five transit switches" }}
-          runbook_url: docs/runbook.md#ovnicassertionviolated
+            {{ with or $labels.az $labels.tenant }}{{ $labels.kind }} {{ . }} has failed
+            {{- else }}{{ if eq $labels.kind "ic" }}the IC databases{{ else }}{{ $value }} {{ $labels.kind }}s{{ end }} have failed
+            {{- end }}: {{ $labels.check }}
+          description: "For help, run ovn-icctl doctor --explain {{ $labels.code }}"
+          help_url: src/analysis/doctor/checks/{{ $labels.check_group }}/{{ $labels.check }}.md
+          runbook_url: docs/runbook.md#ovnicfailed
 
-      # Both ends report a tunnel, so the limit for separate alerts is twice that of OvnIcPathsBroken.
+      # Both ends report a tunnel, so the limit for separate alerts is twice that of OvnIcFailed.
       - alert: OvnIcTunnelDown
         expr: >-
           (
@@ -119,41 +72,6 @@ groups:
           description: >-
             {{ range $i, $t := query "topk(10, ovn_ic_tunnel_state{state='down'} == 1)" | sortByLabel "gateway" }}
             {{- if $i }}, {{ end }}{{ $t.Labels.gateway }} to {{ $t.Labels.remote_gateway }} in {{ $t.Labels.remote_az }}{{ end }}
-
-      # A standby controller takes over within 10 s. A gateway counts only if it is active, which puts its ports down.
-      # An unbound port, which counts as an overdue change, and an unavailable database have their own alerts.
-      - alert: OvnIcChangesNotPropagating
-        expr: >-
-          (
-            group by (az, component) (
-              ovn_ic_component_state{state="not-working", component!="gateway"} == 1
-              or (ovn_ic_component_state{state="not-working"} == 1 and on (az) ovn_ic_transit_ports{state="down"} > 0)
-            )
-            or on (az) max by (az) (
-              ovn_ic_overdue_changes > 0
-              unless ovn_ic_overdue_changes <= ignoring (code, check, severity) ovn_ic_doctor_findings{check="port-not-bound", severity="error"}
-            )
-          )
-          unless on (az) database:ovn_ic_database_unavailable:group
-          unless on () database:ovn_ic_database_unavailable:group{az=""}
-        for: 16s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: "zone {{ $labels.az }} does not apply changes{{ with $labels.component }}: its {{ . }} is not working{{ end }}"
-          runbook_url: docs/runbook.md#ovnicchangesnotpropagating
-
-      # The monitor probes every 10 s, so a probe during a leader election must not be sufficient.
-      - alert: OvnIcDatabaseDown
-        expr: group by (az, database) (database:ovn_ic_database_unavailable:group{state="not-working"})
-        for: 16s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $labels.database }}{{ with $labels.az }} of zone {{ . }}{{ end }} has no quorum or is split"
-          runbook_url: docs/runbook.md#ovnicdatabasedown
 
       # A monitor that loses its network cannot read any database, so all databases share one alert.
       - alert: OvnIcDatabaseUnreadable
@@ -183,31 +101,21 @@ groups:
   - name: ovn-ic-risks
     interval: 5s
     rules:
-      # A tenant's own configuration breaks these paths, and may be intended. The alerts are combined as in OvnIcPathsBroken.
-      - alert: OvnIcPathsDegraded
-        expr: >-
-          (transit_switch:ovn_ic_degraded_paths:max and on () count(transit_switch:ovn_ic_degraded_paths:max) <= 5)
-          or on () max(ovn_ic_broken_paths{severity="warning"}) > 0
+      # The check path-lost degrades a state only for removed paths, which raise OvnIcPathsRemoved instead.
+      - alert: OvnIcDegraded
+        expr: max without (state) (alert:ovn_ic_faulty_subjects:count{state="degraded", check!="path-lost"})
         for: 30s
         keep_firing_for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "a tenant's configuration breaks {{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
-          runbook_url: docs/runbook.md#ovnicpathsdegraded
-
-      # The alerts are combined as in OvnIcPathsBroken.
-      - alert: OvnIcPathsLost
-        expr: >-
-          (transit_switch:ovn_ic_lost_paths:max and on () count(transit_switch:ovn_ic_lost_paths:max) <= 5)
-          or on () sum(transit_switch:ovn_ic_lost_paths:max)
-        for: 30s
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones stopped working{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
-          runbook_url: docs/runbook.md#ovnicpathslost
+          summary: >-
+            {{ with or $labels.az $labels.tenant }}{{ $labels.kind }} {{ . }} is degraded
+            {{- else }}{{ if eq $labels.kind "ic" }}the IC databases{{ else }}{{ $value }} {{ $labels.kind }}s{{ end }} are degraded
+            {{- end }}: {{ $labels.check }}
+          description: "For help, run ovn-icctl doctor --explain {{ $labels.code }}"
+          help_url: src/analysis/doctor/checks/{{ $labels.check_group }}/{{ $labels.check }}.md
+          runbook_url: docs/runbook.md#ovnicdegraded
 
       # A removal is usually intended, so all tenants share one alert.
       - alert: OvnIcPathsRemoved
@@ -220,26 +128,6 @@ groups:
           summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones {{ if eq $value 1.0 }}was{{ else }}were{{ end }} removed"
           runbook_url: docs/runbook.md#ovnicpathsremoved
 
-      - alert: OvnIcDatabaseMemberLost
-        expr: >-
-          max by (az, database) (sum without (state) (ovn_ic_database_members{state=~"disconnected|unreachable"})
-            and on (instance, az, database) ovn_ic_database_state{state="working"} == 1) > 0
-        for: 30s
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.database }}{{ with $labels.az }} of zone {{ . }}{{ end }} has lost {{ $value }} of its servers"
-          runbook_url: docs/runbook.md#ovnicdatabasememberlost
-
-      - alert: OvnIcGatewayNotResponding
-        expr: group by (az, chassis) (ovn_ic_component_state{component="gateway", state="not-working"} == 1)
-        for: 30s
-        labels:
-          severity: warning
-        annotations:
-          summary: "ovn-controller on gateway {{ $labels.chassis }} in zone {{ $labels.az }} is not responding"
-          runbook_url: docs/runbook.md#ovnicgatewaynotresponding
-
       # One failed controller prevents the failover in all zones, and has its own alert.
       - alert: OvnIcNoFailover
         expr: >-
@@ -251,42 +139,6 @@ groups:
         annotations:
           summary: "{{ $value }} transit port{{ if ne $value 1.0 }}s{{ end }} in zone {{ $labels.az }} cannot fail over"
           runbook_url: docs/runbook.md#ovnicnofailover
-
-      # Many zones share a CA, so a certificate is identified by its subject. A controller does not publish its subject.
-      - alert: OvnIcCertificateExpiring
-        expr: >-
-          (
-            min by (role, subject) (ovn_ic_certificate_expiry_timestamp_seconds{role!="controller"})
-            or min by (role, az) (ovn_ic_certificate_expiry_timestamp_seconds{role="controller"})
-          ) < time() + 14 * 86400
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.role }} certificate of {{ or $labels.subject $labels.az }} is valid only until {{ $value | humanizeTimestamp }}"
-          runbook_url: docs/runbook.md#ovniccertificateexpiring
-
-      # The finding already allows for a missed run.
-      - alert: OvnIcCronJobOverdue
-        expr: group by (az) (ovn_ic_doctor_findings{check="cron-job-overdue"})
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: "the sync from cron in zone {{ $labels.az }} is overdue"
-          runbook_url: docs/runbook.md#ovniccronjoboverdue
-
-      - alert: OvnIcDoctorErrors
-        expr: >-
-          max by (code, check) (sum without (az) (
-            ovn_ic_doctor_findings{severity="error"} or ovn_ic_doctor_findings{check="rbac-not-enforced"}
-          ))
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $value }} error{{ if ne $value 1.0 }}s{{ end }} ({{ $labels.check }}): run ovn-icctl doctor --check {{ $labels.code }}"
-          runbook_url: docs/runbook.md#ovnicdoctorerrors
 
       - alert: OvnIcZoneUnknown
         expr: >-
@@ -338,7 +190,7 @@ groups:
           summary: 'ovn-icctl gateway ping --watch is not probing on {{ or $labels.instance "any gateway" }}'
           runbook_url: docs/runbook.md#ovnictunnelsnotprobed
 
-  # The controllers of ovn-ic-tools. A fault that OvnIcChangesNotPropagating pages for is only a warning here.
+  # The controllers of ovn-ic-tools. A fault that OvnIcFailed pages for is only a warning here.
   - name: ovn-ic
     rules:
       - alert: OvnIcDown
@@ -381,9 +233,11 @@ groups:
           summary: "{{ $value }} ovn-ic instances are active in zone {{ $labels.zone }}: check that they use the same SB database"
           runbook_url: docs/runbook.md#ovnicseveralactive
 
-      # Existing traffic is unaffected, but changes are not propagated.
+      # Existing traffic is unaffected, but changes are not propagated. If a monitor detects the reset, OvnIcFailed pages instead.
       - alert: OvnIcInterconnectionLost
-        expr: max by (zone) (ovn_ic_findings{reason="ic-nb-recreated"}) > 0
+        expr: >-
+          max by (zone) (ovn_ic_findings{reason="ic-nb-recreated"}) > 0
+          unless on () cause:ovn_ic_fault:group{state="failed", check="foreign-ic-database"}
         for: 1m
         labels:
           severity: critical

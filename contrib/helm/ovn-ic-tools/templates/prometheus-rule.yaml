@@ -10,6 +10,7 @@
   {{- $noResults := "absent(instance:ovn_ic_monitor_current:group)" }}
   {{- $rules = replace $noResults (print $noResults ` and on () up{job="ovn-ic-monitor"}`) $rules }}
 {{- end }}
+{{- $rules = replace ": src/analysis/doctor/checks" (printf ": %s" .Values.prometheusRule.checksUrl) $rules }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

@@ -1,12 +1,11 @@
 /** Converts the results of a `HealthMonitor` to Prometheus metrics. */
 
 import { listSummarizedPaths } from "#analysis/doctor/framework/broken-paths";
-import { DOCTOR_CHECKS, getAssertionKind } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { listCertificates } from "#analysis/doctor/shared/certificates";
 import { listComponentStates, listDatabaseStates, listZoneStates } from "#analysis/monitoring/infrastructure";
-import { listCutOffZones } from "#analysis/monitoring/loss-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
-import type { LossGrade } from "#analysis/paths/paths";
+import { listStateFaults } from "#analysis/monitoring/state-faults";
 import { PATH_VERDICTS } from "#analysis/paths/paths";
 import { countAllPaths, countByGrade } from "#analysis/paths/summary";
 import { getShownState, HEALTH_STATES, SHOWN_STATES } from "#analysis/status/status";
@@ -20,6 +19,8 @@ import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deplo
 export const MONITOR_METRICS = {
   ovn_ic_zone_state:
     "1 for the current state of each zone (az): healthy, affected, degraded, failed, unknown or peer.",
+  ovn_ic_fault:
+    "1 for each cause of a failed or degraded state, by kind (zone, tenant or ic), az or tenant, state, code, check and check_group. For a fault of a component, finding is its identity.",
   ovn_ic_peer: "1 for each zone (az) that is not configured, even while IC-SB shows that it has failed.",
   ovn_ic_component_state:
     "1 for the current state of each controller, northd and gateway (az, component, chassis): working, not-working or unknown.",
@@ -35,21 +36,12 @@ export const MONITOR_METRICS = {
   ovn_ic_paths: "Number of paths between zones, by verdict.",
   ovn_ic_transit_paths:
     "Number of broken, partly-broken and unknown paths, by transit_switch and verdict. Absent while zero.",
-  ovn_ic_broken_paths:
-    "Number of broken and partly-broken paths, by the severity of their cause: error or warning.",
-  ovn_ic_transit_broken_paths: "The same number, by transit_switch and severity. Absent while zero.",
   ovn_ic_lost_paths:
     "Number of paths that deliver less than they did, by grade: closed, removed, narrowed or unknown. Includes muted and broken paths.",
   ovn_ic_retired_paths_total:
     "Number of times that a path has ended together with its zone, switch, VIP or VM.",
-  ovn_ic_transit_lost_paths:
-    "Number of closed paths that are neither muted nor broken, by transit_switch. Absent while zero.",
   ovn_ic_transit_removed_paths:
     "Number of removed paths that are not muted, by transit_switch. Absent while zero.",
-  ovn_ic_zone_cut_off:
-    "1 for each zone (az) that has lost all of its paths, unless an error reports them as broken.",
-  ovn_ic_violated_assertions:
-    "Number of violated assertions, by transit_switch and expect: reachable or unreachable. Absent while zero.",
   ovn_ic_transits: "Number of transit switches and transit routers, by state.",
   ovn_ic_tenant_fault:
     "1 for each failed or degraded transit switch, transit router, tenant by route tag or detached router (kind, name, state, cause), with its first finding (code, check).",
@@ -71,7 +63,7 @@ const LIVENESS_STATES = ["working", "not-working", "unknown"] as const;
 const MEMBER_STATES = ["leader", "follower", "up", "disconnected", "unreachable"] as const;
 const PORT_STATES = ["redundant", "no-failover", "down", "unknown", "peer", "unused"] as const;
 const FAULTY_VERDICTS = ["broken", "partly-broken", "unknown"] as const;
-const PATH_SEVERITIES = ["error", "warning"] as const;
+const FAULT_LABELS = ["kind", "az", "tenant", "state", "code", "check", "check_group", "finding"] as const;
 
 const CHECK_NAMES = new Map<string, string>(DOCTOR_CHECKS.map(({ code, name }) => [code, name]));
 
@@ -82,6 +74,7 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
     register(series) {
       registerInfrastructureMetrics(series, read);
       registerTenantMetrics(series, read);
+      series.gauge("ovn_ic_fault", FAULT_LABELS, () => countByLabels(listStateFaults(read())));
       series.gauge("ovn_ic_analysis_timestamp_seconds", [], () => [
         [{}, Math.round(read().analyzedAt.epoch) / 1000],
       ]);
@@ -171,49 +164,19 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
         .map(({ transit, counts }) => [{ transit_switch: transit, verdict }, counts[verdict]] as const),
     ),
   );
-  series.gauge("ovn_ic_broken_paths", ["severity"], () =>
-    ifEvaluated(
-      (canCountPaths(read()) ? PATH_SEVERITIES : []).map(
-        (severity) =>
-          [{ severity }, read().health.paths.reduce((sum, { broken }) => sum + broken[severity], 0)] as const,
-      ),
-    ),
-  );
-  series.gauge("ovn_ic_transit_broken_paths", ["transit_switch", "severity"], () =>
-    PATH_SEVERITIES.flatMap((severity) =>
-      read()
-        .health.paths.filter(({ broken }) => broken[severity] > 0)
-        .map(({ transit, broken }) => [{ transit_switch: transit, severity }, broken[severity]] as const),
-    ),
-  );
-  const countReportedLosses = (wanted: LossGrade) => {
-    const losses = read().health.problems.filter(({ grade }) => grade === wanted);
+  series.gauge("ovn_ic_transit_removed_paths", ["transit_switch"], () => {
+    const losses = read().health.problems.filter(({ grade }) => grade === "removed");
     const sets = losses.flatMap(({ paths }) => listSummarizedPaths(paths));
     return [...groupByKeys(new Set(sets), ({ transits }) => transits.slice(0, 1))].map(
       ([transit, own]) => [{ transit_switch: transit }, countAllPaths(own)] as const,
     );
-  };
-  series.gauge("ovn_ic_transit_lost_paths", ["transit_switch"], () => countReportedLosses("closed"));
-  series.gauge("ovn_ic_transit_removed_paths", ["transit_switch"], () => countReportedLosses("removed"));
+  });
   series.gauge("ovn_ic_lost_paths", ["grade"], () => {
     const { retired: _retired, ...counts } = countByGrade(read().health.lostPaths);
     const samples = Object.entries(counts).map(([grade, count]) => [{ grade }, count] as const);
     return ifEvaluated(canCountPaths(read()) ? samples : []);
   });
   series.counter("ovn_ic_retired_paths_total", [], () => [[{}, read().retiredPaths]]);
-  series.gauge("ovn_ic_zone_cut_off", ["az"], () =>
-    listCutOffZones(read().health).map((az) => [{ az }, 1] as const),
-  );
-  series.gauge("ovn_ic_violated_assertions", ["transit_switch", "expect"], () =>
-    DOCTOR_CHECKS.flatMap((check) => {
-      const expect = getAssertionKind(check);
-      if (expect === undefined) return [];
-      const rows = read().health.problems.flatMap((problem) =>
-        problem.code === check.code ? problem.rows.slice(0, 1) : [],
-      );
-      return countByLabels(rows.map(({ name }) => ({ transit_switch: name, expect })));
-    }),
-  );
   series.gauge("ovn_ic_transits", ["state"], () => {
     const transits = read().health.tenants.filter(({ kind }) => kind !== "router" && kind !== "route-tag");
     return ifEvaluated(countByState({}, HEALTH_STATES, transits));

@@ -20,13 +20,16 @@ function toAlertRow({ name, component, inject }: ComponentFault): ComponentRow {
   const [kind, zone] = component.split(" ");
   if (component === "IC-SB") {
     const panels = { Databases: expect.objectContaining({ OVN_IC_Southbound: 2 }) };
-    return { name, alert: "OvnIcDatabaseDown database=OVN_IC_Southbound", panels, inject };
+    const check = name.includes("split") ? "cluster-id-mismatch" : "server-without-quorum";
+    return { name, alert: `OvnIcFailed check=${check}`, panels, inject };
   }
   const panels = {
     Components: expect.objectContaining({ [`${zone} ${kind}`]: 2 }),
     Zones: expect.objectContaining({ [`${zone}`]: 4 }),
   };
-  return { name, alert: `OvnIcChangesNotPropagating az=${zone} component=${kind}`, panels, inject };
+  const ofController = /killed|paused/.test(name) ? "controller-not-running" : "controller-not-responding";
+  const check = kind === "northd" ? "northd-behind" : ofController;
+  return { name, alert: `OvnIcFailed az=${zone} check=${check}`, panels, inject };
 }
 
 async function killIcSbServer({ icSbServers: [server] }: LivenessTestbed) {
@@ -37,7 +40,7 @@ async function killIcSbServer({ icSbServers: [server] }: LivenessTestbed) {
 
 const LOST_MEMBER: ComponentRow = {
   name: "one of three IC-SB servers killed",
-  alert: "OvnIcDatabaseMemberLost database=OVN_IC_Southbound",
+  alert: "OvnIcDegraded check=server-unreachable",
   panels: { "Server failures tolerated": { OVN_IC_Southbound: 0 } },
   inject: killIcSbServer,
 };
@@ -51,7 +54,7 @@ const LOST_SERVER: ComponentRow = {
 
 const EXPIRING_CERTIFICATE: ComponentRow = {
   name: "controller's certificate expires in a week",
-  alert: "OvnIcCertificateExpiring az=az2 role=controller",
+  alert: "OvnIcDegraded az=az2 check=certificate-invalid",
   panels: { "Next certificate expiry": { controller: 6 } },
   async inject(testbed) {
     await useCertificate(testbed, "az2", 7);
@@ -62,7 +65,7 @@ const EXPIRING_CERTIFICATE: ComponentRow = {
 /** OVN's controller responds to no challenge, so only a change reveals this fault. */
 const OVERDUE_CHANGE: ComponentRow = {
   name: "controller frozen, then a route is added",
-  alert: "OvnIcChangesNotPropagating az=az2",
+  alert: "OvnIcFailed az=az2 check=zone-out-of-date",
   async inject(testbed) {
     const repair = await getComponentFault("controller frozen").inject(testbed);
     await testbed.oracle.lab.run(["az1 lr-route-add lr1 10.1.1.0/25 10.1.1.10"]);

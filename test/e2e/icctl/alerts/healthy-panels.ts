@@ -35,7 +35,7 @@ export const HEALTHY_PANELS = {
   },
   // The last minute can include a fault, or a moment in which a standby has claimed a new port.
   "Probe loss": expect.objectContaining({ "az1-gw1 to az2-gw1": FRACTION, "az2-gw1 to az1-gw1": FRACTION }),
-  "Tenants with a fault": {},
+  Faults: {},
   Errors: {},
   Components: fillLegends(ZONES, ["controller", "northd", "gateway"], 0),
   Databases: {

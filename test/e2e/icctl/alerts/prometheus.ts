@@ -82,7 +82,9 @@ export class Prometheus extends ChildDaemon {
 
   /** Evaluates a query over `ALERTS`, and returns sorted texts such as `OvnIcNoFailover az=az1`. */
   async listAlerts(expression: string): Promise<string[]> {
-    const samples = await this.query(`group without (alertstate, severity) (${expression})`);
+    const samples = await this.query(
+      `group without (alertstate, severity, kind, code, check_group, finding) (${expression})`,
+    );
     return samples
       .map(({ metric: { alertname, ...labels } }) =>
         [alertname, ...Object.entries(labels).map((label) => label.join("="))].join(" "),

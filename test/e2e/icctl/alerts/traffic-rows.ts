@@ -64,10 +64,10 @@ const { transitSwitch, switchPort, routerPort } = getTenant(1, 2);
 export const SAMPLE_ROWS: readonly TrafficRow[] = [
   {
     name: "one tenant has no gateway",
-    alert: "OvnIcPathsBroken transit_switch=ts-t1",
+    alert: "OvnIcFailed check=port-without-gateway tenant=ts-t1",
     panels: {
       "Broken paths": { broken: 2, unknown: 0 },
-      "Tenants with a fault": { "ts-t1: port-without-gateway": 1 },
+      Faults: { "tenant ts-t1 failed: port-without-gateway": 1 },
       Errors: { "IC0403 port-without-gateway": 1 },
       "Ports without failover": { az1: 0, az2: 1 },
     },
@@ -76,8 +76,8 @@ export const SAMPLE_ROWS: readonly TrafficRow[] = [
   {
     name: "a drop policy on the wrong tenant",
     alert: [
-      "OvnIcAssertionViolated expect=reachable transit_switch=ts-t3",
-      "OvnIcAssertionViolated expect=unreachable transit_switch=ts-t5",
+      "OvnIcFailed check=required-path-missing tenant=ts-t3",
+      "OvnIcFailed check=forbidden-path-open tenant=ts-t5",
     ],
     inject: blockWrongTenant,
   },
@@ -108,13 +108,13 @@ export const TRAFFIC_ROWS: readonly TrafficRow[] = [
   ...SAMPLE_ROWS,
   {
     name: "all tenants have no gateway",
-    alert: "OvnIcPathsBroken",
+    alert: "OvnIcFailed az=az2 check=port-without-gateway",
     panels: { "Broken paths": { broken: 12, unknown: 0 } },
     inject: removeGateways(TENANTS),
   },
   {
     name: "both gateways of a zone lost, ports unbound",
-    alert: "OvnIcPathsBroken",
+    alert: "OvnIcFailed az=az2 check=port-not-bound",
     panels: { Errors: { "IC0404 port-not-bound": TENANTS.length } },
     async inject(deployment) {
       const repair = await freeze("az2-gw1", "az2-gw2")(deployment);
@@ -125,7 +125,7 @@ export const TRAFFIC_ROWS: readonly TrafficRow[] = [
   },
   {
     name: "one tenant's transit port deleted",
-    alert: "OvnIcTenantDisconnected name=az2/vpc-t1",
+    alert: "OvnIcFailed check=zone-without-port tenant=ts-t1",
     inject: changeNb(
       [`lsp-del ${switchPort}`],
       [
@@ -136,7 +136,7 @@ export const TRAFFIC_ROWS: readonly TrafficRow[] = [
   },
   {
     name: "one tenant's transit port disabled",
-    alert: "OvnIcPathsBroken transit_switch=ts-t1",
+    alert: "OvnIcFailed check=port-disabled tenant=ts-t1",
     inject: changeNb([`lrp-set-enabled ${routerPort} disabled`], [`lrp-set-enabled ${routerPort} enabled`]),
   },
   {

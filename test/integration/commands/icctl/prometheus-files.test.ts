@@ -1,8 +1,9 @@
 /** Checks the alert rules and the dashboard without a deployment. `test/e2e/icctl/alerts` runs them against one. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { METRICS } from "#commands/daemon/metrics";
 import { PING_METRICS } from "#commands/icctl/gateway/ping-metrics";
 import { MONITOR_METRICS } from "#commands/icctl/monitor/metrics";
@@ -13,7 +14,7 @@ interface Rule {
   readonly record?: string;
   readonly alert?: string;
   readonly labels?: { readonly severity: string };
-  readonly annotations?: { readonly runbook_url: string };
+  readonly annotations?: { readonly runbook_url: string; readonly help_url?: string };
 }
 
 const readText = (path: string) => readFileSync(join(ROOT, path), "utf8");
@@ -56,6 +57,17 @@ test("each alert links to its own runbook entry, and the runbook has no other en
     alert === undefined ? [] : [[alert, annotations?.runbook_url, labels?.severity === "critical"]],
   );
   expect(alerts.sort()).toEqual(entries.sort());
+});
+
+test("the help link of an alert leads to a page for every check", () => {
+  const templates = new Set(RULES.flatMap(({ annotations }) => annotations?.help_url ?? []));
+  const pages = [...templates].flatMap((template) =>
+    DOCTOR_CHECKS.map(({ group, name }) =>
+      template.replace("{{ $labels.check_group }}", group).replace("{{ $labels.check }}", name),
+    ),
+  );
+  expect(pages).toHaveLength(DOCTOR_CHECKS.length);
+  expect(pages.filter((page) => !existsSync(join(ROOT, page)))).toEqual([]);
 });
 
 /** Series in the notation of promtool, with one sample every 10 s. Controller `b` is a standby. */

@@ -1,10 +1,9 @@
 import { expect, onTestFinished, test } from "vitest";
-import { DOCTOR_CHECKS, getProblemState, runChecks } from "#analysis/doctor/index";
-import { listCutOffZones } from "#analysis/monitoring/loss-health";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
-import type { DeploymentState } from "#deployment/state/deployment-state";
 import { followChange, listLossDisagreements } from "#test/harness/analysis/loss-agreement";
+import { evaluateAlerts, scrapeMonitor } from "#test/harness/icctl/alerts";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { readLabState } from "./mutation-testbed.ts";
@@ -30,7 +29,7 @@ test("no routine change lowers the state or pages, with a baseline or in the mon
       withoutBaseline: summarizeStatus(deriveStatus(after, runChecks(after, DOCTOR_CHECKS))).state,
       withBaseline: summarizeStatus(deriveStatus(after, report)).state,
       grades: Object.entries(report.losses ?? {}).flatMap(([name, count]) => (count > 0 ? name : [])),
-      alerts: listAlertCauses(before, after),
+      alerts: evaluateAlerts([await scrapeMonitor(followChange(before, after), after)]).flat(),
       disagreements: listLossDisagreements(before, after),
     };
     expect.soft(actual, [title, ...report.problems.map(({ text }) => text)].join("\n")).toEqual({
@@ -44,15 +43,3 @@ test("no routine change lowers the state or pages, with a baseline or in the mon
     before = after;
   }
 });
-
-/** Describes the results of the monitor on which the alerts about traffic are based. */
-function listAlertCauses(before: DeploymentState, after: DeploymentState): string[] {
-  const { health } = followChange(before, after);
-  return [
-    ...health.problems.filter((problem) => getProblemState(problem) !== "healthy").map(({ text }) => text),
-    ...health.paths
-      .filter(({ broken }) => broken.error + broken.warning > 0)
-      .map(({ transit }) => `${transit} has broken paths`),
-    ...listCutOffZones(health).map((zone) => `${zone} is cut off`),
-  ];
-}

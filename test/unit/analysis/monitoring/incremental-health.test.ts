@@ -5,9 +5,9 @@ import type { Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import { listZoneStates } from "#analysis/monitoring/infrastructure";
-import { listCutOffZones } from "#analysis/monitoring/loss-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
+import { listStateFaults } from "#analysis/monitoring/state-faults";
 import { computeStatus, getShownState } from "#analysis/status/status";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -156,6 +156,7 @@ test("the last port of a zone decides whether the unclaimed ports of all shards 
       tenants.map((tenant) => `${tenant.name} ${tenant.state} ${tenant.cause}`).sort();
     expect(zones[0]?.state).toBe(released === count ? "failed" : "healthy");
     expect(health.zones.map(({ state }) => state)).toEqual(zones.map(({ state }) => state));
+    expect(listFaults(follower)).toHaveLength(released === count ? 1 : released);
     expect(describe(health.tenants)).toEqual(describe(transits));
     expect(buildMonitorTopology(follower.report).problems).toMatchObject([
       { occurrences: { count: released } },
@@ -228,6 +229,10 @@ const dropTraffic =
       })
       .set("az1.nb", "Logical_Router", getTenantNames(tenant, 1).router, { policies: [`drop${tenant}`] });
 
+function listFaults({ report }: Follower): string[] {
+  return listStateFaults(report).map(({ az, tenant, state, code }) => `${az}${tenant} ${state} ${code}`);
+}
+
 /** Follows two working tenants until a change has lasted for the timeout. */
 function followLoss(...mutations: FixtureMutation[]): Follower {
   const follower = new Follower().change(buildTenants()).advance(TIMEOUT_MS);
@@ -237,17 +242,17 @@ function followLoss(...mutations: FixtureMutation[]): Follower {
     .advance(TIMEOUT_MS);
 }
 
-test("a policy that blocks a working path degrades its tenant after the timeout, until it is removed", () => {
+test("a policy that blocks a working path fails its tenant after the timeout, until it is removed", () => {
   const follower = new Follower().change(buildTenants()).advance(TIMEOUT_MS);
   expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS - 1).losses).toEqual([]);
   expect(follower.advance(1).losses).toEqual(["IC0655 az1"]);
   const { verdict, causes, nextSteps } = buildMonitorTopology(follower.report);
-  expect(verdict.text).toBe("1 of 2 transit switches is degraded (paths lost): ts2");
+  expect(verdict.text).toBe("1 of 2 transit switches has failed: ts2");
   expect(causes).toMatchObject([
     { text: expect.stringMatching(/^2 paths lost \(closed\): .*policy/), since: expect.any(String) },
   ]);
   expect(nextSteps[0]?.fix.at(-1)?.argv).toContain("mute");
-  expect(listCutOffZones(follower.report.health)).toEqual([]);
+  expect(listFaults(follower)).toEqual(["ts2 failed IC0655"]);
   expect(follower.change(buildTenants()).losses).toEqual([]);
 });
 
@@ -255,7 +260,7 @@ test("a path that was blocked at the start is not lost", () => {
   expect(new Follower().change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual([]);
 });
 
-test("a path that is narrowed is only counted, and is reported when it closes later", () => {
+test("a path that is narrowed is only a note, and is reported when it closes later", () => {
   const follower = followLoss(dropTraffic(2, "tcp.dst == 23"));
   expect(follower.losses).toEqual([]);
   expect(follower.report.health.lostPaths).toMatchObject([{ grade: "narrowed" }, { grade: "narrowed" }]);
@@ -297,10 +302,10 @@ test("a lost path is forgotten after 24 hours", () => {
 test("the loss of all paths cuts off the zone that has changed, and a mute accepts it", () => {
   const follower = followLoss(dropTraffic(1), dropTraffic(2));
   const { health } = follower.report;
-  expect(listCutOffZones(health)).toEqual(["az1"]);
+  expect(listFaults(follower)).toEqual(["az1 failed IC0655"]);
   follower.mutes = [{ code: "IC0655", row: null, until: null, ids: health.problems.map(({ id }) => id) }];
   expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);
-  expect(listCutOffZones(follower.report.health)).toEqual([]);
+  expect(listFaults(follower)).toEqual([]);
 });
 
 test("a zone that stops learning routes is cut off, although an error reports it", () => {
@@ -308,9 +313,9 @@ test("a zone that stops learning routes is cut off, although an error reports it
   const fixture = forgetRoutes(setZoneOptions({ "ic-route-learn": undefined })(buildTenantFixture(1)));
   follower.advance(TIMEOUT_MS).change(new DeploymentState(fixture.dumps));
   expect(follower.advance(TIMEOUT_MS).advance(TIMEOUT_MS).codes).toContain("IC0656 az1");
-  expect(listCutOffZones(follower.report.health)).toEqual(["az1"]);
+  expect(listFaults(follower)).toEqual(["az1 failed IC0656"]);
   const restarted = new Follower().change(new DeploymentState(fixture.dumps));
-  expect(listCutOffZones(restarted.advance(TIMEOUT_MS).advance(TIMEOUT_MS).report.health)).toEqual(["az1"]);
+  expect(listFaults(restarted.advance(TIMEOUT_MS).advance(TIMEOUT_MS))).toEqual(["az1 failed IC0656"]);
 });
 
 test("a path that breaks keeps its own finding, with the time of the loss", () => {

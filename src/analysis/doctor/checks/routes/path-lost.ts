@@ -35,7 +35,6 @@ export const pathLost = defineCheck({
     const { losses } = comparison;
     return reportLosses(deployment, losses, {
       cutOffZones: findCutOffZones(deployment, losses, analyzeReachability(deployment).groups),
-      severities: { closed: "error", removed: "warning", narrowed: "info" },
       since: " since the baseline",
     });
   },
@@ -49,8 +48,8 @@ export const pathLost = defineCheck({
  * includes a peer, because the paths between peers are not known.
  */
 export function findCutOffZones(
-  { scope, loadedZones }: DeploymentState,
-  losses: readonly PathLoss[],
+  { scope, loadedZones }: Pick<DeploymentState, "scope" | "loadedZones">,
+  losses: readonly Pick<PathLoss, "sources" | "destinations" | "grade">[],
   groups: readonly PathGroup[],
 ): string[] {
   const stopped = new Set(losses.filter(isStopped).flatMap(listEndZones));
@@ -68,10 +67,15 @@ export function isStopped({ grade }: Pick<PathLoss, "grade">): boolean {
   return grade === "closed" || grade === "removed";
 }
 
+const SEVERITY_BY_GRADE: Readonly<Record<ReportedGrade, Severity>> = {
+  closed: "error",
+  removed: "warning",
+  narrowed: "info",
+};
+
 interface ReportOptions {
   /** The result of `findCutOffZones`. A loss in one of these zones is an error. */
   readonly cutOffZones: readonly string[];
-  readonly severities: Readonly<Record<ReportedGrade, Severity>>;
   /** See `describeLoss`. */
   readonly since: string;
 }
@@ -121,7 +125,7 @@ function toFinding(
   deployment: DeploymentState,
   { loss, grade, cause, key }: LossReason,
   sets: readonly PathLoss[],
-  { cutOffZones, severities, since }: ReportOptions,
+  { cutOffZones, since }: ReportOptions,
 ): Finding {
   const { changed } = cause;
   const paths = summarizeBrokenPaths(sets, { isTotalLoss: false, trace: cause.trace ?? [] });
@@ -148,7 +152,7 @@ function toFinding(
     ...cutOff.map(createCutOffId),
     ...(isFaultCause(cause) ? [getFaultId(cause), ...(cause.causedBy ?? [])] : []),
   ];
-  const severity = cutOff.length > 0 ? "error" : severities[grade];
+  const severity = cutOff.length > 0 ? "error" : SEVERITY_BY_GRADE[grade];
   const outage = cutOff.length > 0 ? `no path of ${cutOff.join(", ")} works; ` : "";
   return {
     zone,

@@ -1,0 +1,88 @@
+/** Takes faults through the monitor's metrics and the shipped rules, and compares the alerts with the states. */
+import { expect, test } from "vitest";
+import type { DeploymentStatus } from "#analysis/status/status";
+import { computeStatus, deriveStatus } from "#analysis/status/status";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { followChange } from "#test/harness/analysis/loss-agreement";
+import type { Alert } from "#test/harness/icctl/alerts";
+import { evaluateAlerts, scrapeMonitor } from "#test/harness/icctl/alerts";
+import { HOUR_MS } from "#test/harness/wait";
+import { CASES } from "#test/unit/analysis/doctor/cases/all";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { addPolicy, addRoutedNetworks } from "#test/unit/analysis/reachability/fixtures";
+import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
+
+/** Returns the severity of the alert that each failed or degraded subject must have. */
+function getImpliedSeverities({ ic, zones, transits, detachedRouters }: DeploymentStatus) {
+  const subjects = [
+    { ...ic, name: "ic" },
+    ...zones.map((status) => ({ ...status, name: status.zone })),
+    ...[...transits, ...detachedRouters].filter(({ cause }) => cause === "tenant"),
+  ];
+  return Object.fromEntries(
+    subjects
+      .filter(({ state }) => state === "failed" || state === "degraded")
+      .map(({ name, state }) => [name, state === "failed" ? "critical" : "warning"]),
+  );
+}
+
+/** Returns the highest severity of the alerts of each subject. */
+function getSeverities(alerts: readonly Alert[] = []) {
+  const pages = alerts.filter(({ severity }) => severity === "critical");
+  return Object.fromEntries(
+    [...alerts, ...pages].map(({ az, tenant, kind, severity }) => [az ?? tenant ?? kind, severity]),
+  );
+}
+
+// One run of promtool evaluates all cases.
+test("each doctor case raises the alerts that its states imply, and no others", {
+  timeout: HOUR_MS,
+}, async () => {
+  const results = [];
+  for (const { code, mutate } of CASES) {
+    const fixture = new DeploymentFixture();
+    mutate(fixture);
+    const deployment = new DeploymentState(fixture.dumps);
+    const monitor = followChange(deployment, deployment);
+    const status = deriveStatus(deployment, { problems: monitor.health.problems, skipped: [], paths: null });
+    results.push({
+      code,
+      implied: getImpliedSeverities(status),
+      scrape: await scrapeMonitor(monitor, deployment),
+    });
+  }
+  const alerts = evaluateAlerts(results.map(({ scrape }) => scrape));
+  for (const [i, { code, implied }] of results.entries())
+    expect.soft(getSeverities(alerts[i]), `${code} (case ${i + 1})`).toEqual(implied);
+});
+
+const withRoutedNetwork = () => addRoutedNetworks(createDeploymentWithVms(), ["172.16.1.0/24"]);
+const match = "ip4.dst == 172.16.1.0/24";
+
+test.each([
+  {
+    change: "a policy that blocks one path",
+    fixture: addPolicy(withRoutedNetwork(), { match, action: "drop" }),
+    states: ["failed", "healthy"],
+    alert: { alertname: "OvnIcFailed", az: "az1", check: "path-lost" },
+  },
+  {
+    change: "a policy that breaks one path",
+    fixture: addPolicy(withRoutedNetwork(), { match, action: "reroute", nexthops: ["10.0.1.99"] }),
+    states: ["failed", "healthy"],
+    alert: { alertname: "OvnIcFailed", az: "az1" },
+  },
+  {
+    change: "a removed route",
+    fixture: createDeploymentWithVms(),
+    states: ["healthy", "degraded"],
+    alert: { alertname: "OvnIcPathsRemoved", severity: "info" },
+  },
+])("$change gives the states of --baseline, and one alert", async ({ fixture, states, alert }) => {
+  const baseline = new DeploymentState(withRoutedNetwork().dumps);
+  const deployment = new DeploymentState(fixture.dumps);
+  const monitor = followChange(baseline, deployment);
+  for (const { zones } of [computeStatus(deployment, { baseline }), monitor.health])
+    expect(zones.map(({ state }) => state)).toEqual(states);
+  expect(evaluateAlerts([await scrapeMonitor(monitor, deployment)])).toMatchObject([[alert]]);
+});
