@@ -38,6 +38,8 @@ interface ChangeDiagnosis {
   /** The reasons to refuse the change, one for each cause. */
   readonly errors: readonly Problem[];
   readonly warnings: readonly Problem[];
+  /** The checks that report a new error after the change, whether or not it refuses the change. */
+  readonly errorCodes: readonly string[];
   /** Returns the problems of all states. The states must not have changed. */
   readonly listKnown: () => readonly DoctorProblem[];
 }
@@ -132,7 +134,11 @@ export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDi
   const refused = describe("refuse", "error").sort(
     (left, right) => Number(isInvalidInput(right)) - Number(isInvalidInput(left)),
   );
+  const failures = [...added].filter(
+    (problem) => problem.severity === "error" && judge(problem) !== "ignore",
+  );
   return {
+    errorCodes: [...new Set(failures.map(({ code }) => code))],
     errors: refused.map((problem) => ({ ...toChangeProblem(problem), waiver: problem.id })),
     warnings: describe("warn", "warning").map(toChangeProblem),
     listKnown: () => [...earlier.flatMap(diagnoseEarlier), ...problems],

@@ -1,5 +1,6 @@
 export type { Degradation } from "../fixes/finding.ts";
 export { groupByCause, selectWithEffects } from "./causes.ts";
+export { findCutOffZones } from "./checks/routes/path-lost.ts";
 export { identifyComponentFault } from "./component-codes.ts";
 export { confirmProblems } from "./confirm-problems.ts";
 export {

@@ -208,7 +208,7 @@ async function preparePlan(
     ...risks.warnings,
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
-  const { domainJoins, connections, impact, paths, unknownZones } = simulated;
+  const { domainJoins, connections, impact, paths, predictedFailure, unknownZones } = simulated;
   const { manualSteps = [] } = request;
   return {
     plan: {
@@ -217,6 +217,7 @@ async function preparePlan(
       connections,
       impact,
       paths,
+      predictedFailure,
       unknownZones,
       errors,
       warnings,

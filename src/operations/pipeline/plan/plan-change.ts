@@ -22,6 +22,7 @@ import { classifyComponents, listBusyComponents } from "./components.ts";
 import type { DomainJoin } from "./domain-joins.ts";
 import { findDomainJoins } from "./domain-joins.ts";
 import { listConnections, summarizePathEffects } from "./path-effects.ts";
+import { predictFailure } from "./predict-failure.ts";
 import {
   createUnreadableZoneError,
   findDeletedInUseErrors,
@@ -71,6 +72,7 @@ export async function planChange(
       connections: [],
       impact: [],
       paths: [],
+      predictedFailure: null,
       unknownZones: [],
       errors: [],
       warnings,
@@ -177,6 +179,7 @@ export async function planChange(
     connections: paths === null ? [] : listConnections(paths),
     impact: summarizeImpact(diff, forwarding),
     paths: paths === null ? [] : summarizePathEffects(paths),
+    predictedFailure: predictFailure(unscoped, after, paths, diagnosis.errorCodes),
     unknownZones: unknown.map(({ name }) => name),
     errors: [
       ...errors,

@@ -43,6 +43,7 @@ test("a plan shows the endpoint, old and new values, totals and impact, and is t
       "allow-list (Logical_Router_Port lr1-ts1 options:ic-route-filter-learn=192.168.0.0/16)",
     "    az1/lr1 10.0.1.0/24 to az2/lr1 10.0.2.0/24",
     "    az2/lr1 10.0.2.0/24 to az1/lr1 10.0.1.0/24",
+    "  the monitor will report a failure: the change closes 2 paths",
     "",
   ].join("\n");
   const command = "attach az1/lr1 ts1 --learn=192.168.0.0/16";

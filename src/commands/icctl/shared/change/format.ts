@@ -55,6 +55,7 @@ export function describeResult({ status, plan, steps, verification }: ChangeResu
     connections,
     impact,
     paths,
+    predictedFailure: plan.predictedFailure,
     unknownZones,
     errors: errors.map(toProblemJson),
     warnings: warnings.map(toProblemJson),

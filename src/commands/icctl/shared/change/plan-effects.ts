@@ -12,7 +12,7 @@ import { formatPathLines } from "../format/paths.ts";
 
 /** Formats the effects of a plan as indented lines. */
 export function formatPlanEffects(
-  { domainJoins, connections, impact, paths, unknownZones, errors }: EditPlan,
+  { domainJoins, connections, impact, paths, predictedFailure, unknownZones, errors }: EditPlan,
   palette: TerminalPalette,
   verbose = false,
 ): string[] {
@@ -32,6 +32,9 @@ export function formatPlanEffects(
     ...formatImpact(impact, palette, verbose),
     ...formatPathImpacts(paths, palette, verbose),
     ...formatLines(pairs, "pairs"),
+    ...(predictedFailure === null
+      ? []
+      : [`  ${palette.failed(`the monitor will report a failure: ${toPrintable(predictedFailure)}`)}`]),
     ...(isHarmlessLoss ? ["  no reachable path is lost"] : []),
     ...(unknownZones.length > 0
       ? [`  ${palette.warning(`not simulated in ${toPrintable(unknownZones.join(", "))}`)}`]
