@@ -84,12 +84,13 @@ export function groupByCause(
     .sort(compareProblems);
 }
 
-/** @internal Returns one finding for each cause, with the single findings that report it under the same code. */
+/** @internal Returns one finding for each cause, with the single findings that report the cause instead of an effect. */
 export function listCauses(deployment: DeploymentState, problems: readonly DoctorProblem[]) {
   const findCause = createCauseFinder(deployment, problems);
   return listGroups(problems, findCause).map((members) => {
     const cause = mergeProblems(members, findCause);
-    return { cause, reporters: members.filter(({ code }) => code === cause.code) };
+    const reporters = members.filter(({ code, faults }) => code === cause.code || faults?.some((id) => cause.faults?.includes(id)));
+    return { cause, reporters };
   });
 }
 

@@ -14,8 +14,9 @@ import type { MonitorReport } from "./monitor-report.ts";
 export function listStateFaults({ deployment, health }: MonitorReport) {
   const owners = groupByKeys(health.owners, ({ id }) => [id]);
   const problems = health.problems.filter((problem) => getProblemState(problem) !== "healthy");
-  const faults = listCauses(deployment, problems).flatMap(({ cause, reporters }) =>
-    reporters
+  const faults = listCauses(deployment, problems).flatMap(({ cause, reporters }) => {
+    const isComponent = reporters.filter(({ code }) => code === cause.code).every(isOfComponent);
+    return reporters
       .flatMap(({ id }) => owners.get(id) ?? [])
       .map(({ kind, name }) => ({
         kind,
@@ -25,9 +26,9 @@ export function listStateFaults({ deployment, health }: MonitorReport) {
         code: cause.code,
         check: cause.name,
         check_group: cause.group,
-        finding: reporters.every(isOfComponent) ? cause.id : "",
-      })),
-  );
+        finding: isComponent ? cause.id : "",
+      }));
+  });
   // The number of series is limited, so a fault of many tenants must come last.
   const distinct = selectDistinct(faults, (fault) => JSON.stringify(fault));
   const byCheck = groupByKeys(distinct, ({ kind, state, code }) => [`${kind} ${state} ${code}`]);

@@ -1,6 +1,6 @@
 /** Takes faults through the monitor's metrics and the shipped rules, and compares the alerts with the states. */
 import { expect, test } from "vitest";
-import type { DeploymentStatus } from "#analysis/status/status";
+import type { DeploymentStatus, TenantStatus } from "#analysis/status/status";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { followChange } from "#test/harness/analysis/loss-agreement";
@@ -13,11 +13,11 @@ import { addPolicy, addRoutedNetworks } from "#test/unit/analysis/reachability/f
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 
 /** Returns the severity of the alert that each failed or degraded subject must have. */
-function getImpliedSeverities({ ic, zones, transits, detachedRouters }: DeploymentStatus) {
+function getImpliedSeverities({ ic, zones }: DeploymentStatus, tenants: readonly TenantStatus[]) {
   const subjects = [
     { ...ic, name: "ic" },
     ...zones.map((status) => ({ ...status, name: status.zone })),
-    ...[...transits, ...detachedRouters].filter(({ cause }) => cause === "tenant"),
+    ...tenants.filter(({ cause }) => cause === "tenant"),
   ];
   return Object.fromEntries(
     subjects
@@ -47,7 +47,7 @@ test("each doctor case raises the alerts that its states imply, and no others", 
     const status = deriveStatus(deployment, { problems: monitor.health.problems, skipped: [], paths: null });
     results.push({
       code,
-      implied: getImpliedSeverities(status),
+      implied: getImpliedSeverities(status, monitor.health.tenants),
       scrape: await scrapeMonitor(monitor, deployment),
     });
   }
@@ -56,7 +56,7 @@ test("each doctor case raises the alerts that its states imply, and no others", 
     expect.soft(getSeverities(alerts[i]), `${code} (case ${i + 1})`).toEqual(implied);
 });
 
-const withRoutedNetwork = () => addRoutedNetworks(createDeploymentWithVms(), ["172.16.1.0/24"]);
+const withRoutedNetwork = () => addRoutedNetworks(createDeploymentWithVms(), ["172.16.1.0/24"]).set("az1.nb", "Logical_Router_Static_Route", "172.16.1.0/24", { options: { origin: "static" } });
 const match = "ip4.dst == 172.16.1.0/24";
 
 test.each([
