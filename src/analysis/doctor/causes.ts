@@ -89,7 +89,9 @@ export function listCauses(deployment: DeploymentState, problems: readonly Docto
   const findCause = createCauseFinder(deployment, problems);
   return listGroups(problems, findCause).map((members) => {
     const cause = mergeProblems(members, findCause);
-    const reporters = members.filter(({ code, faults }) => code === cause.code || faults?.some((id) => cause.faults?.includes(id)));
+    const reporters = members.filter(
+      ({ code, faults }) => code === cause.code || faults?.some((id) => cause.faults?.includes(id)),
+    );
     return { cause, reporters };
   });
 }

@@ -56,7 +56,13 @@ test("each doctor case raises the alerts that its states imply, and no others", 
     expect.soft(getSeverities(alerts[i]), `${code} (case ${i + 1})`).toEqual(implied);
 });
 
-const withRoutedNetwork = () => addRoutedNetworks(createDeploymentWithVms(), ["172.16.1.0/24"]).set("az1.nb", "Logical_Router_Static_Route", "172.16.1.0/24", { options: { origin: "static" } });
+const withRoutedNetwork = () =>
+  addRoutedNetworks(createDeploymentWithVms(), ["172.16.1.0/24"]).set(
+    "az1.nb",
+    "Logical_Router_Static_Route",
+    "172.16.1.0/24",
+    { options: { origin: "static" } },
+  );
 const match = "ip4.dst == 172.16.1.0/24";
 
 test.each([

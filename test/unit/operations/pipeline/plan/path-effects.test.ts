@@ -77,19 +77,19 @@ test.each<[string, boolean, DatabaseEdit<"nb">, Mutation[]]>([
 });
 
 const DETACH = editAz1((txn) => {
-  for (const [parent, table, name] of [
-    ["Logical_Switch", "Logical_Switch_Port", "ts1-az1"],
-    ["Logical_Router", "Logical_Router_Port", "lr1-ts1"],
-  ] as const) {
-    const ports = [...txn.rows(table)].filter((port) => port.name === name).map(({ _uuid }) => _uuid);
-    for (const { _uuid } of txn.rows(parent)) txn.mutate(parent, _uuid, "ports", "delete", ports);
-  }
+  const ports = [...txn.rows("Logical_Switch_Port"), ...txn.rows("Logical_Router_Port")]
+    .filter(({ name }) => name === "ts1-az1" || name === "lr1-ts1")
+    .map(({ _uuid }) => _uuid);
+  for (const { _uuid } of txn.rows("Logical_Switch"))
+    txn.mutate("Logical_Switch", _uuid, "ports", "delete", ports);
+  for (const { _uuid } of txn.rows("Logical_Router"))
+    txn.mutate("Logical_Router", _uuid, "ports", "delete", ports);
 });
 
 test.each<[string, string | null, DatabaseEdit<"nb">, Mutation[]]>([
   ["a drain onto an equivalent gateway", null, DRAIN_GATEWAY, []],
   ["the drain of a zone", null, DRAIN_ZONE, []],
-  ["a drain onto another encapsulation", "the change causes IC0106", DRAIN_GATEWAY, [VXLAN_STANDBY]],
+  ["a drain onto another encapsulation", "the change causes IC0650", DRAIN_GATEWAY, [VXLAN_STANDBY]],
   ["the detachment of the last router", "no path of az1, az2 remains", DETACH, []],
 ])("the predicted failure of %s is: %s", async (_, predictedFailure, edit, mutations) => {
   const plan = await planChange(buildDeployment(...mutations), { edits: [edit] });
