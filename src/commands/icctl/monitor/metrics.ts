@@ -6,6 +6,7 @@ import { listCertificates } from "#analysis/doctor/shared/certificates";
 import { listComponentStates, listDatabaseStates, listZoneStates } from "#analysis/monitoring/infrastructure";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { listStateFaults } from "#analysis/monitoring/state-faults";
+import type { LossGrade } from "#analysis/paths/paths";
 import { PATH_VERDICTS } from "#analysis/paths/paths";
 import { countAllPaths, countByGrade } from "#analysis/paths/summary";
 import { getShownState, HEALTH_STATES, SHOWN_STATES } from "#analysis/status/status";
@@ -40,6 +41,8 @@ export const MONITOR_METRICS = {
     "Number of paths that deliver less than they did, by grade: closed, removed, narrowed or unknown. Includes muted and broken paths.",
   ovn_ic_retired_paths_total:
     "Number of times that a path has ended together with its zone, switch, VIP or VM.",
+  ovn_ic_transit_lost_paths:
+    "Number of closed paths that are neither muted nor broken by an error, by transit_switch. Absent while zero.",
   ovn_ic_transit_removed_paths:
     "Number of removed paths that are not muted, by transit_switch. Absent while zero.",
   ovn_ic_transits: "Number of transit switches and transit routers, by state.",
@@ -164,13 +167,15 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
         .map(({ transit, counts }) => [{ transit_switch: transit, verdict }, counts[verdict]] as const),
     ),
   );
-  series.gauge("ovn_ic_transit_removed_paths", ["transit_switch"], () => {
-    const losses = read().health.problems.filter(({ grade }) => grade === "removed");
+  const countReportedLosses = (wanted: LossGrade) => {
+    const losses = read().health.problems.filter(({ grade }) => grade === wanted);
     const sets = losses.flatMap(({ paths }) => listSummarizedPaths(paths));
     return [...groupByKeys(new Set(sets), ({ transits }) => transits.slice(0, 1))].map(
       ([transit, own]) => [{ transit_switch: transit }, countAllPaths(own)] as const,
     );
-  });
+  };
+  series.gauge("ovn_ic_transit_lost_paths", ["transit_switch"], () => countReportedLosses("closed"));
+  series.gauge("ovn_ic_transit_removed_paths", ["transit_switch"], () => countReportedLosses("removed"));
   series.gauge("ovn_ic_lost_paths", ["grade"], () => {
     const { retired: _retired, ...counts } = countByGrade(read().health.lostPaths);
     const samples = Object.entries(counts).map(([grade, count]) => [{ grade }, count] as const);

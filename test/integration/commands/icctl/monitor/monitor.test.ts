@@ -99,13 +99,12 @@ test("the web UI merges the shards into the verdict, zones and paths that `topol
   expect(summarize(JSON.parse(served))).toEqual(summarize(JSON.parse(stdout)));
 });
 
-test("a policy that diverts half of a network degrades its tenant, and its paths count as broken by a warning", async () => {
+test("a policy that diverts half of a network degrades its tenant, and its paths count as partly broken", async () => {
   const monitor = await startMonitor((await getSandbox()).env, "--interval=600");
   await expectHealthy(monitor);
   await nbctl("lr-policy-add vpc-t5 10 ip4.dst==10.2.0.128/25 reroute 10.1.0.99");
   onTestFinished(() => nbctl("lr-policy-del vpc-t5"));
-  await expectMetric(monitor, "transit_broken_paths", { "ts-t5 warning": 2 });
-  await expectMetric(monitor, "broken_paths", { warning: 2 });
+  await expectMetric(monitor, "fault", { "tenant ts-t5 degraded IC0650 broken-path routes": 1 });
   await expectMetric(monitor, "transit_paths", { "ts-t5 partly-broken": 2 });
   await expectMetric(monitor, "tenant_fault", {
     "transit-switch ts-t5 degraded tenant IC0650 broken-path": 1,
@@ -126,7 +125,7 @@ test("a disabled port is reported for its tenant, and the other shards are not e
     `lrp-set-enabled ${getTenant(7).routerPort} disabled`,
   );
   await expectMetric(monitor, "transit_paths", { "ts-t7 broken": 2 });
-  await expectMetric(monitor, "transit_broken_paths", { "ts-t7 error": 2 });
+  await expectMetric(monitor, "fault", { "tenant ts-t7 failed IC0412 port-disabled ports": 1 });
   // One shard, and possibly the checks that count all domains.
   expect((await countEvaluations()) - before).toBeLessThanOrEqual(2);
   await expectMetric(monitor, "tenant_fault", {
@@ -220,14 +219,20 @@ test(`after random changes with seed ${SEED}, the metrics equal the results of s
   const compare = async () => {
     const status: DeploymentStatus = JSON.parse((await runOvnIc(sandbox, "status", "--json")).stdout);
     const { ports }: GatewayList = JSON.parse((await runOvnIc(sandbox, "gateway", "list", "--json")).stdout);
-    const faults = [...status.transits, ...status.detachedRouters].filter(({ code }) => code !== undefined);
+    const reported = Object.keys(await monitor.read("ovn_ic_tenant_fault"));
+    // Without a baseline, status cannot report a lost path, which can be the worst finding of its tenant.
+    const losses = reported.filter((key) => key.includes(" IC0655 "));
+    const faults = [...status.transits, ...status.detachedRouters].filter(
+      ({ kind, name, code, state }) =>
+        state === "failed" ||
+        (code !== undefined && !losses.some((key) => key.startsWith(`${kind} ${name} `))),
+    );
     expect({
       paths: await monitor.read("ovn_ic_paths"),
       zones: await monitor.read("ovn_ic_zone_state"),
       ports: await monitor.read("ovn_ic_transit_ports"),
-      faults: Object.keys(await monitor.read("ovn_ic_tenant_fault"))
-        // Without a baseline, status cannot report a lost path.
-        .filter((key) => !key.includes(" IC0655 "))
+      faults: reported
+        .filter((key) => !losses.includes(key))
         .map((key) => key.replace(/ IC\d+ .*/, ""))
         .sort(),
     }).toEqual({

@@ -313,7 +313,7 @@ describe.sequential("3 attached and 200 other tenants", () => {
       await runOvnIc(sandbox, "ipam", "free", "ts-t1", "169.254.100.3", "--yes", "--force"),
     ).toMatchObject({ status: 0 });
     await waitUntil(
-      async () => "closed" in (await monitor.read("ovn_ic_lost_paths")),
+      async () => "ts-t1" in (await monitor.read("ovn_ic_transit_lost_paths")),
       "the loss is reported",
     );
     expect(hasReadBystander()).toBe(false);
