@@ -309,9 +309,12 @@ export function leaveSwitchPort(
     ];
   }
   if (port.type === "router") return endTrace(addFaults(left, findRouterLinkFault(trace.zone, port)));
+  const chassis = findBoundChassis(view, port.name);
+  // A stopped VM can start at any time, so it does not change the result for the set of packets of an assertion.
+  const isStopped = port.type === "" && chassis === undefined && left.packet.header === undefined;
   if (port.type !== "" || !isSameAddress(nexthop, left.packet.destination))
     return endTrace(
-      addObstacle(left, {
+      addObstacle(isStopped ? reportUnboundPort(left, port) : left, {
         cause: "leaves-ovn",
         text: `leaves OVN through port ${port.name} on ${ls.name}, so delivery depends on the device behind it`,
         row,
@@ -319,7 +322,6 @@ export function leaveSwitchPort(
       }),
     );
   const binding = view.sbIndexes.portByName.get(port.name);
-  const chassis = findBoundChassis(view, port.name);
   const moved =
     chassis === undefined
       ? reportUnboundPort(left, port)

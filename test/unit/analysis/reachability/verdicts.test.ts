@@ -354,7 +354,13 @@ test.for([
       name: "firewall",
       addresses: [`aa:aa:aa:aa:0${n}:99 10.0.${n}.99`],
     })
-    .set(`${zone}.nb`, "Logical_Switch", `ls${n}`, { ports: [`ls${n}-lr${n}`, `vm${n}`, "firewall"] });
+    .set(`${zone}.nb`, "Logical_Switch", `ls${n}`, { ports: [`ls${n}-lr${n}`, `vm${n}`, "firewall"] })
+    .add(`${zone}.sb`, "Port_Binding", {
+      logical_port: "firewall",
+      datapath: `ls${n}`,
+      tunnel_key: 2,
+      chassis: `gw${n}`,
+    });
   const toVip = { ip_prefix: "10.8.0.5", nexthop: "169.254.100.2" };
   const toFirewall = { ip_prefix: "10.0.2.10", policy: "src-ip", nexthop: `10.0.${n}.99` };
   if (zone === "az1") setRoutes(fixture, "keep", toVip, toFirewall);

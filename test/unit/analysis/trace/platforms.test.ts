@@ -11,6 +11,7 @@ function createDeploymentWithUplink(isLearned = false): DeploymentFixture {
   const fixture = createDeploymentWithVms()
     .add("az1.nb", "Logical_Switch_Port", { name: "node", addresses: ["aa:aa:aa:aa:01:fe 10.0.1.254"] })
     .set("az1.nb", "Logical_Switch", "ls1", { ports: ["ls1-lr1", "vm1", "node"] })
+    .add("az1.sb", "Port_Binding", { logical_port: "node", datapath: "ls1", tunnel_key: 2, chassis: "gw1" })
     .add("az1.nb", "Logical_Router_Static_Route", {
       _uuid: "default",
       ip_prefix: "0.0.0.0/0",
