@@ -15,6 +15,8 @@ export type Degradation =
   | "failure-foreseeable"
   | "no-routes"
   | "backends-unreachable"
+  | "vms-unreachable"
+  | "hypervisor-not-responding"
   | "paths-broken"
   | "paths-lost"
   | "paths-waiting"

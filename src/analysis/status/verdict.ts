@@ -48,6 +48,8 @@ const REASONS: Readonly<Record<Degradation, string | null>> = {
   "failure-foreseeable": "failure foreseeable",
   "no-routes": "routes missing",
   "backends-unreachable": "load balancer backends unreachable",
+  "vms-unreachable": "VMs unreachable",
+  "hypervisor-not-responding": "hypervisor not responding",
   // Another clause counts the broken paths.
   "paths-broken": null,
   "paths-lost": "paths lost",

@@ -4,21 +4,14 @@
  */
 
 import { getChassisClass } from "#analysis/trace/index";
-import { findBoundChassis } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { groupByKeys, joinKey } from "#core/model/index";
 import { isPortInEveryZone } from "#core/model/transit/transit-ports";
-import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
+import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
-import {
-  compareAddresses,
-  formatPrefix,
-  isLinkLocal,
-  parseNetwork,
-  parsePrefix,
-  prefixContains,
-} from "#core/net/prefix";
+import { compareAddresses, formatPrefix, parseNetwork, prefixContains } from "#core/net/prefix";
 import type { LogicalSwitchPort } from "#core/schema/nb";
+import { listRunningVms } from "#deployment/ports/running-vms";
 import { encodePrefix } from "../packets/encoding.ts";
 import type { ZoneSwitch } from "./broadcast-domains.ts";
 import { listBroadcastDomains } from "./broadcast-domains.ts";
@@ -80,16 +73,13 @@ function hasLocalCopy(view: ZoneView, { name }: LogicalSwitchPort): boolean {
 }
 
 /** Lists the addresses of the VMs that are running on a switch. */
-export function listVmAddresses({ zone, view, ls }: ZoneSwitch) {
-  return listSwitchPorts(view, ls).flatMap((port) => {
-    const chassis = port.type === "" && port.enabled !== false && findBoundChassis(view, port.name);
-    if (!chassis) return [];
-    const chassisClass = getChassisClass(view, chassis);
-    return listPortAddresses(port)
-      .flatMap((text) => parsePrefix(text) ?? [])
-      .map((prefix) => ({ zone, ls, port, chassisClass, prefix, key: formatPrefix(prefix) }))
-      .filter(({ prefix }) => !isLinkLocal(prefix));
-  });
+function listVmAddresses({ zone, view, ls }: ZoneSwitch) {
+  return listRunningVms(view, ls).map(({ chassis, ...vm }) => ({
+    ...vm,
+    zone,
+    ls,
+    chassisClass: getChassisClass(view, chassis),
+  }));
 }
 
 /**

@@ -23,9 +23,9 @@ import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import { listPeerNetworks } from "#deployment/domains/peer-networks";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import { listLinkedRouters, listNearestTransits } from "#deployment/domains/tenant-transits";
+import { listRunningVms } from "#deployment/ports/running-vms";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
-import { listVmAddresses } from "../ends/hosts.ts";
 import type { NetworkState } from "../ends/networks.ts";
 import { groupServiceAddresses } from "../ends/networks.ts";
 import { listHostAddresses } from "../ends/stranded-hosts.ts";
@@ -253,7 +253,7 @@ const listSwitchHosts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
 
 const getRunningVms = memoizePerPass(
   (view: ZoneView, ls: LogicalSwitch) =>
-    new Set(listVmAddresses({ zone: "", view, ls }).map(({ port, key }) => joinKey(port.name, key))),
+    new Set(listRunningVms(view, ls).map(({ port, key }) => joinKey(port.name, key))),
 );
 
 const getServices = memoizePerPass((view: ZoneView, router: LogicalRouter) =>

@@ -115,7 +115,7 @@ test("a misspelled tag rule gets the row, and an explanation of the tenant's own
   ]);
 });
 
-test("a learned route with override-connected is a note that names the advertising zone", () => {
+test("a learned route with override-connected has only the note about its duplicate prefix", () => {
   const options = { "override-connected": "true" };
   const route = { ip_prefix: "10.0.1.0/24", nexthop: "169.254.100.2" };
   const fixture = setZoneOptions({ northd_internal_version: "26.09.0-21.13.0-90.0" })(new DeploymentFixture())
@@ -134,13 +134,7 @@ test("a learned route with override-connected is a note that names the advertisi
       external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", "wall") },
     })
     .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "wall"] });
-  expect(diagnose(fixture).filter(({ code }) => code === "IC0610")).toMatchObject([
-    {
-      severity: "info",
-      text: expect.stringMatching(/zone az2 advertises it with override-connected$/),
-      fix: [],
-    },
-  ]);
+  expect(diagnose(fixture).filter(({ code }) => code === "IC0610")).toEqual([]);
   expect(diagnose(fixture).filter(({ code }) => code === "IC0608")).toMatchObject([
     { severity: "info", text: expect.stringMatching(/zone az2 sets override-connected$/) },
   ]);

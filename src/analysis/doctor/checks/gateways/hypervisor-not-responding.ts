@@ -7,7 +7,7 @@ export const hypervisorNotResponding = defineCheck({
   name: "hypervisor-not-responding",
   subject: "interconnection",
   severity: "warning",
-  degrades: "failure-foreseeable",
+  degrades: "hypervisor-not-responding",
   title: "ovn-controller on a hypervisor is not responding",
   inChange: { validation: "skip" },
   *findIn(zone, _planned, deployment) {

@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { getZoneName } from "#analysis/doctor/shared/advertised-networks";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { selectBestRoute } from "#analysis/routing/best-route";
+import { traceRequest } from "#analysis/trace/index";
 import type { ZoneView } from "#core/model/index";
 import {
   getLearnedRouteSource,
@@ -10,12 +10,22 @@ import {
   memoizePerPass,
   networkKey,
   routerPortRef,
+  routerRef,
   staticRouteRef,
 } from "#core/model/index";
-import type { Prefix } from "#core/net/prefix";
-import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import { findAttachedSwitch, findOutputPort } from "#core/model/routing/next-hops";
+import type { Address, Prefix } from "#core/net/prefix";
+import {
+  isDefaultRoute,
+  isSameAddress,
+  parsePrefix,
+  parseRoutePrefix,
+  prefixContains,
+} from "#core/net/prefix";
 import { OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
-import type { LogicalRouter } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import { listRunningVms } from "#deployment/ports/running-vms";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
 /**
  * A learned route can divert traffic from a connected network only if the route's prefix is equal to or more
@@ -49,21 +59,43 @@ export const learnedOverConnected = defineCheck({
         const source = view.icSb.Route.get(getLearnedRouteSource(route));
         // Only on a static route does `override-connected` show the operator's intent. A controller also sets
         // the option by itself, on its copies of connected routes.
-        if (source?.origin === "static" && OVERRIDE_CONNECTED_OPTION.get(route)) {
-          const intent = `zone ${getZoneName(deployment, source)} advertises it with ${OVERRIDE_CONNECTED_OPTION.name}`;
-          yield { zone: name, severity: "info", text: `${text}: ${intent}`, rows, fix: [] };
-          continue;
-        }
+        if (source?.origin === "static" && OVERRIDE_CONNECTED_OPTION.get(route)) continue;
+        const ls = findAttachedSwitch(view, hit.port);
+        const vm = (ls ? listRunningVms(view, ls) : [])
+          .filter((host) => prefixContains(prefix, host.prefix))
+          .find((host) => isDiverted(deployment, zone, { router, route }, host.prefix));
         yield {
           zone: name,
-          text,
+          text: vm ? `${text}, and sends the traffic for ${vm.port.name} to another zone` : text,
           rows,
+          // The mute of a harmless overlap must not hide an unreachable VM.
+          ...(vm && { degrades: "vms-unreachable", key: [rows, "vm"] }),
           fix: inspectRouteFixes(name, staticRouteRef(route), route.ip_prefix),
         };
       }
     }
   },
 });
+
+/** Checks whether a router sends an address along a learned route, and the trace ends at no port with that address. */
+function isDiverted(
+  deployment: DeploymentState,
+  { name: zone, view }: LoadedZone,
+  { router, route }: { router: LogicalRouter; route: LogicalRouterStaticRoute },
+  destination: Address,
+): boolean {
+  const port = findOutputPort(view, router, route);
+  // The other zone can have the router's remaining addresses too, and would drop a packet from them.
+  const source =
+    port?.networks.map(parsePrefix).find((own) => own?.family === destination.family) ?? destination;
+  const from = { at: { zone, row: routerRef(router) }, addresses: [source] };
+  const packet = { source, destination, service: null, isReply: false };
+  return traceRequest(deployment, from, { at: null, addresses: [destination] }, packet, [])
+    .filter(({ steps }) =>
+      steps.some((step) => step.kind === "router" && step.route?.row?.uuid === route._uuid),
+    )
+    .some((end) => end.deliveredTo?.database !== "nb" || !isSameAddress(end.packet.destination, destination));
+}
 
 /** Returns the UUIDs of the routes that the router prefers over its other routes to a network. */
 const findBestRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter, network: string) => {

@@ -1,0 +1,49 @@
+/** Tests when a learned route within a connected network degrades the state. vm1 has 10.0.1.10 in az1. */
+import { expect, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { computeStatus } from "#analysis/status/status";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { addRoutedNetworks } from "../reachability/fixtures.ts";
+import { createDeploymentWithVms } from "../trace/fixtures.ts";
+import type { DeploymentFixture } from "./deployment-fixture.ts";
+
+const SUBNET = "10.0.1.0/25";
+const advertise = (...prefixes: string[]) => addRoutedNetworks(createDeploymentWithVms(), prefixes);
+const listFindings = ({ dumps }: DeploymentFixture) =>
+  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).problems.filter(({ code }) => code === "IC0610");
+
+test.each([
+  ["configured", 2],
+  ["a peer", 1],
+])("a route that takes a running VM's address degrades its zone if the advertiser is %s", (_, count) => {
+  const options = { origin: "static" };
+  const { dumps } = advertise(SUBNET).set("az1.nb", "Logical_Router_Static_Route", SUBNET, { options });
+  const { zones } = computeStatus(new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, count) }));
+  expect(zones[0]).toMatchObject({ zone: "az1", state: "degraded", code: "IC0610" });
+});
+
+test("of two nested routes, only the one that the router uses names the VM", () => {
+  expect(listFindings(advertise(SUBNET, "10.0.1.0/26")).filter(({ degrades }) => degrades)).toMatchObject([
+    { severity: "warning", degrades: "vms-unreachable", text: expect.stringMatching(/10.0.1.0\/26 .* vm1 /) },
+  ]);
+});
+
+test.each([
+  ["covers no VM", advertise("10.0.1.128/25")],
+  ["covers a stopped VM", advertise(SUBNET).set("az1.sb", "Port_Binding", "vm1", { chassis: null })],
+  [
+    "leads to a port with the VM's address",
+    advertise(SUBNET)
+      .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.2.1/24", "10.0.1.1/25"] })
+      .set("az2.nb", "Logical_Switch_Port", "vm2", { addresses: ["aa:aa:aa:aa:02:10 10.0.2.10 10.0.1.10"] }),
+  ],
+])("a route that %s does not degrade the state", (_, fixture) => {
+  expect(listFindings(fixture).map(({ degrades }) => degrades)).toEqual([undefined]);
+});
+
+test("an override-connected route that takes a running VM's address has no finding", () => {
+  const options = { "override-connected": "true" };
+  expect(
+    listFindings(advertise(SUBNET).set("az1.nb", "Logical_Router_Static_Route", SUBNET, { options })),
+  ).toEqual([]);
+});
