@@ -2,6 +2,7 @@
 
 import type { AnyRow, Change } from "ovsdb-client-ts";
 import type { Steps } from "#core/util/steps";
+import { keepDownGateways } from "#deployment/gateways/bypassed-gateways";
 import { RowCollector } from "#deployment/scope/row-collector";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import { buildScopedState } from "#deployment/scope/select-domains";
@@ -115,6 +116,7 @@ export abstract class EvaluationUnit<Result extends object = object> {
     this.#rows = new Set(rows);
     this.#usedChassis = listUsedChassis(unscoped, rows);
     this.#analysisReads = this.#searchReads;
-    return buildScopedState(unscoped, seeds, collector, { keepsOrder: false });
+    const whole = new DeploymentState(keepDownGateways(unscoped), unscoped.rows);
+    return buildScopedState(whole, seeds, collector, { keepsOrder: false });
   }
 }

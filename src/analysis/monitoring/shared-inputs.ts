@@ -1,6 +1,7 @@
 /** The inputs of the analyses other than rows. All routing domains depend on them. */
 
 import { listLateHypervisors } from "#deployment/domains/late-hypervisors";
+import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
 import { findPortOutages } from "#deployment/gateways/port-outages";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
@@ -52,6 +53,7 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
     listZoneComponents(zone).map(({ chassis, liveness }) => [chassis, { ...liveness, text: "", hint: "" }]),
     listLateHypervisors(deployment, zone).map(({ name }) => name),
   ]);
+  const down = listDownGateways(deployment);
   const certificates = listCertificates(deployment).map(({ certificate: { from, until }, observedAt }) => [
     from !== undefined && Date.parse(from) > observedAt,
     Math.floor((Date.parse(until) - observedAt) / DAY_MS),
@@ -62,6 +64,6 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
   return {
     mutes,
     readable,
-    key: JSON.stringify([readable, servers, components, certificates, mutes, omitted]),
+    key: JSON.stringify([readable, servers, components, down, certificates, mutes, omitted]),
   };
 }

@@ -5,6 +5,7 @@ import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { copyDatabase } from "#core/sync/simulation/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
+import { keepDownGateways } from "#deployment/gateways/bypassed-gateways";
 import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
 import { DeploymentState, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import type { PathCause } from "../paths/paths.ts";
@@ -176,5 +177,5 @@ export function bindToStandbys(deployment: DeploymentState, moves: readonly Port
     );
     zones[deployment.getConfigIndex(name)] = { nb: rows.nb, sb };
   }
-  return new DeploymentState(deployment.dumps, { icNb: deployment.rows.icNb, icSb, zones });
+  return new DeploymentState(keepDownGateways(deployment), { icNb: deployment.rows.icNb, icSb, zones });
 }

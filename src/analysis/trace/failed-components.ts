@@ -2,6 +2,7 @@
 
 import { memoizeByIdentity } from "#core/model/index";
 import { LATE_HYPERVISOR, listLateHypervisors } from "#deployment/domains/late-hypervisors";
+import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { describeZoneComponent, listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -30,15 +31,17 @@ export function listFailedComponentsOnPath(
   );
 }
 
-const getFailedComponents = memoizeByIdentity((deployment: DeploymentState) =>
-  [...deployment.zones.values()].flatMap((zone): ZoneComponent[] => [
+const getFailedComponents = memoizeByIdentity((deployment: DeploymentState) => {
+  const probed = [...deployment.zones.values()].flatMap((zone): ZoneComponent[] => [
     ...listFailedComponents(zone),
     ...listLateHypervisors(deployment, zone).map(
       ({ name }) =>
         ({ zone: zone.name, kind: "hypervisor", chassis: name, liveness: LATE_HYPERVISOR }) as const,
     ),
-  ]),
-);
+  ]);
+  const isNew = ({ chassis }: ZoneComponent) => probed.every((other) => other.chassis !== chassis);
+  return [...probed, ...listDownGateways(deployment).filter(isNew)];
+});
 
 /**
  * Returns an obstacle for each failed ovn-northd and gateway on a path. None is certain, because the flows that

@@ -10,6 +10,7 @@ import { reportProgress } from "#core/util/progress";
 import type { Steps } from "#core/util/steps";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
+import type { ZoneComponent } from "../liveness/zone-components.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
 import type { DatabaseId } from "./database-id.ts";
@@ -38,6 +39,8 @@ export interface DeploymentDumps {
   readonly scope?: DeploymentScope;
   /** @internal Set if only the interconnection was read: the number of other switches and routers in each of `zones`. */
   readonly omittedDatapaths?: readonly number[] | undefined;
+  /** @internal Set by `keepDownGateways`. */
+  readonly downGateways?: readonly ZoneComponent[];
 }
 
 /** One availability zone of a `DeploymentState`. `kind` determines how much of the zone is available. */

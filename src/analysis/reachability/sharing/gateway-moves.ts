@@ -21,6 +21,7 @@ import { isExternalPort } from "#core/model/routing/next-hops";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
 import { getOrCreate } from "#core/util/maps";
+import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
 import { canCarryDatapathKey, getTunnelKeys, resolveTunnelBetween } from "#deployment/gateways/tunnels";
 import { listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -160,9 +161,8 @@ function hasExternalPort(view: ZoneView, router: LogicalRouter): boolean {
 
 /** Checks whether the old and the new chassis of each port are gateways that have not failed. */
 function isBetweenWorkingGateways(deployment: DeploymentState, rebindings: readonly Rebinding[]): boolean {
-  const failed = new Set(
-    [...deployment.zones.values()].flatMap(listFailedComponents).map(({ chassis }) => chassis),
-  );
+  const probed = [...deployment.zones.values()].flatMap(listFailedComponents);
+  const failed = new Set([...probed, ...listDownGateways(deployment)].map(({ chassis }) => chassis));
   return rebindings.every(({ zone: { view }, binding, chassis }) =>
     [view.sb.Chassis.follow(binding.chassis), view.sbIndexes.chassisByName.get(chassis)].every(
       (chassisRow) =>

@@ -3,11 +3,13 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, getCheck, ProblemTracker, runChecks } from "#analysis/doctor/index";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { followChange } from "#test/harness/analysis/loss-agreement";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addChassis, assign } from "#test/unit/deployment/gateway-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import type { FixtureMutation } from "./cases/mutations.ts";
 import { forgetRoutes, setPortOptions, setZoneOptions } from "./cases/mutations.ts";
+import { ZONE_CASES } from "./cases/zones.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
 import { buildTenantFixture } from "./tenant-fixture.ts";
 
@@ -150,6 +152,26 @@ test("a port on a gateway with a lower priority degrades the zone only after the
   expect(tracker.observe(deployment, DOCTOR_CHECKS, 0).report.problems).toEqual([]);
   expect(tracker.observe(deployment, DOCTOR_CHECKS, 1000).report.problems).toMatchObject([
     { code: "IC0420", severity: "warning", degrades: "redundancy-lost" },
+  ]);
+});
+
+test("the paths of a port that stays on a bypassed gateway are unknown, also in another shard of the monitor", () => {
+  const before = build([], buildTenantFixture(5, [5]));
+  const preferGw3: FixtureMutation = (fixture) =>
+    fixture
+      .add("az1.nb", "Gateway_Chassis", { name: "preferred", chassis_name: "gw3", priority: 9 })
+      .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1", "preferred"] });
+  const after = build([preferGw3], buildTenantFixture(5, [5]));
+  expect(runChecks(after, DOCTOR_CHECKS).paths).toMatchObject({ reachable: 8, unknown: 2 });
+  expect(followChange(before, after).health.paths.filter(({ counts }) => counts.unknown > 0)).toMatchObject([
+    { transit: "ts5", counts: { reachable: 0 } },
+  ]);
+});
+
+test("a hypervisor that does not respond is the reason for the degraded state", () => {
+  const mutations = ZONE_CASES.filter(({ code }) => code === "IC0110").map(({ mutate }) => mutate);
+  expect(runChecks(build(mutations, new DeploymentFixture()), DOCTOR_CHECKS).problems).toMatchObject([
+    { code: "IC0110", degrades: "hypervisor-not-responding" },
   ]);
 });
 

@@ -1,9 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { createFaultId } from "#core/model/diagnostics/faults";
-import { listBypassedGateways, resolvePortGateways } from "#core/model/gateways/gateways";
-import { groupByKeys } from "#core/util/group-by";
 import { suggestArgv } from "#core/util/suggested-commands";
-import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
+import { groupPortsByBypassedGateway } from "#deployment/gateways/bypassed-gateways";
 
 export const gatewayBypassed = defineCheck({
   code: "IC0420",
@@ -18,14 +16,7 @@ export const gatewayBypassed = defineCheck({
   awaits: "gateways",
   inChange: { validation: "skip" },
   *findIn({ name: zone, view }) {
-    const ports = [...view.nb.Logical_Router]
-      .flatMap((router) => listInterconnectionPorts(view, router))
-      .map((port) => ({ name: port.name, gateways: resolvePortGateways(view, port) }))
-      .sort((left, right) => (left.name < right.name ? -1 : 1));
-    const byGateway = groupByKeys(ports, ({ gateways }) =>
-      listBypassedGateways(gateways).map(({ chassis }) => chassis),
-    );
-    for (const [name, [port, ...others]] of byGateway) {
+    for (const [name, [port, ...others]] of groupPortsByBypassedGateway(view)) {
       const chassis = view.sbIndexes.chassisByName.get(name);
       if (chassis === undefined || port === undefined) continue;
       const more = others.length === 0 ? "" : ` (and ${others.length} more)`;

@@ -1,0 +1,35 @@
+/** Finds the gateways that OVN cannot reach, because a gateway with a lower priority holds one of their ports. */
+
+import { listBypassedGateways, resolvePortGateways } from "#core/model/gateways/gateways";
+import type { ZoneView } from "#core/model/index";
+import { groupByKeys, memoizeByIdentity } from "#core/model/index";
+import type { ZoneComponent } from "../liveness/zone-components.ts";
+import { listInterconnectionPorts } from "../ports/resolved-ports.ts";
+import type { DeploymentDumps, DeploymentState } from "../state/deployment-state.ts";
+
+/** Groups the transit ports of a zone by the names of the gateways that they bypass. */
+export function groupPortsByBypassedGateway(view: ZoneView) {
+  const ports = [...view.nb.Logical_Router]
+    .flatMap((router) => listInterconnectionPorts(view, router))
+    .map((port) => ({ name: port.name, gateways: resolvePortGateways(view, port) }))
+    .sort((left, right) => (left.name < right.name ? -1 : 1));
+  return groupByKeys(ports, ({ gateways }) => listBypassedGateways(gateways).map(({ chassis }) => chassis));
+}
+
+const BYPASSED = { state: "not-working", cause: "impaired", text: "is down or unreachable" } as const;
+
+/** Lists the bypassed gateways of all zones. SB still binds their VMs, and their ports that have no standby. */
+export const listDownGateways = memoizeByIdentity(
+  ({ dumps, loadedZones }: DeploymentState): readonly ZoneComponent[] =>
+    dumps.downGateways ??
+    [...loadedZones.values()].flatMap(({ name: zone, view }) =>
+      [...groupPortsByBypassedGateway(view).keys()].map(
+        (chassis) => ({ zone, kind: "gateway", chassis, liveness: BYPASSED }) as const,
+      ),
+    ),
+);
+
+/** Returns the dumps for a derived state that omits or moves ports, so that its own rows do not show which gateways are down. */
+export function keepDownGateways(deployment: DeploymentState): DeploymentDumps {
+  return { ...deployment.dumps, downGateways: listDownGateways(deployment) };
+}
