@@ -47,3 +47,9 @@ test("an override-connected route that takes a running VM's address has no findi
     listFindings(advertise(SUBNET).set("az1.nb", "Logical_Router_Static_Route", SUBNET, { options })),
   ).toEqual([]);
 });
+
+test("an override-connected route has no finding although IC-SB lacks its advertisement", () => {
+  const options = { "override-connected": "true", origin: "static" };
+  const fixture = advertise(SUBNET).set("az1.nb", "Logical_Router_Static_Route", SUBNET, { options });
+  expect(listFindings(fixture.drop("ic.sb", "Route", SUBNET))).toEqual([]);
+});

@@ -22,7 +22,7 @@ import {
   parseRoutePrefix,
   prefixContains,
 } from "#core/net/prefix";
-import { OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
+import { ORIGIN_OPTION, OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { listRunningVms } from "#deployment/ports/running-vms";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -56,10 +56,10 @@ export const learnedOverConnected = defineCheck({
         if (!findBestRoutes(view, router, networkKey(route.ip_prefix)).has(route._uuid)) continue;
         const rows = [staticRouteRef(route), routerPortRef(hit.port)];
         const text = `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`;
-        const source = view.icSb.Route.get(getLearnedRouteSource(route));
+        const origin = view.icSb.Route.get(getLearnedRouteSource(route))?.origin ?? ORIGIN_OPTION.get(route);
         // Only on a static route does `override-connected` show the operator's intent. A controller also sets
         // the option by itself, on its copies of connected routes.
-        if (source?.origin === "static" && OVERRIDE_CONNECTED_OPTION.get(route)) continue;
+        if (origin === "static" && OVERRIDE_CONNECTED_OPTION.get(route)) continue;
         const ls = findAttachedSwitch(view, hit.port);
         const vm = (ls ? listRunningVms(view, ls) : [])
           .filter((host) => prefixContains(prefix, host.prefix))
