@@ -57,9 +57,8 @@ export function evaluateNode(node: MatchNode, context: MatchContext): Tristate {
     case "term":
       return evaluateTerm(node, context);
     case "not":
-      // `!(tcp.dst == 22)` matches only TCP. `ip6.mcast` also tests `eth.dst`, which has no prerequisite.
-      if (lacksPrerequisite(node.operand, context)) return node.operand.field === "ip6.mcast";
-      return not(evaluateTerm(node.operand, context));
+      // `!(tcp.dst == 22)` matches only TCP.
+      return !lacksPrerequisite(node.operand, context) && not(evaluateTerm(node.operand, context));
     case "or":
       return anyTrue(node.operands, (operand) => evaluateNode(operand, context));
     case "and":
@@ -67,17 +66,20 @@ export function evaluateNode(node: MatchNode, context: MatchContext): Tristate {
   }
 }
 
-/** Checks whether the field of a term belongs to a protocol that the packet does not use. */
+/**
+ * Checks whether the field of a term belongs to a protocol that the packet does not use. A predicate such as
+ * `ip4.mcast` is false instead, because OVN negates its whole expansion, including the prerequisites.
+ */
 function lacksPrerequisite({ field }: MatchTerm, { fields }: MatchContext): boolean {
   const dot = field.indexOf(".");
-  return dot > 0 && fields.get(field.slice(0, dot)) === false;
+  return dot > 0 && fields.get(field.slice(0, dot)) === false && fields.get(field) !== false;
 }
 
 function evaluateTerm(term: MatchTerm, context: MatchContext): Tristate {
   const { field, relation } = term;
   if (relation === "" && (field === "1" || field === "0")) return field === "1";
   const value = context.fields.get(field);
-  if (value === false || lacksPrerequisite(term, context)) return false;
+  if (lacksPrerequisite(term, context)) return false;
   if (relation === "") return typeof value === "boolean" ? value : null;
   if (value === undefined) return null;
   // A comparison such as `field != {a, b}` is true only if the field differs from every element of the set.
@@ -111,13 +113,13 @@ const listLiterals = memoizeByIdentity((constants: readonly string[]) =>
 const parseAddressConstants = memoizeByIdentity((constants: readonly string[]) => constants.map(parsePrefix));
 
 function compare(value: FieldValue, relation: string, constants: readonly string[]): Tristate {
-  if (typeof value === "number")
-    return anyTrue(constants, (constant) => compareNumbers(value, relation, Number(constant)));
+  if (typeof value === "number" || typeof value === "boolean")
+    return anyTrue(constants, (constant) => compareNumbers(Number(value), relation, Number(constant)));
   if (typeof value === "object" && "min" in value)
     return anyTrue(constants.map(Number), (number) =>
       number < value.min || number > value.max ? compareNumbers(value.min, relation, number) : null,
     );
-  if (relation !== "==" || typeof value === "boolean") return anyTrue(constants, () => null);
+  if (relation !== "==") return anyTrue(constants, () => null);
   if (typeof value === "string") return parseStringConstants(constants).has(value);
   return anyTrue(parseAddressConstants(constants), (prefix) => prefix && prefixContains(prefix, value));
 }

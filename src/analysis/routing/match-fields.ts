@@ -14,18 +14,20 @@ function defineFields(bits: number | null, isNominal: boolean, names: string): [
   return names.split(" ").map((name) => [name, { bits, isNominal }]);
 }
 
-const FIELDS = new Map([
-  ...defineFields(null, true, "inport outport"),
+/** The predicates that test for a protocol or for a multicast address. */
+export const PACKET_TYPE_PREDICATES = [
   ...defineFields(1, true, "ip ip4 ip6 arp rarp tcp udp sctp icmp icmp4 icmp6"),
-  ...defineFields(1, true, "igmp mldv1 mldv2 nd nd_na nd_ns nd_ra nd_rs"),
+  ...defineFields(1, true, "igmp mldv1 mldv2 nd nd_na nd_ns nd_ns_mcast nd_ra nd_rs"),
+  ...defineFields(1, false, "eth.bcast eth.mcast eth.mcastv6 ip4.mcast ip4.src_mcast"),
+  ...defineFields(1, false, "ip6.mcast ip6.mcast_rsvd ip6.mcast_flood"),
+];
+
+const FIELDS = new Map([
+  ...PACKET_TYPE_PREDICATES,
+  ...defineFields(null, true, "inport outport"),
   ...defineFields(8, true, "ip.proto ip.ttl ip.dscp ip.ecn icmp4.type icmp4.code icmp6.type icmp6.code"),
   ...defineFields(16, true, "eth.type arp.op"),
-  ...defineFields(1, false, "eth.bcast eth.mcast eth.mcastv6 ip4.mcast ip4.src_mcast nd_ns_mcast"),
-  ...defineFields(
-    1,
-    false,
-    "ip6.mcast ip6.mcast_rsvd ip6.mcast_flood ip.is_frag ip.first_frag ip.later_frag",
-  ),
+  ...defineFields(1, false, "ip.is_frag ip.first_frag ip.later_frag"),
   ...defineFields(16, false, "tcp.src tcp.dst tcp.flags udp.src udp.dst sctp.src sctp.dst"),
   ...defineFields(32, false, "ip4.src ip4.dst arp.spa arp.tpa ip6.label ip.frag"),
   ...defineFields(48, false, "eth.src eth.dst arp.sha arp.tha nd.sll nd.tll"),

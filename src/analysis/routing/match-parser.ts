@@ -133,7 +133,7 @@ class MatchParser {
     return this.#check({ kind: "term", field, relation, constants: relation ? this.#parseConstants() : [] });
   }
 
-  /** Parses `0`, `1`, and rare forms that evaluate to unknown, such as `80 == tcp.dst` and `0 < tcp.dst < 9`. */
+  /** Parses `0`, `1`, and comparisons that start with a constant, such as `80 == tcp.dst` and `0 < tcp.dst < 9`. */
   #parseLeadingConstant(): MatchNode {
     const constants = this.#parseConstants();
     if (!RELATION_PATTERN.test(this.#next)) {
@@ -141,12 +141,13 @@ class MatchParser {
       return field === "0" || field === "1" ? { ...UNKNOWN_TERM, field } : this.#fail("a comparison");
     }
     const relation = this.#take();
-    const term = this.#check({ kind: "term", field: this.#parseField(), relation, constants });
-    if (!RELATION_PATTERN.test(this.#next)) return UNKNOWN_TERM;
+    const mirrored = relation.replace(/[<>]/, (sign) => (sign === "<" ? ">" : "<"));
+    const term = this.#check({ kind: "term", field: this.#parseField(), relation: mirrored, constants });
+    if (!RELATION_PATTERN.test(this.#next)) return term;
     const upper = this.#check({ ...term, relation: this.#take(), constants: this.#parseConstants() });
     if (!/^[<>]/.test(relation) || relation[0] !== upper.relation[0])
       this.#error ??= "a range must have the form x < field < y or x > field > y";
-    return UNKNOWN_TERM;
+    return { kind: "and", operands: [term, upper] };
   }
 
   /** Parses a name, with its bit range if it has one. */

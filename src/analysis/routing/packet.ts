@@ -3,6 +3,7 @@ import type { ZoneView } from "#core/model/index";
 import { memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import type { FieldValue, MatchContext } from "./match-expression.ts";
+import { PACKET_TYPE_PREDICATES } from "./match-fields.ts";
 
 /** The protocol and the destination port of a traced request. */
 export interface TraceService {
@@ -41,7 +42,7 @@ export interface LogicalPorts {
 /** ICMP types of echo request and echo reply, by address family. */
 export const ICMP_ECHO_TYPES = { 4: [8, 0], 6: [128, 129] } as const;
 
-export const IP_PROTOCOLS = { icmp4: 1, tcp: 6, udp: 17, gre: 47, icmp6: 58, sctp: 132 } as const;
+export const IP_PROTOCOLS = { icmp4: 1, igmp: 2, tcp: 6, udp: 17, gre: 47, icmp6: 58, sctp: 132 } as const;
 
 /** The range of ephemeral ports that an operating system can assign to a client (RFC 6056). */
 const CLIENT_PORTS = { min: 1024, max: 65_535 };
@@ -81,44 +82,45 @@ export function buildPortContext(view: ZoneView, ports: LogicalPorts): MatchCont
   return { fields: { get }, resolveSet: (name) => resolveNamedSet(view, name) };
 }
 
+type PacketField = readonly [string, FieldValue | undefined];
+
 const getPacketFields = memoizeByIdentity(
   (packet: TracePacket) =>
-    new Map<string, FieldValue | undefined>(packet.isArp === true ? ARP_FIELDS : buildIpFields(packet)),
+    new Map([...FALSE_PREDICATES, ...(packet.isArp === true ? ARP_FIELDS : buildIpFields(packet))]),
 );
 
-const ARP_FIELDS: readonly (readonly [string, FieldValue])[] = [
+/** Traced IP packets are routed unicast packets, so a predicate is false unless the packet's own fields override it. */
+const FALSE_PREDICATES = PACKET_TYPE_PREDICATES.map(([name]): PacketField => [name, false]);
+
+const ETHERNET_TYPES = { 4: 0x800, 6: 0x86dd, arp: 0x806 } as const;
+
+const ARP_FIELDS: readonly PacketField[] = [
   ["arp", true],
-  ...["ip", "ip4", "ip6", "nd", "icmp", "icmp4", "icmp6", "tcp", "udp", "sctp"].map(
-    (name) => [name, false] as const,
-  ),
+  ["eth.type", ETHERNET_TYPES.arp],
+  ["eth.bcast", undefined],
+  ["eth.mcast", undefined],
+  ...["ip.is_frag", "ip.first_frag", "ip.later_frag"].map((name): PacketField => [name, false]),
 ];
 
-/** Traced packets are unicast. These predicates need a multicast address or a packet that no router has forwarded. */
-const LINK_LOCAL_PREDICATES = "nd nd_na nd_ns nd_ra nd_rs mldv1 mldv2 ip4.mcast ip6.mcast eth.mcast eth.bcast"
-  .split(" ")
-  .map((name) => [name, false] as const);
-
-function buildIpFields(packet: TracePacket): readonly (readonly [string, FieldValue | undefined])[] {
+function buildIpFields(packet: TracePacket): PacketField[] {
   const { source, destination, service, isReply, header } = packet;
   const { family } = source;
   const protocol = getIpProtocol(packet);
   const hasProtocol = (number: number) => (protocol === undefined ? undefined : protocol === number);
   const isIcmp = hasProtocol(IP_PROTOCOLS[`icmp${family}`]);
-  const fields: (readonly [string, FieldValue | undefined])[] = [
+  const fields: PacketField[] = [
     ["ip", true],
-    ["ip4", family === 4],
-    ["ip6", family === 6],
-    ["arp", false],
+    [`ip${family}`, true],
+    ["eth.type", ETHERNET_TYPES[family]],
     [`ip${family}.src`, source],
     [`ip${family}.dst`, destination],
     ["ip.proto", protocol],
     ["icmp", isIcmp],
-    ["icmp4", family === 4 && isIcmp],
-    ["icmp6", family === 6 && isIcmp],
+    [`icmp${family}`, isIcmp],
+    ["igmp", family === 4 && hasProtocol(IP_PROTOCOLS.igmp)],
     ["tcp", service?.protocol === "tcp"],
     ["udp", service?.protocol === "udp"],
     ["sctp", hasProtocol(IP_PROTOCOLS.sctp)],
-    ...LINK_LOCAL_PREDICATES,
   ];
   if (isEcho(packet))
     fields.push([`icmp${family}.type`, ICMP_ECHO_TYPES[family][isReply ? 1 : 0]], [`icmp${family}.code`, 0]);

@@ -30,7 +30,7 @@ export interface RouterInput {
 }
 
 /** The match fields that depend on the protocol, for `RouterInput.unknownFields`. */
-export const PROTOCOL_FIELDS = /^(?:ip\.proto|icmp|tcp|udp|sctp)/;
+export const PROTOCOL_FIELDS = /^(?:ip\.proto|icmp|igmp|tcp|udp|sctp)/;
 
 /** The match fields that depend on the protocol or the source address. */
 export const PROTOCOL_AND_SOURCE_FIELDS = new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.src|^inport`);

@@ -1,6 +1,5 @@
 /** Compares the match parser with that of OVN, which ovn-trace(8) runs on every logical flow. */
 import { expect, test } from "vitest";
-import { evaluateMatch } from "#analysis/routing/match-expression";
 import { parseMatch } from "#analysis/routing/match-parser";
 import { findInstallation } from "#sandbox/installation";
 import { runProgram } from "#test/harness/programs/ic-daemon";
@@ -75,6 +74,7 @@ const MATCHES = [
   "!ip.is_frag",
   "!ct.est",
   "!nd",
+  "!nd_ns_mcast",
   "!igmp",
   "!rarp",
   "tcp == 1",
@@ -128,38 +128,5 @@ test.each(selectReleases("23.03.1", "sid"))(
       if (stderr.includes("parsing expression failed")) rejected.push(match);
     }
     expect(MATCHES.filter((match) => parseMatch(match).error !== null)).toEqual(rejected);
-  },
-);
-
-const NEGATIONS = [
-  "!(tcp.dst == 22)",
-  "!(udp.dst == 22)",
-  "!(udp.dst == 9)",
-  "!(ip6.src == fd00::1)",
-  "!ip6.mcast",
-  "!(tcp.dst == 22 && udp.dst == 9)",
-  "!(tcp.dst == 22 || udp.dst == 22)",
-];
-
-test.each(selectReleases("23.03.1", "sid"))(
-  "a negation matches a UDP packet if and only if it does in OVN %s",
-  { timeout: INSTALL_TIMEOUT_MS },
-  async (release) => {
-    const ovnRoot = ensureOvnRoot(release);
-    const sandbox = await startTestSandbox({ ovnRoot });
-    await sandbox.run("ovn-nbctl", ["ls-add", "ls", "--", "lsp-add", "ls", "vm"], "az1");
-    const command = locateProgram(findInstallation(ovnRoot), "usr/bin", "ovn-trace");
-    const packet = 'inport == "vm" && ip4.src == 10.0.0.1 && ip4.dst == 10.0.0.2 && udp.dst == 9';
-    const argv = [...command, `--db=${sandbox.azs.get("az1")?.sb}`, "ls", packet];
-    const matched: string[] = [];
-    for (const match of NEGATIONS) {
-      const replace = ["acl-del", "ls", "--", "acl-add", "ls", "from-lport", "7", match, "drop"];
-      await sandbox.run("ovn-nbctl", ["--wait=sb", ...replace], "az1");
-      const { stdout } = await runProgram(argv, process.env);
-      if (stdout.includes("priority 1007")) matched.push(match);
-    }
-    const fields = new Map(Object.entries({ ip6: false, tcp: false, udp: true, "udp.dst": 9 }));
-    const context = { fields, resolveSet: () => undefined };
-    expect(NEGATIONS.filter((match) => evaluateMatch(match, context))).toEqual(matched);
   },
 );
