@@ -16,6 +16,7 @@ import {
   deleteMacBindingFixes,
   getChassisHost,
   nbctlFix,
+  omitSyncWithoutIcNb,
   recomputeNorthdFix,
   restartNorthdFix,
   showChassisSettingsFix,
@@ -364,12 +365,12 @@ export function suggestFaultFixes(deployment: DeploymentState, fault: Fault): re
 /** One fault can break all paths of a mesh. */
 const getFixCache = memoizeByIdentity((_: DeploymentState) => new Map<FaultId, readonly Fix[]>());
 
-function buildFaultFixes({ zones }: DeploymentState, { cause, zone: name, row }: Fault): readonly Fix[] {
+function buildFaultFixes(deployment: DeploymentState, { cause, zone: name, row }: Fault): readonly Fix[] {
   const entry = FAULT_CATALOG[cause];
   if (entry.verdict !== "broken") return [];
-  const zone = zones.get(name);
+  const zone = deployment.zones.get(name);
   if (row === undefined) return [{ zone: null, argv: suggestArgv("reachability") }];
-  const fixes = isLoaded(zone) && entry.fix ? entry.fix(zone, row) : [];
+  const fixes = isLoaded(zone) && entry.fix ? omitSyncWithoutIcNb(deployment, entry.fix(zone, row)) : [];
   return fixes.length > 0 ? fixes : [showRowFix(name, row)];
 }
 

@@ -38,7 +38,7 @@ import {
 } from "#deployment/state/controller-release";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
-import type { LoadedZone } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import type { NbWrite } from "./nb-writes.ts";
 import { changeElement, formatNbctlArgv, nbCommand, setColumn, setKey } from "./nb-writes.ts";
 
@@ -223,6 +223,11 @@ export function syncOnceFix(zone: string): Fix {
 /** Returns whether a fix was built by `syncOnceFix`. */
 export function isSyncOnceFix({ argv }: Fix): boolean {
   return argv.join(" ") === suggestArgv("sync", "--once").join(" ");
+}
+
+/** Omits `sync` unless IC-NB was read. A CMS can build transit switches itself, and a controller would delete them. */
+export function omitSyncWithoutIcNb(deployment: DeploymentState, fixes: readonly Fix[]): Fix[] {
+  return fixes.filter((fix) => deployment.isAvailable("icNb") || !isSyncOnceFix(fix));
 }
 
 /**

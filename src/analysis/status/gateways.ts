@@ -331,7 +331,8 @@ function describeRouterPort(
   // The peer of a transit router port does not need a gateway of its own.
   if (kind === "Transit_Router_Port" && gateways.pinnedTo === null && !hasGatewayChassis(routerPort))
     return null;
-  const outage = describeOutage(deployment, state, routerPort, switchPort, gateways.active);
+  const { active } = kind === "router" ? port : gateways;
+  const outage = describeOutage(deployment, state, routerPort, switchPort, active);
   const [pin] = listPortPins(deployment, port);
   const failover: PortVerdict = pin
     ? { state: "no-failover", text: pin.text }
@@ -340,7 +341,7 @@ function describeRouterPort(
     zone,
     name: routerPort.name,
     transit,
-    active: gateways.active,
+    active,
     standby: listOtherGateways(omitBypassed(gateways)).map(({ chassis }) => chassis),
     ...(outage === null ? failover : { state: "down", text: outage }),
   };

@@ -17,6 +17,7 @@ import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import { listPortFaults } from "../ports/port-faults.ts";
+import { findReceivingChassis } from "../ports/receiving-chassis.ts";
 import { findConnectedRouterPort } from "../ports/resolved-ports.ts";
 import type { DeploymentState, ZoneState } from "../state/deployment-state.ts";
 import { isLoaded } from "../state/deployment-state.ts";
@@ -64,7 +65,10 @@ export function listOutdatedCopies(
   name: string,
 ): PortFault[] {
   const { view } = sender;
-  const actual = (isLoaded(owner) ? readOwnLocation(owner.view, name) : null) ?? readIcLocation(view, name);
+  const actual =
+    (isLoaded(owner) ? readOwnLocation(owner.view, name) : null) ??
+    readIcLocation(view, name) ??
+    readChosenLocation(view, owner, name);
   // A port without a gateway has a fault in its own zone.
   if (actual === null || actual.gateway === "") return [];
   const port = view.nbIndexes.switchPortByName.get(name);
@@ -155,6 +159,18 @@ const readOwnLocation = memoizePerPass((view: ZoneView, name: string): PortLocat
     ? readSbLocation(view, chassis, [routerPort.mac])
     : null;
 });
+
+/** Reads the location of a port without gateway chassis, which depends on the sending zone. */
+function readChosenLocation(
+  sender: ZoneView,
+  owner: ZoneState | undefined,
+  name: string,
+): PortLocation | null {
+  if (!isLoaded(owner)) return null;
+  const chassis = findReceivingChassis(sender, owner.view, name);
+  const routerPort = findConnectedRouterPort(owner.view, name);
+  return chassis && routerPort ? readSbLocation(owner.view, chassis, [routerPort.mac]) : null;
+}
 
 const readRemoteLocation = memoizePerPass((view: ZoneView, { name, addresses }: LogicalSwitchPort) =>
   readSbLocation(view, findBoundChassis(view, name), addresses),

@@ -96,6 +96,8 @@ function selectFaultyEnd(
   problem: TunnelProblem,
 ): ChassisEnd {
   const { reason } = problem;
+  // Without a registration in IC-SB, no controller publishes a chassis, so the zone that lacks it has the fault.
+  if (reason === "chassis-missing" && view.zone === null) return problem.zone === from.zone.name ? from : to;
   const named = reason === "chassis-missing" ? problem.missing : problem.chassis;
   // Controllers do not copy `transport_zones` to other availability zones. Across zones, a mismatch is
   // therefore visible only at the chassis that sets the column, and the fault belongs to that chassis.

@@ -13,6 +13,7 @@ import { findPeerRouterPort, findPeerSwitchPort, findPortSwitch } from "#core/mo
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { describeMissingDatapath, findDatapathLocality } from "./local-datapaths.ts";
+import { findReceivingChassis, listReceivingChassis } from "./receiving-chassis.ts";
 import { resolveRegisteredPort } from "./resolved-ports.ts";
 
 /** Lists the faults of a zone's own port on a transit switch, including those of the router behind it. */
@@ -31,17 +32,31 @@ export function listPortFaults(
       : findGatewayFault(zone, routerPort, view.sbIndexes.portByName.has(port.name)),
   ]
     .filter((fault) => fault !== null)
-    .filter(({ cause }) => cause !== "gateway-router" || !isReachedOnActiveGateway(deployment, port));
+    .filter(
+      ({ cause }) =>
+        !WITHOUT_GATEWAY_CHASSIS.includes(cause) || !isReachedDirectly(deployment, view, port.name),
+    );
 }
 
-/** Checks whether the other zones send the traffic of a gateway router's port to the chassis that has claimed it. */
-function isReachedOnActiveGateway(deployment: DeploymentState, { name }: LogicalSwitchPort): boolean {
+const WITHOUT_GATEWAY_CHASSIS: readonly PortFault["cause"][] = ["gateway-router", "no-gateway-chassis"];
+
+/**
+ * Checks whether the other zones have a chassis for a port without gateway chassis. If IC-SB does not have the port,
+ * a wrong chassis is the fault of the sending zone, which `listOutdatedCopies` reports.
+ */
+export function isReachedDirectly(deployment: DeploymentState, owner: ZoneView, name: string): boolean {
   const binding = deployment.ic.icSbIndexes.portByName.get(name);
-  if (binding === undefined) return false;
-  const { active, published, declaration } = resolveRegisteredPort(deployment, binding);
-  // For a gateway router, the gateway in IC-SB must be the chassis that IC-NB declares, or else empty. The
-  // controller is about to remove any other value.
-  return active !== null && active === published && binding.gateway === (declaration?.chassis ?? "");
+  if (binding === undefined) {
+    const senders = [...deployment.loadedZones.values()].filter(
+      ({ view }) => view.nbIndexes.switchPortByName.get(name)?.type === "remote",
+    );
+    return senders.length > 0 && senders.every(({ view }) => findReceivingChassis(view, owner, name));
+  }
+  const { published, declaration } = resolveRegisteredPort(deployment, binding);
+  // The gateway in IC-SB must be the chassis that IC-NB declares, or else empty. The controller is about to remove
+  // any other value.
+  if (binding.gateway !== (declaration?.chassis ?? "")) return false;
+  return listReceivingChassis(owner, name).some((chassis) => chassis.name === published);
 }
 
 /** Lists the faults of a router port that is disabled, or whose router is. */

@@ -6,6 +6,7 @@
  */
 import type { Uuid } from "ovsdb-client-ts";
 import { findBoundChassis, findRequestedChassis, getPinnedChassis } from "#core/model/gateways/chassis";
+import { hasGatewayChassis } from "#core/model/gateways/gateway-ports";
 import { findActiveGateway } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
@@ -62,7 +63,8 @@ export interface ResolvedTransitPort {
   /**
    * The chassis to which the port is bound; null if it is unbound. For a router's port on a transit switch, the
    * zone's SB decides, because IC-SB is outdated after a failover until the controller catches up. For other
-   * ports, and if the zone was not read, this is the same chassis as `published`.
+   * ports, for a port that only the other zones bind, and if the zone was not read, this is the same chassis as
+   * `published`.
    */
   readonly active: string | null;
 }
@@ -298,6 +300,8 @@ function resolveTransitSwitchPort(deployment: DeploymentState, rows: PortRows): 
     : declaration?.addresses[0];
   const published =
     binding?.gateway || (binding && !declaration ? findRequestedGateway(deployment, rows) : null);
+  const isBoundBySenders = routerPort && !hasGatewayChassis(routerPort) && !requested && !binding?.gateway;
+  const unclaimed = isBoundBySenders ? published : null;
   return {
     ...rows,
     kind: declaration !== undefined ? "Transit_Switch_Port" : isRouter ? "router" : "switch",
@@ -307,13 +311,15 @@ function resolveTransitSwitchPort(deployment: DeploymentState, rows: PortRows): 
     pinnedTo: declaration?.chassis || requested || null,
     published,
     active:
-      isLoaded(zone) && routerPort ? (findActiveGateway(zone.view, routerPort)?.name ?? null) : published,
+      isLoaded(zone) && routerPort
+        ? (findActiveGateway(zone.view, routerPort)?.name ?? unclaimed)
+        : published,
   };
 }
 
 /**
  * Returns the gateway to which the other zones pin their copies of a port with `requested-chassis`. This is
- * how they reach a gateway router, because IC-SB has no gateway for its port.
+ * how they reach a port without gateway chassis, for which IC-SB has no gateway.
  *
  * Returns null unless all other loaded zones on the transit switch use the same gateway, and that gateway
  * belongs to the port's zone.

@@ -1,4 +1,4 @@
-import { addCondition, controllerStatusFix, isSyncOnceFix } from "#analysis/fixes/fixes";
+import { addCondition, controllerStatusFix, isSyncOnceFix, omitSyncWithoutIcNb } from "#analysis/fixes/fixes";
 import { listNbWrites, setsOption } from "#analysis/fixes/nb-writes";
 import { getNorthdVersion } from "#core/model/releases/releases";
 import type { Fix } from "#core/util/problem";
@@ -11,9 +11,9 @@ import { holdsZoneLock, listZoneOptions } from "../shared/zone-liveness.ts";
  * Omits a fix if it sets an option that the zone's controller ignores. Adds a condition to the fix if it is
  * uncertain whether the controller supports the option. Replaces `sync --once` in a zone whose lock is taken.
  */
-export function selectSupportedFixes({ zones }: DeploymentState, fixes: readonly Fix[]): Fix[] {
-  return fixes.flatMap((fix) => {
-    const zone = zones.get(fix.zone);
+export function selectSupportedFixes(deployment: DeploymentState, fixes: readonly Fix[]): Fix[] {
+  return omitSyncWithoutIcNb(deployment, fixes).flatMap((fix) => {
+    const zone = deployment.zones.get(fix.zone);
     if (zone !== undefined && isSyncOnceFix(fix) && holdsZoneLock(zone))
       return controllerStatusFix(zone.name);
     if (zone !== undefined && isSyncOnceFix(fix))

@@ -21,7 +21,7 @@ import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort
 import type { Chassis } from "#core/schema/sb";
 import { findTunnelKeyFault, listOutdatedCopies } from "#deployment/gateways/port-copies";
 import { describeMissingDatapath, findDatapathLocality } from "#deployment/ports/local-datapaths";
-import { findSwitchLinkFault, listPortFaults } from "#deployment/ports/port-faults";
+import { findSwitchLinkFault, isReachedDirectly, listPortFaults } from "#deployment/ports/port-faults";
 import { findPortOwner } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
@@ -87,10 +87,11 @@ export function crossTransitSwitch(
     to: owner.name,
   });
   const routerPort = findPeerRouterPort(view, from);
-  const ready =
-    routerPort === undefined || (trace.chassis !== null && isIcGateway(trace.chassis))
-      ? entered
-      : addFaults(entered, findGatewayFault(trace.zone, routerPort));
+  const fault = routerPort === undefined ? null : findGatewayFault(trace.zone, routerPort);
+  const canLeave =
+    fault === null ||
+    (trace.chassis === null ? isReachedDirectly(deployment, view, from.name) : isIcGateway(trace.chassis));
+  const ready = canLeave ? entered : addFaults(entered, fault);
   const binding = view.sbIndexes.portByName.get(name);
   const gateway = findBoundChassis(view, name);
   const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding, owner);
