@@ -70,14 +70,39 @@ export function printError(text: string): boolean {
   return writeStdio(2, text);
 }
 
+/** Remarks on the input of the running subcommand. They are sets, because a command can read its input twice. */
+const closingNotes = new Set<string>();
+const incompleteReasons = new Set<string>();
+
+/** Prints a message on standard error when the subcommand ends, so that the verdict comes first. */
+export function addClosingNote(message: string): void {
+  closingNotes.add(message);
+}
+
+/** Adds a printable reason to the verdict and the JSON output of the subcommand, which then cannot exit with 0. */
+export function markIncomplete(reason: string): void {
+  incompleteReasons.add(reason);
+  addClosingNote(`warning: ${reason}`);
+}
+
+/** Like `print`, for a text that starts with a verdict. Qualifies the verdict with the reasons of `markIncomplete`. */
+export function printVerdict(text: string): void {
+  if (incompleteReasons.size > 0) print(`Results are incomplete: ${[...incompleteReasons].join("; ")}.\n`);
+  print(text);
+}
+
 export function printJson(command: string, body: object): void {
-  writeEscaped(1, formatJsonOutput(command, body));
+  const remarks = incompleteReasons.size > 0 && { incompleteReasons: [...incompleteReasons] };
+  writeEscaped(1, formatJsonOutput(command, { ...body, ...remarks }));
 }
 
 /** Runs a subcommand and sets the exit status. Prints a `ProblemError` and its hints on standard error. */
 export async function runSubcommand(name: string, work: () => Promise<number>): Promise<void> {
+  closingNotes.clear();
+  incompleteReasons.clear();
   try {
-    process.exitCode = await work();
+    const status = await work();
+    process.exitCode = status === EXIT_STATUS.ok && incompleteReasons.size > 0 ? EXIT_STATUS.unknown : status;
   } catch (error) {
     if (!(error instanceof ProblemError)) throw error;
     recordFailure("failed", error);
@@ -85,5 +110,6 @@ export async function runSubcommand(name: string, work: () => Promise<number>): 
     process.exitCode = EXIT_STATUS.unknown;
   } finally {
     hideProgress();
+    for (const note of closingNotes) writeEscaped(2, `ovn-icctl: ${note}\n`);
   }
 }

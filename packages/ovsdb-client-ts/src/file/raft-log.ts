@@ -14,7 +14,8 @@ export class RaftLog {
   clusterId: string | null = null;
   /** The entries after the commit index, in order. */
   readonly uncommitted: LogEntry[] = [];
-  #commitIndex = 0;
+  /** The index of the last committed entry. */
+  commitIndex = 0;
 
   /**
    * Adds the next record of the file, and returns the entries that it commits.
@@ -24,18 +25,18 @@ export class RaftLog {
   add(record: JsonObject, offset: number): LogEntry[] {
     if (this.clusterId === null) return [{ offset, data: this.#readSnapshot(record) }];
     if (typeof record.index === "number") {
-      const position = record.index - this.#commitIndex - 1;
+      const position = record.index - this.commitIndex - 1;
       if (position < 0 || position > this.uncommitted.length)
         throw new ProtocolError(`log entry ${record.index} is out of sequence`);
       // An entry from a new leader replaces the entry with the same index, and all later ones.
       this.uncommitted.length = position;
       this.uncommitted.push({ offset, data: record.data });
     }
-    if (typeof record.commit_index !== "number" || record.commit_index <= this.#commitIndex) return [];
-    const count = record.commit_index - this.#commitIndex;
+    if (typeof record.commit_index !== "number" || record.commit_index <= this.commitIndex) return [];
+    const count = record.commit_index - this.commitIndex;
     if (count > this.uncommitted.length)
       throw new ProtocolError(`committed log entry ${record.commit_index} is missing`);
-    this.#commitIndex = record.commit_index;
+    this.commitIndex = record.commit_index;
     return this.uncommitted.splice(0, count);
   }
 
@@ -45,7 +46,7 @@ export class RaftLog {
     if (typeof cluster_id !== "string" || typeof prev_index !== "number" || prev_data === undefined)
       throw new ProtocolError("the first record is not a snapshot of a cluster");
     this.clusterId = cluster_id;
-    this.#commitIndex = prev_index;
+    this.commitIndex = prev_index;
     return prev_data;
   }
 }

@@ -21,6 +21,8 @@ export interface DatabaseFile {
   readonly model: "standalone" | "clustered";
   /** The UUID of the cluster; null for a standalone file. */
   readonly clusterId: string | null;
+  /** The Raft index of the last committed entry, which orders the files of one cluster; 0 for a standalone file. */
+  readonly commitIndex: number;
   /**
    * The rows of each kept table, in the wire format of a `select` result (RFC 7047 §5.2.2). A row has `_uuid`
    * and all columns, but no `_version`. A column that the file omits has its default value.
@@ -155,6 +157,7 @@ class Replay {
       name: contents.schema.name,
       model: this.#model,
       clusterId: this.#log.clusterId,
+      commitIndex: this.#log.commitIndex,
       tables: contents.encodeTables(),
       lastRecordTime: contents.lastRecordTime,
       truncatedAt,

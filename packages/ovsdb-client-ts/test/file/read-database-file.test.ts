@@ -47,6 +47,7 @@ describe("a standalone file", () => {
       name: "Zoo",
       model: "standalone",
       clusterId: null,
+      commitIndex: 0,
       tables: { Keeper: [], Animal: [], Cage: [], Oddity: [] },
       lastRecordTime: null,
       truncatedAt: null,

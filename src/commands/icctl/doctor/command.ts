@@ -13,6 +13,7 @@ import {
   failOnOption,
   print,
   printJson,
+  printVerdict,
   runSubcommand,
 } from "#commands/shared/output";
 import type { WriteOptions } from "../shared/change/options.ts";
@@ -102,7 +103,7 @@ async function doctor(options: Options): Promise<number> {
     const maxRows = countRemainingRows(deployment.dumps);
     const remoteCheck = formatRemoteCheck(deployment, options, palette);
     if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
-    print(
+    printVerdict(
       formatDiagnosis(
         { ...diagnosis, problems },
         { status, mutes, verbose: options.verbose, maxRows, selection: options, remoteCheck },

@@ -4,7 +4,13 @@ import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
 import { selectPalette } from "#commands/shared/colors";
 import { zoneOption } from "#commands/shared/names";
 import type { FailOnSeverity } from "#commands/shared/output";
-import { decideExitStatus, failOnOption, print, printJson, runSubcommand } from "#commands/shared/output";
+import {
+  decideExitStatus,
+  failOnOption,
+  printJson,
+  printVerdict,
+  runSubcommand,
+} from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
@@ -46,7 +52,10 @@ async function runGatewayList(options: GatewayListOptions): Promise<number> {
     ({ zone }) => zone === null || isSelected(zone),
   );
   if (options.json === true) printJson("gateway list", { ...list, unavailable });
-  else print(formatGatewayList(list, unavailable, await selectPalette(process.stdout, process.env), options));
+  else
+    printVerdict(
+      formatGatewayList(list, unavailable, await selectPalette(process.stdout, process.env), options),
+    );
 
   const severity = findGatewaySeverity(list);
   const status = decideExitStatus(severity === null ? [] : [severity], false, options.failOn);

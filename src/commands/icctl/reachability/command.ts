@@ -4,7 +4,7 @@ import { sortPathSets, summarizeReachability } from "#analysis/paths/summary";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { listSelectedPaths } from "#analysis/status/attribution";
 import { selectPalette } from "#commands/shared/colors";
-import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
+import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/shared/output";
 import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readSelected } from "../shared/databases/read-deployment.ts";
@@ -47,7 +47,7 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
     ...(options.verbose === true && { working: listWorkingPaths(groups) }),
   };
   if (options.json === true) printJson("reachability", report);
-  else print(formatReachability(report, options, await selectPalette(process.stdout, process.env)));
+  else printVerdict(formatReachability(report, options, await selectPalette(process.stdout, process.env)));
   const status = { broken: EXIT_STATUS.findings, unknown: EXIT_STATUS.unknown, healthy: EXIT_STATUS.ok };
   return reportUnreadableDatabases("reachability", deployment.dumps, status[verdict]);
 }

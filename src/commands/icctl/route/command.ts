@@ -10,6 +10,7 @@ import {
   meetsFailThreshold,
   print,
   printJson,
+  printVerdict,
   runSubcommand,
 } from "#commands/shared/output";
 import { parsePrefix } from "#core/net/prefix";
@@ -79,7 +80,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   if (options.json === true) printJson("route explain", found);
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    print(
+    printVerdict(
       formatRouteExplanation(
         found,
         options.verbose === true,

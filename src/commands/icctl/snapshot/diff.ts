@@ -8,7 +8,7 @@ import { compareReachability } from "#analysis/reachability/index";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { selectPalette } from "#commands/shared/colors";
 import { shortenLines } from "#commands/shared/format/shorten";
-import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
+import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";
 import { toPrintable } from "#core/util/printable";
 import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index";
@@ -78,7 +78,7 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   if (options.json === true) printJson("snapshot diff", comparison);
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    print(
+    printVerdict(
       formatSnapshotDiff(comparison, { verbose: options.verbose, from: b === undefined ? [] : [b] }, palette),
     );
   }

@@ -3,7 +3,14 @@ import { Command } from "commander";
 import { CommandError } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { zoneOption } from "#commands/shared/names";
-import { EXIT_STATUS, failOnOption, print, printJson, runSubcommand } from "#commands/shared/output";
+import {
+  EXIT_STATUS,
+  failOnOption,
+  print,
+  printJson,
+  printVerdict,
+  runSubcommand,
+} from "#commands/shared/output";
 import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { baselineOption } from "../shared/databases/baseline.ts";
@@ -35,7 +42,7 @@ async function runStatus(options: StatusCommandOptions): Promise<number> {
     throw new CommandError("--probe cannot be used with --from");
   const { shown, text, dumps, exitStatus } = await collectStatus(options);
   if (options.json === true) printJson("status", shown);
-  else print(text);
+  else printVerdict(text);
   const zones = dumps.zones.filter(({ name }) => name === null || (options.zone?.includes(name) ?? true));
   return reportUnreadableDatabases("status", { ...dumps, zones }, exitStatus);
 }

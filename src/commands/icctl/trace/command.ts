@@ -12,6 +12,7 @@ import {
   meetsFailThreshold,
   print,
   printJson,
+  printVerdict,
   runSubcommand,
 } from "#commands/shared/output";
 import { toTimeoutMs } from "#commands/shared/seconds";
@@ -71,7 +72,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   else {
     const palette = await selectPalette(process.stdout, process.env);
     const annotate = createNameAnnotator(deployment);
-    print(formatTrace(found, { source, target, annotate }, options.verbose === true, palette));
+    printVerdict(formatTrace(found, { source, target, annotate }, options.verbose === true, palette));
     if (compared !== null) print(`\n${formatOvnTraceComparison(found, compared, annotate)}`);
   }
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);

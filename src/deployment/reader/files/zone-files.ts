@@ -8,14 +8,14 @@ import { MONITOR_MAC_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { listZoneTransitRouterPorts, MAC_BINDING_TABLES } from "#deployment/ports/mac-bindings";
-import type { DatabaseDump } from "#deployment/state/database-dump";
+import type { DatabaseDump, DumpResult } from "#deployment/state/database-dump";
 import { createAbsentDatabase, filterDump, isDatabaseDump, loadDump } from "#deployment/state/database-dump";
 import type { ZoneDumps } from "#deployment/state/deployment-state";
 import { applyRowSelection } from "#deployment/state/table-selection";
-import { selectOnlyFile } from "./candidates.ts";
+import type { Candidate } from "./candidates.ts";
+import { selectNewest, selectNewestCopy } from "./candidates.ts";
 
-interface NbFile {
-  readonly dump: DatabaseDump;
+interface NbFile extends Candidate {
   readonly name: string | null;
   /** The values that ovn-northd copies to the zone's SB. */
   readonly sharedValues: ReadonlySet<string>;
@@ -24,43 +24,48 @@ interface NbFile {
 /**
  * Returns a zone for each NB, and one for each SB that belongs to none of them, which is named after its file.
  *
- * @throws ProblemError if two files contain the same database
+ * @throws ProblemError if unrelated files contain the NB of one zone
  */
-export function pairZoneFiles(
-  nbDumps: readonly DatabaseDump[],
-  sbDumps: readonly DatabaseDump[],
-): ZoneDumps[] {
-  const nbFiles = nbDumps.map(identifyNb);
-  for (const [name, files] of groupByKeys(nbFiles, (file) => (file.name === null ? [] : [file.name])))
-    selectOnlyFile(
-      files.map(({ dump }) => dump),
-      `the NB of zone ${name}`,
-    );
-  const sbsByNb = groupByKeys(sbDumps.map(omitLocalMacBindings), (sb) => [findNbOf(sb, nbFiles)]);
-  const zones = nbFiles.map(({ dump: nb, name }) => {
-    const sb = selectOnlyFile(sbsByNb.get(nb) ?? [], `the SB that belongs to ${nb.remote}`);
-    return { name, nb, sb: sb ?? createAbsentDatabase("sb") };
-  });
-  const unpaired = sbsByNb.get(undefined) ?? [];
+export function pairZoneFiles(nbs: readonly Candidate[], sbs: readonly Candidate[]): ZoneDumps[] {
+  const nbFiles = selectNbFiles(nbs.map(identifyNb));
+  const sbsByNb = groupByKeys(sbs, ({ dump }) => [findNbOf(dump, nbFiles)]);
+  const zones = nbFiles.map(({ dump: nb, name }) => ({ name, nb, sb: selectSb(sbsByNb.get(nb) ?? []) }));
+  const unpaired = groupByKeys(sbsByNb.get(undefined) ?? [], ({ globalId }) => [globalId]);
   return [
     ...zones,
-    ...unpaired.map((sb) => ({ name: `(${sb.remote})`, nb: createAbsentDatabase("nb"), sb })),
+    ...[...unpaired.values()]
+      .map(selectSb)
+      .map((sb) => ({ name: `(${sb.remote})`, nb: createAbsentDatabase("nb"), sb })),
   ];
+}
+
+/** Selects one file for each zone. Zones that were cloned from one disk image differ in their names, but not in `globalId`. */
+function selectNbFiles(files: readonly NbFile[]): NbFile[] {
+  // A copy can be older than the name of its zone.
+  const findName = (id: string | undefined) =>
+    files.find(({ name, globalId }) => name && globalId === id)?.name;
+  const byZone = groupByKeys(files, ({ name, globalId }) => [name ?? findName(globalId) ?? globalId]);
+  return [...byZone].flatMap(([zone, own]) => selectNewestCopy(own, `the NB of zone ${zone}`) ?? []);
+}
+
+function selectSb(files: readonly Candidate[]): DumpResult {
+  const newest = selectNewest(files);
+  return newest === undefined ? createAbsentDatabase("sb") : omitLocalMacBindings(newest.dump);
 }
 
 function selectTables(dump: DatabaseDump, ...names: string[]): DatabaseDump {
   return filterDump(dump, Object.fromEntries(names.map((name) => [name, true] as const)));
 }
 
-function identifyNb(dump: DatabaseDump): NbFile {
-  const nb = loadDump(SCHEMAS.nb, selectTables(dump, "NB_Global", "Logical_Switch", "Logical_Router"));
+function identifyNb(file: Candidate): NbFile {
+  const nb = loadDump(SCHEMAS.nb, selectTables(file.dump, "NB_Global", "Logical_Switch", "Logical_Router"));
   const [global] = nb.table("NB_Global");
   const datapaths = [...nb.table("Logical_Switch"), ...nb.table("Logical_Router")];
   const sharedValues = new Set<string>(datapaths.map(({ _uuid }) => _uuid));
   // ovn-northd chooses this address at random, so it identifies a zone that has no datapath yet.
   const monitorMac = global?.options.get(MONITOR_MAC_OPTION.name);
   if (monitorMac !== undefined) sharedValues.add(monitorMac);
-  return { dump, name: global?.name || null, sharedValues };
+  return { ...file, name: global?.name || null, sharedValues };
 }
 
 /** Returns the NB that shares the most values with an SB. Files of different ages share only some. */
@@ -73,8 +78,8 @@ function findNbOf(dump: DatabaseDump, nbFiles: readonly NbFile[]): DatabaseDump 
   const counts = nbFiles.map(({ sharedValues }) => values.filter((value) => sharedValues.has(value)).length);
   const highest = counts.reduce((a, b) => Math.max(a, b), 0);
   if (highest === 0) return undefined;
-  const best = nbFiles.filter((_, i) => counts[i] === highest).map((nb) => nb.dump);
-  return selectOnlyFile(best, `the NB that belongs to ${dump.remote}`);
+  const best = nbFiles.filter((_, i) => counts[i] === highest);
+  return selectNewestCopy(best, `the NB that belongs to ${dump.remote}`)?.dump;
 }
 
 /**

@@ -1,17 +1,19 @@
 // The commands that read backups and copies of database files.
+import { spawn } from "node:child_process";
 import {
   copyFileSync,
   mkdirSync,
   readFileSync,
-  rmSync,
+  renameSync,
   statSync,
   symlinkSync,
   truncateSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
+import { splitCommandLine } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { runOrThrow } from "#test/harness/programs/process";
@@ -157,17 +159,129 @@ test("zones without datapaths are paired regardless of file names, and other fil
   expect(stderr).toBe("");
 });
 
-test("a second file of one database is an error that names both files", async () => {
-  const { sandbox, run } = await startDeployment();
-  const backups = await backUp(sandbox);
-  for (const name of ["ic/sb", "az1/nb", "az2/sb"]) {
-    const file = join(backups, name);
-    copyFileSync(file, `${file}.old`);
-    expect
-      .soft(await run(`status --from ${backups}`))
-      .toMatchObject({ status: 1, stdout: "", stderr: containing(`: ${file} and ${file}.old\n`) });
-    rmSync(`${file}.old`);
+test("older, empty and damaged files are skipped, and a backup in place of a damaged file is incomplete", async () => {
+  const { sandbox, nbctl, settled, run } = await startDeployment();
+  const older = await backUp(sandbox);
+  await nbctl("az1", "lr-route-add", "lr1", "10.99.0.0/16", "10.0.1.9");
+  await settled();
+  const directory = await backUp(sandbox);
+  const nb = join(directory, "az1/nb.db");
+  renameSync(join(directory, "az1/nb"), nb);
+  // The copies have later modification times than the current files.
+  const copies = { "az1/nb": `${nb}.backup1`, "az2/sb": `${directory}/a`, "ic/sb": `${directory}/z` };
+  for (const [name, copy] of Object.entries(copies)) copyFileSync(join(older, name), copy);
+  const schemaRecord = readFileSync(nb, "utf8").split("\n", 2).join("\n");
+  writeFileSync(`${nb}.backup2`, `${schemaRecord}\n`);
+  await runOrThrow(["ovsdb-tool", "join-cluster", `${nb}.joining`, "OVN_Northbound", "unix:a", "unix:b"]);
+
+  const { stdout, stderr, status } = await run(`snapshot diff ${directory}`);
+  expect({ stdout, status }).toEqual({ stdout: "No differences.\n", status: 0 });
+  for (const file of [...Object.values(copies), `${nb}.backup2`, `${nb}.joining`])
+    expect.soft(stderr).toMatch(new RegExp(`${file}[: ].*; skipped\n`));
+  expect(stderr).toMatch(/skipped\novn-icctl: note: the files date from \S+ to \S+\n$/);
+
+  const reason = `using the backup ${nb}.backup1, because ${nb} cannot be read`;
+  for (const content of [`${schemaRecord}\ndamage\n`, "the end of a large file"]) {
+    writeFileSync(nb, content);
+    for (const line of ["reachability --from", "status --baseline"]) {
+      const result = await run(`${line} ${directory}`);
+      expect.soft(result.stdout, line).toMatch(new RegExp(`^Results are incomplete: ${reason}`));
+      expect.soft(result.status, line).toBe(1);
+    }
   }
+  const json = await run(`status --json --from ${directory}`);
+  expect(parseJsonOutput(json.stdout)).toMatchObject({ incompleteReasons: [reason] });
+});
+
+test("files of two deployments are an error, unless one is the backup of a recreated database", async () => {
+  const first = await startTestSandbox({ azs: ["az1"] });
+  const second = await startTestSandbox({ azs: ["az1"] });
+  await first.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  await second.run("ovn-ic-nbctl", ["init"]);
+  const [older, newer] = [await backUp(first), await backUp(second)];
+  for (const name of ["ic/nb", "az1/nb"]) {
+    const files = [join(older, name), join(newer, name)];
+    expect
+      .soft(await runOvnIc(first, "status", ...files.map((file) => `--from=${file}`)))
+      .toMatchObject({ status: 1, stdout: "", stderr: containing(`: ${files.join(" and ")}\n`) });
+  }
+  renameSync(join(newer, "ic/nb"), join(newer, "nb.db"));
+  renameSync(join(older, "ic/nb"), join(newer, "nb.db.backup1"));
+  expect((await runOvnIc(first, "snapshot", "show", newer)).stdout).toContain("/nb.db: IC-NB");
+});
+
+test("the file with the highest Raft index is used among those of one cluster", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
+  const directory = createTempDirectory();
+  const [behind, ahead] = [join(directory, "a.db"), join(directory, "b.db")];
+  const source = join(await backUp(sandbox, ["ic/nb"]), "ic/nb");
+  await runOrThrow(["ovsdb-tool", "create-cluster", ahead, source, `unix:${directory}/raft`]);
+  const initial = readFileSync(ahead);
+  // An election adds a log entry that has no time.
+  const server = spawn("ovsdb-server", [ahead, `--unixctl=${directory}/ctl`], { stdio: "ignore" });
+  onTestFinished(() => void server.kill());
+  await expect.poll(() => readFileSync(ahead, "utf8")).toContain("commit_index");
+  writeFileSync(behind, initial);
+  expect((await runOvnIc(sandbox, "snapshot", "show", directory)).stdout).toContain(`${ahead}: IC-NB`);
+});
+
+test("ports without gateway chassis work if the other zone binds them, and a wrong copy is that zone's fault", async () => {
+  const sandbox = await startTestSandbox();
+  const nbctl = (zone: string, ...lines: string[]) =>
+    sandbox.run("ovn-nbctl", splitCommandLine(`--wait=sb ${lines.join(" -- ")}`), zone);
+  const sbctl = (zone: string, line: string) => sandbox.run("ovn-sbctl", splitCommandLine(line), zone);
+  for (const n of [1, 2]) {
+    const [zone, m] = [`az${n}`, 3 - n];
+    await sbctl(
+      zone,
+      `chassis-add c${n} geneve 198.51.100.${n} -- set Chassis c${n} other_config:is-interconn=true`,
+    );
+    await sbctl(
+      zone,
+      `chassis-add c${m} geneve 198.51.100.${m} -- set Chassis c${m} other_config:is-remote=true`,
+    );
+    await nbctl(
+      zone,
+      "lr-add lr -- ls-add pods -- ls-add ts",
+      "set Logical_Switch ts other_config:interconn-ts=ts other_config:requested-tnl-key=16711683",
+      `lrp-add lr lr-pods 0a:00:00:00:0${n}:01 10.0.${n}.1/24 -- lsp-add pods pods-lr`,
+      "set Logical_Switch_Port pods-lr type=router addresses=router options:router-port=lr-pods",
+      `lsp-add pods pod${n} -- lsp-set-addresses pod${n} '0a:00:00:00:0${n}:02 10.0.${n}.2'`,
+      `lrp-add lr lr-ts 0a:00:00:00:64:0${n} 100.88.0.${n}/16 -- lsp-add ts ts${n} -- lsp-add ts ts${m}`,
+      `set Logical_Switch_Port ts${n} type=router addresses=router options:router-port=lr-ts options:requested-tnl-key=${n}`,
+      `set Logical_Switch_Port ts${m} type=remote options:requested-chassis=c${m} options:requested-tnl-key=${m}`,
+      `lsp-set-addresses ts${m} '0a:00:00:00:64:0${m} 100.88.0.${m}/16'`,
+      `lr-route-add lr 10.0.${m}.0/24 100.88.0.${m}`,
+    );
+    await sbctl(zone, `lsp-bind pod${n} c${n} -- --may-exist lsp-bind ts${m} c${m}`);
+  }
+  const getStatus = async () =>
+    (await runOvnIc(sandbox, "status", "--from", await backUp(sandbox, ZONE_FILES))).stdout;
+  expect(await getStatus()).toMatch(/^Status unknown.*2 reachable/s);
+
+  await nbctl("az1", "lsp-set-addresses ts2 '0a:00:00:00:64:09 100.88.0.2/16'");
+  const withWrongMac = await getStatus();
+  expect(withWrongMac).toMatch(/^az1 has failed.*zone az1 has 0a:00:00:00:64:09/s);
+  expect(withWrongMac).not.toContain("ovn-icctl sync");
+
+  await nbctl("az1", "lsp-set-addresses ts2 '0a:00:00:00:64:02 100.88.0.2/16'");
+  await sbctl("az1", "chassis-del c2");
+  expect(await getStatus()).toMatch(/^az1 has failed/);
+
+  await nbctl("az1", "remove Logical_Switch_Port ts2 options requested-chassis");
+  expect((await runOvnIc(sandbox, "doctor", "--from", await backUp(sandbox, ZONE_FILES))).stdout).toMatch(
+    /az2: .*no gateway chassis/,
+  );
+});
+
+test("a registered port without gateway chassis is up if the other zone pins it to a gateway", async () => {
+  const { sandbox, nbctl, settled, run } = await startDeployment();
+  await nbctl("az1", "set", "Logical_Switch_Port", "ts1-az2", "options:requested-chassis=gw2");
+  await nbctl("az2", "lrp-del-gateway-chassis", "lr1-ts1", "gw2");
+  await settled();
+  const backups = await backUp(sandbox);
+  for (const line of ["status", "gateway list"])
+    expect.soft(await run(`${line} --from ${backups}`), line).toMatchObject({ status: 0 });
 });
 
 test("a cut last record is a warning, and earlier damage is an error with its offset", async () => {
@@ -201,7 +315,7 @@ test("a cut backup counts as absent, and not as a database that was reset", asyn
   truncateSync(file, statSync(file).size - 10);
   expect(await run(`status --from ${backups}`)).toMatchObject({
     stdout: containing("Status unknown: the IC-SB database is not in these files."),
-    stderr: containing("is incomplete; ignoring the file"),
+    stderr: containing("is incomplete; skipped"),
   });
 });
 

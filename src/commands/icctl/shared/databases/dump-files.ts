@@ -1,8 +1,7 @@
-import { shortenLines } from "#commands/shared/format/shorten";
 import { CommandError, writeEscaped } from "#commands/shared/index";
+import { addClosingNote, markIncomplete } from "#commands/shared/output";
 import { DATABASE_LABELS } from "#core/model/index";
 import { toPrintable } from "#core/util/printable";
-import { suggestCommand } from "#core/util/suggested-commands";
 import { isDatabasePath, readDatabaseFiles } from "#deployment/reader/index";
 import { combineDumps, haveSameIcRows, isSameDeployment } from "#deployment/state/combine-dumps";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -38,10 +37,12 @@ export function createSnapshotFileError(file: string, { message }: Error): Comma
 /**
  * Reads either snapshots, or OVSDB files and directories that hold them.
  *
+ * @param verbose whether to print the time of each OVSDB file
  * @throws CommandError, or an error of `readDatabaseFiles`
  */
 export async function readDumpFiles(
   paths: readonly string[],
+  verbose: boolean,
   loader?: IncrementalLoader,
 ): Promise<DeploymentDumps> {
   const isDatabase = await Promise.all(paths.map(isDatabasePath));
@@ -55,14 +56,16 @@ export async function readDumpFiles(
     });
   }
   const dumps = await readOvsdbFiles(paths);
-  printFileTimes(dumps);
+  addClosingNote([summarizeFileTimes(dumps), ...(verbose ? listFileTimes(dumps) : [])].join("\n  "));
   return dumps;
 }
 
-/** Like `readDatabaseFiles`, but prints the warnings. */
+/** Like `readDatabaseFiles`, but reports the warnings and substitutions with the result of the command. */
 export async function readOvsdbFiles(paths: readonly string[]): Promise<DeploymentDumps> {
-  const { dumps, warnings } = await readDatabaseFiles(paths);
-  for (const warning of warnings) writeEscaped(2, `ovn-icctl: warning: ${toPrintable(warning)}\n`);
+  const { dumps, warnings, substitutions } = await readDatabaseFiles(paths);
+  for (const warning of warnings) addClosingNote(`warning: ${toPrintable(warning)}`);
+  for (const { backup, original } of substitutions)
+    markIncomplete(toPrintable(`using the backup ${backup}, because ${original} cannot be read`));
   return dumps;
 }
 
@@ -74,19 +77,9 @@ export function listFileTimes(dumps: DeploymentDumps): string[] {
   });
 }
 
-const MAX_LISTED_FILES = 10;
-
-function printFileTimes(dumps: DeploymentDumps): void {
-  const limit = {
-    maxItems: MAX_LISTED_FILES,
-    noun: "files",
-    advice: `see ${suggestCommand("snapshot", "show")}`,
-  };
-  writeEscaped(
-    2,
-    "ovn-icctl: note: files that were copied at different times can show a change as pending\n",
-  );
-  for (const line of shortenLines(listFileTimes(dumps), limit)) writeEscaped(2, `  ${line}\n`);
+function summarizeFileTimes(dumps: DeploymentDumps): string {
+  const times = [...iterateDumps(dumps)].map(([, { timestamp }]) => timestamp).sort();
+  return `note: the files date from ${[...new Set([times[0], times.at(-1)])].join(" to ")}`;
 }
 
 /** Like `readSnapshotFile`, but combines the snapshots of several zones. */

@@ -19,6 +19,7 @@ import { addZoneEndpointOptions } from "./zone-endpoint-options.ts";
 export interface DeploymentOptions extends EndpointOptions, ScopeOptions {
   readonly from?: readonly string[];
   readonly timeout: number;
+  readonly verbose?: boolean;
   /** Set by the command, not by an option. Default: `passive`. */
   readonly liveness?: LivenessMode;
   /** Set by a command that reports a split IC database as a finding. The database is then unreadable. */
@@ -52,8 +53,8 @@ export async function openSource(
 ): Promise<DeploymentSource> {
   setUpV8();
   showProgress("Reading the databases");
-  const { from, liveness, diagnosesSplit } = options;
-  if (from !== undefined) return { dumps: await readDumpFiles(from, loader), loader };
+  const { from, liveness, diagnosesSplit, verbose = false } = options;
+  if (from !== undefined) return { dumps: await readDumpFiles(from, verbose, loader), loader };
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   return { endpoints, ...getReadLimits(options), liveness, diagnosesSplit };
 }
