@@ -215,9 +215,11 @@ export class Deployment {
     );
   }
 
-  async #bindVmAndNeighbor({ id, vm, uplink: { neighbor, mac } }: DeployedZone): Promise<void> {
+  async #bindVmAndNeighbor({ id, vm, uplink: { name, neighbor, mac } }: DeployedZone): Promise<void> {
     const commands = [`lsp-bind ${vm.name} ${vm.chassis}`];
-    if (neighbor !== null) {
+    // An uplink without a physical neighbor is a port of the VM's own node.
+    if (neighbor === null) commands.push(`lsp-bind ${name} ${vm.chassis}`);
+    else {
       const { routerPort, address } = neighbor;
       const ports = await this.databases.select(`${id}.sb`, "Port_Binding");
       const [datapath] = readSet(ports.find((port) => port.logical_port === routerPort)?.datapath);
