@@ -59,7 +59,9 @@ export async function createPlatformExample(
     const bindings = [
       `lsp-bind ${vm.name} ${vm.chassis}`,
       `lsp-bind cr-${attachment.routerPort} ${attachment.gateway}`,
-      ...(uplink.neighbor === null ? [] : [`lsp-bind cr-${uplink.neighbor.routerPort} ${gateways[0]}`]),
+      uplink.neighbor === null
+        ? `lsp-bind ${uplink.name} ${vm.chassis}`
+        : `lsp-bind cr-${uplink.neighbor.routerPort} ${gateways[0]}`,
     ];
     await sandbox.run("ovn-sbctl", joinCtlCommands(...sbCommands), name);
     await sandbox.run("ovn-nbctl", ["wait-until", "Logical_Switch", layout.transitSwitch], name);
