@@ -77,13 +77,14 @@ test.each<[string, boolean, DatabaseEdit<"nb">, Mutation[]]>([
 });
 
 const DETACH = editAz1((txn) => {
-  const ports = [...txn.rows("Logical_Switch_Port"), ...txn.rows("Logical_Router_Port")]
-    .filter(({ name }) => name === "ts1-az1" || name === "lr1-ts1")
-    .map(({ _uuid }) => _uuid);
-  for (const { _uuid } of txn.rows("Logical_Switch"))
-    txn.mutate("Logical_Switch", _uuid, "ports", "delete", ports);
-  for (const { _uuid } of txn.rows("Logical_Router"))
-    txn.mutate("Logical_Router", _uuid, "ports", "delete", ports);
+  for (const { _uuid, ports } of txn.rows("Logical_Switch")) {
+    const others = ports.filter((port) => txn.get("Logical_Switch_Port", port)?.name !== "ts1-az1");
+    txn.update("Logical_Switch", _uuid, { ports: others });
+  }
+  for (const { _uuid, ports } of txn.rows("Logical_Router")) {
+    const others = ports.filter((port) => txn.get("Logical_Router_Port", port)?.name !== "lr1-ts1");
+    txn.update("Logical_Router", _uuid, { ports: others });
+  }
 });
 
 test.each<[string, string | null, DatabaseEdit<"nb">, Mutation[]]>([
