@@ -4,6 +4,7 @@ import { listCertificates } from "#analysis/doctor/shared/certificates";
 import { skipUnlessProbed } from "#analysis/doctor/shared/databases";
 import type { Finding } from "#analysis/fixes/finding";
 import { EXPIRY_WARNING_MS } from "#core/connection/server-status";
+import { createLagId } from "#core/model/diagnostics/faults";
 import type { Fix } from "#core/util/problem";
 
 export const certificateInvalid = defineCheck({
@@ -24,6 +25,9 @@ export const certificateInvalid = defineCheck({
       const subject = isController
         ? `the certificate of the controller of zone ${zone}`
         : `${source}: ${role} certificate ${certificate.subject}`;
+      // IC0205 reports a controller that its invalid certificate has disconnected. Both findings are one fault.
+      const controller = isController ? deployment.zones.get(zone)?.liveness.controller : undefined;
+      const isDisconnected = problem.severity !== "warning" && controller?.state === "not-working";
       yield {
         ...problem,
         zone,
@@ -36,6 +40,7 @@ export const certificateInvalid = defineCheck({
           problem.severity ?? "error",
         ],
         isShared: true,
+        ...(isDisconnected && zone !== null && { causedBy: [createLagId(zone)] }),
         fix: role === "CA" ? [] : [renewCertificateFix()],
       };
     }
