@@ -16,7 +16,7 @@ import {
   deleteMacBindingFixes,
   getChassisHost,
   nbctlFix,
-  omitSyncWithoutIcNb,
+  completeSyncFixes,
   recomputeNorthdFix,
   restartNorthdFix,
   showChassisSettingsFix,
@@ -370,7 +370,7 @@ function buildFaultFixes(deployment: DeploymentState, { cause, zone: name, row }
   if (entry.verdict !== "broken") return [];
   const zone = deployment.zones.get(name);
   if (row === undefined) return [{ zone: null, argv: suggestArgv("reachability") }];
-  const fixes = isLoaded(zone) && entry.fix ? omitSyncWithoutIcNb(deployment, entry.fix(zone, row)) : [];
+  const fixes = isLoaded(zone) && entry.fix ? completeSyncFixes(deployment, entry.fix(zone, row)) : [];
   return fixes.length > 0 ? fixes : [showRowFix(name, row)];
 }
 

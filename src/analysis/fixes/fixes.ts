@@ -38,7 +38,8 @@ import {
 } from "#deployment/state/controller-release";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
-import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
 import type { NbWrite } from "./nb-writes.ts";
 import { changeElement, formatNbctlArgv, nbCommand, setColumn, setKey } from "./nb-writes.ts";
 
@@ -220,14 +221,30 @@ export function syncOnceFix(zone: string): Fix {
   return { zone, argv: suggestArgv("sync", "--once") };
 }
 
+/** Lists the options with which `sync` selects a zone, because the config file can list several. */
+export function listZoneOptions(zone: ZoneState): string[] {
+  return isPeer(zone) || zone.dumps.name === null ? [] : ["--zone", zone.dumps.name];
+}
+
 /** Returns whether a fix was built by `syncOnceFix`. */
-export function isSyncOnceFix({ argv }: Fix): boolean {
+function isSyncOnceFix({ argv }: Fix): boolean {
   return argv.join(" ") === suggestArgv("sync", "--once").join(" ");
 }
 
-/** Omits `sync` unless IC-NB was read. A CMS can build transit switches itself, and a controller would delete them. */
-export function omitSyncWithoutIcNb(deployment: DeploymentState, fixes: readonly Fix[]): Fix[] {
-  return fixes.filter((fix) => deployment.isAvailable("icNb") || !isSyncOnceFix(fix));
+/**
+ * Completes each `syncOnceFix` so that it runs as printed. The command is omitted if IC-NB was not read, because the
+ * deployment may have no controller. It is replaced if a daemon holds the zone lock.
+ */
+export function completeSyncFixes(deployment: DeploymentState, fixes: readonly Fix[]): Fix[] {
+  return fixes.flatMap((fix) => {
+    if (!isSyncOnceFix(fix)) return fix;
+    if (!deployment.isAvailable("icNb")) return [];
+    const zone = deployment.zones.get(fix.zone);
+    if (zone === undefined) return fix;
+    const { activeController } = zone.liveness;
+    if (activeController !== null && activeController !== "cron") return controllerStatusFix(zone.name);
+    return { ...fix, argv: [...fix.argv, ...listZoneOptions(zone)] };
+  });
 }
 
 /**
@@ -250,11 +267,11 @@ export function attachFix(
   if (router === null)
     return {
       zone,
-      argv: suggestArgv("attach", ...options, "ROUTER", transitSwitch),
+      argv: suggestArgv("attach", ...options, `${zone}/ROUTER`, transitSwitch),
       placeholders: ["ROUTER"],
     };
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
-  return { zone, argv: suggestArgv("attach", "--yes", ...options, record, transitSwitch) };
+  return { zone, argv: suggestArgv("attach", "--yes", ...options, `${zone}/${record}`, transitSwitch) };
 }
 
 const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {

@@ -1,23 +1,18 @@
-import { addCondition, controllerStatusFix, isSyncOnceFix, omitSyncWithoutIcNb } from "#analysis/fixes/fixes";
+import { addCondition, completeSyncFixes } from "#analysis/fixes/fixes";
 import { listNbWrites, setsOption } from "#analysis/fixes/nb-writes";
 import { getNorthdVersion } from "#core/model/releases/releases";
 import type { Fix } from "#core/util/problem";
 import { detectController, getOptionRelease, supportsOption } from "#deployment/state/controller-release";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
-import { holdsZoneLock, listZoneOptions } from "../shared/zone-liveness.ts";
 
 /**
  * Omits a fix if it sets an option that the zone's controller ignores. Adds a condition to the fix if it is
  * uncertain whether the controller supports the option. Replaces `sync --once` in a zone whose lock is taken.
  */
 export function selectSupportedFixes(deployment: DeploymentState, fixes: readonly Fix[]): Fix[] {
-  return omitSyncWithoutIcNb(deployment, fixes).flatMap((fix) => {
+  return completeSyncFixes(deployment, fixes).flatMap((fix) => {
     const zone = deployment.zones.get(fix.zone);
-    if (zone !== undefined && isSyncOnceFix(fix) && holdsZoneLock(zone))
-      return controllerStatusFix(zone.name);
-    if (zone !== undefined && isSyncOnceFix(fix))
-      return { ...fix, argv: [...fix.argv, ...listZoneOptions(zone)] };
     const write = listNbWrites(fix.argv).find(setsOption);
     if (!isLoaded(zone) || write === undefined) return fix;
     const { table, key: option } = write;

@@ -6,22 +6,12 @@ import type { RowRef } from "#core/model/index";
 import { IC_DATABASES } from "#core/model/index";
 import { isAbsentDatabase } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { getDatabaseLiveness, isPeer } from "#deployment/state/deployment-state";
+import { getDatabaseLiveness } from "#deployment/state/deployment-state";
 
 /** Returns the reason to skip a check of `component` if its probe had no result, and otherwise null. */
 export function skipIfUnknown(component: string, liveness: ComponentLiveness): string | null {
   if (liveness.state !== "unknown" || isOffline(liveness)) return null;
   return `${component} ${liveness.text}; ${liveness.hint}`;
-}
-
-/** Returns whether a process holds the zone lock. `ovn-icctl sync --once` cannot run while it does. */
-export function holdsZoneLock({ liveness: { activeController } }: ZoneState): boolean {
-  return activeController !== null && activeController !== "cron";
-}
-
-/** Lists the options with which `sync` selects a zone, because the config file can list several. */
-export function listZoneOptions(zone: ZoneState): string[] {
-  return isPeer(zone) || zone.dumps.name === null ? [] : ["--zone", zone.dumps.name];
 }
 
 /** Returns whether an IC database is not working, so that no controller can apply changes. */

@@ -11,6 +11,7 @@ import { shortenLines } from "#commands/shared/format/shorten";
 import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";
 import { toPrintable } from "#core/util/printable";
+import { setSuggestedFiles } from "#core/util/suggested-commands";
 import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { TenantSelection } from "#deployment/scope/selected-tenants";
@@ -48,6 +49,7 @@ export function snapshotDiffCommand(): Command {
 }
 
 async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOptions): Promise<number> {
+  if (b !== undefined) setSuggestedFiles([b]);
   const read = async (file: string | undefined) =>
     readDumps(await openSource({ ...options, from: file === undefined ? undefined : [file] }), {
       complete: true,
@@ -78,9 +80,7 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   if (options.json === true) printJson("snapshot diff", comparison);
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    printVerdict(
-      formatSnapshotDiff(comparison, { verbose: options.verbose, from: b === undefined ? [] : [b] }, palette),
-    );
+    printVerdict(formatSnapshotDiff(comparison, options, palette));
   }
   return reportUnreadableZones(
     "snapshot diff",

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { getZoneEnv } from "#sandbox/environment";
 import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -122,7 +123,7 @@ test("doctor finds eight injected faults, and its fixes repair all but the filte
   const file = join(createTempDirectory(), "a.snap");
   await runProgram([...OVN_IC_COMMAND, "snapshot", "save", file], { ...process.env, ...sandbox.env });
   for (const args of [[], ["--json"]])
-    expect(await doctor(sandbox, "--from", file, ...args), args.join()).toEqual(
+    expect(asLiveResult(await doctor(sandbox, "--from", file, ...args)), args.join()).toEqual(
       await doctor(sandbox, ...args),
     );
 

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { connectRouter } from "#sandbox/layouts/commands";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { expireWaits } from "#test/harness/expiring-waits";
@@ -60,7 +61,7 @@ test("hypervisors that are behind get one warning if they host an end of a path 
   ]);
   const file = join(sandbox.dir, "late.snap");
   await run(`snapshot save ${file}`);
-  expect(await run(`${trace} --json --from ${file}`)).toEqual(late);
+  expect(asLiveResult(await run(`${trace} --json --from ${file}`))).toEqual(late);
 
   await acknowledgeNbCfg(sandbox, "az1", "hv1");
   expect(await run(trace)).toMatchObject({ status: 0 });

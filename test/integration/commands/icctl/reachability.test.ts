@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { expireWaits } from "#test/harness/expiring-waits";
 import { startMonitor } from "#test/harness/icctl/monitor";
@@ -82,7 +83,7 @@ test("a fault and a filter affect only their own tenant, live and in a snapshot"
   await settled();
   await runOvnIc(sandbox, "snapshot", "save", faulty);
   const live = await runOvnIc(sandbox, "reachability", "--json");
-  expect(await runOffline("reachability", "--json", "--from", faulty)).toEqual(live);
+  expect(asLiveResult(await runOffline("reachability", "--json", "--from", faulty))).toEqual(live);
   expect(parseJsonOutput(live.stdout)).toMatchObject({
     verdict: "broken",
     counts: { broken: 2, blocked: 2, reachable: 0 },

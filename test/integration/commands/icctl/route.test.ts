@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTwoZones } from "#test/harness/zones/zones";
@@ -39,7 +40,7 @@ test("route shows where a route is filtered, and its fix lets the route through"
     const stored = await runProgram([...OVN_IC_COMMAND, ...args, "--from", file], {
       PATH: process.env["PATH"],
     });
-    expect({ ...stored, stdout: stored.stdout.replaceAll(` --from=${file}`, "") }).toEqual(live);
+    expect(asLiveResult(stored)).toEqual(live);
     if (args.includes("--json")) parseJsonOutput(live.stdout);
   }
 

@@ -1,6 +1,7 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
@@ -21,9 +22,7 @@ test("a snapshot gives the same output as live databases and is readable only by
     const stored = await runProgram([...OVN_IC_COMMAND, "status", "--from", file, ...args], {
       PATH: process.env["PATH"],
     });
-    expect({ ...stored, stdout: stored.stdout.replaceAll(` --from=${file}`, "") }, args.join(" ")).toEqual(
-      live,
-    );
+    expect(asLiveResult(stored), args.join(" ")).toEqual(live);
   }
   expect(parseJsonOutput((await runOvnIc(sandbox, "status", "-v", "--json")).stdout)).toMatchObject({
     version: 1,

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
+import { omitSourceOption } from "#test/harness/programs/source-option";
 import { DEMO_ZONES } from "#test/harness/icctl/demo-deployment";
 import { useDemoDeployment } from "#test/harness/icctl/shared-demo-deployment";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -22,8 +23,7 @@ describe("six zones on five transit switches", () => {
       const live = await runTopology("--format", format);
       expect(live).toMatchObject({ status: 0, stderr: "" });
       // The HTML output includes the time at which the databases were read.
-      const withoutData = (text: string) =>
-        text.replace(/(octet-stream">)[^<]*/, "$1").replace(/ --from=.*/, "");
+      const withoutData = (text: string) => omitSourceOption(text).replace(/(octet-stream">)[^<]*/, "$1");
       expect(withoutData((await runTopologyFromSnapshot("--format", format)).stdout)).toBe(
         withoutData(live.stdout),
       );

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
@@ -30,7 +31,7 @@ test("the suggested fix unblocks the path, and a snapshot gives the same result"
     expect(live).toMatchObject({ status, stderr: "" });
     if (more.includes("--json")) expect(parseJsonOutput(live.stdout)).toMatchObject({ verdict });
     const saved = [...OVN_IC_COMMAND, ...asked, ...more, "--from", file];
-    expect(await runProgram(saved, { PATH: process.env["PATH"] })).toEqual(live);
+    expect(asLiveResult(await runProgram(saved, { PATH: process.env["PATH"] }))).toEqual(live);
   }
 
   // The output explains a missing route.

@@ -186,7 +186,7 @@ test("a recreated transit switch is suggested for reattaching, not for deletion"
     fixture.add("ic.nb", "Transit_Switch", { name: "ts1" }),
   );
   const commands = problems.flatMap(({ fix }) => fix.map(({ argv }) => argv.join(" ")));
-  expect(commands[0]).toBe("ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1");
+  expect(commands[0]).toBe("ovn-icctl attach --yes --router-port lr1-ts1 az1/lr1 ts1");
   expect(commands.join("\n")).not.toContain("ts-del");
 });
 

@@ -189,8 +189,8 @@ test.each<[title: string, port: string, mutate: FixtureMutation, transitSwitch: 
     mutate(fixture);
     expect(listManualCommands(fixture, "IC0414")).toEqual(
       transitSwitch === null
-        ? ["--may-exist ts-add SWITCH", `attach --router-port ${port} vpc SWITCH`]
-        : [`attach --yes --router-port ${port} vpc ${transitSwitch}`],
+        ? ["--may-exist ts-add SWITCH", `attach --router-port ${port} az1/vpc SWITCH`]
+        : [`attach --yes --router-port ${port} az1/vpc ${transitSwitch}`],
     );
   },
 );
@@ -200,7 +200,7 @@ test("does not connect a switch port to the only free router port, which belongs
     .drop("az1.nb", "Logical_Router_Port", "lr1-ts1")
     .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1"] });
   expect(listManualCommands(fixture, "IC0401")).toEqual([
-    "attach --router-port lr1-ts1 --switch-port ts1-az1 ROUTER ts1",
+    "attach --router-port lr1-ts1 --switch-port ts1-az1 az1/ROUTER ts1",
     "lsp-del ts1-az1",
   ]);
 });
@@ -252,7 +252,7 @@ test("a port in the subnet of another switch is moved there, and counts against 
         text: expect.stringMatching(/its subnet belongs to ts2$/),
         fix: [
           { argv: ["ovn-nbctl", "lsp-del", "ts1-az1"], condition },
-          { argv: ["ovn-icctl", "attach", "--yes", "--router-port", "lr1-ts1", "lr1", "ts2"], condition },
+          { argv: ["ovn-icctl", "attach", "--yes", "--router-port", "lr1-ts1", "az1/lr1", "ts2"], condition },
         ],
       },
     },

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { listZoneOptions, listZoneRows, skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
-import { restartControllerFix } from "#analysis/fixes/fixes";
+import { listZoneRows, skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
+import { listZoneOptions, restartControllerFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/diagnostics/faults";
 import { suggestArgv } from "#core/util/suggested-commands";
 

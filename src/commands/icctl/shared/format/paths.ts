@@ -16,8 +16,6 @@ const CAUSE_LIMITS = { maxItems: 10, maxLines: 30 };
 export interface PathListOptions {
   /** Lists all causes and all sets of paths. */
   readonly verbose?: boolean | undefined;
-  /** The snapshots that the `trace` command must read. */
-  readonly from?: readonly string[] | undefined;
 }
 
 /**
@@ -27,16 +25,15 @@ export interface PathListOptions {
 export function formatPathLines(
   all: readonly PathSet[],
   trace: readonly string[] | null,
-  { verbose, from }: PathListOptions,
+  { verbose }: PathListOptions,
 ): string[] {
   const sets = all.flatMap(splitByRouter);
   const shown = verbose === true ? sets : sets.slice(0, MAX_LISTED_SETS);
   const more = countAllPaths(sets.slice(shown.length));
-  const source = from?.map((file) => `--from=${file}`) ?? [];
   return [
     ...shown.map((set) => toPrintable(describePathSet(set))),
     ...(more === 0 ? [] : [`and ${formatCountedNoun(more, "more path")}`]),
-    ...(trace === null ? [] : [`Next: ${suggestCommand("trace", ...trace, ...source)}`]),
+    ...(trace === null ? [] : [`Next: ${suggestCommand("trace", ...trace)}`]),
   ].map((line) => `  ${line}`);
 }
 

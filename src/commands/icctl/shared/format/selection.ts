@@ -7,7 +7,6 @@ import type { ScopeOptions } from "../databases/scope-options.ts";
 
 /** The options that determine which rows a command reads. */
 export interface SelectionOptions extends ScopeOptions {
-  readonly from?: readonly string[] | undefined;
   readonly baseline?: string | undefined;
 }
 
@@ -37,8 +36,7 @@ export function formatFollowUp(words: readonly string[], options: SelectionOptio
   const kept = Object.entries({ switch: options.switch, router: options.router }).flatMap(([name, value]) =>
     value === undefined ? [] : `--${name}=${value.join(",")}`,
   );
-  const sources = options.from?.map((file) => `--from=${file}`) ?? [];
   const { baseline } = options;
   const compared = baseline !== undefined && words[0] === "doctor" ? [`--baseline=${baseline}`] : [];
-  return suggestCommand(...words, ...kept, ...sources, ...compared);
+  return suggestCommand(...words, ...kept, ...compared);
 }

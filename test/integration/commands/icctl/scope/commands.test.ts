@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { joinCtlCommands } from "#sandbox/command-line";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -119,7 +120,9 @@ describe.sequential("16 tenants", () => {
       "route explain 10.2.0.0/24 --to az1/vpc-t1",
       "route explain 10.2.0.0/24 --to az1/vpc-t99",
     ])
-      expect(await run(...command.split(" ")), command).toEqual(await run(...command.split(" "), from));
+      expect(await run(...command.split(" ")), command).toEqual(
+        asLiveResult(await run(...command.split(" "), from)),
+      );
   });
 
   test("attach refuses a port name that another tenant uses", async () => {

@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { asLiveResult, omitSourceOption } from "#test/harness/programs/source-option";
 import { startProxy } from "#client/test/fixtures/proxy";
 import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
@@ -136,7 +137,7 @@ describe.sequential("3 attached and 200 other tenants", () => {
     "export --router=vpc-u2",
   ])("%s answers as from a snapshot, without reading other tenants", async (line) => {
     snapshot ??= await takeSnapshot("initial");
-    const stored = await run(...line.split(" "), `--from=${snapshot}`);
+    const stored = asLiveResult(await run(...line.split(" "), `--from=${snapshot}`));
     const live = await run(...line.split(" "));
     // The order of equivalent rows depends on the request.
     const sortWords = (text: string) => text.split(/[\s,.]+/).sort();
@@ -221,7 +222,7 @@ describe.sequential("3 attached and 200 other tenants", () => {
     );
     const from = `--from=${await takeSnapshot("external")}`;
     for (const target of ["203.0.113.9", "az1/203.0.113.2"]) {
-      const stored = await run("trace", "t3-az1-vm1", target, from);
+      const stored = asLiveResult(await run("trace", "t3-az1-vm1", target, from));
       expect(stored.stdout).toContain("vpc-u4");
       expect(await run("trace", "t3-az1-vm1", target)).toEqual(stored);
     }
@@ -240,7 +241,7 @@ describe.sequential("3 attached and 200 other tenants", () => {
         await nbctl("lb-del web");
       });
       const trace = ["trace", source, vip, "--tcp=80"];
-      const stored = await run(...trace, `--from=${await takeSnapshot(name)}`);
+      const stored = asLiveResult(await run(...trace, `--from=${await takeSnapshot(name)}`));
       expect(stored.stdout).toMatch(/vpc-u8|up2/);
       expect(await run(...trace)).toEqual(stored);
     },
@@ -325,7 +326,9 @@ describe.sequential("3 attached and 200 other tenants", () => {
       "the routes are removed",
     );
     expect(await listLosses()).toContain("IC0655");
-    expect(await listLosses()).toEqual(await listLosses(`--from=${await takeSnapshot("lost")}`));
+    expect(await listLosses()).toEqual(
+      omitSourceOption(await listLosses(`--from=${await takeSnapshot("lost")}`)),
+    );
   });
 });
 

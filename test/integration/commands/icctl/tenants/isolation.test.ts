@@ -3,6 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { omitSourceOption } from "#test/harness/programs/source-option";
 import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
 import { createTenants } from "#sandbox/tenants";
@@ -135,7 +136,7 @@ async function collectResults(
     const { stdout, stderr, status } = await runOvnIc(sandbox, ...command.split(" "), "--json");
     expect(JSON.parse(stdout), `${command}: ${stderr}`).not.toHaveProperty("error");
     if (!command.startsWith("export")) parseJsonOutput(stdout);
-    const output: Record<string, unknown> = JSON.parse(stdout, normalize);
+    const output: Record<string, unknown> = JSON.parse(omitSourceOption(stdout), normalize);
     // The fault of a tenant counts against its zone only if there is no other tenant.
     const omitted = /^(status|topology)/.test(command) ? { zones: null, verdict: null } : {};
     return { output: Object.assign(output, omitted), status };

@@ -426,7 +426,7 @@ export const PORT_CASES: readonly CheckCase[] = [
         .add("az1.nb", "Gateway_Chassis", { name: "lr1-ts1-gw1", chassis_name: "gw1" })
         .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1"] }),
     findings: ["IC0206 warning", "IC0303 info", "IC0414 error", "IC0701 error", "IC0703 error"],
-    fix: ["az1: ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1 ?"],
+    fix: ["az1: ovn-icctl attach --yes --router-port lr1-ts1 az1/lr1 ts1 ?"],
     // The zone was never attached.
     nearMiss: detachZone,
     nearMissFindings: ["IC0206 warning", "IC0303 info", "IC0701 error", "IC0703 error"],

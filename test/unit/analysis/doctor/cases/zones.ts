@@ -468,7 +468,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     findings: ["IC0206 warning", "IC0212 error", "IC0701 error"],
     fix: [
       "az1: ovn-icctl sync --once --zone az1",
-      "az1: ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1",
+      "az1: ovn-icctl attach --yes --router-port lr1-ts1 az1/lr1 ts1",
     ],
     // Only the zone's port on the switch was deleted.
     nearMiss: (fixture) =>

@@ -1,0 +1,29 @@
+import type { Command } from "commander";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { loadCommand, SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
+import { setSuggestedFiles, suggestArgv, suggestCommand } from "#core/util/suggested-commands";
+
+beforeEach(() => setSuggestedFiles(["a.snap", "b c.snap"]));
+afterEach(() => setSuggestedFiles([]));
+
+test("a suggestion has --from exactly if its subcommand has that option", async () => {
+  const check = (command: Command, words: readonly string[]) => {
+    const hasOption = command.options.some(({ long }) => long === "--from");
+    if (hasOption || command.commands.length === 0)
+      expect.soft(suggestArgv(...words).includes("--from=a.snap"), words.join(" ")).toBe(hasOption);
+    for (const child of command.commands) check(child, [...words, child.name()]);
+  };
+  for (const [name, subcommand] of Object.entries(SUBCOMMANDS)) {
+    const command = await loadCommand(subcommand);
+    if (command !== undefined) check(command, [name]);
+  }
+});
+
+test("a suggestion names each file, quoted for the shell", () => {
+  expect(suggestCommand("doctor")).toBe("ovn-icctl doctor --from=a.snap '--from=b c.snap'");
+});
+
+test.each(["status --probe", "gateway list --probe", "doctor --fix", "doctor --explain=IC0655"])(
+  "%s gets no --from",
+  (line) => expect(suggestCommand(...line.split(" "))).toBe(`ovn-icctl ${line}`),
+);
