@@ -4,12 +4,13 @@
  */
 
 import type { FaultId } from "#core/model/diagnostics/faults";
-import { isFaultOfKind } from "#core/model/diagnostics/faults";
+import { findFaultRow, isFaultOfKind } from "#core/model/diagnostics/faults";
 import { joinKey } from "#core/model/index";
-import { groupByKeys } from "#core/util/group-by";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import type { PortOutage } from "#deployment/gateways/port-outages";
 import { findPortOutages } from "#deployment/gateways/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isUndoFix } from "../fixes/undo.ts";
 import { mergeBrokenPaths } from "./framework/broken-paths.ts";
 import { getAssertionKind } from "./framework/check.ts";
 import { buildPeerContact } from "./framework/peer-contact.ts";
@@ -48,21 +49,27 @@ export function createCauseFinder(
   // A finding about lost paths names no fault if a filter stops the paths, or if they no longer exist. Such a
   // finding is linked to its cause by rows instead: the cause is an error whose first row is among the
   // finding's rows.
-  const errors = groupByKeys(ranked, ({ code, severity, rows }) =>
-    severity === "error" && !isLossCode(code) && getAssertionKind(getCheck(code)) === undefined
-      ? rows.slice(0, 1).map(({ uuid }) => uuid)
-      : [],
+  const others = ranked.filter(
+    ({ code }) => !isLossCode(code) && getAssertionKind(getCheck(code)) === undefined,
   );
-  const listErrorsOfRows = ({ code, rows }: DoctorProblem): DoctorProblem[] => {
+  const errors = groupByKeys(others, ({ severity, rows }) =>
+    severity === "error" ? rows.slice(0, 1).map(({ uuid }) => uuid) : [],
+  );
+  // A warning that degrades a tenant explains the loss too, if it is about the changed row.
+  const warnings = groupByKeys(others, ({ subject, degrades, causedBy = [], rows }) =>
+    subject === "tenant" && degrades ? [findFaultRow(causedBy[0]) ?? rows[0]?.uuid] : [],
+  );
+  const listExplanations = ({ code, rows, fix }: DoctorProblem): DoctorProblem[] => {
     if (!isLossCode(code)) return [];
-    return rows
-      .filter(({ table }, i) => i === 0 || table !== "Logical_Router")
-      .flatMap(({ uuid }) => errors.get(uuid) ?? []);
+    const own = rows.filter(({ table }, i) => i === 0 || table !== "Logical_Router");
+    // Without an undo, the first row may be an unchanged router or port.
+    const ofChange = fix.some(isUndoFix) ? (warnings.get(rows[0]?.uuid) ?? []) : [];
+    return [...own.flatMap(({ uuid }) => errors.get(uuid) ?? []), ...ofChange];
   };
   const findRoot = (problem: DoctorProblem, visited: readonly DoctorProblem[] = []): DoctorProblem => {
     const next =
       problem.causedBy?.map((id) => reporters.get(id)?.[0]).find((reporter) => reporter !== undefined) ??
-      listErrorsOfRows(problem)[0];
+      listExplanations(problem)[0];
     return next === undefined || visited.includes(next) ? problem : findRoot(next, [...visited, problem]);
   };
   return (problem) => {
@@ -164,7 +171,10 @@ function mergeProblems(members: CauseGroup, findCause: CauseFinder): DoctorProbl
     mergeBrokenPaths(listPaths(members.filter(({ code }) => !isLossCode(code)))) ??
     mergeBrokenPaths(listPaths(members));
   const rows = [head, ...members].flatMap((member) => member.rows);
-  const examples = members
+  // A loss names the change, which no other finding does.
+  const losses = members.filter((member) => member !== head && isLossCode(member.code));
+  const undo = losses.flatMap(({ fix }) => fix.filter(isUndoFix));
+  const examples = [...new Set([...losses, ...members])]
     .filter((member) => member.text !== text)
     .slice(0, MAX_EXAMPLES)
     .map((member) => (member.code === head.code ? member.text : `${member.code} ${member.text}`));
@@ -173,6 +183,7 @@ function mergeProblems(members: CauseGroup, findCause: CauseFinder): DoctorProbl
     severity: worst.severity,
     ...(degrades && { degrades }),
     text,
+    fix: [...head.fix, ...selectDistinct(undo, ({ argv }) => argv.join())],
     rows: [...new Map(rows.map((row) => [row.uuid, row])).values()],
     ...(paths && { paths }),
     ...(head.contact && {

@@ -10,6 +10,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { classifyFix } from "./fix-effects.ts";
 import { explainRouteFix, inspectionFix, showRowFix, traceFix } from "./fixes.ts";
 import type { NbWrite } from "./nb-writes.ts";
+import { isUndoFix } from "./undo.ts";
 
 /** A problem with its final severity. */
 interface AssessedProblem {
@@ -28,6 +29,8 @@ interface AssessedProblem {
 export function gateFixes(deployment: DeploymentState, problem: AssessedProblem): readonly Fix[] {
   const { severity, fix, rows = [] } = problem;
   for (const command of fix) {
+    // The baseline shows the intent for the traffic that an undo restores.
+    if (isUndoFix(command)) continue;
     const write = classifyFix(deployment, command).find(
       ({ effect }) => effect === "widens-filter" || (effect === "changes-forwarding" && severity !== "error"),
     );

@@ -68,7 +68,7 @@ export function listNbWrites(argv: readonly string[]): readonly NbWrite[] {
   return WRITES_BY_ARGV.get(argv) ?? [];
 }
 
-/** Quotes a value for OVN utilities, but not for a shell. A plain word is left unquoted. */
+/** Quotes a value for OVN utilities, but not for a shell. A plain word is left unquoted, unless it resembles an option. */
 function quoteCtlValue(value: string): string {
-  return /^[\w./-]+$/.test(value) ? value : JSON.stringify(value);
+  return /^[\w./][\w./-]*$/.test(value) ? value : JSON.stringify(value);
 }

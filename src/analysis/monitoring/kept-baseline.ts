@@ -3,6 +3,7 @@
 import type { Steps } from "#core/util/steps";
 import { selectAttached } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
+import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { BaselineComparison } from "../doctor/framework/baseline/comparison.ts";
 import { compareWithBaseline } from "../doctor/framework/baseline/comparison.ts";
 import { omitInconsistentZones } from "../doctor/inconsistent-zones.ts";
@@ -31,7 +32,10 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
   }
 
   protected override *analyze({ deployment }: EvaluationInput): Steps<Losses> {
-    const { losses } = yield* compareWithBaseline(this.#saved.restore(), omitInconsistentZones(deployment));
+    const { losses } = yield* compareWithBaseline(
+      omitIgnoredOptions(this.#saved.restore()),
+      omitIgnoredOptions(omitInconsistentZones(deployment)),
+    );
     return { losses };
   }
 }

@@ -8,6 +8,7 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import { ABSENT_REASON, isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone } from "#deployment/state/deployment-state";
 import type { PeerContact } from "../doctor/index.ts";
+import { isUndoFix } from "../fixes/undo.ts";
 import type { DeploymentStatus, Health } from "./status.ts";
 import { HEALTH_STATES } from "./status.ts";
 import { listTenantFaults } from "./verdict.ts";
@@ -76,7 +77,12 @@ export function listIcHints({ ic: { databases } }: DeploymentStatus): string[] {
  * @param maxSteps the preferred number of steps. It is exceeded if a check would otherwise get no step.
  */
 export function listRepairSteps(status: DeploymentStatus, maxSteps = MAX_LISTED): NextStep[] {
-  const fixable = listFaults(status).filter(hasStep);
+  const fixable = listFaults(status)
+    // An undo must not make the fix of a check too long to be shown.
+    .map((fault) =>
+      hasStep(fault) ? fault : { ...fault, fix: fault.fix?.filter((fix) => !isUndoFix(fix)) ?? [] },
+    )
+    .filter(hasStep);
   const limit = Math.min(MAX_LISTED, Math.max(maxSteps, new Set(fixable.map(getCheckKey)).size));
   const kept = new Set(putDistinctFirst(fixable, getCheckKey).slice(0, limit));
   return fixable.filter((problem) => kept.has(problem)).map(toStep);

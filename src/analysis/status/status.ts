@@ -254,13 +254,18 @@ export function deriveStatus(
       const ofTags = tags.map((tenant): TenantStatus => {
         const own = [...findings, ...(byTag.get(formatTenant(tenant)) ?? [])];
         const used = listTagZones(deployment, tenant);
-        const health = deriveTenantHealth(own, [...ownGaps, ...(gaps.get(formatTenant(tenant)) ?? [])], {
-          ...shared,
-          used,
-        });
+        const health = deriveTenantHealth(
+          deployment,
+          own,
+          [...ownGaps, ...(gaps.get(formatTenant(tenant)) ?? [])],
+          {
+            ...shared,
+            used,
+          },
+        );
         return { kind: "route-tag", name: formatTenant(tenant), transit: name, tag: tenant.tag, ...health };
       });
-      return [{ kind, name, ...deriveTenantHealth(findings, ownGaps, shared) }, ...ofTags];
+      return [{ kind, name, ...deriveTenantHealth(deployment, findings, ownGaps, shared) }, ...ofTags];
     });
   });
   const impact = describeIcOutage(deployment);
@@ -454,6 +459,7 @@ function listTenants(domain: RoutingDomain): Pick<TenantStatus, "kind" | "name">
 }
 
 function deriveTenantHealth(
+  deployment: DeploymentState,
   findings: readonly AttributedProblem[],
   gaps: DoctorReport["skipped"],
   { zones, ic, used }: SharedStatus,
@@ -469,7 +475,10 @@ function deriveTenantHealth(
   ];
   const ownGaps = doubts.length > 0 ? [] : gaps;
   const own = findWorst([
-    ...findings.filter(({ isTenantFault }) => isTenantFault).map(({ problem }) => toHealth(problem)),
+    ...assessCauses(
+      deployment,
+      findings.filter(({ isTenantFault }) => isTenantFault).map(({ problem }) => problem),
+    ),
     ...ownGaps.map(({ reason }) => unknown(reason)),
   ]);
   const inherited = findWorst([

@@ -10,7 +10,7 @@ import type { DeploymentDumps } from "./deployment-state.ts";
 import type { SnapshotReports } from "./snapshot.ts";
 
 /** The text that replaces a secret. */
-const REDACTED = "<redacted>";
+export const REDACTED = "<redacted>";
 
 /** A value is a secret if its key contains any of these substrings. */
 const SECRET_SUBSTRINGS = /passw|passphrase|secret|token|credential|psk|(?:api|access|auth|priv|private)key/;

@@ -1,5 +1,6 @@
 import { addCondition, completeSyncFixes } from "#analysis/fixes/fixes";
 import { listNbWrites, setsOption } from "#analysis/fixes/nb-writes";
+import { isUndoFix } from "#analysis/fixes/undo";
 import { getNorthdVersion } from "#core/model/releases/releases";
 import type { Fix } from "#core/util/problem";
 import { detectController, getOptionRelease, supportsOption } from "#deployment/state/controller-release";
@@ -14,7 +15,7 @@ export function selectSupportedFixes(deployment: DeploymentState, fixes: readonl
   return completeSyncFixes(deployment, fixes).flatMap((fix) => {
     const zone = deployment.zones.get(fix.zone);
     const write = listNbWrites(fix.argv).find(setsOption);
-    if (!isLoaded(zone) || write === undefined) return fix;
+    if (!isLoaded(zone) || write === undefined || isUndoFix(fix)) return fix;
     const { table, key: option } = write;
     const controller = detectController(zone);
     const isSupported = supportsOption(controller, option, table);

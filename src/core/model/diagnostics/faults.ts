@@ -1,4 +1,5 @@
 /** The faults that stop packets, and their identity. */
+import { isUuid } from "ovsdb-client-ts";
 import type { DecidingRow } from "./diagnostic.ts";
 import type { FAULT_KINDS } from "./fault-kinds.ts";
 import type { ReasonCode } from "./reason-codes.ts";
@@ -38,6 +39,11 @@ export function createFaultId(kind: FaultKind | ReasonCode, zone: string | null,
 
 export function getFaultId({ cause, zone, row, text }: Fault): FaultId {
   return createFaultId(cause, zone, row?.uuid ?? text);
+}
+
+/** Returns the UUID in the subject of a fault, if the subject is a row or one of its options. */
+export function findFaultRow(id: FaultId | undefined): string | undefined {
+  return id?.split(" ").findLast(isUuid);
 }
 
 /** Builds the identity of the fault that a component of a zone has not applied its changes. */

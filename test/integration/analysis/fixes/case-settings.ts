@@ -18,7 +18,7 @@ export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
   "the finding needs a server with an older schema": "IC0901 IC0911",
   "the fix needs a release after 23.03; oracle/trace/translation.test.ts sends packets with it": "IC0306",
   "the case suggests only a command that shows settings": "IC0650",
-  "the finding needs a baseline, and suggests only commands that show rows and packets": "IC0655 IC0659",
+  "the finding needs a baseline, and the mutation tests run the undo commands": "IC0655 IC0659",
   "the manifest must change, and the only suggestion is a trace": "IC0651 IC0652 IC0653 IC0654",
 };
 

@@ -45,7 +45,11 @@ test("a new filter is an error in every mode until it is muted", async () => {
   const today = join(directory, "today.snap");
   await run(`snapshot save ${today}`);
   expect.soft(await run("status")).toMatchObject({ status: 0 });
-  for (const line of ["status", "doctor --switch ts1", "status --router az2/lr1", `doctor --from ${today}`])
+  for (const line of ["status", "status --router az2/lr1"])
+    expect
+      .soft(await compare(line), line)
+      .toMatchObject({ status: 2, stdout: expect.stringMatching(/blocked by.*the change was a mistake/s) });
+  for (const line of ["doctor --switch ts1", `doctor --from ${today}`])
     expect.soft(await compare(line), line).toMatchObject(LOST);
   expect.soft(await compareInAz1("doctor")).toMatchObject(LOST);
   expect.soft(await compare("status --switch ts2")).toMatchObject({ status: 0 });
@@ -91,9 +95,33 @@ test("a policy for one port is a note that doctor shows by default, and that bot
   const [status, doctor] = [await compare("status"), await compare("doctor")];
   for (const result of [status, doctor])
     expect(result).toMatchObject({ status: 0, stdout: expect.stringContaining(counts) });
-  expect(doctor.stdout).toMatch(/^Traffic may have been lost.*tcp.dst == 23 was added/s);
+  expect(doctor.stdout).toMatch(/^Traffic may have been lost.*tcp.dst == 23" was added/s);
   expect((await compare("doctor --skip path-lost")).stdout).not.toContain("No problems found");
   expect(parseJsonOutput((await compare("status --json")).stdout)).toMatchObject({ losses: { narrowed: 2 } });
+});
+
+test("the printed undo restores values with special characters, and keeps a later change", async () => {
+  const { sandbox, nbctl, settled, baseline, run, compare } = await startDeployment();
+  const port = ["Logical_Router_Port", "lr1-ts1"];
+  const texts = ["", "--", "true", "a=b:c, [d] {e}", `it's "$HOME" \\ é\n\t`].map((text) =>
+    JSON.stringify(text),
+  );
+  const readPort = () => nbctl("az1", "get", ...port, "options", "enabled");
+  await nbctl("az1", "set", ...port, ...texts.map((text) => `options:${text}=${text}`), "options:later=1");
+  const expected = await readPort();
+  await nbctl("az1", "remove", ...port, "options", "later");
+  await settled();
+  await run(`snapshot save --overwrite ${baseline}`);
+  await nbctl("az1", "set", ...port, 'options={"--new"=1}', "enabled=false");
+  await settled();
+
+  const { stdout } = await compare("doctor -v");
+  expect(stdout).toContain("enabled unset -> false");
+  const [, command = ""] = /# if the change was a mistake:\n(.*)/.exec(stdout) ?? [];
+  await nbctl("az1", "set", ...port, "options:later=1");
+  const env = { ...process.env, ...sandbox.env, OVN_NB_DB: sandbox.azs.get("az1")?.nb };
+  expect(await runProgram(["sh", "-c", command], env)).toMatchObject({ status: 0, stderr: "" });
+  expect(await readPort()).toEqual(expected);
 });
 
 test("a baseline that is missing, damaged or of another deployment gives exit status 1", async () => {

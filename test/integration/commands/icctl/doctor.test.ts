@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { asLiveResult } from "#test/harness/programs/source-option";
 import { getZoneEnv } from "#sandbox/environment";
 import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import type { ProgramResult } from "#test/harness/programs/ic-daemon";
 import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { startTestSandbox, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
 

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { asLiveResult } from "#test/harness/programs/source-option";
 import { connectRouter } from "#sandbox/layouts/commands";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { acknowledgeNbCfg } from "#test/harness/zones/gateway-claims";
 import { startTwoZones } from "#test/harness/zones/zones";
 

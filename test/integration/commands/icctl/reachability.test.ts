@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { asLiveResult } from "#test/harness/programs/source-option";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { expireWaits } from "#test/harness/expiring-waits";
 import { startMonitor } from "#test/harness/icctl/monitor";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { waitUntil } from "#test/harness/wait";
 import { startTwoZones } from "#test/harness/zones/zones";
 

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { asLiveResult } from "#test/harness/programs/source-option";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { startTwoZones } from "#test/harness/zones/zones";
 
 test("route shows where a route is filtered, and its fix lets the route through", async () => {

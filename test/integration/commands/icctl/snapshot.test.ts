@@ -1,10 +1,10 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { asLiveResult } from "#test/harness/programs/source-option";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
 test("a snapshot gives the same output as live databases and is readable only by its owner", async () => {

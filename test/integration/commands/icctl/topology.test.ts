@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { omitSourceOption } from "#test/harness/programs/source-option";
 import { DEMO_ZONES } from "#test/harness/icctl/demo-deployment";
 import { useDemoDeployment } from "#test/harness/icctl/shared-demo-deployment";
 import { parseJsonOutput } from "#test/harness/json-output";
 import type { ProgramResult } from "#test/harness/programs/ic-daemon";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { omitSourceOption } from "#test/harness/programs/source-option";
 
 const demoDeployment = useDemoDeployment();
 

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { asLiveResult } from "#test/harness/programs/source-option";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { startTwoZones } from "#test/harness/zones/zones";
 
 test("the suggested fix unblocks the path, and a snapshot gives the same result", async () => {

@@ -44,6 +44,22 @@ describe("the short sample", () => {
     expect(excused.map(formatResult)).toEqual([]);
   });
 
+  test("the suggested undo commands restore the lost flows", () => {
+    // This incident also deletes routes, and no command recreates a deleted row.
+    const undone = recorded.filter(({ setting, recording }) => setting !== "incident.ipv4-only-zone" && recording.failedAfterSuggestion !== undefined);
+    expect(undone.map(({ setting }) => setting)).toMatchInlineSnapshot(`
+      [
+        "nb.Logical_Router.policies",
+        "nb.Logical_Router_Port.enabled",
+        "nb.Logical_Router.policies",
+        "nb.NB_Global.options:ic-route-learn",
+        "nb.NB_Global.options:default_acl_drop",
+      ]
+    `);
+    for (const { description, recording } of undone)
+      expect.soft(recording.failedAfterSuggestion, description).toEqual([]);
+  });
+
   test("no cell is worse than in the committed tables", () => {
     expect(checkStateTables(SHORT_SAMPLE, results)).toEqual([]);
   });

@@ -10,6 +10,7 @@ import { listHostlessPackets } from "./judge-zone-views.ts";
 import type { MutationInstance } from "./mutation.ts";
 import type { HostlessPacket, MutationTestbed, WorkingFlow } from "./mutation-testbed.ts";
 import { SERVICES } from "./mutation-testbed.ts";
+import { listSuggestedUndos } from "./suggested-undo.ts";
 
 /** All inputs of the judges. */
 export interface MutationRecording {
@@ -25,6 +26,8 @@ export interface MutationRecording {
   readonly failed: readonly WorkingFlow[];
   /** The failed flows that work again after the undo. */
   readonly restored: readonly WorkingFlow[];
+  /** The restored flows that still failed after the suggested undo commands; absent if no command was run. */
+  readonly failedAfterSuggestion?: readonly WorkingFlow[] | undefined;
   /** The restored flows, and the additional flows that work only without the mutation. */
   readonly lost: readonly WorkingFlow[];
   /** The lost flows that a filter was shown to stop. */
@@ -79,12 +82,20 @@ export async function recordMutation(
   const forwarded = await testbed.findForwarded(hostless);
   const isFilter = changesFilter(setting, mutation);
   let filtered = isFilter ? failing : [];
+  let remaining: WorkingFlow[] | undefined;
   if (!isFilter && (suspected.length > 0 || failed.some((flow) => isBlocked(after, flow)))) {
     const withoutFilters = disableFilters(testbed.rows);
     await testbed.apply(withoutFilters);
     filtered = (await testbed.send(failing)).map(({ flow }) => flow);
     await testbed.undo(mutation, withoutFilters);
-  } else await testbed.undo(mutation);
+  } else {
+    const suggested = failed.length > 0 ? listSuggestedUndos(before, after) : [];
+    if (suggested.length > 0) {
+      await testbed.apply(...suggested);
+      remaining = await testbed.findLost(await testbed.findLost(failed));
+    }
+    await testbed.undo(mutation, ...suggested);
+  }
   const stopped = await testbed.findForwarded(hostless.filter((packet) => !forwarded.includes(packet)));
   const restored = (await testbed.restoreFlows(failed)) ?? [];
   const lost = [...restored, ...(await testbed.send(affected))];
@@ -101,6 +112,7 @@ export async function recordMutation(
     working,
     failed,
     restored,
+    failedAfterSuggestion: remaining?.filter((flow) => restored.includes(flow)),
     lost,
     filtered: lost.filter(({ flow }) => filtered.includes(flow)),
     narrowed: lost.filter(({ flow }) => narrowed.includes(flow)),

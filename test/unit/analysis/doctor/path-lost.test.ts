@@ -1,11 +1,13 @@
 /** Tests which differences from a baseline are lost paths, and how they are reported. */
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { listFixEdits } from "#analysis/fixes/automatic-fixes";
+import { isUndoFix } from "#analysis/fixes/undo";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { computeStatus } from "#analysis/status/status";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { listLossDisagreements } from "#test/harness/analysis/loss-agreement";
+import { followChange, listLossDisagreements } from "#test/harness/analysis/loss-agreement";
 import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import type { DeploymentFixture } from "./deployment-fixture.ts";
@@ -38,7 +40,7 @@ test.each([
     "a drop policy",
     dropTraffic(),
     "az1",
-    "2 paths lost since the baseline (closed): Logical_Router_Policy 1 ip4.dst == 10.0.2.0/24 was added",
+    '2 paths lost since the baseline (closed): Logical_Router_Policy "ip4.dst == 10.0.2.0/24" was added (priority 1, action "drop")',
   ],
   [
     "an ACL for all UDP ports",
@@ -129,13 +131,13 @@ const withoutGateway = () =>
     .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1"] });
 
 test.each([
-  ["changed", readdress()],
-  ["removed", withoutGateway()],
-])("a router port that was %s while its VMs remain is a loss", (change, now) => {
+  ["changed", readdress(), 'networks lost "10.0.2.1/24", networks gained "10.0.77.1/24"'],
+  ["removed", withoutGateway(), 'networks "10.0.2.1/24", mac "aa:aa:aa:aa:02:01"'],
+])("a router port that was %s while its VMs remain is a loss", (change, now, values) => {
   expect(findLosses(now).problems).toMatchObject([
     {
       zone: "az2",
-      text: `no path of az2 works; 2 paths lost since the baseline (closed): Logical_Router_Port lr2-ls1 was ${change}`,
+      text: `no path of az2 works; 2 paths lost since the baseline (closed): Logical_Router_Port lr2-ls1 was ${change} (${values})`,
     },
   ]);
 });
@@ -292,7 +294,7 @@ test.each([
     {
       grade,
       severity: grade === "closed" ? "error" : "info",
-      text: expect.stringContaining(`${match} was added`),
+      text: expect.stringContaining(`"${match}" was added`),
     },
   ]);
 });
@@ -306,7 +308,7 @@ test.each(["tcp.dst == 443", "icmp4"])(
     ]);
     const { problems } = findLosses(withAcls([["drop", "ip4"]], "recreated"), before);
     expect(problems).toMatchObject([
-      { grade: "closed", text: expect.stringContaining(`${match} was removed`) },
+      { grade: "closed", text: expect.stringContaining(`"${match}" was removed`) },
     ]);
     expect(problems.flatMap(({ rows }) => rows.map(({ table }) => table))).not.toContain("ACL");
   },
@@ -338,7 +340,7 @@ test("two new drops for different networks of one router each get their own grad
   expect(findLosses(now, build()).problems).toMatchObject(
     ["closed", "narrowed"].map((grade, i) => ({
       grade,
-      text: expect.stringContaining(`${matches[i]} was added`),
+      text: expect.stringContaining(`"${matches[i]}" was added`),
       paths: { example: `az1/lr1 10.0.1.0/24 to az2/lr2 172.16.${i + 1}.0/24` },
     })),
   );
@@ -459,7 +461,7 @@ test("a drop for Telnet is not blamed for a path that another new drop closes", 
         ["drop", "udp"],
       ]),
     ).problems,
-  ).toMatchObject([{ grade: "closed", text: expect.stringContaining("ACL udp was added") }]);
+  ).toMatchObject([{ grade: "closed", text: expect.stringContaining('ACL "udp" was added') }]);
 });
 
 test.each([
@@ -549,4 +551,93 @@ test.each([
   expect(findLosses(withInnerRouter(change), withInnerRouter()).problems).toMatchObject([
     { zone: "az2", grade },
   ]);
+});
+
+/** Lists the undo commands without their UUIDs, and checks that the monitor shows the same losses and commands. */
+function listUndos(now: DeploymentFixture, before = createDeploymentWithVms()): string[] {
+  const { problems } = findLosses(now, before);
+  const monitored = followChange(toState(before), toState(now)).health.problems.filter(({ grade }) => grade);
+  expect(monitored).toMatchObject(
+    problems.map(({ text, fix }) => ({
+      text: text.replace(" since the baseline", ""),
+      fix: expect.arrayContaining([...fix]),
+    })),
+  );
+  const commands = problems.flatMap(({ fix }) => fix.filter(isUndoFix));
+  expect(listFixEdits(commands)).toEqual([]);
+  return commands.map(({ argv }) =>
+    argv
+      .slice(1)
+      .join(" ")
+      .replace(/[\da-f-]{36}/g, "UUID"),
+  );
+}
+
+test.each([
+  ["an added policy", dropTraffic(), "remove Logical_Router UUID policies UUID"],
+  ["an added ACL", withAcls([["drop", "ip"]]), "remove Logical_Switch UUID acls UUID"],
+  [
+    "a replaced network",
+    readdress(),
+    "add Logical_Router_Port UUID networks 10.0.2.1/24 -- remove Logical_Router_Port UUID networks 10.0.77.1/24",
+  ],
+  [
+    "a disabled port",
+    createDeploymentWithVms().set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
+    "clear Logical_Router_Port UUID enabled",
+  ],
+])("%s has an undo command", (_, now, command) => {
+  expect(listUndos(now)).toEqual([command]);
+});
+
+test.each([
+  ["a deleted port", withoutGateway()],
+  [
+    "a changed learned route",
+    createDeploymentWithVms().set("az2.nb", "Logical_Router_Static_Route", "10.0.1.1/24", {
+      nexthop: "169.254.100.77",
+    }),
+  ],
+])("%s has no undo command", (_, now) => {
+  const { problems } = findLosses(now);
+  expect(problems).not.toEqual([]);
+  expect(problems.flatMap(({ fix }) => fix.filter(isUndoFix))).toEqual([]);
+});
+
+test("the undo for a detached load balancer returns it to its router", () => {
+  expect(listUndos(withLoadBalancer([80], false), withLoadBalancer([80]))).toEqual([
+    "add Logical_Router UUID load_balancer UUID",
+  ]);
+});
+
+test.each([
+  ["==", ["10.0.1.99"], ["10.0.1.10", "192.0.2.1"], "remove"],
+  ["!=", ["10.0.1.10", "192.0.2.1"], ["10.0.1.99"], "add"],
+])("the undo for a set that a drop tests with %s keeps the unrelated members", (operator, old, now, verb) => {
+  const build = (addresses: string[]) =>
+    withAcls([["drop", `ip4.dst == 10.0.2.0/24 && ip4.src ${operator} $hosts`]])
+      .add("az2.nb", "Address_Set", { name: "hosts", addresses })
+      .add("az2.sb", "Address_Set", { name: "hosts", addresses });
+  expect(listUndos(build(now), build(old))).toEqual([`${verb} Address_Set UUID addresses 10.0.1.10`]);
+});
+
+test("a tenant keeps the explanation and the fix of its check, followed by the undo", () => {
+  const { router } = getTenantNames(1, 1);
+  const now = toState(buildTenantFixture(2).set("az1.nb", "Logical_Router", router, { enabled: false }));
+  const findFault = (options = {}) => computeStatus(now, options).transits.find(({ code }) => code);
+  const { code, text, fix = [] } = findFault() ?? {};
+  expect(findFault({ baseline: toState(buildTenantFixture(2)) })).toMatchObject({
+    code,
+    text,
+    fix: [...fix, { condition: "the change was a mistake" }],
+  });
+});
+
+test("a filter for all routes keeps the explanation of its warning, and gets an undo", () => {
+  const now = setRoutes(createDeploymentWithVms(), "drop").set("az1.nb", "Logical_Router_Port", "lr1-ts1", {
+    options: { "ic-route-deny-learn": "10.0.2.0/24" },
+  });
+  const [zone] = computeStatus(toState(now), { baseline: toState(createDeploymentWithVms()) }).zones;
+  expect(zone).toMatchObject({ state: "failed", code: "IC0508" });
+  expect(zone?.fix?.map(isUndoFix)).toEqual([false, false, true]);
 });

@@ -1,11 +1,13 @@
 import type { LossCause, PathLoss } from "#analysis/doctor/framework/baseline/comparison";
 import { isReportedGrade } from "#analysis/doctor/framework/baseline/comparison";
 import { listAttachmentPorts, listPathRouters } from "#analysis/doctor/framework/baseline/path-rows";
+import { describeValueChanges } from "#analysis/doctor/framework/baseline/value-changes";
 import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getRowKey } from "#analysis/doctor/framework/row-keys";
 import type { Finding, ReportedGrade } from "#analysis/fixes/finding";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
+import { undoFix } from "#analysis/fixes/undo";
 import { describeCause, describeLoss } from "#analysis/paths/descriptions";
 import type { PathGroup } from "#analysis/paths/paths";
 import { isFaultCause, listEndZones } from "#analysis/paths/paths";
@@ -102,7 +104,7 @@ export function reportLosses(
       .map((cause) => ({ loss, grade, cause, key: getFindingKey(deployment, loss, cause) }));
   });
   return [...groupByKeys(reasons, ({ key }) => [JSON.stringify(key)]).values()].flatMap((own) =>
-    own[0] ? toFinding(deployment, own[0], [...new Set(own.map(({ loss }) => loss))], options) : [],
+    own[0] ? toFinding(deployment, own[0], own, options) : [],
   );
 }
 
@@ -124,10 +126,15 @@ function getFindingKey(deployment: DeploymentState, loss: PathLoss, cause: LossC
 function toFinding(
   deployment: DeploymentState,
   { loss, grade, cause, key }: LossReason,
-  sets: readonly PathLoss[],
+  all: readonly LossReason[],
   { cutOffZones, since }: ReportOptions,
 ): Finding {
   const { changed } = cause;
+  const sets = [...new Set(all.map((reason) => reason.loss))];
+  // Each set of paths can depend on other values of the row.
+  const values = describeValueChanges(all.flatMap((reason) => reason.cause.changed?.values ?? []));
+  const undo = all.flatMap((reason) => reason.cause.changed?.undo ?? []);
+  const inspection = changed?.row ? [showRowFix(changed.zone, changed.row)] : [];
   const paths = summarizeBrokenPaths(sets, { isTotalLoss: false, trace: cause.trace ?? [] });
   const zone = changed
     ? changed.zone
@@ -137,7 +144,7 @@ function toFinding(
   const cutOff = zone !== null && isolated.includes(zone) ? [zone] : isolated;
   const location = zone === null || zone === (cause.zone ?? zone) ? "" : ` in ${zone}`;
   const reasons = [
-    ...(changed ? [changed.text + location] : []),
+    ...(changed ? [changed.text + location + (values && ` (${values})`)] : []),
     ...(changed && cause.cause === "no-path" ? [] : [describeCause(cause)]),
   ];
   // A path that has disappeared has no obstacle. Its remaining ports link it to the findings of other checks.
@@ -167,7 +174,7 @@ function toFinding(
     ...(causedBy.length > 0 && { causedBy }),
     fix: [
       ...(cause.trace ? [traceFix(cause.trace)] : []),
-      ...(changed?.row ? [showRowFix(changed.zone, changed.row)] : []),
+      ...(undo.length > 0 ? [undoFix(zone, undo)] : inspection),
     ],
   };
 }

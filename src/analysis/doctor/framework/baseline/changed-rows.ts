@@ -1,7 +1,8 @@
 /** Finds the row whose change explains a lost path. */
 
-import { isDeepStrictEqual } from "node:util";
 import type { AnyRow } from "ovsdb-client-ts";
+import type { NbWrite } from "#analysis/fixes/nb-writes";
+import { isControllerRow } from "#analysis/fixes/undo";
 import type { PathCause } from "#analysis/paths/paths";
 import { isFaultCause } from "#analysis/paths/paths";
 import type { ComparedStates } from "#analysis/reachability/index";
@@ -9,6 +10,8 @@ import { listMissingPorts } from "#analysis/reachability/index";
 import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { DecidingRow, RowRef } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
+import { formatPrefix } from "#core/net/prefix";
+import { parseVip } from "#core/net/vips";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -16,6 +19,7 @@ import { getTable } from "#deployment/state/deployment-state";
 import { getRowKey } from "../row-keys.ts";
 import type { AttachedPaths } from "./path-rows.ts";
 import {
+  createOverlapTest,
   createRef,
   listAclRows,
   listAttachmentPorts,
@@ -23,6 +27,8 @@ import {
   listRoutingRows,
   listUsedRouters,
 } from "./path-rows.ts";
+import type { ValueChange, ZoneVersions } from "./value-changes.ts";
+import { listValueChanges, restoreReferences } from "./value-changes.ts";
 
 /** A row that has changed since some paths worked. */
 export interface ChangedRow {
@@ -33,16 +39,18 @@ export interface ChangedRow {
   readonly key: readonly string[];
   /** @example "Transit_Switch ts1 was removed" */
   readonly text: string;
+  /** The changed values that can explain the loss, or all values of a row that was added or deleted. */
+  readonly values?: readonly ValueChange[];
+  /** The writes that undo the change. There are none if it cannot be undone in full. */
+  readonly undo?: readonly NbWrite[];
 }
 
-/**
- * The columns that are skipped when two versions of a row are compared. The first group does not affect
- * forwarding. The second group refers to child rows of a router or switch, which are compared separately.
- */
-const IGNORED_COLUMNS = new Set([
-  ...["_uuid", "name", "external_ids", "status", "up"],
-  ...["ports", "static_routes", "policies", "nat", "acls", "load_balancer"],
-]);
+/** Lost paths, one of their obstacles, and the states before and after the loss. */
+interface LossContext {
+  readonly states: ComparedStates;
+  readonly paths: AttachedPaths;
+  readonly cause: PathCause;
+}
 
 /** Returns undefined if no row that can explain the cause has changed. */
 export function findChangedRow(
@@ -52,25 +60,25 @@ export function findChangedRow(
 ): ChangedRow | undefined {
   const [before, after] = states;
   const { zone, row, text } = cause;
+  const loss = { states, paths, cause };
   // For a loss with the grade `removed`, the cause already names the removed row.
-  if (cause.cause === "no-path" && row) return { zone, key: getRowKey(before, zone, row), text };
+  if (cause.cause === "no-path" && row)
+    return { zone, key: getRowKey(before, zone, row), text, ...explainRemoval(loss, zone, row) };
   // The row of a filter can be in another zone than the router that lacks the route.
   const [own] =
     row?.database === "nb"
-      ? [...new Set([zone ?? "", ...after.loadedZones.keys()])].flatMap((name) =>
-          compareRow(states, name, row),
-        )
+      ? [...new Set([zone ?? "", ...after.loadedZones.keys()])].flatMap((name) => compareRow(loss, name, row))
       : [];
   // A missing route is reported on the router's row, although the reason is often another row, such as a
   // deleted route. A changed router is therefore only the fallback, unless the cause names one of its
   // options.
   if (own !== undefined && (row?.table !== "Logical_Router" || "option" in row)) return own;
-  const removed = findRemovedPort(after, paths);
+  const removed = findRemovedPort(loss);
   if (removed !== undefined) return removed;
   const changes = states
     .flatMap((state) => listCandidates(state, paths, cause))
     .flatMap(({ zone: name, row: candidate }) =>
-      compareRow(states, name, candidate).map((change) => ({
+      compareRow(loss, name, candidate).map((change) => ({
         change,
         rank: rankForMissingPath(candidate, change),
       })),
@@ -110,7 +118,9 @@ function listCandidates(deployment: DeploymentState, paths: AttachedPaths, obsta
 }
 
 /** Finds a transit switch or a port that the paths used, and that no longer exists. */
-function findRemovedPort(after: DeploymentState, { attachments }: AttachedPaths): ChangedRow | undefined {
+function findRemovedPort(loss: LossContext): ChangedRow | undefined {
+  const [, after] = loss.states;
+  const { attachments } = loss.paths;
   const isDeleted = (transit: string) =>
     after.isAvailable("icNb") && !after.ic.icNbIndexes.transitSwitchByName.has(transit);
   for (const { transit, ports } of attachments)
@@ -119,37 +129,85 @@ function findRemovedPort(after: DeploymentState, { attachments }: AttachedPaths)
   for (const attachment of attachments) {
     const { zone } = attachment;
     const [port] = listMissingPorts(after, attachment);
-    if (port)
-      return { zone, key: [zone, `port=${port.name}`], text: `${port.table} ${port.name} was removed` };
+    if (port === undefined) continue;
+    const text = `${port.table} ${port.name} was removed`;
+    return { zone, key: [zone, `port=${port.name}`], text, ...explainRemoval(loss, zone, port) };
   }
   return undefined;
+}
+
+/** Returns the old values of a deleted row, or the writes that return a detached row to its router. */
+function explainRemoval(loss: LossContext, zone: string | null, ref: RowRef): Partial<ChangedRow> {
+  const zones = findZoneVersions(loss, zone);
+  if (zones === undefined) return {};
+  const [old, now] = zones.map(({ rows }) => getTable(rows.nb, ref.table).get(ref.uuid));
+  return now
+    ? { undo: listUndoWrites(loss, zones, ref) }
+    : { values: listValueChanges(zones, ref.table, old, now) };
+}
+
+function findZoneVersions({ states }: LossContext, zone: string | null): ZoneVersions | undefined {
+  const [before, after] = states.map(({ loadedZones }) => loadedZones.get(zone));
+  return before && after && [before, after];
 }
 
 /**
  * Returns an empty list if the row has the same effect in both states, even if it was recreated, or if the zone was read
  * in only one of them.
  */
-function compareRow(states: ComparedStates, zone: string, ref: DecidingRow): ChangedRow[] {
-  const sides = states.flatMap((state) => {
+function compareRow(loss: LossContext, zone: string, ref: DecidingRow): ChangedRow[] {
+  const zones = findZoneVersions(loss, zone);
+  const sides = loss.states.flatMap((state) => {
     const loaded = state.loadedZones.get(zone);
     return loaded ? { state, loaded, row: getTable(loaded.rows.nb, ref.table).get(ref.uuid) } : [];
   });
   const holder = sides.findLast(({ row }) => row !== undefined);
-  if (sides.length < states.length || holder === undefined) return [];
+  if (zones === undefined || holder === undefined) return [];
   const key = getRowKey(holder.state, zone, ref);
   const [old, now] = sides.map(
     ({ state, loaded, row }) => row ?? indexByNaturalKey(state, loaded, ref.table).get(JSON.stringify(key)),
   );
-  if (isDeepStrictEqual(old && listSettings(old, ref), now && listSettings(now, ref))) return [];
+  const all = listValueChanges(zones, ref.table, old, now);
+  const changes = old && now && selectRelated(loss, ref, all);
+  if (changes?.length === 0) return [];
   const change = old === undefined ? "added" : now === undefined ? "removed" : "changed";
-  const text = `${ref.table} ${ref.name} was ${change}`;
-  return [{ zone, key, text, ...(now && { row: createRef(ref.table, now._uuid, ref.name) }) }];
+  const match = holder.row?.match;
+  const isNamedByMatch = typeof match === "string" && match !== "" && ref.name.endsWith(match);
+  const text = `${ref.table} ${isNamedByMatch ? JSON.stringify(match) : ref.name} was ${change}`;
+  const values = changes ?? all.filter(({ label }) => label !== "match" || !isNamedByMatch);
+  const row = now && createRef(ref.table, now._uuid, ref.name);
+  return [{ zone, key, text, values, ...(row && { row, undo: listUndoWrites(loss, zones, row, changes) }) }];
 }
 
-/** Returns the option that decides about the traffic, or else all columns that can. */
-function listSettings(row: AnyRow, { option }: DecidingRow): unknown[] {
-  if (option !== undefined && row.options instanceof Map) return [row.options.get(option)];
-  return Object.entries(row).filter(([column]) => !IGNORED_COLUMNS.has(column));
+/** Omits the changes of a row that are known to concern other traffic, so that an undo keeps them. */
+function selectRelated({ states, paths, cause }: LossContext, ref: DecidingRow, changes: ValueChange[]) {
+  if (ref.option !== undefined) return changes.filter(({ key }) => key === ref.option);
+  const overlaps = createOverlapTest(paths);
+  if (ref.table === "Load_Balancer")
+    return prefer(changes, ({ key }) => {
+      const vip = parseVip(key);
+      return vip === null || overlaps(formatPrefix(vip));
+    });
+  if (ref.table !== "Address_Set") return changes;
+  // A new member stops traffic if the obstacle matches the members. Otherwise, the set lists the permitted addresses.
+  const nb = states[1].loadedZones.get(cause.zone)?.view.nb;
+  const rule = nb?.ACL.get(cause.row?.uuid) ?? nb?.Logical_Router_Policy.get(cause.row?.uuid);
+  const isDenyList = rule?.match.match(/(?<===[^=&|]*\$)[\w.]+/g)?.includes(ref.name);
+  const members = prefer(changes, ({ key }) => overlaps(key));
+  return prefer(members, ({ undo }) => undo?.verb === (isDenyList ? "remove" : "add"));
+}
+
+/** @param changes undefined if the row itself was added, or was detached from its router */
+function listUndoWrites(loss: LossContext, zones: ZoneVersions, ref: RowRef, changes?: ValueChange[]) {
+  if (zones.some(({ view }) => isControllerRow(view, ref))) return [];
+  if (changes) return changes.every(({ undo }) => undo) ? changes.flatMap(({ undo }) => undo ?? []) : [];
+  const routers = listUsedRouters(loss.states[1], loss.paths).map(({ router }) => router._uuid);
+  return prefer(restoreReferences(zones, ref.table, ref.uuid), ({ record }) => routers.includes(record));
+}
+
+/** Returns the items that pass a test, or all items if none does. */
+function prefer<T>(items: T[], test: (item: T) => boolean): T[] {
+  return items.some(test) ? items.filter(test) : items;
 }
 
 const getNaturalKeyIndexes = memoizeByIdentity((_: LoadedZone) => new Map<string, Map<string, AnyRow>>());

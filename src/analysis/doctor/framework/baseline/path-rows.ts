@@ -113,7 +113,8 @@ function listAddressSetRefs(view: ZoneView, match: string): RowRef[] {
   return listNamedAddressSets(view, match).map(({ _uuid, name }) => createRef("Address_Set", _uuid, name));
 }
 
-function createOverlapTest({ sources, destinations }: PathSet): (text: string) => boolean {
+/** Returns a test for the addresses and prefixes that overlap an end of the paths. */
+export function createOverlapTest({ sources, destinations }: PathSet): (text: string) => boolean {
   const networks = [...sources, ...destinations].flatMap(({ prefix }) => parsePrefix(prefix) ?? []);
   return (text) => {
     const prefix = parseRoutePrefix(text);

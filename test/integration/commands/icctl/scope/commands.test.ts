@@ -2,11 +2,11 @@
 
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { asLiveResult } from "#test/harness/programs/source-option";
 import { joinCtlCommands } from "#sandbox/command-line";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { asLiveResult } from "#test/harness/programs/source-option";
 import { waitUntil } from "#test/harness/wait";
 import { PUBLIC_NETWORK_COMMANDS } from "./tenant-changes.ts";
 

@@ -3,7 +3,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { asLiveResult, omitSourceOption } from "#test/harness/programs/source-option";
 import { startProxy } from "#client/test/fixtures/proxy";
 import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
@@ -20,6 +19,7 @@ import {
   runOvnIc,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
+import { asLiveResult, omitSourceOption } from "#test/harness/programs/source-option";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { buildUnattachedTenants } from "#test/harness/zones/unattached-tenants";

@@ -3,13 +3,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { omitSourceOption } from "#test/harness/programs/source-option";
 import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
 import { createTenants } from "#sandbox/tenants";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { omitSourceOption } from "#test/harness/programs/source-option";
 import { waitForControllers } from "#test/integration/docs/wait-for-controllers";
 
 const getSandbox = shareTenants({ tenants: 1 });
