@@ -13,10 +13,10 @@ import { isLoaded } from "#deployment/state/deployment-state";
 import type { FindingSubject } from "../fixes/finding.ts";
 import {
   chassisSettingFix,
+  completeSyncFixes,
   deleteMacBindingFixes,
   getChassisHost,
   nbctlFix,
-  completeSyncFixes,
   recomputeNorthdFix,
   restartNorthdFix,
   showChassisSettingsFix,

@@ -232,8 +232,8 @@ function isSyncOnceFix({ argv }: Fix): boolean {
 }
 
 /**
- * Completes each `syncOnceFix` so that it runs as printed. The command is omitted if IC-NB was not read, because the
- * deployment may have no controller. It is replaced if a daemon holds the zone lock.
+ * Completes each `syncOnceFix` so that it runs as printed. The command is omitted if IC-NB was not read: a CMS can
+ * build transit switches itself, and a controller would delete them. It is replaced if a daemon holds the zone lock.
  */
 export function completeSyncFixes(deployment: DeploymentState, fixes: readonly Fix[]): Fix[] {
   return fixes.flatMap((fix) => {

@@ -1,13 +1,17 @@
 /** Turns the losses of a `PathMemory` into findings and states. */
 
+import type { FaultId } from "#core/model/diagnostics/faults";
+import { getFaultId } from "#core/model/diagnostics/faults";
 import type { Steps } from "#core/util/steps";
 import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findCutOffZones, pathLost, reportLosses } from "../doctor/checks/routes/path-lost.ts";
+import type { LossCause } from "../doctor/framework/baseline/comparison.ts";
 import { listSummarizedPaths } from "../doctor/framework/broken-paths.ts";
 import { toProblem } from "../doctor/framework/problem.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import { createPathMatcher } from "../doctor/problem-tracker.ts";
+import { isFaultCause } from "../paths/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
 import { mergeHealth, summarizeHealth } from "./health-summary.ts";
 import type { SharedInputs } from "./shared-inputs.ts";
@@ -38,13 +42,15 @@ export class LossHealth {
     const groups = current?.paths.flatMap((domain) => domain.groups);
     const cutOffZones = groups ? findCutOffZones(deployment, lost, groups) : [];
     const warnings = current?.problems.filter(({ severity, paths }) => severity === "warning" && paths) ?? [];
+    const reported = new Set(current?.problems.flatMap(({ faults = [] }) => faults));
     const key = JSON.stringify([
+      [...reported],
       inputs.key,
       cutOffZones,
       warnings.map(({ id, paths }) => [id, paths?.count]),
     ]);
     if (this.#last?.lost === lost && this.#last.key === key) return this.#last.health;
-    const problems = listLossProblems(deployment, lost, cutOffZones, warnings);
+    const problems = listLossProblems(deployment, lost, reported, cutOffZones, warnings);
     const report = { problems, checks: [], skipped: [], peers: [], paths: null };
     const observation = {
       report,
@@ -65,14 +71,19 @@ export class LossHealth {
 function listLossProblems(
   deployment: DeploymentState,
   lost: readonly LostPaths[],
+  reported: ReadonlySet<FaultId>,
   cutOffZones: readonly string[],
   warnings: readonly DoctorProblem[],
 ): DoctorProblem[] {
   // A broken path already has a finding. The loss raises a warning to an error, as with a baseline, but must
-  // neither repeat an error nor undo a mute.
+  // not override a mute.
   const hasWarning = createPathMatcher(warnings.flatMap(({ paths }) => listSummarizedPaths(paths)));
+  // A loss that names a change is listed under the finding for its fault, to which it adds the values and the undo.
+  const isShown = (cause: LossCause) =>
+    cause.verdict !== "broken" ||
+    (cause.changed !== undefined && isFaultCause(cause) && reported.has(getFaultId(cause)));
   const unreported = lost.map((loss) =>
-    hasWarning(loss) ? loss : { ...loss, causes: loss.causes.filter(({ verdict }) => verdict !== "broken") },
+    hasWarning(loss) ? loss : { ...loss, causes: loss.causes.filter(isShown) },
   );
   return reportLosses(deployment, unreported, { cutOffZones, since: "" }).map((finding) => {
     const problem = toProblem(deployment, pathLost, finding);

@@ -46,7 +46,10 @@ describe("the short sample", () => {
 
   test("the suggested undo commands restore the lost flows", () => {
     // This incident also deletes routes, and no command recreates a deleted row.
-    const undone = recorded.filter(({ setting, recording }) => setting !== "incident.ipv4-only-zone" && recording.failedAfterSuggestion !== undefined);
+    const undone = recorded.filter(
+      ({ setting, recording }) =>
+        setting !== "incident.ipv4-only-zone" && recording.failedAfterSuggestion !== undefined,
+    );
     expect(undone.map(({ setting }) => setting)).toMatchInlineSnapshot(`
       [
         "nb.Logical_Router.policies",

@@ -320,7 +320,8 @@ test("a zone that stops learning routes is cut off, although an error reports it
 
 test("a path that breaks keeps its own finding, with the time of the loss", () => {
   const follower = followLoss(disablePort);
-  expect(follower.losses).toEqual([]);
+  expect(follower.losses).toEqual(["IC0655 az2"]);
+  expect(listFaults(follower)).toEqual(["ts1 failed IC0412"]);
   expect(buildMonitorTopology(follower.report).causes[0]).toMatchObject({ since: expect.any(String) });
 });
 
