@@ -76,14 +76,14 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
     if (compared !== null) print(`\n${formatOvnTraceComparison(found, compared, annotate)}`);
   }
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);
+  const leavesZones = found.verdict === "external" || found.verdict === "peer";
   const hasFindings =
-    (found.verdict !== "reachable" &&
-      found.verdict !== "external" &&
-      found.verdict !== "peer" &&
-      meetsFailThreshold("error", options.failOn)) ||
+    (found.verdict !== "reachable" && !leavesZones && meetsFailThreshold("error", options.failOn)) ||
     (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
-  const status = hasFindings ? EXIT_STATUS.findings : EXIT_STATUS.ok;
-  return reportUnreadableDatabases("trace", deployment.dumps, isUnknown ? EXIT_STATUS.unknown : status);
+  const status = isUnknown ? EXIT_STATUS.unknown : hasFindings ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+  const incompleteStatus = reportUnreadableDatabases("trace", deployment.dumps, status);
+  // If the packet leaves the zones that were read, an unread database may have the real target.
+  return leavesZones ? incompleteStatus : status;
 }
 
 /**

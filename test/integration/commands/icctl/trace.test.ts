@@ -121,7 +121,7 @@ test("accepts Neutron names, compares every leg with ovn-trace, and traces witho
 
   await sandbox.processes.get("ic-sb")?.stop();
   expect(await runOvnIc(sandbox, "trace", "vm1", "vm2")).toMatchObject({
-    status: 1,
+    status: 0,
     stdout: expect.stringContaining("and the reply returns."),
     stderr: expect.stringMatching(/^ovn-icctl trace: cannot read IC-SB: /),
   });
