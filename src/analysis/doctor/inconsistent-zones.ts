@@ -37,5 +37,5 @@ export function omitInconsistentZones(
   const { dumps, rows } = deployment;
   return inconsistent.size === 0
     ? deployment
-    : new DeploymentState(dumps, rows, new Set(inconsistent.keys()));
+    : new DeploymentState(dumps, rows, new Set(inconsistent.keys())).withOptionalIc();
 }

@@ -1,4 +1,3 @@
-import { isOffline } from "#core/connection/component-liveness";
 import { IC_DATABASES } from "#core/model/index";
 import type { CronJob } from "#core/model/liveness/cron-job";
 import { is } from "#core/util/arguments";
@@ -35,6 +34,7 @@ import { compareWithBaseline } from "./framework/baseline/comparison.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isDeploymentCheck } from "./framework/check.ts";
 import { completeExplainFix } from "./framework/explain-fix.ts";
+import { inferIcDatabases } from "./framework/inferred-ic.ts";
 import { assessPaths } from "./framework/path-assessment.ts";
 import { referToPeer } from "./framework/peer-contact.ts";
 import type { OverdueChanges } from "./framework/pending-changes.ts";
@@ -47,7 +47,7 @@ import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
 import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 import { findInconsistentZones, omitInconsistentZones } from "./inconsistent-zones.ts";
 import * as registry from "./registry.ts";
-import { describeIcOutage, isUnreachable } from "./shared/zone-liveness.ts";
+import { describeIcOutage, isReadFromFiles } from "./shared/zone-liveness.ts";
 import { listDuplicateNamePairs } from "./shared/zones.ts";
 import type { SkippedChecks } from "./skipped-checks.ts";
 import {
@@ -143,15 +143,13 @@ export function inspectDeployment(...args: Parameters<typeof inspectInSteps>): I
 
 /** Like `inspectDeployment`. It yields between the checks, the zones, the paths and the assertions. */
 export function* inspectInSteps(
-  rawDeployment: DeploymentState,
+  state: DeploymentState,
   checks: readonly DoctorCheck[],
   { verbose, withoutPaths, baseline, overdue, dryRuns = new ZoneDryRuns() }: InspectOptions,
 ): Steps<Inspection> {
+  const rawDeployment = state.withOptionalIc();
   const inconsistent = findInconsistentZones(rawDeployment);
-  const consistent = omitIgnoredOptions(omitInconsistentZones(rawDeployment, inconsistent));
-  // During an outage of an IC database, that outage must be repaired first, and the zones are not evaluated.
-  const hasIcOutage = IC_DATABASES.some((name) => isUnreachable(rawDeployment, name));
-  const deployment = hasIcOutage ? consistent : consistent.withOptionalIc();
+  const deployment = omitIgnoredOptions(omitInconsistentZones(rawDeployment, inconsistent));
   const found = new Map<string, Detection>();
   const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
     for (const finding of findings) {
@@ -182,21 +180,18 @@ export function* inspectInSteps(
   const peers = listPeerZones(deployment);
   function* runCheck(check: DoctorCheck, comparison: BaselineComparison | undefined): Steps<void> {
     reportProgress();
-    const away = findUnreachableIcDatabase(
-      deployment,
-      isDeploymentCheck(check) ? check.requires : IC_DATABASES,
-    );
-    if (away !== undefined && (hasIcOutage || !check.worksWithoutIc))
-      skip(check, null, describeUnreachable(away), true);
+    const { requires = IC_DATABASES } = check;
+    const away = requires === "inferred-ic" ? undefined : findUnreachableIcDatabase(deployment, requires);
+    const input = requires === "inferred-ic" ? inferIcDatabases(deployment) : deployment;
+    if (away !== undefined) skip(check, null, describeUnreachable(away), true);
     else if (check.needsAllDomains === true && deployment.scope !== null)
       skip(check, null, SCOPE_REASON, false);
     else if (isDeploymentCheck(check)) {
       const reason = check.skipReason?.(deployment) ?? null;
-      const state = check.worksWithoutIc ? deployment : consistent;
-      if (reason === null) collect(check, check.find(state, rawDeployment, comparison));
+      if (reason === null) collect(check, check.find(input, rawDeployment, comparison));
       else skip(check, null, reason, false);
     } else
-      for (const zone of deployment.zones.values()) {
+      for (const zone of input.zones.values()) {
         yield;
         const inconsistency = inconsistent.get(zone.name);
         if (inconsistency !== undefined) skip(check, zone.name, inconsistency, true);
@@ -207,7 +202,7 @@ export function* inspectInSteps(
           else
             collect(
               check,
-              check.findIn(zone, getZonePlan(zone), deployment, check),
+              check.findIn(zone, getZonePlan(zone), input, check),
               canMakeProgress(deployment, zone, check.awaits),
             );
         } else {
@@ -217,13 +212,13 @@ export function* inspectInSteps(
       }
     yield;
   }
-  const hasPaths = !withoutPaths && !hasIcOutage;
+  const hasPaths = !withoutPaths;
   function* inspect(): Steps<Inspection> {
     // A check that needs the paths would otherwise trace all of them in one step.
     if (hasPaths) yield* analyzeReachabilityInSteps(deployment);
     const comparison =
       hasPaths && baseline
-        ? yield* compareWithBaseline(omitIgnoredOptions(baseline).withOptionalIc(), deployment)
+        ? yield* compareWithBaseline(omitIgnoredOptions(baseline.withOptionalIc()), deployment)
         : undefined;
     for (const check of hasPaths ? DOCTOR_CHECKS : checks) yield* runCheck(check, comparison);
     const sorted = [...found.values()].sort((left, right) => compareProblems(left.problem, right.problem));
@@ -232,8 +227,7 @@ export function* inspectInSteps(
       : { detections: sorted, groups: [], pathsByProblem: new Map() };
     yield;
     const reportsPaths = hasPaths && selected.has(registry.brokenPath.code);
-    const hasAllZones = () =>
-      deployment.isAvailable("icSb") && analyzeReachability(deployment).unreadZones.length === 0;
+    const hasAllZones = () => deployment.hasIc && analyzeReachability(deployment).unreadZones.length === 0;
     const canCount = reportsPaths && (groups.length > 0 || hasAllZones());
     const assertions = hasPaths ? yield* evaluateAssertionsInSteps(deployment) : [];
     const icImpact = describeIcOutage(deployment);
@@ -301,8 +295,7 @@ function completeProblem(
 
 /** Returns the clauses that qualify a change that has not propagated, if the state comes from database files. */
 function describeLimitsOfFiles(deployment: DeploymentState, { problem, pending }: Detection): string {
-  const controller = deployment.zones.get(problem.zone)?.liveness.controller;
-  if (controller === undefined || !isOffline(controller)) return "";
+  if (!isReadFromFiles(deployment.zones.get(problem.zone))) return "";
   const timing = "; the files may have been copied at different times";
   if (!deployment.isAvailable("icSb") && getCheck(problem.code).awaits === "controller")
     return `${timing}, and only IC-SB shows which zone is out of date`;

@@ -208,7 +208,7 @@ function explainInDomains(
     const written = selected.length === 0 ? allPrefixes : undefined;
     const networks = createLazyNetworks(domain, written);
     // The rules would reject every route if they were evaluated against an IC database that was not read.
-    const hasIc = deployment.isAvailable("icNb") && deployment.isAvailable("icSb");
+    const { hasIc } = deployment;
     const zones = [...deployment.zones.values()].filter((zone) => hasIc || !isLoaded(zone));
     const { network, offers } = getOrCreate(getOfferCache(domain), text, () => {
       const network = resolveQueryNetwork(networks, text);

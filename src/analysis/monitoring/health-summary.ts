@@ -13,7 +13,7 @@ import { createPathMatcher } from "../doctor/problem-tracker.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
 import type { PathCounts } from "../paths/summary.ts";
-import { countByVerdict } from "../paths/summary.ts";
+import { countAllPaths, countByVerdict } from "../paths/summary.ts";
 import { attributeProblems } from "../status/attribution.ts";
 import type { ListedTransitPort } from "../status/gateways.ts";
 import { listGatewaysInSteps } from "../status/gateways.ts";
@@ -27,6 +27,7 @@ import {
   listUsedZones,
   SHOWN_STATES,
 } from "../status/status.ts";
+import { PathDivider } from "./path-divider.ts";
 
 interface TenantSummary extends TenantStatus {
   /** The zones on which the state depends. */
@@ -127,18 +128,34 @@ export function* summarizeHealth(
   };
 }
 
-/** Keeps the objects of a summary whose evidence is no longer valid, and makes their states unknown. */
-export function toUnknownHealth({ tenants, paths, ports }: HealthSummary): HealthSummary {
-  return {
+/**
+ * Like `mergeHealth`, but also keeps the objects of summaries whose evidence is no longer valid, with unknown states.
+ * For example, only such a summary has the paths to peers while IC-SB is down.
+ */
+export function mergeWithOutdated(
+  current: readonly HealthSummary[],
+  outdated: readonly HealthSummary[],
+): HealthSummary {
+  const { tenants, ports, paths } = mergeHealth(outdated);
+  const unknown: HealthSummary = {
     ...mergeHealth([]),
     tenants: tenants.filter(({ kind }) => kind !== "router").map(toUnknownTenant),
-    paths: paths.map(({ transit, counts, groups }) => ({
-      transit,
-      counts: { ...countByVerdict([]), unknown: Object.values(counts).reduce((a, b) => a + b) },
-      groups: groups.map((group) => ({ ...group, verdict: "unknown", causes: [], crossings: [] })),
-    })),
     ports: ports.map((port) => ({ ...port, state: "unknown" })),
   };
+  const merged = mergeHealth([...current, unknown]);
+  const byTransit = new Map(merged.paths.map((own) => [own.transit, own]));
+  for (const { transit, groups: earlier } of paths) {
+    const { groups = [], counts = countByVerdict([]) } = byTransit.get(transit) ?? {};
+    const evaluated = new PathDivider(groups);
+    const missing = earlier.flatMap((group) =>
+      evaluated
+        .subtract(group)
+        .map((set): PathGroup => ({ ...group, ...set, verdict: "unknown", causes: [], crossings: [] })),
+    );
+    const total = { ...counts, unknown: counts.unknown + countAllPaths(missing) };
+    byTransit.set(transit, { transit, counts: total, groups: [...groups, ...missing] });
+  }
+  return { ...merged, paths: [...byTransit.values()] };
 }
 
 function toUnknownTenant({ kind, name, transit, tag = null, zones }: TenantSummary): TenantSummary {

@@ -11,7 +11,7 @@ import type { Mute } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";
 import type { EvaluationUnit } from "./evaluation-unit.ts";
 import type { HealthSummary } from "./health-summary.ts";
-import { mergeHealth, toUnknownHealth } from "./health-summary.ts";
+import { mergeHealth, mergeWithOutdated } from "./health-summary.ts";
 import { LossHealth } from "./loss-health.ts";
 import { PathMemory } from "./path-memory.ts";
 import type { DomainSeeds } from "./shard.ts";
@@ -84,13 +84,13 @@ export class IncrementalHealth {
   }
 
   #mergeShards(): HealthSummary {
-    this.#merged ??= mergeHealth(
-      [...this.#shards, this.#remainder].flatMap((shard) => {
-        if (shard?.result == null) return [];
-        const { health, inputs } = shard.result;
-        return inputs.readable === this.#inputs?.readable ? health : toUnknownHealth(health);
-      }),
-    );
+    if (this.#merged !== null) return this.#merged;
+    const results = this.#listShards().flatMap(({ result }) => result ?? []);
+    const select = (isCurrent: boolean) =>
+      results.flatMap(({ health, inputs }) =>
+        (inputs.readable === this.#inputs?.readable) === isCurrent ? health : [],
+      );
+    this.#merged = mergeWithOutdated(select(true), select(false));
     return this.#merged;
   }
 
@@ -174,9 +174,14 @@ export class IncrementalHealth {
     if (this.#needsAssignment) this.#assign(deployment);
     for (const unit of this.#listUnits()) if (!this.#isOutdated(unit)) unit.currentAt = now;
     const merged = this.#mergeShards();
-    yield* this.#memory.update(this.#shards, now);
-    const lost = this.#mode === "without-ic" ? [] : this.#memory.lost;
-    const losses = yield* this.#losses.summarize(deployment, lost, this.isComplete ? merged : null, inputs);
+    yield* this.#memory.update(this.#listShards(), now);
+    const current = this.isComplete ? merged : null;
+    const losses = yield* this.#losses.summarize(
+      deployment.withOptionalIc(),
+      this.#memory.lost,
+      current,
+      inputs,
+    );
     this.#withLosses = losses && mergeHealth([merged, losses]);
   }
 
@@ -202,15 +207,18 @@ export class IncrementalHealth {
     this.#representative = null;
   }
 
-  #listActive(): Shard[] {
-    // Without an IC database, the shards only preserve the names of the objects whose state is unknown.
-    const shards = this.#mode === "without-ic" ? [] : this.#shards;
+  #listShards(shards = this.#shards): Shard[] {
     return this.#remainder === null ? shards : [...shards, this.#remainder];
   }
 
-  /** Lists the active shards, and the baselines that can be compared now. */
+  #listActive(): Shard[] {
+    // Without an IC database, the other shards keep their last results. These name the objects whose state is
+    // unknown, and are compared with the first results after the outage.
+    return this.#listShards(this.#mode === "without-ic" ? [] : this.#shards);
+  }
+
   #listUnits(): EvaluationUnit[] {
-    return [...this.#listActive(), ...(this.#mode === "without-ic" ? [] : this.#memory.baselines)];
+    return [...this.#listActive(), ...this.#memory.baselines];
   }
 
   #isCounting(unit: EvaluationUnit): boolean {
@@ -260,7 +268,7 @@ export class IncrementalHealth {
   }
 
   #selectMode(deployment: DeploymentState, seeds: DomainSeeds) {
-    if (!deployment.isAvailable("icNb") || !deployment.isAvailable("icSb")) return "without-ic";
+    if (!deployment.hasIc) return "without-ic";
     // A change of the mode discards the results, so a deployment that shrinks stays sharded.
     const isLarge = countSeeds(seeds) >= (this.#mode === "sharded" ? 1 : this.#minSeedsToShard);
     return isLarge && !exceedsSharedLimit(deployment) ? "sharded" : "whole";

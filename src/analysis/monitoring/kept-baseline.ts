@@ -33,8 +33,8 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
 
   protected override *analyze({ deployment }: EvaluationInput): Steps<Losses> {
     const { losses } = yield* compareWithBaseline(
-      omitIgnoredOptions(this.#saved.restore()),
-      omitIgnoredOptions(omitInconsistentZones(deployment)),
+      omitIgnoredOptions(this.#saved.restore().withOptionalIc()),
+      omitIgnoredOptions(omitInconsistentZones(deployment.withOptionalIc())),
     );
     return { losses };
   }

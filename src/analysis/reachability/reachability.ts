@@ -119,7 +119,7 @@ export function* compareReachabilityInSteps(
   before: DeploymentState,
   after: DeploymentState,
 ): Steps<ReachabilityChange[]> {
-  const prepare = (state: DeploymentState) => omitIgnoredOptions(state).withOptionalIc();
+  const prepare = (state: DeploymentState) => omitIgnoredOptions(state.withOptionalIc());
   const states = [prepare(omitRowsOfPeers(before, after)), prepare(after)] as const;
   return listChanges(states, yield* probePairs(states));
 }

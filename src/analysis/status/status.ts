@@ -196,7 +196,7 @@ export function deriveStatus(
 ): DeploymentStatus {
   const { icNb, icSb } = deployment.ic;
   const faults = problems.filter((problem) => getProblemState(problem) !== "healthy");
-  const attributed = attributeProblems(deployment, faults, unscoped);
+  const attributed = attributeProblems(deployment.withOptionalIc(), faults, unscoped.withOptionalIc());
   const breaking = groupByKeys(attributed, ({ problem, isTenantFault }) =>
     isTenantFault ? [] : (problem.paths?.zones ?? []),
   );

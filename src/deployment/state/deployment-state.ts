@@ -139,6 +139,9 @@ export class DeploymentState {
   readonly zones: ZonesByName<ZoneState>;
   /** The zones of kind `loaded`, in the same order. */
   readonly loadedZones: ZonesByName<LoadedZone>;
+  readonly #excludedZones: ReadonlySet<string>;
+  readonly #requiresIc: boolean;
+  #withOptionalIc: DeploymentState | undefined;
 
   /** @throws ProtocolError or SchemaError if a dump does not match the schema of its database. */
   constructor(dumps: DeploymentDumps);
@@ -162,6 +165,8 @@ export class DeploymentState {
   ) {
     this.dumps = filterDeploymentDumps(dumps, NO_TABLES);
     this.rows = rows;
+    this.#excludedZones = excludedZones;
+    this.#requiresIc = requiresIc;
     this.ic = new ZoneView({
       icNb: rows.icNb,
       icSb: rows.icSb,
@@ -178,8 +183,20 @@ export class DeploymentState {
    * reports a row as missing.
    */
   withOptionalIc(): DeploymentState {
-    const isComplete = this.isAvailable("icNb") && this.isAvailable("icSb");
-    return isComplete ? this : new DeploymentState(this.dumps, this.rows, new Set(), false);
+    if (this.hasIc || !this.#requiresIc) return this;
+    // The analyses cache their results by state, so all callers must get the same one.
+    this.#withOptionalIc ??= new DeploymentState(this.dumps, this.rows, this.#excludedZones, false);
+    return this.#withOptionalIc;
+  }
+
+  /** @internal Returns a state with other rows for some databases. The same zones are `loaded`. */
+  withRows(rows: Partial<DeploymentRows>): DeploymentState {
+    return new DeploymentState(this.dumps, { ...this.rows, ...rows }, this.#excludedZones, this.#requiresIc);
+  }
+
+  /** @internal Whether both IC databases were read. */
+  get hasIc(): boolean {
+    return this.isAvailable("icNb") && this.isAvailable("icSb");
   }
 
   /** The routing domains to which the state is restricted; null if it contains the whole deployment. */

@@ -7,8 +7,7 @@ import type { OptionRef } from "#core/model/index";
 import { memoizeByIdentity, nbGlobalRef, routerPortRef, routerRef, SCHEMAS } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { detectController, supportsOption } from "./controller-release.ts";
-import type { DeploymentRows, LoadedZone } from "./deployment-state.ts";
-import { DeploymentState } from "./deployment-state.ts";
+import type { DeploymentRows, DeploymentState, LoadedZone } from "./deployment-state.ts";
 
 /** @internal Lists the rows of a zone that can have interconnection options. */
 export function listOptionRows({ view }: LoadedZone) {
@@ -40,9 +39,8 @@ export const omitIgnoredOptions = memoizeByIdentity((deployment: DeploymentState
     if (ignored.length > 0)
       zones[deployment.getConfigIndex(name)] = { ...rows, nb: removeOptions(rows.nb, ignored) };
   }
-  const excluded = new Set([...deployment.zones.keys()].filter((name) => !deployment.loadedZones.has(name)));
   const isSame = zones.every((rows, i) => rows === deployment.rows.zones[i]);
-  return isSame ? deployment : new DeploymentState(deployment.dumps, { ...deployment.rows, zones }, excluded);
+  return isSame ? deployment : deployment.withRows({ zones });
 });
 
 type NbRows = DeploymentRows["zones"][number]["nb"];

@@ -1,8 +1,8 @@
 // A set of database files can lack any database. That must limit the findings, and never add one.
 
 import { expect, test } from "vitest";
-import type { DoctorReport } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import type { DoctorProblem, DoctorReport } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, getCheck, runChecks } from "#analysis/doctor/index";
 import { createAbsentDatabase } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -23,9 +23,31 @@ function listPartialSets(dumps: DeploymentDumps): Record<string, DeploymentDumps
   };
 }
 
+const countBroken = ({ paths }: DoctorReport) => (paths ? paths.broken + paths["partly-broken"] : 0);
 const hasError = ({ problems }: DoctorReport) => problems.some(({ severity }) => severity === "error");
 
-test.each(CASES)("absent IC databases add no error and no loss to $code (case %$)", ({ mutate }) => {
+/** Requires that a partial report has no new finding, and that the check `code` either has its findings or is skipped. */
+function compareFindings(name: string, code: string, partial: DoctorReport, complete: DoctorReport): void {
+  // An outdated IC-SB has other routes than those that follow from the zones' NB.
+  const isOutdated = complete.problems.some((problem) => ["IC0206", "IC0703"].includes(problem.code));
+  const listMissing = ({ problems }: DoctorReport, other: DoctorReport) =>
+    problems
+      .filter(({ id }) => !other.problems.some((problem) => problem.id === id))
+      .filter((problem) => !other.skipped.some(({ checks }) => checks.includes(problem.code)))
+      .filter((problem) => !isOutdated || getCheck(problem.code).requires !== "inferred-ic");
+  const describe = ({ id, text }: DoctorProblem) => `${id}: ${text}`;
+  // If the check for its cause is skipped, a broken path is reported at its obstacle.
+  const added = listMissing(partial, complete).filter(
+    ({ paths }) => !paths || countBroken(partial) > countBroken(complete),
+  );
+  expect.soft(added.map(describe), `added ${name}`).toEqual([]);
+  // Without IC-SB, a port without gateway chassis works for as long as the other zones have a chassis for it.
+  if (code === "IC0403" && isOutdated) return;
+  const hidden = listMissing(complete, partial).filter((problem) => problem.code === code);
+  expect.soft(hidden.map(describe), `hidden ${name}`).toEqual([]);
+}
+
+test.each(CASES)("absent IC databases add no finding and no loss to $code (case %$)", ({ code, mutate }) => {
   let fixture = new DeploymentFixture();
   mutate(fixture);
   // Only networks with a switch have paths. Some cases add the VMs themselves.
@@ -34,13 +56,15 @@ test.each(CASES)("absent IC databases add no error and no loss to $code (case %$
     mutate(fixture);
   }
   const complete = new DeploymentState(fixture.dumps);
-  const isFailed = hasError(runChecks(complete, DOCTOR_CHECKS));
+  const expected = runChecks(complete, DOCTOR_CHECKS);
+  const isFailed = hasError(expected);
   for (const [name, dumps] of Object.entries(listPartialSets(fixture.dumps))) {
     const partial = new DeploymentState(dumps);
     const reports = [
       runChecks(partial, DOCTOR_CHECKS, { baseline: complete }),
       runChecks(complete, DOCTOR_CHECKS, { baseline: partial }),
-    ];
+    ] as const;
+    if (dumps.zones.length === complete.dumps.zones.length) compareFindings(name, code, reports[0], expected);
     const added = reports
       .flatMap(({ problems }) => problems)
       .filter(({ severity, grade }) => !isFailed && (severity === "error" || grade !== undefined));

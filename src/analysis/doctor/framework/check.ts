@@ -96,8 +96,13 @@ export interface CheckMetadata {
    * finding keeps its severity. Only a `ZoneCheck` may set this field.
    */
   readonly awaits?: "controller" | "northd" | "gateways";
-  /** Whether the check also runs on database files that lack an IC database, which then appears empty. */
-  readonly worksWithoutIc?: true;
+  /**
+   * The IC databases without which the check is skipped. Default: both. Any other one appears empty if it was not read.
+   *
+   * With `inferred-ic`, the check always runs, on the result of `inferIcDatabases`. It must then report only rows of the
+   * zones, and must not conclude that no other zone has a port or route.
+   */
+  readonly requires?: readonly ("icNb" | "icSb")[] | "inferred-ic";
   /** Whether the check needs the rows of all routing domains. It is skipped if only some domains are selected. */
   readonly needsAllDomains?: true;
 }
@@ -139,8 +144,6 @@ interface ChangeRules {
 
 /** A check that runs once, on the IC databases and all loaded zones. */
 export interface DeploymentCheck extends CheckMetadata {
-  /** IC databases that the check needs. The check is skipped if any of them is unreachable. */
-  readonly requires: readonly ("icNb" | "icSb")[];
   /**
    * Returns a reason to skip the check, or null if the check should run. Use this function for conditions
    * that cannot be expressed in `requires`.

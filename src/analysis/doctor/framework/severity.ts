@@ -3,6 +3,7 @@
 import type { CronJob } from "#core/model/liveness/cron-job";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isReadFromFiles } from "../shared/zone-liveness.ts";
 import type { DoctorCheck } from "./check.ts";
 import { getAssertionKind } from "./check.ts";
 import type { Detection, DoctorProblem } from "./problem.ts";
@@ -22,7 +23,7 @@ export function assessProblem(
   const severity =
     !isOverdue && findAwaitedCronJob(deployment, check, detection) !== undefined
       ? "warning"
-      : decideSeverity(check, detection, isOverdue);
+      : decideSeverity(deployment, check, detection, isOverdue);
   const ofPaths = detection.pending.length > 0 ? "paths-waiting" : "paths-broken";
   const degrades = problem.paths === undefined ? declared : ofPaths;
   return { ...problem, severity, ...(severity === "warning" && degrades !== undefined && { degrades }) };
@@ -49,14 +50,23 @@ export function findAwaitedCronJob(
  * Returns the severity of a detected problem.
  *
  * - A change that is on its way keeps its declared severity, even if paths wait for it, until it is overdue.
+ *   In database files, it can be an error only if it breaks a path.
  * - Any other fault of the interconnection is an error if it is declared as one, or if it breaks a path.
  * - A tenant's intent is not known, so an error needs a violated assertion or a total loss.
  */
-function decideSeverity(check: DoctorCheck, { problem, pending }: Detection, isOverdue: boolean): Severity {
+function decideSeverity(
+  { zones }: DeploymentState,
+  check: DoctorCheck,
+  { problem, pending }: Detection,
+  isOverdue: boolean,
+): Severity {
   const { subject, severity, paths } = problem;
+  const belowError = severity === "error" ? "warning" : severity;
+  if (pending.length > 0 && paths === undefined && isReadFromFiles(zones.get(problem.zone)))
+    return belowError;
   if (pending.length > 0) return isOverdue && check.awaits !== "gateways" ? "error" : severity;
   if (subject === "interconnection" || getAssertionKind(check) !== undefined)
     return paths === undefined ? severity : "error";
   if (paths !== undefined) return paths.isTotalLoss ? "error" : "warning";
-  return severity === "error" ? "warning" : severity;
+  return belowError;
 }

@@ -40,11 +40,9 @@ interface ForeignIcDatabase {
 
 const RECREATED_ON_PURPOSE = "the IC database was recreated on purpose";
 
-export function detectForeignIcDatabases({
-  scope,
-  dumps,
-  loadedZones,
-}: DeploymentState): ForeignIcDatabase[] {
+export function detectForeignIcDatabases(deployment: DeploymentState): ForeignIcDatabase[] {
+  if (!deployment.hasIc) return [];
+  const { scope, dumps, loadedZones } = deployment;
   const remotes = { icNb: dumps.icNb.remote ?? "?", icSb: dumps.icSb.remote ?? "?" };
   // If a zone has not recorded the UUID of its IC-NB, `detectForeignIcNb` needs all transit switches. It is
   // therefore skipped if some may be outside the selected routing domains.

@@ -14,13 +14,18 @@ export function skipIfUnknown(component: string, liveness: ComponentLiveness): s
   return `${component} ${liveness.text}; ${liveness.hint}`;
 }
 
+/** Checks whether a zone's rows come from database files, which are copied at different times. */
+export function isReadFromFiles(zone: ZoneState | undefined): boolean {
+  return zone !== undefined && isOffline(zone.liveness.controller);
+}
+
 /** Returns whether an IC database is not working, so that no controller can apply changes. */
 export function hasFailedIcDatabase(deployment: DeploymentState): boolean {
   return IC_DATABASES.some((name) => getDatabaseLiveness(deployment, name).liveness.state === "not-working");
 }
 
 /** Checks whether an attempt to read an IC database has failed. */
-export function isUnreachable(deployment: DeploymentState, name: "icNb" | "icSb"): boolean {
+function isUnreachable(deployment: DeploymentState, name: "icNb" | "icSb"): boolean {
   return !deployment.isAvailable(name) && !isAbsentDatabase(deployment.dumps[name]);
 }
 
@@ -38,7 +43,7 @@ export function describeIcOutage(deployment: DeploymentState): string | undefine
   const subject =
     down.length > 1 ? "the IC databases are" : `${down.includes("icSb") ? "IC-SB" : "IC-NB"} is`;
   const failover = down.includes("icSb") ? "cannot" : "may be unable to";
-  return `While ${subject} down, existing traffic continues, but gateways ${failover} fail over.`;
+  return `While ${subject} down, changes do not propagate, and gateways ${failover} fail over.`;
 }
 
 /** Returns the zone's Availability_Zone row, or no row if the zone is not registered. */

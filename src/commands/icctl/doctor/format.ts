@@ -37,6 +37,7 @@ import {
   describeLossCounts,
   describePathCounts,
   describePeers,
+  describeUnknownPeers,
   describeUntested,
   summarizeUntested,
 } from "../shared/format/coverage.ts";
@@ -320,7 +321,7 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
   // Also show the path counts if an IC database is unreachable, because little else can be verified then.
   const showsPaths = paths !== null && (isClean || status.unreachable.length > 0);
   const verified = [
-    ...(showsPaths ? [describePathCounts(paths, selection)] : []),
+    ...(showsPaths ? [describePathCounts(paths, selection), ...describeUnknownPeers(status)] : []),
     ...(isClean ? describeAssertionCounts(assertions) : []),
   ];
   if (verbose === true)
@@ -353,7 +354,10 @@ function selectMostUrgent(problems: readonly DoctorProblem[]): DoctorProblem | u
 }
 
 function formatNextStep(diagnosis: DoctorReport, next: string, palette: TerminalPalette): string {
-  const worst = selectMostUrgent(diagnosis.problems);
+  // An IC database that is down must be repaired before the faults in the zones.
+  const isIcDown =
+    findServerHint(diagnosis.skipped.filter(({ zone, failed }) => failed && zone === null)) !== undefined;
+  const worst = selectMostUrgent(diagnosis.problems.filter(({ zone }) => !isIcDown || zone === null));
   if (worst?.contact !== undefined && worst.severity !== "info")
     return palette.heading(
       `${next}: send the message above to the operator of ${toPrintable(worst.contact.zone)}`,

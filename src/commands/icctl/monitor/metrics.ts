@@ -146,8 +146,7 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
   // A count of zero would claim that nothing is broken.
   const ifEvaluated = <T>(samples: T[]) => {
     const { deployment, health, analyzedAt } = read();
-    const hasIc = deployment.isAvailable("icNb") && deployment.isAvailable("icSb");
-    return analyzedAt.epoch > 0 && (hasIc || health.paths.length > 0) ? samples : [];
+    return analyzedAt.epoch > 0 && (deployment.hasIc || health.paths.length > 0) ? samples : [];
   };
   const listZones = () => [...read().deployment.zones.keys()];
   const canCountPaths = ({ deployment, health }: MonitorReport) =>

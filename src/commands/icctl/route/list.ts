@@ -108,7 +108,7 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     const zoneNames = [...new Set(databases.map(({ zone }) => zone ?? "IC databases"))];
     writeEscaped(2, `ovn-icctl route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
   }
-  if (!deployment.isAvailable("icSb") || !deployment.isAvailable("icNb")) return EXIT_STATUS.unknown;
+  if (!deployment.hasIc) return EXIT_STATUS.unknown;
   // A filtered route has only "info" severity, because most routes are filtered on purpose.
   return firstFiltered !== undefined && meetsFailThreshold("info", options.failOn)
     ? EXIT_STATUS.findings

@@ -34,6 +34,7 @@ import {
   describeLossCounts,
   describePathCounts,
   describePeers,
+  describeUnknownPeers,
   describeUntested,
   summarizeUntested,
 } from "../shared/format/coverage.ts";
@@ -105,8 +106,7 @@ function formatWithLimit(
   const faults = listTenantFaults(status);
   if (faults.length > 0) parts.push(formatTenantTable(faults, maxItems, palette));
   const peers = zones.flatMap(({ zone, mode }) => (mode === "peer" ? zone : []));
-  const isEvaluated = unreachable.every(isAbsentDatabase);
-  const probed = isEvaluated ? zones : [];
+  const probed = unreachable.every(isAbsentDatabase) ? zones : [];
   const atFault = toPrintable(formatNameList(otherZonesAtFault.toSorted(compareNatural)));
   const icText = toPrintable(Number.isFinite(maxItems) ? shortenText(ic.text) : ic.text);
   // The databases do not show whether tunnels work. Mention that only if the state is healthy, because a
@@ -117,7 +117,8 @@ function formatWithLimit(
     ...describeCronJobsAndDrains(zones, maxItems),
     ...(unreachable.length === 0 ? [`${icLabel}: ${icText}.`] : []),
     ...describeIcServers(ic),
-    ...(isEvaluated ? [describePathCounts(paths, selection)] : []),
+    describePathCounts(paths, selection),
+    ...describeUnknownPeers(status),
     ...describeLossCounts(status.losses),
     ...(atFault === "" ? [] : [`Paths are broken by a problem in ${atFault}; see ${doctor}.`]),
     ...describeAssertionCounts(status.assertions),

@@ -13,7 +13,7 @@ export {
   UNNAMED_ZONE_REASON,
 } from "./availability-zone/former-zone.ts";
 export { CONTROLLER_RULES, RECONCILERS } from "./registry.ts";
-export { listAdvertisablePrefixes } from "./routes/advertised-routes.ts";
+export { advertisedRouteReconciler, listAdvertisablePrefixes } from "./routes/advertised-routes.ts";
 export type { HeldRoute } from "./routes/held-routes.ts";
 export { listHeldRoutes } from "./routes/held-routes.ts";
 export { describeUnlearnedRoute, listLearningPorts } from "./routes/learned-routes.ts";

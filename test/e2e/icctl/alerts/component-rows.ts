@@ -48,7 +48,7 @@ const LOST_MEMBER: ComponentRow = {
 const LOST_SERVER: ComponentRow = {
   name: "the only IC-SB server killed",
   alert: "OvnIcDatabaseUnreadable",
-  panels: { "Broken paths": { broken: 0, unknown: 4 }, Zones: { az1: 3, az2: 3 } },
+  panels: { "Broken paths": { broken: 0, unknown: 0 }, Zones: { az1: 3, az2: 3 } },
   inject: killIcSbServer,
 };
 

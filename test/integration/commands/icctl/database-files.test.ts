@@ -85,6 +85,11 @@ test("an NB that was copied later shows a pending change, and the finding names 
   expect((await run(`doctor -v --from ${backups}`)).stdout).toMatch(
     /10\.99\.0\.0\/16.*copied at different times/,
   );
+  await nbctl("az1", "lr-route-del", "lr1", "10.99.0.0/16", "--", "ls-add", "new");
+  copyFileSync(join(await backUp(sandbox, ["az1/nb"]), "az1/nb"), join(backups, "az1/nb"));
+  expect(parseJsonOutput((await run(`doctor --json --from ${backups}`)).stdout)).toMatchObject({
+    problems: [{ code: "IC0209", severity: "warning" }],
+  });
 });
 
 test("files without the IC databases show paths and port faults, and no outage of these databases", async () => {
@@ -93,7 +98,9 @@ test("files without the IC databases show paths and port faults, and no outage o
   const healthy = await run(`status --from ${bundle}`);
   expect(healthy.status).toBe(1);
   expect(healthy.stdout).toMatch(/^Status unknown: the IC databases are not in these files\./);
-  expect(healthy.stdout).toContain("Paths between zones: 2 reachable.");
+  expect(healthy.stdout).toContain(
+    "Paths between zones: 2 reachable.\nPaths to peers: unknown without IC-SB.",
+  );
   for (const line of ["status", "doctor", "topology", "route list", "gateway list"]) {
     const { stdout, stderr } = await run(`${line} --from ${bundle}`);
     expect.soft(stdout, line).toContain("not in these files");

@@ -116,12 +116,12 @@ test("status and doctor accept a zone without transit ports", async () => {
 });
 
 test("no zone is reported healthy while an IC database is unreachable", async () => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
   await sandbox.processes.get("ic-sb")?.stop();
   const { stdout, status } = await runOvnIc(sandbox, "status");
   expect(status).toBe(1);
   expect(stdout).toMatch(/^Status unknown: cannot read one of the IC databases\.\n/);
-  expect(stdout).toContain("While IC-SB is down, existing traffic continues, but gateways cannot fail over.");
+  expect(stdout).toContain("While IC-SB is down, changes do not propagate, and gateways cannot fail over.");
   expect(stdout).toMatch(/^Then: check that the database servers are running/m);
 });
 
@@ -135,7 +135,7 @@ test.for(["status", "doctor"])(
       expect(stdout).toContain(
         'files are lost, do not start the servers; follow "Restoring the IC databases"',
       );
-      expect(stdout).not.toContain("ovn-ctl");
+      expect(stdout).not.toMatch(/ovn-ctl(?!.*restart_northd)/);
     }
   },
 );

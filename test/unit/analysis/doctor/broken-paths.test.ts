@@ -141,14 +141,14 @@ test("unknown paths are counted, but are not a finding", () => {
   expect(paths).toMatchObject({ unknown: 2, reachable: 0 });
 });
 
-test("paths are not evaluated without IC-SB", () => {
+test("the paths between the zones are evaluated while IC-SB is unreachable", () => {
   const deployment = new DeploymentState({
     ...createDeploymentWithVms().dumps,
     icSb: buildUnreachable("icSb"),
   });
   const { paths, skipped } = runChecks(deployment, DOCTOR_CHECKS);
-  expect(paths).toBeNull();
-  expect(skipped.flatMap(({ failed, checks }) => (failed ? checks : []))).toContain("IC0650");
+  expect(paths).toMatchObject({ reachable: 2, unknown: 0 });
+  expect(skipped.flatMap(({ checks }) => checks)).not.toContain("IC0650");
 });
 
 test("the checks that verify a change do not report paths", () => {

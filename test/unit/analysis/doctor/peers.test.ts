@@ -61,10 +61,10 @@ test("a fault of a configured zone has commands and no message", () => {
 
 test.each([
   [[], undefined],
-  [["icNb"], "While IC-NB is down, existing traffic continues, but gateways may be unable to fail over."],
+  [["icNb"], "While IC-NB is down, changes do not propagate, and gateways may be unable to fail over."],
   [
     ["icNb", "icSb"],
-    "While the IC databases are down, existing traffic continues, but gateways cannot fail over.",
+    "While the IC databases are down, changes do not propagate, and gateways cannot fail over.",
   ],
 ] as const)("status and doctor state the effect of the unreachable databases %j", (databases, impact) => {
   const away = Object.fromEntries(databases.map((name) => [name, buildUnreachable(name)]));

@@ -80,12 +80,12 @@ describe("missing or inconsistent data", () => {
     ]);
   });
 
-  test("skips zone checks when an IC database is unreachable", () => {
+  test("skips only the checks that require an unreachable IC database", () => {
     const dumps = { ...new DeploymentFixture().dumps, icSb: buildUnreachable("icSb", "Connection refused") };
     const { problems, skipped } = diagnose(dumps);
     expect(problems).toEqual([]);
     const without = DOCTOR_CHECKS.filter(
-      (check) => "requires" in check && !check.requires.includes("icSb"),
+      ({ requires }) => requires === "inferred-ic" || requires?.includes("icSb") === false,
     ).map(({ code }) => code);
     expect(skipped).toEqual([
       {

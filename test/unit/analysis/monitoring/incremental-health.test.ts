@@ -1,6 +1,6 @@
 // Compares the incremental results with those of `doctor` and `status`, for the failing case of each check.
 
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
@@ -13,6 +13,7 @@ import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { markChangedRows } from "#test/harness/analysis/row-changes";
 import { addChassis, addSbGroup, assign } from "#test/unit/deployment/gateway-mutations";
+import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { CASES } from "../doctor/cases/all.ts";
 import type { FixtureMutation } from "../doctor/cases/mutations.ts";
 import { forgetRoutes, setZoneOptions } from "../doctor/cases/mutations.ts";
@@ -282,6 +283,55 @@ test("a path that closes while its zone cannot be read is reported afterwards", 
   const follower = followLoss().change(new DeploymentState({ ...dumps, zones }));
   expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);
   expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
+});
+
+describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
+  const buildOutage = (...mutations: FixtureMutation[]) => {
+    const fixture = buildTenantFixture(2);
+    for (const mutate of mutations) mutate(fixture);
+    return new DeploymentState({ ...fixture.dumps, [database]: buildUnreachable(database) });
+  };
+
+  test("working paths stay reachable, and no zone or tenant is healthy", () => {
+    const follower = followLoss().change(buildOutage()).advance(TIMEOUT_MS);
+    const { paths, zones, tenants, lostPaths } = follower.report.health;
+    expect(paths).toMatchObject(Array(2).fill({ counts: { reachable: 2, unknown: 0 } }));
+    expect([...zones, ...tenants]).toMatchObject(Array(4).fill({ state: "unknown" }));
+    expect([follower.codes, lostPaths]).toEqual([[], []]);
+    expect(follower.change(buildTenants()).advance(TIMEOUT_MS).report.health.lostPaths).toEqual([]);
+  });
+
+  test("the paths to a peer are still counted, and are not lost", () => {
+    const { zones, ...ic } = buildTenantFixture(2).dumps;
+    const dumps = { ...ic, zones: zones.slice(0, 1) };
+    const follower = new Follower().change(new DeploymentState(dumps)).advance(TIMEOUT_MS);
+    follower.change(new DeploymentState({ ...dumps, [database]: buildUnreachable(database) }));
+    expect(follower.advance(TIMEOUT_MS).codes).toEqual([]);
+    const counts = database === "icSb" ? { unknown: 2, peer: 0 } : { unknown: 0, peer: 2 };
+    expect(follower.report.health.paths).toMatchObject([{ counts }, { counts }]);
+  });
+
+  test("an earlier loss and a new one are reported, also after the outage", () => {
+    const follower = followLoss(dropTraffic(2));
+    const listLost = (state: DeploymentState) => {
+      const { lostPaths } = follower.change(state).advance(TIMEOUT_MS).report.health;
+      return [...new Set(lostPaths.map(({ transits, grade }) => `${transits} ${grade}`))].sort();
+    };
+    expect(listLost(buildOutage(dropTraffic(2)))).toEqual(["ts2 closed"]);
+    expect(follower.losses).toEqual(["IC0655 az1"]);
+    for (const build of [buildOutage, buildTenants])
+      expect(listLost(build(dropTraffic(1), dropTraffic(2)))).toEqual(["ts1 closed", "ts2 closed"]);
+  });
+
+  test("a failover that the other zone cannot follow breaks paths", () => {
+    const failOver: FixtureMutation = (fixture) =>
+      fixture.set("az1.sb", "Port_Binding", `cr-${getTenantNames(1, 1).port}`, { chassis: "gw3" });
+    const moved = buildOutage(addChassis("gw3", "registered"), failOver);
+    const { health } = followLoss().change(buildOutage()).change(moved).advance(TIMEOUT_MS).report;
+    expect(health.problems).toContainEqual(expect.objectContaining({ code: "IC0416", severity: "error" }));
+    expect(health.paths.map(({ counts }) => counts.broken)).toEqual([2, 0]);
+    expect(health.tenants.map(({ state }) => state)).toEqual(["failed", "unknown"]);
+  });
 });
 
 test("a path that closes while its zone is drained is reported after the undrain", () => {

@@ -41,6 +41,7 @@ export const allRoutesFiltered = defineCheck({
   degrades: "no-routes",
   confirmedBy: "blocked",
   title: "a filter blocks all routes to a router or from a zone",
+  requires: "inferred-ic",
   *findIn(zone, { unadvertised }, deployment) {
     if (isDrained(zone.view)) return;
     for (const router of zone.view.nb.Logical_Router) yield* findFilteredOffers(deployment, zone, router);

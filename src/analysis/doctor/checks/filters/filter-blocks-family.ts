@@ -19,6 +19,7 @@ export const filterBlocksFamily = defineCheck({
   degrades: "no-routes",
   confirmedBy: "blocked",
   title: "an allow list blocks all IPv4 or all IPv6 routes",
+  requires: "inferred-ic",
   *findIn({ name, view }, _planned, deployment) {
     const listOffered = function* (router: string) {
       for (const route of getDomainRows(deployment, listRouterDomains(deployment, name, router)).listRoutes())

@@ -15,6 +15,7 @@ export const filterEntryInvalid = defineCheck({
   severity: "warning",
   confirmedBy: "blocked",
   title: "a prefix list has an invalid entry",
+  requires: "inferred-ic",
   inChange: { validation: "invalid-input" },
   *findIn({ name, view }, dryRun) {
     for (const filter of listFilters(view, [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS])) {

@@ -20,6 +20,7 @@ export const filterEntryTooBroad = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a prefix list entry matches more than intended",
+  requires: "inferred-ic",
   *findIn(zone, dryRun) {
     yield* findShortPrefixEntries(zone, dryRun);
     yield* findDenyAllEntries(zone, dryRun);

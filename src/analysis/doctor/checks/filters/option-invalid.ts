@@ -21,6 +21,7 @@ export const optionInvalid = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "an option is unknown, is set in the wrong table, or has an invalid value",
+  requires: "inferred-ic",
   inChange: { validation: "invalid-input" },
   *findIn(zone, { diagnostics }) {
     for (const diagnostic of diagnostics)

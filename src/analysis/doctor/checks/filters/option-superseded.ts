@@ -18,6 +18,7 @@ export const optionSuperseded = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "a deprecated option is ignored because its replacement is also set",
+  requires: [],
   findIn: (zone) => [...findIgnoredBlacklist(zone), ...findIgnoredTags(zone)],
 });
 

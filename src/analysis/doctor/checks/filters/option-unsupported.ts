@@ -10,8 +10,8 @@ export const optionUnsupported = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "a zone's controller ignores an option that is set",
+  requires: ["icSb"],
   inChange: { validation: "invalid-input" },
-  requires: ["icNb", "icSb"],
   *find(deployment, rawDeployment) {
     for (const zone of rawDeployment.loadedZones.values()) {
       const { name } = zone;

@@ -10,6 +10,7 @@ export const gatewayNotResponding = defineCheck({
   severity: "error",
   degrades: "redundancy-lost",
   title: "ovn-controller on a gateway is not responding",
+  requires: [],
   inChange: { validation: "skip" },
   *findIn(state, _planned, deployment) {
     const { name: zone, view } = state;

@@ -19,6 +19,7 @@ export const gatewayWithoutTunnel = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a gateway has no usable tunnel encapsulation",
+  requires: ["icSb"],
   *findIn(zone, planned, deployment, check) {
     const { icSb } = zone.view;
     const published = [...icSb.Encap];

@@ -9,6 +9,7 @@ export const hypervisorNotResponding = defineCheck({
   severity: "warning",
   degrades: "hypervisor-not-responding",
   title: "ovn-controller on a hypervisor is not responding",
+  requires: [],
   inChange: { validation: "skip" },
   *findIn(zone, _planned, deployment) {
     const late = listLateHypervisors(deployment, zone);

@@ -15,6 +15,7 @@ export const ipsecMismatch = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "only one of two connected zones uses IPsec",
+  requires: ["icSb"],
   *findIn(zone, _planned, deployment) {
     const { name, view } = zone;
     const ipsec = usesIpsec(view);

@@ -12,6 +12,7 @@ export const datapathKeysExhausted = defineCheck({
   severity: "error",
   degrades: "failure-foreseeable",
   title: "a zone is running out of datapath tunnel keys",
+  requires: [],
   needsAllDomains: true,
   *findIn({ name, view }) {
     const keys = getMaxDatapathKeys(view);

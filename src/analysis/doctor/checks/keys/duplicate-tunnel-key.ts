@@ -17,7 +17,6 @@ export const duplicateTunnelKey = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "two transit switches or routers have the same tunnel key in IC-SB",
-  requires: ["icNb", "icSb"],
   *find(deployment) {
     const { ic } = deployment;
     for (const key of ic.icSbIndexes.datapathByKey.keys()) {

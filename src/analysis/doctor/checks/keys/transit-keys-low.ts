@@ -9,7 +9,6 @@ export const transitKeysLow = defineCheck({
   degrades: "failure-foreseeable",
   title: "tunnel keys for transit switches and routers are running low",
   needsAllDomains: true,
-  requires: ["icNb", "icSb"],
   *find({ ic }) {
     const { size, used } = getDatapathKeyUsage(ic);
     if (used < size * 0.9 || used >= size) return;

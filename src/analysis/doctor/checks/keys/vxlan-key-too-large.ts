@@ -17,7 +17,6 @@ export const vxlanKeyTooLarge = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "the tunnel key of a transit switch or router does not fit into a VXLAN header",
-  requires: ["icNb", "icSb"],
   *find({ ic }) {
     const zoneOf = (gateway: Gateway) =>
       ic.icSb.Availability_Zone.follow(gateway.availability_zone)?.name ?? "?";

@@ -7,7 +7,6 @@ export const declaredRouterPort = defineCheck({
   subject: "tenant",
   severity: "info",
   title: "a router port that is declared in IC-NB exchanges no routes and cannot fail over",
-  requires: ["icNb", "icSb"],
   *find(deployment) {
     // Each zone has its own copy of a port without a chassis, so no route to another zone can use it.
     for (const { _uuid: uuid, name, type, chassis } of deployment.ic.icNb.Transit_Switch_Port)

@@ -15,6 +15,7 @@ export const duplicateRouterPort = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "a router has multiple ports on the same transit switch",
+  requires: "inferred-ic",
   *findIn({ name: zone, view }) {
     for (const router of view.nb.Logical_Router) {
       for (const transitSwitch of listAttachedTransitSwitches(view, router._uuid)) {

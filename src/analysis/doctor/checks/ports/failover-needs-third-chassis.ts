@@ -12,6 +12,7 @@ export const failoverNeedsThirdChassis = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "the surviving gateway of a transit port would have no BFD session",
+  requires: ["icSb"],
   stage: "gateways",
   // The simulation of a change does not update the HA chassis groups in SB.
   inChange: { validation: "skip" },

@@ -10,6 +10,7 @@ export const gatewayBypassed = defineCheck({
   severity: "warning",
   degrades: "redundancy-lost",
   title: "a gateway with a lower priority holds a transit port",
+  requires: ["icSb"],
   stage: "gateways",
   // A lower-priority gateway also holds the port briefly after an undrain or a change of priorities, so allow
   // time for the port to move.

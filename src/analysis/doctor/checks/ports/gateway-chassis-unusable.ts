@@ -16,6 +16,7 @@ export const gatewayChassisUnusable = defineCheck({
   severity: "error",
   degrades: "redundancy-lost",
   title: "a transit port lists a gateway chassis that cannot carry traffic between zones",
+  requires: [],
   inChange: { validation: "invalid-input" },
   leadsTo: "IC0404",
   *findIn(zone) {

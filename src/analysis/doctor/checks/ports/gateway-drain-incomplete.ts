@@ -11,6 +11,7 @@ export const gatewayDrainIncomplete = defineCheck({
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "a drained gateway is still active, or has the highest priority again",
+  requires: [],
   stage: "gateways",
   inChange: { find: findDrainedGatewayUses },
   *findIn(zone, _planned, deployment) {

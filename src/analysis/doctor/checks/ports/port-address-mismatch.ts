@@ -17,6 +17,7 @@ export const portAddressMismatch = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a switch port's address does not match its router port",
+  requires: "inferred-ic",
   *findIn({ name, view }) {
     for (const port of view.nbIndexes.switchPortByType.find("router")) {
       const routerPort = findConnectedRouterPort(view, port.name);

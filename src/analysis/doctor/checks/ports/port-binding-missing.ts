@@ -8,5 +8,6 @@ export const portBindingMissing = defineCheck({
   severity: "error",
   awaits: "northd",
   title: "a transit switch port has no SB port binding",
+  requires: [],
   findIn: reportPortFaults(),
 });

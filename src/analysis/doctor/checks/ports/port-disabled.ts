@@ -7,6 +7,6 @@ export const portDisabled = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a port or router that connects zones is disabled",
-  worksWithoutIc: true,
+  requires: [],
   findIn: reportPortFaults(),
 });

@@ -10,6 +10,7 @@ export const portNetworkOverlaps = defineCheck({
   subject: "interconnection",
   severity: "info",
   title: "the network of a transit port overlaps another network of its router",
+  requires: [],
   inChange: { validation: "address-conflict" },
   *findIn({ name: zone, view }) {
     for (const router of view.nb.Logical_Router)

@@ -11,7 +11,7 @@ export const portNotBound = defineCheck({
   severity: "error",
   awaits: "northd",
   title: "a router port is not claimed by any gateway chassis",
-  worksWithoutIc: true,
+  requires: [],
   findInUnread: (zone, deployment) =>
     listZoneTransitPorts(deployment, zone)
       .flatMap((port) => findUnreadPortFault(zone, port) ?? [])

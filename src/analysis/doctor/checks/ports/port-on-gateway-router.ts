@@ -8,6 +8,7 @@ export const portOnGatewayRouter = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a gateway router is attached to a transit switch",
+  requires: [],
   findIn: reportPortFaults(({ row, text }, { view }) => {
     const router = view.nbIndexes.routerByPort.get(row.uuid);
     if (router === undefined || !translatesAddresses(router)) return {};

@@ -7,6 +7,6 @@ export const portOnNonIcGateway = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a port's gateway chassis is not an interconnection gateway",
-  worksWithoutIc: true,
+  requires: [],
   findIn: reportPortFaults(),
 });

@@ -16,6 +16,7 @@ export const portOnRemoteChassis = defineCheck({
   severity: "error",
   degrades: "redundancy-lost",
   title: "a local router or router port is scheduled on a chassis of another zone",
+  requires: [],
   *findIn(zone) {
     const { name, view } = zone;
     const isRemote = (chassis: string) =>

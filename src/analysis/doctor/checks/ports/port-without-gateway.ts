@@ -7,6 +7,6 @@ export const portWithoutGateway = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a router port on a transit switch has no gateway chassis",
-  worksWithoutIc: true,
+  requires: [],
   findIn: reportPortFaults(),
 });

@@ -7,6 +7,6 @@ export const portWithoutRouter = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a switch port is not connected to a router",
-  worksWithoutIc: true,
+  requires: [],
   findIn: reportPortFaults(),
 });

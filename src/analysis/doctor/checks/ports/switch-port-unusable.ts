@@ -7,5 +7,6 @@ export const switchPortUnusable = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "other zones cannot reach a port of type switch",
+  requires: [],
   findIn: reportPortFaults(),
 });

@@ -11,7 +11,6 @@ export const transitRouterPortUnbound = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a declared port is not bound to a gateway",
-  requires: ["icNb", "icSb"],
   *find(deployment) {
     for (const port of listDeclaredPorts(deployment)) {
       const { name, kind, transit: router, binding, declaration } = port;

@@ -10,6 +10,7 @@ export const vmPortNotExchanged = defineCheck({
   subject: "tenant",
   severity: "info",
   title: "a VM port on a transit switch exists only in its own zone",
+  requires: "inferred-ic",
   *findIn({ name: zone, view }) {
     for (const { name } of view.icNb.Transit_Switch)
       for (const port of listTransitSwitchPorts(view, name).filter(isUndeclaredVmPort))

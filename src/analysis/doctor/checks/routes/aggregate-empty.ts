@@ -18,6 +18,7 @@ export const aggregateEmpty = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "an aggregate is not advertised because it contains no route",
+  requires: "inferred-ic",
   *findIn({ name: zone, view }) {
     // Draining a zone also disables this option.
     if (!ADVERTISE_OPTION.get(view)) return;

@@ -43,7 +43,6 @@ export const aggregateHidesRoute = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "an aggregate drops traffic that a less specific route would forward",
-  requires: ["icNb", "icSb"],
   find: (deployment) =>
     withMemoization(deployment, () => {
       const listSubnets = createSubnetLookup(deployment);

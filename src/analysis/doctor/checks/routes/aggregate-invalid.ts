@@ -9,6 +9,7 @@ export const aggregateInvalid = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a route aggregate is invalid and is ignored",
+  requires: [],
   inChange: { validation: "invalid-input" },
   *findIn({ name: zone, view }) {
     const rows = [

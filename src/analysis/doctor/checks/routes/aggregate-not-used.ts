@@ -42,7 +42,6 @@ export const aggregateNotUsed = defineCheck({
   severity: "warning",
   title: "a router cannot reach the networks that an aggregate suppresses",
   inChange: { validation: "lost-paths" },
-  requires: ["icNb", "icSb"],
   find: (deployment) =>
     withMemoization(deployment, () => {
       const listSubnets = createSubnetLookup(deployment);

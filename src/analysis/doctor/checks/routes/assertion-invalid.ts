@@ -10,7 +10,6 @@ export const assertionInvalid = defineCheck({
   severity: "warning",
   title: "an assertion cannot be read, or names a router that does not exist",
   inChange: { needsPaths: true },
-  requires: ["icNb", "icSb"],
   *find(deployment) {
     yield* evaluateAssertions(deployment)
       .filter(({ state }) => state === "invalid")

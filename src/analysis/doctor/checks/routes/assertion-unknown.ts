@@ -13,7 +13,6 @@ export const assertionUnknown = defineCheck({
   severity: "warning",
   title: "an assertion can be neither proved nor refuted",
   inChange: { needsPaths: true, find: findLostProofs, excuse: excuseLostProof },
-  requires: ["icNb", "icSb"],
   find: (deployment) =>
     evaluateAssertions(deployment)
       .filter(({ state }) => state === "unknown")

@@ -18,6 +18,7 @@ export const backendUnreachable = defineCheck({
   severity: "warning",
   degrades: "backends-unreachable",
   title: "a load balancer cannot reach or probe a backend in another zone",
+  requires: [],
   inChange: {
     // A change that only reveals the loss, such as a zone's first attach, must remain possible.
     validation: "lost-paths",

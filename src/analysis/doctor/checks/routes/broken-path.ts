@@ -9,6 +9,6 @@ export const brokenPath = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a fault stops traffic between the networks of two zones",
-  worksWithoutIc: true,
+  requires: [],
   findIn: reportPortFaults(),
 });

@@ -16,6 +16,7 @@ export const dynamicRouteConflict = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a prefix is learned from another zone and also from a routing protocol such as BGP",
+  requires: [],
   *findIn(zone) {
     const { name, view } = zone;
     // The controller does not learn a prefix that the router has from a routing protocol. By default, it

@@ -16,6 +16,7 @@ export const dynamicRouteOnTransitPort = defineCheck({
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "a route from a routing protocol such as BGP uses a transit port that does not lead to its next hop",
+  requires: [],
   *findIn(zone) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {

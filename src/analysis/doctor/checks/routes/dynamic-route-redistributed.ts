@@ -19,6 +19,7 @@ export const dynamicRouteRedistributed = defineCheck({
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "a route can circulate between the zones and a routing protocol such as BGP",
+  requires: ["icSb"],
   *findIn({ name, view }, _planned, deployment) {
     for (const router of [...view.nb.Logical_Router].filter(hasDynamicRouting)) {
       const bySourceZone = groupByKeys(listStaticRoutes(view, router), (route) => {

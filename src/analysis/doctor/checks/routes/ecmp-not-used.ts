@@ -11,6 +11,7 @@ export const ecmpNotUsed = defineCheck({
   subject: "tenant",
   severity: "info",
   title: "a prefix is learned over multiple transit switches, but only one path is used",
+  requires: [],
   *findIn({ name, view }) {
     if (!detectNorthdRelease(view).certain || !hasBehavior(view, "no-ecmp-for-connected-origin")) return;
     for (const router of view.nb.Logical_Router) {

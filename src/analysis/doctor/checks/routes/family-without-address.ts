@@ -14,6 +14,7 @@ export const familyWithoutAddress = defineCheck({
   degrades: "no-routes",
   confirmedBy: "not-connected",
   title: "a transit switch port has no IPv4 or IPv6 address to use as a route's next hop",
+  requires: "inferred-ic",
   findIn: reportRejectedRoutes({
     reasons: ["no-ipv4-address-on-port", "no-ipv6-address-on-port"],
     // The rejection is only temporary if the router port already has a suitable address, because the controller

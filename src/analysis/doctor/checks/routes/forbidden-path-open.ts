@@ -9,6 +9,5 @@ export const forbiddenPathOpen = defineCheck({
   reports: "forbidden-paths",
   title: "traffic that an assertion forbids is delivered",
   inChange: { needsPaths: true, excuse: excuseAwaitedPeer },
-  requires: ["icNb", "icSb"],
   find: (deployment) => findViolations(deployment, "unreachable"),
 });

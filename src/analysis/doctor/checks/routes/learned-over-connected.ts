@@ -37,6 +37,7 @@ export const learnedOverConnected = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a learned route overrides a connected network",
+  requires: "inferred-ic",
   inChange: { validation: "local-harm" },
   *findIn(zone, _planned, deployment) {
     const { name, view } = zone;

@@ -19,6 +19,7 @@ export const loadBalancerOnOnePort = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "ovn-northd serves a load balancer on only one of a router's gateway ports",
+  requires: [],
   inChange: { validation: "local-harm" },
   *findIn({ name: zone, view }) {
     if (hasBehavior(view, FIXED_BEHAVIOR)) return;

@@ -8,6 +8,7 @@ export const localRoutePreferred = defineCheck({
   subject: "tenant",
   severity: "info",
   title: "a route is not learned because a local route takes precedence",
+  requires: "inferred-ic",
   findIn: reportRejectedRoutes({
     reasons: ["own-static-route-wins", "own-load-balancer-wins"],
     because: ({ decidedBy }) => `local ${decidedBy?.table} ${decidedBy?.name} takes precedence`,

@@ -12,6 +12,7 @@ export const natRuleIgnored = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "ovn-northd ignores a NAT rule of a router with several gateway ports",
+  requires: [],
   inChange: { validation: "local-harm", find: findStoppedRules },
   *findIn({ name: zone, view }) {
     const hasColumn = view.has("nb", "NAT", "gateway_port");

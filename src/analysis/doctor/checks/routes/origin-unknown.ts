@@ -10,6 +10,7 @@ export const originUnknown = defineCheck({
   subject: "interconnection",
   severity: "info",
   title: "ovn-northd treats learned routes with an unsupported origin as static",
+  requires: [],
   *findIn({ name, view }) {
     const { release, certain } = detectNorthdRelease(view);
     if (!certain || hasBehavior(view, "connected-dynamic-origin")) return;

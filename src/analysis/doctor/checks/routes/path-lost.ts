@@ -28,10 +28,9 @@ export const pathLost = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a path delivers less traffic than in the baseline",
+  requires: [],
   reports: "losses",
-  worksWithoutIc: true,
   inChange: { needsPaths: true },
-  requires: ["icNb", "icSb"],
   find(deployment, _raw, comparison) {
     if (comparison === undefined) return [];
     const { losses } = comparison;

@@ -13,8 +13,8 @@ export const portGroupChanged = defineCheck({
   subject: "tenant",
   severity: "info",
   title: "the ACLs of a port group, or those for single ports, differ from the baseline",
+  requires: [],
   inChange: { needsPaths: true },
-  requires: ["icNb", "icSb"],
   *find(deployment, _raw, comparison) {
     if (comparison === undefined) return;
     const changes = [...deployment.loadedZones.values()].flatMap((zone) =>

@@ -9,6 +9,5 @@ export const requiredPathMissing = defineCheck({
   reports: "required-paths",
   title: "traffic that an assertion requires does not arrive",
   inChange: { needsPaths: true, excuse: excuseAwaitedPeer },
-  requires: ["icNb", "icSb"],
   find: (deployment) => findViolations(deployment, "reachable"),
 });

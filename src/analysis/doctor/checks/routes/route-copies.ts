@@ -12,6 +12,7 @@ export const routeCopies = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a router has several copies of a route",
+  requires: [],
   *findIn(loaded, _planned, deployment) {
     const { name: zone, view } = loaded;
     for (const router of view.nb.Logical_Router) {

@@ -34,6 +34,7 @@ export const routeLoop = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "two zones form a routing loop",
+  requires: ["icSb"],
   *findIn(zone, _planned, deployment) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router)

@@ -31,6 +31,7 @@ export const routeOptionOff = defineCheck({
   degrades: "no-routes",
   confirmedBy: "not-connected",
   title: "a zone does not advertise or learn routes because an option is disabled",
+  requires: "inferred-ic",
   // Write commands compare the paths before and after the change instead.
   inChange: { validation: "skip" },
   *findInUnread(zone, deployment) {

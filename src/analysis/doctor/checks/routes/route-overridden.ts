@@ -25,6 +25,7 @@ export const routeOverridden: DoctorCheck = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a router policy or src-ip route overrides a route to another zone",
+  requires: [],
   inChange: { excuse: (problem) => (isAwaitingKubeOvn(problem) ? "ignore" : null) },
   *findIn(zone) {
     for (const router of zone.view.nb.Logical_Router) {

@@ -20,6 +20,7 @@ export const routeTableWithoutLearned = defineCheck({
   degrades: "no-routes",
   confirmedBy: "not-connected",
   title: "a router port uses a route table that lacks routes to other zones",
+  requires: [],
   *findIn({ name: zone, view }) {
     if (!detectNorthdRelease(view).certain) return;
     for (const router of view.nb.Logical_Router) {

@@ -34,6 +34,7 @@ export const snatAddressUnroutable = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "other zones have no route back to a router's SNAT address",
+  requires: ["icSb"],
   // Other zones may rely on the untranslated addresses, even if they have a route back.
   inChange: {
     *find({ diff }) {

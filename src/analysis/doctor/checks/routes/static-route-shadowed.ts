@@ -17,6 +17,7 @@ export const staticRouteShadowed = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a learned route overrides a static route",
+  requires: [],
   *findIn(zone) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {

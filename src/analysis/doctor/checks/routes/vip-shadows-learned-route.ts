@@ -23,6 +23,7 @@ export const vipShadowsLearnedRoute = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a load balancer VIP is inside another zone's network",
+  requires: [],
   *findIn({ name: zone, view }, _planned, deployment) {
     for (const router of view.nb.Logical_Router)
       for (const loadBalancer of listLoadBalancers(view, router))

@@ -7,5 +7,6 @@ export const aclDropsReplies = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a stateless ACL drops the replies to requests that another ACL allows",
+  requires: [],
   findIn: reportPortFaults(),
 });

@@ -30,6 +30,7 @@ export const ruleNeverMatches = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "an ACL, QoS rule, mirror or port security setting on a transit switch never matches",
+  requires: [],
   *findIn({ name: zone, view }) {
     for (const ls of view.nb.Logical_Switch) {
       if (!TRANSIT_SWITCH_KEY.has(ls)) continue;

@@ -10,6 +10,7 @@ export const switchClaimedTwice = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "two logical switches or routers are marked as the same transit switch or router",
+  requires: "inferred-ic",
   findIn: reportDiagnostics({
     reasons: ["duplicate-transit-marker"],
     getSeverity: ({ subject: { table, uuid } }, { view: { nb } }) => {

@@ -11,6 +11,7 @@ export const switchNameConflict = defineCheck({
   subject: "interconnection",
   severity: "warning",
   title: "a local logical switch has the same name as a transit switch",
+  requires: "inferred-ic",
   *findIn({ name: zone, view }) {
     for (const row of view.nb.Logical_Switch) {
       const { _uuid: uuid, name } = row;

@@ -7,7 +7,6 @@ export const switchUnused = defineCheck({
   subject: "interconnection",
   severity: "info",
   title: "a transit switch connects fewer than two zones",
-  requires: ["icNb", "icSb"],
   *find({ ic }, rawDeployment) {
     // If a zone appears to use a different IC-SB (check IC0211), its ports are probably registered there, and
     // the transit switches only seem to be unused.

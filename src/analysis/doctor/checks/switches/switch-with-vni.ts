@@ -15,6 +15,7 @@ export const switchWithVni = defineCheck({
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "a transit switch is also part of an EVPN, which can cause loops",
+  requires: [],
   *findIn({ name: zone, view }) {
     const option = EVPN_VNI_KEY.name;
     for (const row of view.nb.Logical_Switch) {

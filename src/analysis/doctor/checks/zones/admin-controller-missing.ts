@@ -12,7 +12,6 @@ export const adminControllerMissing = defineCheck({
   severity: "error",
   degrades: "failure-foreseeable",
   title: "no controller can allocate tunnel keys, because all running controllers are restricted",
-  requires: ["icNb", "icSb"],
   skipReason(deployment) {
     const states = listControllerStates(deployment);
     return states.has("restricted") && states.has("unknown") && !states.has("unrestricted")

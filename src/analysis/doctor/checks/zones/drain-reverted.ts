@@ -9,6 +9,7 @@ export const drainReverted = defineCheck({
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "a drained zone advertises routes again",
+  requires: [],
   stage: "routes",
   *findIn({ name, view }) {
     if (!isDrainReverted(view)) return;

@@ -10,7 +10,6 @@ export const foreignIcDatabase = defineCheck({
   severity: "error",
   title: "an IC database was recreated or belongs to a different OVN-IC deployment",
   stage: "databases",
-  requires: ["icNb", "icSb"],
   *find(_deployment, rawDeployment) {
     for (const { zone, database, text, fix } of detectForeignIcDatabases(rawDeployment)) {
       yield {

@@ -14,6 +14,7 @@ export const northdBehind = defineCheck({
   severity: "error",
   awaits: "northd",
   title: "ovn-northd is not working, or has not processed changes in the NB",
+  requires: [],
   stage: "databases",
   inChange: { validation: "skip" },
   skipReasonIn: ({ liveness, view }) =>

@@ -37,7 +37,6 @@ export const releaseIncompatible = defineCheck({
     validation: "skip",
     find: findReleaseConflicts,
   },
-  requires: ["icNb", "icSb"],
   find(deployment) {
     const found = findIncompatibilities({ deployment, mix: detectReleaseMix(deployment), listWrites });
     return found.map(({ name, zone, harm, text, hint, fix }) => {

@@ -10,6 +10,7 @@ export const zoneNameMissing = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a zone has no name, so it cannot be registered in IC-SB",
+  requires: "inferred-ic",
   findIn: reportDiagnostics({
     reasons: [UNNAMED_ZONE_REASON],
     fix: (_diagnostic, zone) => [renameZoneFix(zone, zone.dumps.name)],

@@ -5,7 +5,7 @@ import { LOSS_GRADES, PATH_VERDICTS } from "#analysis/paths/paths";
 import type { LossCounts, PathCounts } from "#analysis/paths/summary";
 import type { AssertionCounts } from "#analysis/reachability/index";
 import { ASSERTION_STATES } from "#analysis/reachability/index";
-import type { ZoneStatus } from "#analysis/status/status";
+import type { DeploymentStatus, ZoneStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { isOffline } from "#core/connection/component-liveness";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -35,6 +35,12 @@ export function describePathCounts(counts: PathCounts | null, selection: Selecti
   if (parts.length === 0) return `Paths between zones: none. ${NO_PATHS_REASON}`;
   const needsAttention = counts.broken + counts["partly-broken"] + counts.unknown > 0;
   return `Paths between zones: ${parts.join(", ")}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;
+}
+
+/** Returns the sentence that qualifies the path counts if IC-SB, which lists the peers, was not read. */
+export function describeUnknownPeers({ paths, unreachable }: DeploymentStatus): string[] {
+  const isPartial = paths !== null && unreachable.some(({ database }) => database === "icSb");
+  return isPartial ? ["Paths to peers: unknown without IC-SB."] : [];
 }
 
 /**

@@ -148,30 +148,36 @@ test("a disabled port is reported for its tenant, and the other shards are not e
 });
 
 test.each([
-  ["ic-sb", "stopped", "OVN_IC_Southbound unknown"],
-  ["az2/nb", "frozen", "az2 OVN_Northbound unknown"],
-])("while %s is %s, no path is reachable and no tenant is healthy", async (name, fault, sample) => {
-  const { env, processes } = await getSandbox();
-  const monitor = await startMonitor(env, "--interval=1", "--timeout=3");
-  await expectHealthy(monitor);
-  const server = processes.get(name);
-  if (server?.pid == null) throw new Error(`${name} is not running`);
-  const { pid } = server;
-  if (fault === "stopped") await server.stop();
-  else {
-    process.kill(pid, "SIGSTOP");
-    onTestFinished(() => void process.kill(pid, "SIGCONT"));
-  }
-  await waitUntil(() => monitor.readLog().includes("cannot read"), "the monitor has lost the database");
-  await expectMetric(monitor, "transits", { unknown: TENANTS });
-  expect(Object.keys(await monitor.read("ovn_ic_paths"))).toEqual(["unknown"]);
-  expect(await monitor.read("ovn_ic_database_state")).toHaveProperty([sample]);
-  expect(await monitor.read("ovn_ic_zone_state")).not.toHaveProperty(["az2 healthy"]);
-  expect(await monitor.read("ovn_ic_component_state")).not.toHaveProperty(["az2 controller working"]);
-  if (fault === "stopped") await server.start();
-  else process.kill(pid, "SIGCONT");
-  await expectHealthy(monitor);
-});
+  ["ic-sb", "stopped", "OVN_IC_Southbound unknown", "reachable"],
+  ["az2/nb", "frozen", "az2 OVN_Northbound unknown", "unknown"],
+])(
+  "while %s is %s, no tenant is healthy, and only the zones that are read have path verdicts",
+  async (name, fault, sample, verdict) => {
+    const { env, processes } = await getSandbox();
+    const monitor = await startMonitor(env, "--interval=1", "--timeout=3");
+    await expectHealthy(monitor);
+    const server = processes.get(name);
+    if (server?.pid == null) throw new Error(`${name} is not running`);
+    const { pid } = server;
+    if (fault === "stopped") await server.stop();
+    else {
+      process.kill(pid, "SIGSTOP");
+      onTestFinished(() => void process.kill(pid, "SIGCONT"));
+    }
+    await waitUntil(() => monitor.readLog().includes("cannot read"), "the monitor has lost the database");
+    await expectMetric(monitor, "transits", { unknown: TENANTS });
+    await waitUntil(
+      async () => Object.keys(await monitor.read("ovn_ic_paths")).join() === verdict,
+      `all paths are ${verdict}`,
+    );
+    expect(await monitor.read("ovn_ic_database_state")).toHaveProperty([sample]);
+    expect(await monitor.read("ovn_ic_zone_state")).not.toHaveProperty(["az2 healthy"]);
+    expect(await monitor.read("ovn_ic_component_state")).not.toHaveProperty(["az2 controller working"]);
+    if (fault === "stopped") await server.start();
+    else process.kill(pid, "SIGCONT");
+    await expectHealthy(monitor);
+  },
+);
 
 test("SIGTERM ends the monitor while a probe waits for a frozen database", async () => {
   const { env, processes } = await getSandbox();
