@@ -611,11 +611,12 @@ test("the undo for a detached load balancer returns it to its router", () => {
 });
 
 test.each([
-  ["==", ["10.0.1.99"], ["10.0.1.10", "192.0.2.1"], "remove"],
-  ["!=", ["10.0.1.10", "192.0.2.1"], ["10.0.1.99"], "add"],
-])("the undo for a set that a drop tests with %s keeps the unrelated members", (operator, old, now, verb) => {
+  ["ip4.src == $hosts", ["10.0.1.99"], ["10.0.1.10", "192.0.2.1"], "remove"],
+  ["ip4.src != $hosts", ["10.0.1.10", "192.0.2.1"], ["10.0.1.99"], "add"],
+  ["!(ip4.src == $hosts)", ["10.0.1.10", "192.0.2.1"], ["10.0.1.99"], "add"],
+])("the undo for a set that a drop tests with %s keeps the unrelated members", (term, old, now, verb) => {
   const build = (addresses: string[]) =>
-    withAcls([["drop", `ip4.dst == 10.0.2.0/24 && ip4.src ${operator} $hosts`]])
+    withAcls([["drop", `ip4.dst == 10.0.2.0/24 && ${term}`]])
       .add("az2.nb", "Address_Set", { name: "hosts", addresses })
       .add("az2.sb", "Address_Set", { name: "hosts", addresses });
   expect(listUndos(build(now), build(old))).toEqual([`${verb} Address_Set UUID addresses 10.0.1.10`]);

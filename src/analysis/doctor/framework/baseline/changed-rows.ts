@@ -7,6 +7,8 @@ import type { PathCause } from "#analysis/paths/paths";
 import { isFaultCause } from "#analysis/paths/paths";
 import type { ComparedStates } from "#analysis/reachability/index";
 import { listMissingPorts } from "#analysis/reachability/index";
+import type { MatchNode } from "#analysis/routing/match-parser";
+import { parseMatch } from "#analysis/routing/match-parser";
 import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { DecidingRow, RowRef } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
@@ -192,9 +194,16 @@ function selectRelated({ states, paths, cause }: LossContext, ref: DecidingRow, 
   // A new member stops traffic if the obstacle matches the members. Otherwise, the set lists the permitted addresses.
   const nb = states[1].loadedZones.get(cause.zone)?.view.nb;
   const rule = nb?.ACL.get(cause.row?.uuid) ?? nb?.Logical_Router_Policy.get(cause.row?.uuid);
-  const isDenyList = rule?.match.match(/(?<===[^=&|]*\$)[\w.]+/g)?.includes(ref.name);
+  const isDenyList = rule !== undefined && matchesMembers(parseMatch(rule.match).root, ref.name);
   const members = prefer(changes, ({ key }) => overlaps(key));
   return prefer(members, ({ undo }) => undo?.verb === (isDenyList ? "remove" : "add"));
+}
+
+/** Checks whether an expression selects the members of an address set, rather than all other addresses. */
+function matchesMembers(node: MatchNode, set: string): boolean {
+  if ("operands" in node) return node.operands.some((operand) => matchesMembers(operand, set));
+  const [term, relation] = node.kind === "not" ? [node.operand, "!="] : [node, "=="];
+  return term.relation === relation && term.constants.includes(`$${set}`);
 }
 
 /** @param changes undefined if the row itself was added, or was detached from its router */
