@@ -144,7 +144,7 @@ describe("exit status", () => {
     }
   });
 
-  test("an unreadable zone is named on standard error and never exits 0", async () => {
+  test("an unreadable zone is named on standard error, and only a complete trace exits 0", async () => {
     const sandbox = await startTwoSyncedZones();
     const file = join(createTempDirectory(), "before.snap");
     await runOvnIc(sandbox, "snapshot", "save", file);
@@ -156,7 +156,7 @@ describe("exit status", () => {
       "route list",
       "gateway list --fail-on=never",
       "route explain 10.0.1.0/24 --fail-on=never",
-      "trace az1/lr1 az1/lr1 --fail-on=never",
+      "trace az1/lr1 10.0.2.1 --fail-on=never",
       "export",
       `snapshot diff ${file}`,
       `snapshot save ${file} --overwrite`,
@@ -165,5 +165,9 @@ describe("exit status", () => {
       const { status, stderr } = await runOvnIc(sandbox, ...line.split(" "));
       expect({ line, status, stderr }).toEqual({ line, status: 1, stderr: expect.stringContaining("az2") });
     }
+    expect(await runOvnIc(sandbox, "trace", "az1/lr1", "az1/lr1")).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining("az2"),
+    });
   });
 });
