@@ -20,18 +20,34 @@ export class FindingTracker {
   }
 
   /** Returns the differences from the previous report, starting with the most severe new finding. */
-  takeChanges({ deployment, health }: MonitorReport): FindingChange[] {
+  takeChanges(report: MonitorReport): FindingChange[] {
+    const { deployment, health } = report;
     const faults = health.problems.filter(this.#isFollowed);
     const isNew = ({ id, severity }: DoctorProblem) => this.#known.get(id)?.problem.severity !== severity;
-    const added = attributeProblems(deployment, faults.filter(isNew).sort(compareProblems)).map(
+    const added = attributeProblems(
+      deployment.withOptionalIc(),
+      faults.filter(isNew).sort(compareProblems),
+    ).map(
       ({ problem, transits, tenants }): FindingChange => ({ change: "added", problem, transits, tenants }),
     );
     const ids = new Set(faults.map(({ id }) => id));
     const removed = [...this.#known.values()]
-      .filter(({ problem }) => !ids.has(problem.id))
+      .filter(({ problem }) => !ids.has(problem.id) && wasChecked(report, problem))
       .map((finding): FindingChange => ({ ...finding, change: "removed" }));
     for (const finding of added) this.#known.set(finding.problem.id, finding);
     for (const { problem } of removed) this.#known.delete(problem.id);
     return [...added, ...removed];
   }
+}
+
+/** Checks whether a report covers an earlier finding. A finding is also absent if its databases cannot be read. */
+function wasChecked({ deployment, health, isComplete }: MonitorReport, problem: DoctorProblem): boolean {
+  const zones = [problem.zone ?? [], problem.paths?.zones ?? []].flat();
+  // Only IC-SB lists the peers.
+  const hasMissingZone = zones.some((zone) => !deployment.zones.has(zone));
+  const isSkipped = health.skipped.some(
+    ({ failed, zone, checks }) =>
+      failed && (zone === null ? hasMissingZone || checks.includes(problem.code) : zones.includes(zone)),
+  );
+  return isComplete && !isSkipped;
 }

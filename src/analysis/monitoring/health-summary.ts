@@ -1,5 +1,6 @@
 /** The results of `status`, `doctor` and `gateway list` for a part of a deployment, in a form that can be merged. */
 
+import type { FaultId } from "#core/model/diagnostics/faults";
 import { joinKey } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { SEVERITIES } from "#core/util/severity";
@@ -119,12 +120,30 @@ export function* summarizeHealth(
     })),
     ports: ports.map(({ zone, name, state }) => ({ zone, name, state })),
     problems,
-    owners: attributeProblems(deployment, faults, unscoped).map((fault) => getFaultOwner(deployment, fault)),
+    owners: attributeProblems(deployment.withOptionalIc(), faults, unscoped.withOptionalIc()).map((fault) =>
+      getFaultOwner(deployment, fault),
+    ),
     skipped: report.skipped,
     lostPaths: [],
     overdueChanges: problems
       .filter(({ severity }) => severity === "error")
       .flatMap(({ id, zone }) => overdue.get(id)?.map((key) => ({ zone, key })) ?? []),
+  };
+}
+
+/** Omits the findings that report the given faults or their effects. A zone whose state they decided becomes unknown. */
+export function omitFaults(health: HealthSummary, ended: readonly FaultId[]): HealthSummary {
+  const hasEnded = ({ faults = [], causedBy = [] }: DoctorProblem) =>
+    [...faults, ...causedBy].some((id) => ended.includes(id));
+  const omitted = health.problems.filter(hasEnded);
+  return {
+    ...health,
+    zones: health.zones.map((status) =>
+      omitted.some(({ zone, code }) => zone === status.zone && code === status.code)
+        ? { zone: status.zone, state: "unknown" }
+        : status,
+    ),
+    problems: health.problems.filter((problem) => !hasEnded(problem)),
   };
 }
 

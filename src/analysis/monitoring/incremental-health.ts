@@ -11,7 +11,7 @@ import type { Mute } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";
 import type { EvaluationUnit } from "./evaluation-unit.ts";
 import type { HealthSummary } from "./health-summary.ts";
-import { mergeHealth, mergeWithOutdated } from "./health-summary.ts";
+import { mergeHealth, mergeWithOutdated, omitFaults } from "./health-summary.ts";
 import { LossHealth } from "./loss-health.ts";
 import { PathMemory } from "./path-memory.ts";
 import type { DomainSeeds } from "./shard.ts";
@@ -86,9 +86,14 @@ export class IncrementalHealth {
   #mergeShards(): HealthSummary {
     if (this.#merged !== null) return this.#merged;
     const results = this.#listShards().flatMap(({ result }) => result ?? []);
+    // Evaluating all shards can take longer than an alert waits, so a short restart would otherwise page.
+    const listEnded = ({ failures }: SharedInputs) =>
+      failures.filter((id) => !this.#inputs?.failures.includes(id));
     const select = (isCurrent: boolean) =>
       results.flatMap(({ health, inputs }) =>
-        (inputs.readable === this.#inputs?.readable) === isCurrent ? health : [],
+        (inputs.readable === this.#inputs?.readable) === isCurrent
+          ? omitFaults(health, listEnded(inputs))
+          : [],
       );
     this.#merged = mergeWithOutdated(select(true), select(false));
     return this.#merged;

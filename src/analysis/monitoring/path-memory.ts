@@ -97,7 +97,9 @@ export class PathMemory {
 
   /** Gives each path its worst grade among the baselines. The losses are then sorted by grade. */
   *#mergeLosses(now: number): Steps<void> {
+    // An outage of an IC database leaves baselines of the whole deployment, which are expensive to keep.
     const all = this.baselines
+      .toSorted((left, right) => Number(left.seeds === null) - Number(right.seeds === null))
       .flatMap((baseline) => baseline.result?.losses.map((loss) => ({ ...loss, baseline })) ?? [])
       .sort((left, right) => LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade));
     const earlier = new PathDivider(this.#tracked);

@@ -1,11 +1,13 @@
 /** The inputs of the analyses other than rows. All routing domains depend on them. */
 
+import type { FaultId } from "#core/model/diagnostics/faults";
+import { createFaultId, createLagId } from "#core/model/diagnostics/faults";
 import { listLateHypervisors } from "#deployment/domains/late-hypervisors";
 import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
 import { findPortOutages } from "#deployment/gateways/port-outages";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import type { Mute } from "../doctor/index.ts";
 import { listCertificates } from "../doctor/shared/certificates.ts";
 import { assessServers, listDatabases } from "../doctor/shared/databases.ts";
@@ -15,6 +17,8 @@ export interface SharedInputs {
   readonly mutes: readonly Mute[];
   /** Identifies the databases that can be read. */
   readonly readable: string;
+  /** The faults of the components that are not working. */
+  readonly failures: readonly FaultId[];
   /**
    * Changes if `readable`, the mutes, the schemas, liveness, outages or certificates change. A new sequence
    * number or another cluster leader does not change it.
@@ -64,6 +68,18 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
   return {
     mutes,
     readable,
+    failures: [...deployment.zones.values()].flatMap(listFailures),
     key: JSON.stringify([readable, servers, components, down, certificates, mutes, omitted]),
   };
+}
+
+function listFailures({ name: zone, liveness: { controller, northd, gateways } }: ZoneState): FaultId[] {
+  return [
+    { id: createLagId(zone), liveness: controller },
+    { id: createLagId(zone, "northd"), liveness: northd },
+    ...gateways.map(({ name, liveness }) => ({
+      id: createFaultId("gateway-not-working", zone, name),
+      liveness,
+    })),
+  ].flatMap(({ id, liveness }) => (liveness.state === "not-working" ? [id] : []));
 }

@@ -14,7 +14,7 @@ import type { MonitorReport } from "./monitor-report.ts";
 export function listStateFaults({ deployment, health }: MonitorReport) {
   const owners = groupByKeys(health.owners, ({ id }) => [id]);
   const problems = health.problems.filter((problem) => getProblemState(problem) !== "healthy");
-  const faults = listCauses(deployment, problems).flatMap(({ cause, reporters }) => {
+  const faults = listCauses(deployment.withOptionalIc(), problems).flatMap(({ cause, reporters }) => {
     const isComponent = reporters.filter(({ code }) => code === cause.code).every(isOfComponent);
     return reporters
       .flatMap(({ id }) => owners.get(id) ?? [])

@@ -27,7 +27,6 @@ export function createTransitionLog(log: (line: string) => void): (report: Monit
     const lines = [
       ...[...errors].flatMap(([id, text]) => (knownErrors.has(id) ? [] : `error: ${text}`)),
       ...[...knownErrors].flatMap(([id, text]) => (errors.has(id) ? [] : `no longer reported: ${text}`)),
-      // A finding also disappears if its database becomes unreadable, so it is not necessarily resolved.
       ...findings
         .takeChanges(report)
         .map(

@@ -3,8 +3,10 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index";
+import { FindingTracker } from "#analysis/monitoring/finding-tracker";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import { listZoneStates } from "#analysis/monitoring/infrastructure";
+import { KeptBaseline } from "#analysis/monitoring/kept-baseline";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
 import { listStateFaults } from "#analysis/monitoring/state-faults";
@@ -23,6 +25,8 @@ import { buildTenantFixture, getTenantNames, releasePort } from "../doctor/tenan
 import { addVms, createDeploymentWithVms } from "../trace/fixtures.ts";
 
 const TIMEOUT_MS = 10_000;
+/** A `maxDuration` that every evaluation exceeds. */
+const POSTPONE_ALL_SHARDS = -1;
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
@@ -285,6 +289,30 @@ test("a path that closes while its zone cannot be read is reported afterwards", 
   expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
 });
 
+test("a finding does not clear while the NB at either end of its paths cannot be read", () => {
+  const follower = followLoss(dropTraffic(2));
+  const tracker = new FindingTracker(({ code }) => code === "IC0655");
+  const follow = (state: DeploymentState) =>
+    tracker.takeChanges(follower.change(state).advance(TIMEOUT_MS).report).map(({ change }) => change);
+  const fixture = buildTenantFixture(2);
+  dropTraffic(2)(fixture);
+  const { dumps } = fixture;
+  expect(follow(new DeploymentState(dumps))).toEqual(["added"]);
+  for (const down of dumps.zones) {
+    const zones = dumps.zones.map((zone) => (zone === down ? { ...zone, nb: buildUnreachable("nb") } : zone));
+    expect(follow(new DeploymentState({ ...dumps, zones }))).toEqual([]);
+  }
+  expect(follow(buildTenants())).toEqual(["removed"]);
+});
+
+test("the fault of a restarted controller ends before the shards are evaluated again, and other faults stay", () => {
+  const follower = followLoss(disablePort, (fixture) => fixture.stopController("az1"));
+  expect(listFaults(follower)).toContain("az1 failed IC0215");
+  runSteps(follower.incremental.evaluate(buildTenants(disablePort), [], POSTPONE_ALL_SHARDS));
+  expect(listFaults(follower)).toEqual(["ts1 failed IC0412"]);
+  expect(listZoneStates(follower.report)[0]?.state).toBe("unknown");
+});
+
 describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
   const buildOutage = (...mutations: FixtureMutation[]) => {
     const fixture = buildTenantFixture(2);
@@ -321,6 +349,32 @@ describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
     expect(follower.losses).toEqual(["IC0655 az1"]);
     for (const build of [buildOutage, buildTenants])
       expect(listLost(build(dropTraffic(1), dropTraffic(2)))).toEqual(["ts1 closed", "ts2 closed"]);
+  });
+
+  test("a tenant's fault keeps its labels, so it does not page again", () => {
+    const follower = followLoss(disablePort).change(buildOutage(disablePort)).advance(TIMEOUT_MS);
+    expect(listFaults(follower)).toEqual(["ts1 failed IC0412"]);
+  });
+
+  test("the finding of a skipped check clears only after the outage", () => {
+    const follower = followLoss((fixture) => fixture.stopController("az1"));
+    const tracker = new FindingTracker(({ code }) => code === "IC0215");
+    expect(tracker.takeChanges(follower.report)).toMatchObject([{ change: "added" }]);
+    expect(tracker.takeChanges(follower.change(buildOutage()).report)).toEqual([]);
+    expect(tracker.takeChanges(follower.change(buildTenants()).report)).toMatchObject([
+      { change: "removed" },
+    ]);
+  });
+
+  test("a new loss keeps no baseline of the whole deployment after the outage", () => {
+    const follower = followLoss()
+      .change(buildOutage())
+      .change(buildOutage(dropTraffic(2)));
+    follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS);
+    const evaluate = vi.spyOn(KeptBaseline.prototype, "evaluate");
+    follower.change(buildTenants());
+    expect(evaluate.mock.contexts).toMatchObject([{ seeds: { switches: ["ts1", "ts2"] } }]);
+    evaluate.mockRestore();
   });
 
   test("a failover that the other zone cannot follow breaks paths", () => {
