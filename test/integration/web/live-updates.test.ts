@@ -130,6 +130,19 @@ test("shows a gateway failover, a stopped ovn-northd, and an unknown status afte
   await page.locator("h1", { hasText: "Status unknown: not connected to the monitor" }).waitFor();
 });
 
+test("sends the topology with a new error before the line of the event log", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const { address } = await startWebServer(sandbox);
+  const { body } = await fetch(`${address}api/v1/events`);
+  await sandbox.run("ovn-nbctl", ["lrp-set-enabled", "lr1-ts1", "disabled"], "az1");
+  let received = "";
+  for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+    received += text;
+    if (received.includes("error: IC0412")) break;
+  }
+  expect(received).toMatch(/"IC0412".*error: IC0412/s);
+});
+
 test("serves the JSON of `topology` without waiting for a probe or analyzing again", async () => {
   const sandbox = await startTwoSyncedZones();
   const env = { ...process.env, ...sandbox.env };

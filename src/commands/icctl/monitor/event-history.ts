@@ -72,8 +72,8 @@ export class EventHistory {
     const isLost = (id !== "" && !isSameEpoch) || !(missed >= 0 && missed <= this.#patches.length);
     const patches = missed === 0 || isLost ? [] : this.#patches.slice(-missed);
     return [
-      ...(entries.length === 0 ? [] : [{ id: null, name: "activity", data: entries }]),
       ...patches.map((data) => ({ id: null, name: "topology", data })),
+      ...(entries.length === 0 ? [] : [{ id: null, name: "activity", data: entries }]),
       { id: this.id, name: isLost ? "stale" : "current", data: {} },
     ];
   }

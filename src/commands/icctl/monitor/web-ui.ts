@@ -3,6 +3,7 @@ import type { Socket } from "node:net";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
 import type { Topology } from "#analysis/topology/index";
+import type { ActivityEntry } from "#analysis/topology/model";
 import { formatError } from "#commands/shared/hints";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import type { HttpRequest } from "#daemon/http-request";
@@ -47,9 +48,12 @@ export class WebUi {
   readonly #open = new Map<Socket, NodeJS.Timeout>();
   /** The requests that wait for `update`, because the rows of a report are valid only during that call. */
   readonly #waiting = new Map<Socket, HttpRequest>();
+  /** The lines of the event log that wait for their topology, so that a page never logs an error under "healthy". */
+  readonly #unsentActivity: ActivityEntry[] = [];
   #cached: CachedTopology | null = null;
   #lastBuild = { finishedAt: Number.NEGATIVE_INFINITY, duration: FIRST_BUILD_ESTIMATE_MS };
   #usedAt = 0;
+  /** Set while the build of an outdated topology is postponed. */
   #retry: NodeJS.Timeout | undefined;
 
   /** @throws ProblemError if the listen address or the token file is invalid */
@@ -79,14 +83,15 @@ export class WebUi {
     return null;
   }
 
-  /** Adds a line to the event log. */
+  /** Adds a line to the event log. `update` sends it. */
   addEvent(text: string): void {
-    this.#subscribers.broadcast(this.#history.addActivity([{ at: new Date().toISOString(), text }]));
+    this.#unsentActivity.push({ at: new Date().toISOString(), text });
   }
 
   /** Sends the changes to the subscribers, and responds to the waiting requests. */
   update(report: MonitorReport): void {
     clearTimeout(this.#retry);
+    this.#retry = undefined;
     if (this.#waiting.size > 0 || this.#subscribers.size > 0) {
       this.#usedAt = performance.now();
       this.#serve(report);
@@ -94,6 +99,8 @@ export class WebUi {
       this.#cached = null;
       this.#history.clearTopology();
     }
+    if (this.#retry === undefined && this.#unsentActivity.length > 0)
+      this.#subscribers.broadcast(this.#history.addActivity(this.#unsentActivity.splice(0)));
   }
 
   close(): void {

@@ -22,7 +22,8 @@ test("a returning client receives the missed patches, unless the topology was fr
   history.updateTopology(createTopology("a"));
   const first = history.id;
   history.updateTopology(createTopology("b"));
-  expect(listMissed(first)).toEqual(["topology", "current"]);
+  history.addActivity([{ at: "2026-01-01T00:00:00.000Z", text: "b" }]);
+  expect(listMissed(first)).toEqual(["topology", "activity", "current"]);
   const second = history.id;
   history.clearTopology();
   history.updateTopology(createTopology("c"));
