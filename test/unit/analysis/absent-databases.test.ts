@@ -41,6 +41,11 @@ function compareFindings(name: string, code: string, partial: DoctorReport, comp
     ({ paths }) => !paths || countBroken(partial) > countBroken(complete),
   );
   expect.soft(added.map(describe), `added ${name}`).toEqual([]);
+  const lowered = complete.problems.filter(
+    ({ id, severity }) =>
+      severity !== "info" && partial.problems.some((other) => other.id === id && other.severity === "info"),
+  );
+  if (complete.paths?.blocked) expect.soft(lowered.map(describe), `only a note ${name}`).toEqual([]);
   // Without IC-SB, a port without gateway chassis works for as long as the other zones have a chassis for it.
   if (code === "IC0403" && isOutdated) return;
   const hidden = listMissing(complete, partial).filter((problem) => problem.code === code);

@@ -41,12 +41,14 @@ export function isUnconfirmed(
   // The networks of a peer that advertises nothing are not known.
   if (concerned.length === 0) return !others.some(isPeer);
   const own = family === undefined ? concerned : selectFamily(concerned, family);
+  // Without the IC databases, the analysis cannot attribute a missing route to a filter.
+  const verdict = confirmedBy === "blocked" && !deployment.hasIc ? "not-connected" : confirmedBy;
   return !own.some(
     (group) =>
       isBroken(group.verdict) ||
       group.verdict === "unknown" ||
       group.verdict === "peer" ||
-      lacksRoute(group, confirmedBy),
+      lacksRoute(group, verdict),
   );
 }
 
