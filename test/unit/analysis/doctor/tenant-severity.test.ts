@@ -67,6 +67,14 @@ test.each<[string, string[], Mutation]>([
     addSnat,
   ],
   [
+    "the same SNAT rule in a release that also translates replies",
+    ["error tenant snat-address-unroutable"],
+    (fixture) =>
+      addSnat(fixture).set("az1.nb", "NB_Global", "az1", {
+        options: { "ic-route-adv": "true", "ic-route-learn": "true", northd_internal_version: "23.03.1" },
+      }),
+  ],
+  [
     "a disabled port of the only subnet",
     ["error tenant port-disabled"],
     (fixture) => fixture.set("az2.nb", "Logical_Switch_Port", "ls2-lr2", { enabled: false }),

@@ -78,7 +78,11 @@ export const snatAddressUnroutable = defineCheck({
                 { database: "nb", table: "NAT", uuid: rule._uuid, name: rule.external_ip },
                 routerRef(router),
               ],
-              faults: [createFaultId("no-route", zone, rule._uuid)],
+              // Some releases also translate the replies to other zones. One rule must raise one alert.
+              faults: [
+                createFaultId("no-route", zone, rule._uuid),
+                createFaultId("reply-mismatch", zone, rule._uuid),
+              ],
               fix: useTransitAddressFixes(zone, rule, own.routerPort, external),
             };
           }
