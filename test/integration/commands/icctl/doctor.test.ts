@@ -326,7 +326,7 @@ test("doctor reports an error after a transit switch is deleted, and suggests re
     expect(stdout, command).toContain("error IC0414 ");
     expect(stdout, command).not.toContain("ts-del");
     expect(stdout, command).toContain(
-      `--router-port lr1-ts1 lr1 ${command === "ts-add" ? "ts1" : "<SWITCH>"} `,
+      `--router-port lr1-ts1 az1/lr1 ${command === "ts-add" ? "ts1" : "<SWITCH>"} `,
     );
     expect(status, command).toBe(2);
   }
