@@ -156,7 +156,7 @@ describe("exit status", () => {
       "route list",
       "gateway list --fail-on=never",
       "route explain 10.0.1.0/24 --fail-on=never",
-      "trace az1/lr1 10.0.2.1 --fail-on=never",
+      "trace az1/lr1 az2/lr1 --fail-on=never",
       "export",
       `snapshot diff ${file}`,
       `snapshot save ${file} --overwrite`,

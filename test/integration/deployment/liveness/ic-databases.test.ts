@@ -58,7 +58,8 @@ test("every command reports a split IC-SB instead of a result", async () => {
   expect(status).toBe(2);
   expect(parseJsonOutput(stdout)).toMatchObject({
     ic: { code: "IC0909", routes: 0, databases: { icSb: { liveness: { state: "not-working" } } } },
-    zones: [{ zone: "az1", state: "unknown" }],
+    // The zone's own databases show that its transit port has no gateway chassis.
+    zones: [{ zone: "az1", state: "failed", code: "IC0403" }],
   });
   await run(["gather", file], environment);
   const offline = await run(["doctor", "--from", file], {});

@@ -94,7 +94,7 @@ function withDeletedPort(): DeploymentFixture {
 }
 
 const ADVERTISED = /^error advertised-route-stale: .*169\.254\.100\.1$/;
-const LEARNED = /^error learned-route-stale: zone az1 .*169\.254\.100\.2$/;
+const LEARNED = /^warning learned-route-stale: zone az1 .*169\.254\.100\.2$/;
 
 test("the routes that OVN 23.03 leaves after a port is deleted are reported after one observation", async () => {
   expect(await confirm(HOUR_MS, withDeletedPort().runOvnController("az1", "23.03.1"))).toEqual(
@@ -114,8 +114,11 @@ test("a route that OVN 23.03 leaves behind is reported although another one is b
     .add("ic.sb", "Route", { ...route, _uuid: "leftover", transit_switch: "ts9" })
     .add("ic.sb", "Route", { ...route, _uuid: "withdrawn", transit_switch: "ts1" });
   const checks = DOCTOR_CHECKS.filter(({ name }) => name === "advertised-route-stale");
-  const { report } = new ProblemTracker(HOUR_MS).observe(new DeploymentState(fixture.dumps), checks, 0);
-  expect(report.problems).toMatchObject([{ severity: "error", rows: [{}, {}] }]);
+  const tracker = new ProblemTracker(HOUR_MS);
+  // While a change is pending, any other finding needs a second observation, but not the timeout.
+  tracker.observe(new DeploymentState(fixture.dumps), checks, 0);
+  const { report } = tracker.observe(new DeploymentState(fixture.dumps), checks, 1);
+  expect(report.problems).toMatchObject([{ severity: "error", rows: [{}] }]);
 });
 
 test("the advertised routes of a deleted port are awaited with OVN 26.03, which withdraws them", async () => {
