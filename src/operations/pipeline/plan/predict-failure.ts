@@ -32,13 +32,13 @@ export function predictFailure(
     ...losses.flatMap(({ removedCrossings }) => removedCrossings.map(({ transit }) => transit)),
   ]);
   const { ic, zones, scope } = unscoped;
+  // Likewise, a zone is assumed to have a path in the domains that were not read.
+  if (scope !== null && scope.transitCount > evaluated.size) return null;
   const cutOff = findCutOffZones({ scope: null, loadedZones: after.loadedZones }, losses, groups).filter(
     (zone) =>
       ic.icSbIndexes.portByZone
         .find(zones.get(zone)?.row?._uuid)
         .every((port) => evaluated.has(port.transit_switch)),
   );
-  if (cutOff.length === 0) return null;
-  const hasUnreadTenants = scope !== null && scope.transitCount > evaluated.size;
-  return `no path of ${formatNameList(cutOff)} remains${hasUnreadTenants ? ", unless another tenant has one" : ""}`;
+  return cutOff.length === 0 ? null : `no path of ${formatNameList(cutOff)} remains`;
 }

@@ -48,7 +48,7 @@ export interface EditPlan extends PreparedPlan<EditStep> {
   readonly impact: readonly Impact[];
   /** The difference in reachability, with losses first. */
   readonly paths: readonly PathImpact[];
-  /** Why the monitor will report the result as failed; null if it will not. */
+  /** Why the monitor will report the result as failed; null if no failure is predicted. */
   readonly predictedFailure: string | null;
   /** The zones that the change can affect but that are peers or could not be read. */
   readonly unknownZones: readonly string[];

@@ -105,6 +105,8 @@ function normalize(key: string, value: unknown): unknown {
   if (key === "timestamp" || key === "seconds") return undefined;
   // The fault of the only tenant is attributed to its zone.
   if (key === "fault" || (key === "cause" && (value === "zone" || value === "tenant"))) return undefined;
+  // Detaching the only tenant cuts off its zones.
+  if (key === "predictedFailure" && String(value).startsWith("no path of ")) return null;
   if (!Array.isArray(value)) return value;
   // A topology refers to problems by their position.
   if (key === "problems" && value.every((item) => typeof item === "number")) return value.length;
@@ -179,11 +181,16 @@ test("20 tenants with the same addresses and with faults change no result about 
     output: { verdict: "rejected", unattached: { zone: "az1", router: "spare-t1" } },
   });
 
+  const planDetach = async () =>
+    (await runOvnIc(sandbox, "detach", "az2/vpc-t1", "ts-t1", "--dry-run")).stdout;
+  expect(await planDetach()).toContain("the monitor will report a failure: no path of az1, az2 remains");
+
   const routes = await createTenants(sandbox, { existing: 1, tenants: 21 });
   expect(await runOvnIc(sandbox, "wait", ...routes)).toMatchObject({ status: 0 });
   await configure(sandbox, OTHER_SETTINGS, "172.16.0.0/24@az1/vpc-t15");
   for (const [command, result] of await collectResults(sandbox, manifest, after))
     expect.soft(result, command).toEqual(alone.get(command));
+  expect(await planDetach()).not.toContain("the monitor will report a failure");
 
   const diff = await runOvnIc(sandbox, "snapshot", "diff", before, after, "--switch=ts-t1", "--json");
   expect.soft(parseJsonOutput(diff.stdout)).toMatchObject({ differences: [] });
