@@ -54,15 +54,15 @@ async function countCalls(work: () => Promise<void>): Promise<Map<string, number
 const ROWS = 60;
 
 /** This scan also looks up a router in an index for each route. */
-const LEARNED_ROUTE_SCAN = /reachability\/filtered-paths\.|\/(?:maps|counted-tables|row-index)\./;
+const LEARNED_ROUTE_SCAN = /probes\/filtered-paths\.|\/(?:maps|counted-tables|row-index)\./;
 
 /** The files that scan the rows once for each traced path. This is linear, because a trace has at most 500 paths. */
 const SCANS_PER_PATH: Readonly<Record<string, RegExp>> = {
-  "default ECMP routes": /trace\/missed-routes\./,
+  "default ECMP routes": /stages\/missed-routes\./,
   "advertised ECMP routes": LEARNED_ROUTE_SCAN,
   "learned ECMP routes that a filter rejects": LEARNED_ROUTE_SCAN,
   "withdrawn members of an ECMP route": LEARNED_ROUTE_SCAN,
-  "different backends": /reachability\/backends\.|trace\/(?:load-balancers|trace)\./,
+  "different backends": /reachability\/backends\.|trace\/(?:stages\/load-balancers|trace)\./,
 };
 
 test.each(Object.entries(REPEATED_ROWS))("twice as many %s at most double the work", async (kind, create) => {
