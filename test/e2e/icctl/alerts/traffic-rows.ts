@@ -68,7 +68,8 @@ export const SAMPLE_ROWS: readonly TrafficRow[] = [
     panels: {
       "Broken paths": { broken: 2, unknown: 0 },
       Faults: { "tenant ts-t1 failed: port-without-gateway": 1 },
-      Errors: { "IC0403 port-without-gateway": 1 },
+      // The loss names the changed row, and belongs to the same fault.
+      Errors: { "IC0403 port-without-gateway": 1, "IC0655 path-lost": 1 },
       "Ports without failover": { az1: 0, az2: 1 },
     },
     inject: removeGateways([1]),
