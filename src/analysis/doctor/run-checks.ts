@@ -309,7 +309,7 @@ export function getCheck(code: string | null): DoctorCheck {
   return CHECK_BY_CODE.get(code) ?? registry.brokenPath;
 }
 
-/** @internal Checks whether a code belongs to the check that reports lost paths. */
+/** Checks whether a code belongs to the check that reports lost paths. */
 export function isLossCode(code: string): boolean {
   return getCheck(code).reports === "losses";
 }

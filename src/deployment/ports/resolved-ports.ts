@@ -92,7 +92,7 @@ export function findConnectedRouter(view: ZoneView, name: string): LogicalRouter
 }
 
 /**
- * Finds the zone that owns an Availability_Zone row. A renamed zone owns the row that still has its former name.
+ * @internal Finds the zone that owns an Availability_Zone row. A renamed zone owns the row that still has its former name.
  */
 export function findZoneByUuid(
   { ic, zones, loadedZones }: DeploymentState,
@@ -104,7 +104,7 @@ export function findZoneByUuid(
   return [...loadedZones.values()].find(({ view }) => view.zone === uuid) ?? named;
 }
 
-/** Returns the zones that have registered a port on a transit switch, sorted by name. */
+/** @internal Returns the zones that have registered a port on a transit switch, sorted by name. */
 export function listAttachedZones({ ic, zones }: DeploymentState, transitSwitch: string): ZoneState[] {
   const attached = new Set(
     ic.icSbIndexes.portBySwitch.find(transitSwitch).map((port) => port.availability_zone),
@@ -120,7 +120,7 @@ export function listConnectedZones(deployment: DeploymentState, zone: string): Z
   return [...new Set([...transits].flatMap((transit) => listAttachedZones(deployment, transit)))];
 }
 
-/** Checks whether a registered zone has a copy of a transit switch, but no port on it. */
+/** @internal Checks whether a registered zone has a copy of a transit switch, but no port on it. */
 export function isUnusedTransitSwitch({ ic, zones }: DeploymentState, zone: string, name: string): boolean {
   const row = zones.get(zone)?.row;
   if (row === undefined || !ic.icNbIndexes.transitSwitchByName.has(name)) return false;

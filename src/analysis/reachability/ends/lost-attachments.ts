@@ -36,11 +36,12 @@ export function listLostAttachments(deployment: DeploymentState, domain: Routing
   ];
 }
 
-/** @internal Returns a fault unless the chassis of a declared port is one gateway, whether or not the port is bound. */
+/** Returns a fault unless the chassis of a declared port is one gateway, whether or not the port is bound. */
 export function findDeclaredChassisFault(
-  { ic, loadedZones }: DeploymentState,
+  deployment: DeploymentState,
   { name, kind, transit, zone, declaration }: ResolvedTransitPort,
 ): Fault | null {
+  const { ic, loadedZones } = deployment;
   if (declaration === undefined) return null;
   const { chassis, _uuid: uuid } = declaration;
   // Every zone has its own copy of a transit switch port without a chassis.
