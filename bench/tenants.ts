@@ -1,6 +1,7 @@
 /**
  * Measures the CPU time and peak memory of commands with many tenants: 3 zones with 2 gateways each, and for each
- * tenant a transit switch, and a router and 20 VM ports per zone. ovn-northd and the controllers are running.
+ * tenant a transit switch, and in each zone a router and 20 VM ports in a security group. ovn-northd and the
+ * controllers are running.
  *
  *     npm run bench -- tenants [--tenants=N,...] [--runs=N] [--only=NAME,...] [--against=CHECKOUT] [--keep]
  *                              [--vms-on-gateways]
@@ -24,6 +25,7 @@ import type { CommandUnderTest } from "./ctl/measure.ts";
 import { formatUsageCells, listUsageColumns, measureMedianUsage } from "./ctl/measure.ts";
 import { parseCount, selectEntries } from "./ctl/options.ts";
 import { describeMachine } from "./sync/report.ts";
+import { addSecurityGroups } from "./tenants/security-groups.ts";
 
 const ZONES = ["az1", "az2", "az3"];
 const VMS_PER_ZONE = 20;
@@ -75,6 +77,7 @@ async function populate(sandbox: Sandbox, tenants: number): Promise<void> {
   const router = ["lr-add vpc-new", "lrp-add vpc-new lrp-vpc-new-net 0a:00:00:00:99:01 10.99.0.1/24"];
   await sandbox.run("ovn-nbctl", joinCtlCommands(...router), "az1");
   const routes = await createTenants(sandbox, { tenants, vms: VMS_PER_ZONE });
+  for (const zone of sandbox.azs.values()) await addSecurityGroups(zone.nb);
   if (values["vms-on-gateways"])
     for (const zone of sandbox.azs.values()) await moveVmsToGateways(zone.name, zone.sb);
   // `ovn-icctl wait` is too slow for thousands of routes.

@@ -3,6 +3,7 @@
  * The rows are written with `create`, because commands such as `lsp-add` search all existing rows.
  */
 import { addVmPort, connectRouter } from "#sandbox/layouts/commands";
+import { listSecurityGroupAcls } from "../tenants/security-groups.ts";
 
 /** Commands that cause a failure in the first zone. */
 interface Outage {
@@ -99,7 +100,17 @@ function addSubnet(zone: number, i: number): string[] {
   ];
 }
 
-/** Adds a router with one network, and attaches it to a transit switch. */
+function addSecurityGroup(group: string, port: string): string[] {
+  return [
+    `pg-add ${group} ${port}`,
+    ...listSecurityGroupAcls(group).map(
+      ({ direction, priority, match, action }) =>
+        `acl-add ${group} ${direction} ${priority} '${match}' ${action}`,
+    ),
+  ];
+}
+
+/** Adds a router with one network and its security group, and attaches it to a transit switch. */
 function addRouter(zone: number, i: number, transitSwitch: string, transitNetwork: string): string[] {
   const [router, network] = [`r${zone}x${i}`, `10.${50 * zone + (i >> 8)}.${i & 255}`];
   return [
@@ -107,6 +118,7 @@ function addRouter(zone: number, i: number, transitSwitch: string, transitNetwor
     `ls-add s${i}`,
     ...addLink(router, `s${i}`, formatMac(zone, 1, i), `${network}.1/24`),
     ...addVmPort(`s${i}`, `p${zone}-${i}`, [formatMac(zone, 2, i), `${network}.10`]),
+    ...addSecurityGroup(`sg${i}`, `p${zone}-${i}`),
     ...addTransitLink(zone, router, transitSwitch, i, transitNetwork),
   ];
 }
