@@ -1,6 +1,5 @@
 /** Tables of outgoing and incoming routes. */
 import type { RouteState, TransitRoute } from "#analysis/topology/model";
-import { getRouteTenantName } from "../model/tenants.ts";
 import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
 import { normalizePrefix } from "../model/topology-index.ts";
 import type { Child, IconName } from "../util/dom.ts";
@@ -35,7 +34,7 @@ export function renderRouteState(
 }
 
 function renderPrefixLink(index: TopologyIndex, route: TransitRoute): HTMLElement {
-  const tenant = getRouteTenantName(index, route);
+  const tenant = index.getTenantName(route);
   return renderLink({ view: "route", prefix: normalizePrefix(route.prefix), tenant }, route.prefix);
 }
 

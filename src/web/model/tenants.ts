@@ -15,13 +15,6 @@ export function hasRoute(tenant: TenantScope, { transitSwitch, port }: TransitRo
   return transitSwitch === tenant.transit && hasPort(tenant, port);
 }
 
-/** Returns the name of the tenant by tag that a route belongs to, or else that of its transit switch. */
-export function getRouteTenantName({ topology }: TopologyIndex, route: TransitRoute): string {
-  return (
-    topology.tenants.find((tenant) => tenant.ports && hasRoute(tenant, route))?.name ?? route.transitSwitch
-  );
-}
-
 /** Selects the paths of a transit datapath. For a tenant by tag, they must start or end at one of its routers. */
 export function selectTenantPaths(index: TopologyIndex, tenant: TenantScope): TopologyDestination[] {
   const ports = tenant.ports?.flatMap((name) => index.ports.get(name)?.port ?? []);

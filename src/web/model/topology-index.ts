@@ -34,10 +34,11 @@ export class TopologyIndex {
   readonly ports: ReadonlyMap<string, AttachedPort>;
   readonly #byZone: ReadonlyMap<string, readonly AttachedPort[]>;
   readonly #routesByPort: ReadonlyMap<string, readonly TransitRoute[]>;
+  readonly #tagTenantsByPort: ReadonlyMap<string, readonly TopologyTenant[]>;
   #routesByNetwork: ReadonlyMap<string, readonly TransitRoute[]> | null = null;
 
   constructor(topology: Topology) {
-    const { zones, transits, routes } = topology;
+    const { zones, transits, routes, tenants } = topology;
     const attached = transits.flatMap((transit) =>
       transit.ports.map((port): AttachedPort => ({ port, transit })),
     );
@@ -46,6 +47,7 @@ export class TopologyIndex {
     this.ports = new Map(attached.map((entry) => [entry.port.name, entry]));
     this.#byZone = groupByKeys(attached, ({ port }) => [port.zone]);
     this.#routesByPort = groupByKeys(routes, ({ port }) => [port ?? ""]);
+    this.#tagTenantsByPort = groupByKeys(tenants, ({ ports }) => ports ?? []);
   }
 
   /**
@@ -67,6 +69,11 @@ export class TopologyIndex {
 
   findTenant(kind: TopologyTenant["kind"], name: string): TopologyTenant | undefined {
     return this.topology.tenants.find((tenant) => tenant.kind === kind && tenant.name === name);
+  }
+
+  /** Returns the name of the tenant by tag that a route belongs to, or else that of its transit switch. */
+  getTenantName({ port, transitSwitch }: TransitRoute): string {
+    return this.#tagTenantsByPort.get(port ?? "")?.[0]?.name ?? transitSwitch;
   }
 
   getPorts(zone: string, router?: string): readonly AttachedPort[] {
