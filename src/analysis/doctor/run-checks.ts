@@ -212,24 +212,23 @@ export function* inspectInSteps(
       }
     yield;
   }
-  const hasPaths = !withoutPaths;
   function* inspect(): Steps<Inspection> {
     // A check that needs the paths would otherwise trace all of them in one step.
-    if (hasPaths) yield* analyzeReachabilityInSteps(deployment);
+    if (!withoutPaths) yield* analyzeReachabilityInSteps(deployment);
     const comparison =
-      hasPaths && baseline
+      !withoutPaths && baseline
         ? yield* compareWithBaseline(omitIgnoredOptions(baseline.withOptionalIc()), deployment)
         : undefined;
-    for (const check of hasPaths ? DOCTOR_CHECKS : checks) yield* runCheck(check, comparison);
+    for (const check of withoutPaths ? checks : DOCTOR_CHECKS) yield* runCheck(check, comparison);
     const sorted = [...found.values()].sort((left, right) => compareProblems(left.problem, right.problem));
-    const { detections, groups, pathsByProblem } = hasPaths
-      ? assessPaths(deployment, getCheck, sorted)
-      : { detections: sorted, groups: [], pathsByProblem: new Map() };
+    const { detections, groups, pathsByProblem } = withoutPaths
+      ? { detections: sorted, groups: [], pathsByProblem: new Map() }
+      : assessPaths(deployment, getCheck, sorted);
     yield;
-    const reportsPaths = hasPaths && selected.has(registry.brokenPath.code);
+    const reportsPaths = !withoutPaths && selected.has(registry.brokenPath.code);
     const hasAllZones = () => deployment.hasIc && analyzeReachability(deployment).unreadZones.length === 0;
     const canCount = reportsPaths && (groups.length > 0 || hasAllZones());
-    const assertions = hasPaths ? yield* evaluateAssertionsInSteps(deployment) : [];
+    const assertions = withoutPaths ? [] : yield* evaluateAssertionsInSteps(deployment);
     const icImpact = describeIcOutage(deployment);
     const skipped = listSkipped();
     const report = {
