@@ -128,6 +128,12 @@ export class IncrementalHealth {
     return findEarliest([this.#memory.dueAt, ...this.#listActive().map((shard) => shard.expiresAt)]);
   }
 
+  /** Sums the CPU time of the domains that were evaluated after `time`. Only the last evaluation of each counts. */
+  sumCpuTimeSince(time: number): number {
+    const units = this.#listUnits().filter((unit) => unit.finishedAt >= time && !this.#isCounting(unit));
+    return units.reduce((sum, { cpuTime }) => sum + cpuTime, 0);
+  }
+
   /** Invalidates the results that a change can affect. */
   markChanged(database: DatabaseId, change: Change): void {
     if (isHeartbeat(change)) return;

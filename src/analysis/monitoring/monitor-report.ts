@@ -8,8 +8,16 @@ export interface MonitorReport {
   readonly health: HealthSummary;
   /** False at the start, and after a database was lost or has returned, until all domains are evaluated. */
   readonly isComplete: boolean;
-  /** The results include all changes up to this time, in milliseconds on each clock; 0 before the first analysis. */
+  /**
+   * The results include all changes up to this time, except for the deferred ones. In milliseconds on each clock; 0
+   * before the first analysis.
+   */
   readonly analyzedAt: { readonly monotonic: number; readonly epoch: number };
+  /**
+   * When the oldest change of a VM or pod arrived that the results omit (see `WorkloadPause`), on the clock of
+   * `performance.now`. Absent if no change is deferred.
+   */
+  readonly deferredSince?: number | undefined;
   readonly evaluations: number;
   /** How often a path was retired. */
   readonly retiredPaths: number;

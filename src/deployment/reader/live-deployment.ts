@@ -54,6 +54,8 @@ export class LiveDeployment {
   readonly replicas: DeploymentReplicas;
   /** Why the domains cannot be evaluated on their own, or null. */
   error: ProblemError | null = null;
+  /** When the oldest change arrived that is still deferred, on the clock of `performance.now`. */
+  deferredSince: number | undefined;
   readonly #options: LiveDeploymentOptions;
   readonly #planners = new Map<ReplicatedDatabase, FetchPlanner>();
   readonly #buffered = new BufferedRows();
@@ -65,7 +67,6 @@ export class LiveDeployment {
   /** The result of the last complete search. */
   #found: DeploymentState | undefined;
   #needsSearch = true;
-  #hasWorkloadChanges = false;
   /** Resolves when the running and queued reads have ended. */
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -130,7 +131,7 @@ export class LiveDeployment {
 
   /** Makes the next state include the changes that `defersWorkloadChanges` has deferred. */
   includeWorkloadChanges(): void {
-    this.#needsSearch ||= this.#hasWorkloadChanges;
+    this.#needsSearch ||= this.deferredSince !== undefined;
   }
 
   /**
@@ -201,7 +202,7 @@ export class LiveDeployment {
     if (!this.#tracker.addChange(source, change)) {
       if (!isDomainTable(source.database, change.table)) this.#options.onChange?.();
     } else if (this.#options.defersWorkloadChanges && isWorkloadChange(source, change))
-      this.#hasWorkloadChanges = true;
+      this.deferredSince ??= performance.now();
     else this.#requestSearch();
   }
 
@@ -257,7 +258,7 @@ export class LiveDeployment {
     this.#found = state;
     this.error = error;
     this.#needsSearch = false;
-    this.#hasWorkloadChanges = false;
+    this.deferredSince = undefined;
     return new Map();
   }
 

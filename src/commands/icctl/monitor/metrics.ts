@@ -54,9 +54,11 @@ export const MONITOR_METRICS = {
   ovn_ic_overdue_changes:
     "Number of changes that a running controller, a cron job or ovn-northd has not applied in time, by az.",
   ovn_ic_analysis_timestamp_seconds:
-    "Time up to which all changes are analyzed, in seconds since the Unix epoch. Zero before the first analysis.",
+    "Time up to which all changes are analyzed or deferred, in seconds since the Unix epoch. Zero before the first analysis.",
   ovn_ic_analysis_age_seconds:
     "Age of the exported results: the time since ovn_ic_analysis_timestamp_seconds. Absent before the first analysis.",
+  ovn_ic_analysis_deferred_seconds:
+    "Age of the oldest change of a VM or pod that the last analysis has deferred. Zero if there is none.",
   ovn_ic_analysis_evaluations_total: "Number of times that a group of routing domains was analyzed.",
 } as const;
 
@@ -84,6 +86,10 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
       series.gauge("ovn_ic_analysis_age_seconds", [], () => {
         const { monotonic } = read().analyzedAt;
         return monotonic === 0 ? [] : [[{}, Math.round(performance.now() - monotonic) / 1000]];
+      });
+      series.gauge("ovn_ic_analysis_deferred_seconds", [], () => {
+        const now = performance.now();
+        return [[{}, Math.round(now - (read().deferredSince ?? now)) / 1000]];
       });
       series.counter("ovn_ic_analysis_evaluations_total", [], () => [[{}, read().evaluations]]);
     },

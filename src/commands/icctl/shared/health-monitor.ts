@@ -2,6 +2,7 @@ import { onAbort } from "ovsdb-client-ts/internal";
 import type { Mute } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { WorkloadPause } from "#analysis/monitoring/workload-pause";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints } from "#core/connection/endpoints";
@@ -53,6 +54,11 @@ export class HealthMonitor {
   readonly #pool: ConnectionPool;
   readonly #live: LiveDeployment;
   readonly #incremental: IncrementalHealth;
+  readonly #workloadPause: WorkloadPause;
+  /** Whether a probe has ended since the start of the last evaluation. */
+  #hasNewProbe = false;
+  /** Whether to drop the unneeded rows when the pause ends. That search would include the deferred changes. */
+  #isCleanupDue = false;
   /** The running or the last evaluation. */
   #evaluation = Promise.resolve();
   /** Whether a row, a connection or the result of a probe has changed since the start of the last evaluation. */
@@ -74,6 +80,7 @@ export class HealthMonitor {
     this.#options = options;
     const responseTimeout = getResponseTimeout(options.timeout);
     this.#incremental = new IncrementalHealth(responseTimeout);
+    this.#workloadPause = new WorkloadPause(options.interval);
     this.#pool = options.pool ?? new ConnectionPool(options);
     // Without inactivity probes, the replica of a frozen server on a Unix socket would appear to be current.
     const clients = this.#pool.openAll(endpoints, { retry: true, probeInterval: responseTimeout });
@@ -171,12 +178,12 @@ export class HealthMonitor {
         timeout: getResponseTimeout(timeout),
         signal,
       });
-    if (includesServers) this.#live.dropUnneededRows();
+    this.#isCleanupDue ||= includesServers;
     replicas.liveness = liveness;
     this.#mutes = this.#options.readMutes();
     this.#probingSince = null;
     this.#probedAt = performance.now();
-    this.#live.includeWorkloadChanges();
+    this.#hasNewProbe = true;
     this.#requestEvaluation();
   }
 
@@ -197,9 +204,7 @@ export class HealthMonitor {
 
   async #runEvaluations(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
     while (!signal.aborted) {
-      // Before a pending finding is confirmed, include the row changes that have been deferred. They may
-      // already have cleared the finding.
-      if (this.#incremental.expiresAt <= performance.now()) this.#live.includeWorkloadChanges();
+      this.#includeDueChanges();
       this.#evaluation = this.#live.read().then((state) => runInTimeSlices(this.#evaluate(state), signal));
       await this.#evaluation;
       if (signal.aborted) return;
@@ -213,16 +218,31 @@ export class HealthMonitor {
     }
   }
 
+  /** Decides whether the next evaluation includes the deferred changes. */
+  #includeDueChanges(): void {
+    const [live, incremental] = [this.#live, this.#incremental];
+    // The changes may already have cleared a finding that is about to be confirmed.
+    if (incremental.expiresAt <= performance.now()) live.includeWorkloadChanges();
+    if (!this.#hasNewProbe) return;
+    this.#hasNewProbe = false;
+    const hasChanges = live.deferredSince !== undefined;
+    if (hasChanges && !this.#workloadPause.admitChanges(incremental, live.replicas.liveness)) return;
+    live.includeWorkloadChanges();
+    if (this.#isCleanupDue) live.dropUnneededRows();
+    this.#isCleanupDue = false;
+  }
+
   /** Evaluates the changed rows, and replaces the report in the last step. */
   *#evaluate(state: DeploymentState): Steps<void> {
     const [incremental, probedAt] = [this.#incremental, this.#probedAt];
+    const { deferredSince } = this.#live;
     this.#hasNewInput = false;
     const deployment = this.#live.takeChanges(state, (database, change) =>
       incremental.markChanged(database, change),
     );
     yield* incremental.evaluate(deployment, this.#mutes, this.maxBlockingMs);
     if (incremental.isComplete) this.#advanceAnalysisTime(Math.min(probedAt, incremental.currentAt));
-    this.#report = this.#buildReport(deployment);
+    this.#report = { ...this.#buildReport(deployment), deferredSince };
   }
 }
 

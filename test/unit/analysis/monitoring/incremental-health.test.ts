@@ -10,6 +10,7 @@ import { KeptBaseline } from "#analysis/monitoring/kept-baseline";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
 import { listStateFaults } from "#analysis/monitoring/state-faults";
+import { WorkloadPause } from "#analysis/monitoring/workload-pause";
 import { computeStatus, getShownState } from "#analysis/status/status";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -212,6 +213,43 @@ test("a changed assertion is evaluated, and so is the deletion of its router in 
   expect(follow("unreachable", addRouter("blue"))).toEqual([]);
   expect(follow("unreachable")).toEqual(["IC0653 az2"]);
   expect(follow("unreachable", addRouter("blue"))).toEqual([]);
+});
+
+describe("the pause of workload changes", () => {
+  const INTERVAL_MS = 10_000;
+
+  /** Starts a pause with an evaluation of the given cost. */
+  function startPause(cpuTime: number) {
+    const [follower, pause] = [new Follower(), new WorkloadPause(INTERVAL_MS)];
+    vi.spyOn(follower.incremental, "sumCpuTimeSince").mockReturnValue(cpuTime);
+    const admitAtNextProbe = () => {
+      const { incremental, report } = follower.advance(INTERVAL_MS);
+      return pause.admitChanges(incremental, report.deployment.dumps.liveness);
+    };
+    expect(admitAtNextProbe()).toBe(true);
+    return { follower, admitAtNextProbe };
+  }
+
+  test.each([
+    [100, 0],
+    [400, 2],
+    [30_000, 5],
+  ])("an evaluation that costs %i ms skips %i intervals", (cpuTime, skipped) => {
+    const { admitAtNextProbe } = startPause(cpuTime);
+    expect(Array.from({ length: 10 }, admitAtNextProbe).indexOf(true)).toBe(skipped);
+  });
+
+  test.each<[string, FixtureMutation]>([
+    ["a new finding", disablePort],
+    [
+      "a late hypervisor without known VMs",
+      (fixture) => fixture.setLiveness("az1", { lateChassis: ["hv5"] }),
+    ],
+  ])("%s ends one pause, but not the next", (_, mutate) => {
+    const { follower, admitAtNextProbe } = startPause(30_000);
+    follower.change(buildDeployment(mutate));
+    expect([admitAtNextProbe(), admitAtNextProbe()]).toEqual([true, false]);
+  });
 });
 
 const DAY_MS = 86_400_000;

@@ -1,8 +1,9 @@
-// Holds an analysis of `monitor` between two of its steps, in a deployment that is evaluated as one shard.
+// Suspends or defers the analyses of `monitor`, in a deployment that is evaluated as one shard.
 
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { Shard } from "#analysis/monitoring/shard";
+import { WorkloadPause } from "#analysis/monitoring/workload-pause";
 import { createMonitorExporter } from "#commands/icctl/monitor/metrics";
 import { HealthMonitor } from "#commands/icctl/shared/health-monitor";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
@@ -33,10 +34,10 @@ function holdAnalyses() {
 }
 
 /** Runs a monitor in this process until the test ends. */
-async function runMonitor() {
+async function runMonitor(interval = 600_000) {
   const monitor = new HealthMonitor(resolveDeploymentEndpoints({}, (await getSandbox()).env), {
     timeout: WAIT_TIMEOUT_MS,
-    interval: 600_000,
+    interval,
     readMutes: () => [],
   });
   const exporter = { ...createMonitorExporter(() => monitor.report), cacheTtlMs: 0 };
@@ -98,4 +99,41 @@ test("a change during an analysis affects only the next one, during which scrape
 
   analyses.allowed = Number.POSITIVE_INFINITY;
   await waitUntil(() => countReachable(reports.at(-1)) === 0, "the result includes the change");
+});
+
+test("a pause defers a new VM while the analysis time advances, and a change of an ACL or chassis includes the VM", async () => {
+  const sandbox = await getSandbox();
+  const run = (program: "ovn-nbctl" | "ovn-sbctl", command: string) =>
+    sandbox.run(program, command.split(" "), "az1");
+  await run("ovn-sbctl", "chassis-add spare geneve 192.0.2.200");
+  await run("ovn-nbctl", "--wait=sb sync");
+  const admit = vi.spyOn(WorkloadPause.prototype, "admitChanges").mockReturnValue(false);
+  onTestFinished(() => admit.mockRestore());
+  const { get, reports } = await runMonitor(1);
+  await waitUntil(() => countReachable(reports.at(-1)) === 2 * TENANTS, "all paths work");
+  const isEvaluated = (vm: string) =>
+    reports.at(-1)?.deployment.rows.zones[0]?.nb.table("Logical_Switch_Port").index(["name"]).count(vm) === 1;
+  const addVm = (vm: string) => run("ovn-nbctl", `--wait=sb lsp-add net-t1 ${vm}`);
+
+  await addVm("first");
+  const start = reports.length;
+  // Every sixth probe requests a full search, which must also wait.
+  await waitUntil(
+    () => new Set(reports.slice(start).map(({ analyzedAt }) => analyzedAt.epoch)).size > 6,
+    "six more probes have advanced the analysis time",
+  );
+  expect(isEvaluated("first")).toBe(false);
+  expect(await (await get("/metrics")).text()).toMatch(/^ovn_ic_analysis_deferred_seconds (?!0$)/m);
+
+  await run("ovn-nbctl", "acl-add net-t1 to-lport 10 ip4 allow");
+  await waitUntil(() => isEvaluated("first"), "the ACL has been evaluated");
+  await addVm("second");
+  await run("ovn-sbctl", "chassis-del spare");
+  await waitUntil(() => isEvaluated("second"), "the deleted chassis has been evaluated");
+  await addVm("third");
+  admit.mockRestore();
+  await waitUntil(
+    () => isEvaluated("third") && reports.at(-1)?.deferredSince === undefined,
+    "the pause has ended",
+  );
 });
