@@ -37,7 +37,7 @@ export class RowLayout {
    * A template row with default values. Each new row starts as a copy of the template, so that all properties
    * are created in one step.
    */
-  readonly #defaultRow: Record<string, Datum> = { _uuid: "" };
+  readonly #defaultRow: Record<string, Datum>;
   /** The requested columns that exist on the server. */
   readonly monitored: readonly string[];
 
@@ -65,7 +65,9 @@ export class RowLayout {
       const initial = defaultDatum(column);
       return { column, server: usable ? serverColumn : null, initial, decoder: new ColumnDecoder(column) };
     });
-    for (const { column, initial } of this.columns) this.#defaultRow[column.name] = initial;
+    // If many columns are assigned in a loop, V8 stores the object as a hash table, which is seven times slower to copy.
+    const defaults = this.columns.map(({ column, initial }) => [column.name, initial] as const);
+    this.#defaultRow = Object.fromEntries([["_uuid", ""], ...defaults]);
     this.#byName = new Map(this.columns.map((columnLayout) => [columnLayout.column.name, columnLayout]));
     this.monitored = this.columns.filter(({ server }) => server !== null).map(({ column }) => column.name);
   }
@@ -153,7 +155,7 @@ export class RowLayout {
     json: Readonly<Record<string, unknown>>,
     combine: (columnLayout: ColumnLayout, oldValue: Datum, value: Datum) => Datum,
   ): AnyRow {
-    const row: Record<string, Datum> = { _uuid: old._uuid };
+    const row: Record<string, Datum> = { ...this.#defaultRow, _uuid: old._uuid };
     for (const columnLayout of this.columns) {
       const { column, server, initial } = columnLayout;
       const oldValue = old[column.name] ?? initial;
