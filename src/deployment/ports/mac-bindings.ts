@@ -26,10 +26,13 @@ export function listTransitRouterPorts(ports: readonly PortBinding[]): string[] 
 
 /** Applies `listTransitRouterPorts` to all switches of an SB, and sorts the names. */
 export function listZoneTransitRouterPorts(sb: Pick<RowSource<Schemas["sb"]>, "table">): string[] {
-  const ports = sb.table("Port_Binding");
-  const remotePorts = ports.index(["type"]).find("remote");
-  const switches = new Set(remotePorts.map(({ datapath }) => datapath));
-  return [...switches].flatMap((uuid) => listTransitRouterPorts(ports.index(["datapath"]).find(uuid))).sort();
+  const links = sb.table("Port_Binding").indexBy("datapath of a link", getLinkDatapath);
+  return [...links.keys()].flatMap((uuid) => listTransitRouterPorts(links.find(uuid))).sort();
+}
+
+/** Returns undefined for a VM port, which keeps most rows out of the index. */
+function getLinkDatapath({ type, datapath }: PortBinding) {
+  return type === "" ? undefined : datapath;
 }
 
 /**
