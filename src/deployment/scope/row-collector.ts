@@ -12,7 +12,7 @@
 import type { AnyRow, TableSchema } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { DatabaseName, TableOf } from "#core/model/index";
-import { getDatapathNbUuid, hasGatewayChassis, joinKey, listReservations, SCHEMAS } from "#core/model/index";
+import { getDatapathNbUuid, hasGatewayChassis, listReservations, SCHEMAS } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 import { parsePortGroupSetName } from "#core/model/workloads/generated-address-sets";
@@ -76,7 +76,9 @@ export class RowCollector {
   /** The `ZONE/ROUTER` ends of the assertions that have yet to be followed; null after that. */
   #assertedEnds: string[] | null = [];
   /** The steps of the search. A queue instead of recursion allows domains of any depth. */
-  readonly #steps = new Map<string, () => void>();
+  readonly #steps: (() => void)[] = [];
+  /** The names or UUIDs for which each kind of step was queued. */
+  readonly #queued = new Map<string, Set<string>>();
   /** The steps that read SB. They come last, so that its large tables are scanned as rarely as possible. */
   readonly #bindingSteps: (() => void)[] = [];
   readonly #selector: DomainSelector;
@@ -137,17 +139,17 @@ export class RowCollector {
   #followLinks(): void {
     let finished = 0;
     let endOfLevel = 0;
-    // Iteration over a Map also visits the entries that are added meanwhile.
-    for (const step of this.#steps.values()) {
+    // Iteration over an array also visits the elements that are added meanwhile.
+    for (const step of this.#steps) {
       if (finished === endOfLevel) {
-        endOfLevel = this.#steps.size;
+        endOfLevel = this.#steps.length;
         for (const { source } of this.listDatabases()) source.depth++;
       }
       step();
       finished++;
       // External neighbors can add steps. Assertions are followed only if the queue is still empty afterwards.
-      if (finished === this.#steps.size) this.#addExternalNeighbors();
-      if (finished === this.#steps.size) this.#addAssertedRouters();
+      if (finished === this.#steps.length) this.#addExternalNeighbors();
+      if (finished === this.#steps.length) this.#addAssertedRouters();
     }
   }
 
@@ -184,8 +186,10 @@ export class RowCollector {
   }
 
   #enqueue(kind: string, name: string, step: () => void): void {
-    const key = joinKey(kind, name);
-    if (!this.#steps.has(key)) this.#steps.set(key, step);
+    const names = getOrCreate(this.#queued, kind, () => new Set<string>());
+    if (names.has(name)) return;
+    names.add(name);
+    this.#steps.push(step);
   }
 
   #addIcRows(): void {
