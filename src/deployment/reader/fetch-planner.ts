@@ -127,6 +127,11 @@ export class FetchPlanner implements FetchedRows {
     if (parent !== undefined) this.requestTable(parent);
   }
 
+  /** Requests every table that `restrict` has not limited. */
+  requestAllTables(): void {
+    for (const table of this.#tables.keys()) this.requestTable(table);
+  }
+
   /**
    * Records that a search is complete. After a full search, the lookups that are no longer used, such as
    * those of deleted rows, are dropped from later monitor conditions.

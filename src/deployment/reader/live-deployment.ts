@@ -9,7 +9,7 @@ import type { ProblemError } from "#core/util/problem";
 import { markIgnoredZones } from "../scope/ignored-zones.ts";
 import { ScopeTracker } from "../scope/scope-tracker.ts";
 import type { MissingLookup } from "../scope/scoped-database.ts";
-import { DOMAIN_TABLES, isDomainTable } from "../scope/scoped-database.ts";
+import { DATAPATH_TABLES, isDomainTable } from "../scope/scoped-database.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import { uniteSelectors } from "../state/deployment-scope.ts";
 import { DeploymentState, findRows } from "../state/deployment-state.ts";
@@ -19,6 +19,7 @@ import type { DeploymentReplicas, FetchLimits, ReplicatedDatabase } from "./depl
 import { DeploymentWatcher } from "./deployment-watcher.ts";
 import type { FetchPlan } from "./fetch-planner.ts";
 import { FetchPlanner } from "./fetch-planner.ts";
+import { isMostlyInterconnected } from "./interconnected-zones.ts";
 import type { Need } from "./need.ts";
 import { EVERYTHING, needInterconnection, ROUTE_TABLES } from "./need.ts";
 import { isWorkloadChange } from "./workload-changes.ts";
@@ -108,8 +109,7 @@ export class LiveDeployment {
     for (const replicated of this.replicas.databases) {
       const [planner, table] = [this.#getPlanner(replicated), ROUTE_TABLES[replicated.database]];
       planner.restrict(routes && table ? { [table]: routes } : {});
-      if (need.domains === null)
-        for (const name of DOMAIN_TABLES[replicated.database]) planner.requestTable(name);
+      if (need.domains === null) planner.requestAllTables();
     }
   }
 
@@ -226,8 +226,20 @@ export class LiveDeployment {
         if (plan !== null) plans.set(database, plan);
       }
       await Promise.all(Array.from(plans, ([database, plan]) => database.fetch(plan, this.#options)));
+      if (this.#need.domains?.isInterconnection) this.#requestInterconnectedZones();
       // Skip the search while whole tables are still awaited. It would only report their rows as missing.
       isSearchUseful = this.#listAwaitingTables().length === 0;
+    }
+  }
+
+  /** Requests all rows of the zones that are mostly interconnected. Each level of references would cost a search. */
+  #requestInterconnectedZones(): void {
+    const icSb = this.replicas.find("icSb", null).rows("icSb");
+    for (const zone of this.replicas.zones.keys()) {
+      const [nb, sb] = [this.replicas.find("nb", zone), this.replicas.find("sb", zone)];
+      const hasDatapaths = DATAPATH_TABLES.every((table) => this.#getPlanner(nb).covers(table, null));
+      if (!hasDatapaths || !isMostlyInterconnected({ nb: nb.rows("nb"), icSb })) continue;
+      for (const database of [nb, sb]) this.#getPlanner(database).requestAllTables();
     }
   }
 
