@@ -1,5 +1,6 @@
 /** Detects the ACLs and policies that ovn-northd copies to SB, but that ovn-controller does not install. */
 
+import { setHas } from "ovsdb-client-ts/internal";
 import type { ZoneView } from "#core/model/index";
 import { memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import { describeGeneratedSet } from "#core/model/workloads/generated-address-sets";
@@ -79,11 +80,9 @@ export function describeUninstalled({ rule: blocker, undecided = [], ignored }: 
 }
 
 const hasGroupPort = memoizePerPass(({ nbIndexes }: ZoneView, ls: LogicalSwitch, name: string) => {
-  const members = toSet(nbIndexes.portGroupByName.get(name.slice(1))?.ports ?? []);
-  return ls.ports.some((uuid) => members.has(uuid));
+  const members = nbIndexes.portGroupByName.get(name.slice(1))?.ports ?? [];
+  return ls.ports.some((uuid) => setHas(members, uuid));
 });
-
-const toSet = memoizeByIdentity((uuids: readonly string[]) => new Set(uuids));
 
 const listNonIpv4Elements = memoizeByIdentity((addresses: readonly string[]) =>
   addresses.filter((address) => (measureConstant(address) ?? 0) > 32),

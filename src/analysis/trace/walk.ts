@@ -17,6 +17,7 @@ import { reversePacket } from "../routing/packet.ts";
 import { ANY_HOST_PORT, listHostChassis } from "./endpoints/network-endpoints.ts";
 import type { PeerOrigin } from "./peers.ts";
 import { startFromPeer } from "./peers.ts";
+import { listFilteringStages } from "./stages/acls.ts";
 import { selectHostPorts } from "./stages/host-ports.ts";
 import { routePacket, traverseRouter } from "./stages/router-pipeline.ts";
 import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./stages/switch-pipeline.ts";
@@ -172,6 +173,7 @@ function findAddresseeLinkFault(
 function checkArp(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
   const { packet } = trace;
   if (packet.source.family === 6) return trace;
+  if (port === ANY_HOST_PORT && listFilteringStages(trace.zone.view, ls, port.name).length === 0) return trace;
   const arpRequest = { ...packet, isArp: true };
   const afterRequest = applyPortFilters(updateTrace(trace, { packet: arpRequest }), ls, "from-lport", port);
   const afterReply = applyPortFilters(

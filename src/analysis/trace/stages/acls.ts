@@ -1,7 +1,9 @@
 /** Evaluates the ACLs of a logical switch. */
 
+import { evaluateMatch } from "#analysis/routing/match-expression";
 import type { MatchRule, MatchRuleOutcome } from "#analysis/routing/match-rules";
 import { compileRule, sortRules } from "#analysis/routing/match-rules";
+import { buildPortContext } from "#analysis/routing/packet";
 import type { AclRule } from "#analysis/routing/switch-acls";
 import { hasStatefulAcls, listSwitchAcls, toAclRule } from "#analysis/routing/switch-acls";
 import { markUninstalled } from "#analysis/routing/uninstalled-rules";
@@ -11,10 +13,12 @@ import { hasBehavior } from "#core/model/releases/releases";
 import { APPLY_AFTER_LB_OPTION, DEFAULT_ACL_DROP_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { LookupContext } from "../state/lookups.ts";
-import { lookupRules } from "../state/lookups.ts";
+import { lookupRules, NO_MATCH } from "../state/lookups.ts";
+
+export const ACL_STAGES = ["from-lport", "after-lb", "to-lport"] as const;
 
 /** An ACL pipeline stage. `after-lb` is the ingress stage that follows load balancing. */
-export type AclStage = "from-lport" | "after-lb" | "to-lport";
+export type AclStage = (typeof ACL_STAGES)[number];
 
 function getAclStage(acl: ACL): AclStage {
   if (acl.direction === "to-lport") return acl.direction;
@@ -34,6 +38,7 @@ export function evaluateAcls(
   from?: LogicalSwitchPort,
 ): MatchRuleOutcome<AclRule> {
   const { view } = trace.zone;
+  if (!listFilteringStages(view, ls, port.name).includes(stage)) return NO_MATCH;
   // The switch selects the egress port after the ingress ACLs.
   const ports =
     stage === "to-lport"
@@ -53,6 +58,17 @@ export function evaluateAcls(
     rules = listLaterTiers(view, rules, String(matched.tier));
   }
 }
+
+/**
+ * Lists the stages in which a rule can match a packet of a port. The ACLs of a security group name the group's ports,
+ * so they match at neither a router port nor `ANY_HOST_PORT`.
+ */
+export const listFilteringStages = memoizePerPass((view: ZoneView, ls: LogicalSwitch, port: string) =>
+  ACL_STAGES.filter((stage) => {
+    const context = buildPortContext(view, stage === "to-lport" ? { outport: port } : { inport: port });
+    return listStageRules(view, ls, stage).some(({ parsed }) => evaluateMatch(parsed, context) !== false);
+  }),
+);
 
 const listStageRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, stage: AclStage) => {
   const all = listSwitchAcls(view, ls);

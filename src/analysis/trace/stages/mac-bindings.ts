@@ -13,7 +13,7 @@ import { findOriginalPort } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TraceState } from "../state/trace-state.ts";
 import { addObstacle, updateTrace } from "../state/trace-state.ts";
-import { evaluateAcls } from "./acls.ts";
+import { ACL_STAGES, evaluateAcls } from "./acls.ts";
 
 interface RouterHop {
   readonly ls: LogicalSwitch;
@@ -75,7 +75,7 @@ export function checkArpAcls(
   nexthop: Address,
 ): TraceState {
   const arp = updateTrace(trace, { packet: { ...trace.packet, isArp: true } });
-  const [rule] = (["from-lport", "after-lb", "to-lport"] as const).flatMap(
+  const [rule] = ACL_STAGES.flatMap(
     (stage) => evaluateAcls(arp, ls, stage, port).blocker?.rule ?? [],
   );
   if (rule === undefined) return trace;

@@ -56,6 +56,7 @@ export function translateOnIngress(
   isHairpin: boolean,
 ): TraceState[] {
   const { view } = before.zone;
+  if (!canTranslate(router)) return [before];
   const isSnatAddress = lookupNatRules(before, router, port, "external", "destination").some(hasStatefulSnat);
   const snatKind = sharesConnectionTable(view, router) && !isHairpin ? "dnat" : "snat";
   const received = isSnatAddress
@@ -86,6 +87,12 @@ export function translateOnIngress(
   return [commitConnection(stateful, table, translation), ...bypassTranslation(stateful, rule.row)];
 }
 
+/** Checks whether the stages can have an effect. A gateway router tracks connections even without any rule. */
+function canTranslate(router: LogicalRouter): boolean {
+  const { nat, load_balancer: loadBalancers, load_balancer_group: groups } = router;
+  return nat.length > 0 || loadBalancers.length > 0 || groups.length > 0 || isGatewayRouter(router);
+}
+
 /** Checks the settings that apply only to the connections that a router translates. */
 function checkTranslation(trace: TraceState, router: LogicalRouter): TraceState {
   const row = routerRef(router);
@@ -107,6 +114,7 @@ export function translateOnEgress(
   port: LogicalRouterPort,
 ): TraceState {
   const { view } = before.zone;
+  if (!canTranslate(router)) return before;
   const dnatTable = getConnectionTable(before, router._uuid, "dnat");
   const snatTable = getConnectionTable(before, router._uuid, "snat");
   const isBalanced =

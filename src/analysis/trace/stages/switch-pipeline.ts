@@ -120,7 +120,8 @@ function translateHairpin(
   vip: VipMatch | null,
   vipAddress: Address,
 ): TraceState | null {
-  const { packet } = before;
+  const { packet, connections } = before;
+  if (vip === null && connections.length === 0) return null;
   const table = getConnectionTable(before, port._uuid, "snat");
   // ovn-trace(8) does not detect these packets.
   const trace = updateTrace(before, { openSegment: null });

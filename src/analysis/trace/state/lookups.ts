@@ -78,13 +78,15 @@ export function recordLookup(trace: LookupContext, table: LookupTable): void {
   if (!isIsolated(trace)) lookups.push({ table, zone, packet });
 }
 
+export const NO_MATCH: MatchRuleOutcome<never> = { matched: null, uncertain: [], blocker: null };
+
 /** Evaluates a list of rules for the packet of a trace, and records the lookup. */
 export function lookupRules<R extends MatchRule>(
   trace: LookupContext,
   all: readonly R[],
   ports: LogicalPorts,
 ): MatchRuleOutcome<R> {
-  if (all.length === 0) return { matched: null, uncertain: [], blocker: null };
+  if (all.length === 0) return NO_MATCH;
   const rules = trace.packet.header === undefined ? all : requireValidMatches(trace.zone.view, all);
   recordLookup(trace, { kind: "rules", rules, ports });
   return evaluateMatchRules(rules, buildMatchContext(trace.zone.view, trace.packet, ports));
