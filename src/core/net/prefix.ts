@@ -7,7 +7,10 @@
 
 export interface Address {
   readonly family: 4 | 6;
-  /** The address as unsigned 32-bit words, with the most significant word first. */
+  /**
+   * The address as unsigned 32-bit words, with the most significant word first. Frequent callers avoid `map`, whose
+   * result changes its representation once V8 optimizes the caller, so that V8 compiles all readers again.
+   */
   readonly words: readonly number[];
 }
 
@@ -158,10 +161,11 @@ export function isSameNetwork(a: Address, b: Address, length: number): boolean {
 
 /** Returns the prefix with its host bits cleared. */
 export function clearHostBits(prefix: Prefix): Prefix {
-  const words = prefix.words.map((word, i) => {
+  const words = [...prefix.words];
+  for (let i = 0; i < words.length; i++) {
     const bits = Math.min(Math.max(prefix.length - 32 * i, 0), 32);
-    return bits === 0 ? 0 : (word & (0xffffffff << (32 - bits))) >>> 0;
-  });
+    words[i] = bits === 0 ? 0 : ((words[i] ?? 0) & (0xffffffff << (32 - bits))) >>> 0;
+  }
   return { family: prefix.family, words, length: prefix.length };
 }
 
