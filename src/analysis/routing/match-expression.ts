@@ -95,7 +95,8 @@ export function listOperands(
   { constants }: MatchTerm,
   context: MatchContext,
 ): (readonly string[] | undefined)[] {
-  return [listLiterals(constants), ...constants.filter(isSetName).map(context.resolveSet)];
+  const sets = constants.filter(isSetName).map(context.resolveSet);
+  return sets.length === constants.length ? sets : [listLiterals(constants), ...sets];
 }
 
 /** Lists the prefixes with which a term compares an address. An unknown set or an invalid constant is null. */

@@ -35,7 +35,9 @@ export const toAclRule = memoizeByIdentity((acl: ACL): AclRule & { readonly row:
   const row = { database: "nb", table: "ACL", uuid, name: name ?? match } as const;
   const place = (Number(tier) + 1) * PRIORITIES_PER_TIER - Number(priority);
   const settings = [Number(tier), listUnsupportedSettings(row.table, acl)];
-  return { ...compileRule(match, action, settings), tier: Number(tier), place, row };
+  const { parsed, effect } = compileRule(match, action, settings);
+  // Spread syntax would make each rule several times larger.
+  return { match, parsed, action, effect, tier: Number(tier), place, row };
 });
 
 /** A value above the maximum ACL priority, so that the priority ranges of different tiers do not overlap. */

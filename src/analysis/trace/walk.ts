@@ -173,7 +173,8 @@ function findAddresseeLinkFault(
 function checkArp(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
   const { packet } = trace;
   if (packet.source.family === 6) return trace;
-  if (port === ANY_HOST_PORT && listFilteringStages(trace.zone.view, ls, port.name).length === 0) return trace;
+  if (port === ANY_HOST_PORT && listFilteringStages(trace.zone.view, ls, port.name).length === 0)
+    return trace;
   const arpRequest = { ...packet, isArp: true };
   const afterRequest = applyPortFilters(updateTrace(trace, { packet: arpRequest }), ls, "from-lport", port);
   const afterReply = applyPortFilters(

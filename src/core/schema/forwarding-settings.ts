@@ -220,7 +220,7 @@ export function classifySetting(
 /** Lists the settings of an NB row that the simulation does not support. */
 export function listUnsupportedSettings(table: string, row: object): UnsupportedSetting[] {
   const found = splitNames(COLUMN_CLASSES[`nb.${table}`]?.unsupported)
-    .filter((name) => [Reflect.get(row, name) ?? []].flat().some((value) => value !== ""))
+    .filter((name) => hasValue(Reflect.get(row, name)))
     .map((name) => ({ name, text: name, isKnown: true }));
   const column = table === "Logical_Switch" ? "other_config" : "options";
   const options: Iterable<readonly [string, string]> = Reflect.get(row, column) ?? [];
@@ -235,6 +235,10 @@ export function listUnsupportedSettings(table: string, row: object): Unsupported
     scope: Object.entries(SETTING_SCOPES).find(([, names]) => splitNames(names).includes(name))?.[0] ?? "row",
     preservesRequest: splitNames(REQUEST_PRESERVING_SETTINGS).includes(name),
   }));
+}
+
+function hasValue(column: unknown): boolean {
+  return Array.isArray(column) ? column.some(hasValue) : (column ?? "") !== "";
 }
 
 /**

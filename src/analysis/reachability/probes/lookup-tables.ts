@@ -61,7 +61,7 @@ export function listPartitions(
   switch (table.kind) {
     case "routes": {
       const { router, routeTable } = table;
-      const byDestination: FieldPartition = [destination, getRouteClasses(view, router, family)];
+      const byDestination: FieldPartition = [destination, getRouteClasses(view, family, router)];
       if (listSourceRoutes(view, router).length === 0) return [byDestination];
       const minLength = getMinSourceLength(view, router, packet.destination, routeTable);
       return [byDestination, [source, getSourceRouteClasses(view, router, String(minLength))(family)]];
@@ -100,7 +100,7 @@ export function listPartitions(
 }
 
 /** Keeps only the partition, because the descriptions of a mesh's routes take more memory than the routes. */
-const getRouteClasses = memoizePerPass((view: ZoneView, router: LogicalRouter, family: 4 | 6) => {
+const getRouteClasses = memoizePerPass((view: ZoneView, family: 4 | 6, router: LogicalRouter) => {
   const rules = [
     ...listStaticRoutes(view, router)
       .filter(({ policy }) => policy !== "src-ip")

@@ -46,7 +46,7 @@ export function evaluateAcls(
       : { inport: port.name, outport: "" };
   // The rules that may allow some packets of a set before a later tier drops the others.
   let undecided: readonly AclRule[] = [];
-  for (let rules = listStageRules(view, ls, stage); ; ) {
+  for (let rules = listStageRules(view, stage, ls); ; ) {
     const result = lookupRules(trace, rules, ports);
     const { matched, uncertain, blocker } = result;
     if (blocker?.certain && undecided.length > 0)
@@ -66,11 +66,11 @@ export function evaluateAcls(
 export const listFilteringStages = memoizePerPass((view: ZoneView, ls: LogicalSwitch, port: string) =>
   ACL_STAGES.filter((stage) => {
     const context = buildPortContext(view, stage === "to-lport" ? { outport: port } : { inport: port });
-    return listStageRules(view, ls, stage).some(({ parsed }) => evaluateMatch(parsed, context) !== false);
+    return listStageRules(view, stage, ls).some(({ parsed }) => evaluateMatch(parsed, context) !== false);
   }),
 );
 
-const listStageRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, stage: AclStage) => {
+const listStageRules = memoizePerPass((view: ZoneView, stage: AclStage, ls: LogicalSwitch) => {
   const all = listSwitchAcls(view, ls);
   const own = all
     .filter((acl) => getAclStage(acl) === stage)
@@ -108,11 +108,11 @@ export function findStatelessRule(
   direction: ACL["direction"],
   { name }: LogicalSwitchPort,
 ): MatchRule | null {
-  const rules = listStatelessRules(trace.zone.view, ls, direction);
+  const rules = listStatelessRules(trace.zone.view, direction, ls);
   return lookupRules(trace, rules, direction === "to-lport" ? { outport: name } : { inport: name }).matched;
 }
 
-const listStatelessRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, direction: ACL["direction"]) =>
+const listStatelessRules = memoizePerPass((view: ZoneView, direction: ACL["direction"], ls: LogicalSwitch) =>
   sortRules(
     listSwitchAcls(view, ls)
       .filter((acl) => acl.action === "allow-stateless" && acl.direction === direction)

@@ -75,9 +75,7 @@ export function checkArpAcls(
   nexthop: Address,
 ): TraceState {
   const arp = updateTrace(trace, { packet: { ...trace.packet, isArp: true } });
-  const [rule] = ACL_STAGES.flatMap(
-    (stage) => evaluateAcls(arp, ls, stage, port).blocker?.rule ?? [],
-  );
+  const [rule] = ACL_STAGES.flatMap((stage) => evaluateAcls(arp, ls, stage, port).blocker?.rule ?? []);
   if (rule === undefined) return trace;
   const filter = rule.row.table === "ACL" ? `an ACL (${rule.match})` : "default_acl_drop";
   const text = `ARP for ${formatAddress(nexthop)} may be dropped by ${filter} at port ${port.name} on ${ls.name}`;

@@ -82,8 +82,8 @@ export function traverseRouter(
   const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
   return (isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin)).flatMap((branch) => {
     if (lacksBackend(branch)) return endTrace(branch);
-    return isRouterAddress(view, router, branch.packet.destination) &&
-      isDestinationTranslated(checked, branch)
+    return isDestinationTranslated(checked, branch) &&
+      isRouterAddress(view, router, branch.packet.destination)
       ? endTrace(reportTranslationToRouter(branch, router))
       : routePacket(deployment, branch, router, port);
   });
@@ -243,7 +243,7 @@ function forwardToNexthop(
     return endTrace(addObstacle(trace, { cause: "discard-route", text, row: taken?.row ?? row }));
   }
   const configured = taken && view.nb.Logical_Router_Static_Route.get(taken.row.uuid);
-  const hasNexthop = taken === null || parseNexthop(configured?.nexthop ?? "") !== null;
+  const hasNexthop = taken === null || (configured != null && parseNexthop(configured.nexthop) !== null);
   if (hasNexthop && isSameAddress(nexthop, trace.packet.destination))
     recordLookup(trace, { kind: "nexthop" });
   const routed = hasNexthop && !configured?.output_port ? checkOutputPort(trace, router, nexthop) : trace;

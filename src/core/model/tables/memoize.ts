@@ -76,7 +76,8 @@ const NO_ARGUMENT = "";
 
 /**
  * Memoizes `compute` for the duration of one reconciliation pass. The cache key consists of the view's cache and up
- * to two other arguments. Outside a pass, nothing is cached.
+ * to two other arguments. Outside a pass, nothing is cached. Each value of the first of two arguments needs a map, so
+ * the argument with fewer values should come first.
  *
  * @example const listPorts = memoizePerPass((view: ZoneView, router: LogicalRouter) => ...);
  */
