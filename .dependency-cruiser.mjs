@@ -107,6 +107,7 @@ export default {
     allow("src/commands/(ovn-ic/|[^/]+$)", "src/commands/(?!icctl/)"),
     allow("src/commands/ovn-ic/subcommands\\.ts$", "src/commands/icctl/[^/]+/command\\.ts$"),
     allow("src/commands/icctl/", "src/(deployment|analysis|operations|ping)/"),
+    allow("src/commands/icctl/shared/monitor-client\\.ts$", "json-schema/", packages("ajv")),
     allow("src/commands/(nbctl|sbctl)/", "src/commands/ctl/"),
     allow(
       "src/commands/",

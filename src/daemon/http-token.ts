@@ -12,25 +12,30 @@ import { DaemonError } from "./startup.ts";
 /** Minimum length of an authentication token. Shorter tokens are vulnerable to brute-force attacks. */
 const MIN_TOKEN_LENGTH = 16;
 
+/** @throws DaemonError if the file is unreadable or does not contain a valid token. */
+export function readTokenFile(file: string): string {
+  let token: string;
+  try {
+    token = readFileSync(file, "utf8").trim();
+  } catch (error) {
+    throw new DaemonError(
+      `cannot read token file: ${error instanceof Error ? error.message : String(error)}`,
+    );
+  }
+  if (!/^[\x21-\x7e]+$/.test(token) || token.length < MIN_TOKEN_LENGTH)
+    throw new DaemonError(
+      `${file}: invalid token: expected at least ${MIN_TOKEN_LENGTH} characters without spaces`,
+      { hints: [`openssl rand -hex 32 > ${file}`] },
+    );
+  return token;
+}
+
 export class HttpTokenAuth {
   readonly #digest: Buffer;
 
   /** @throws DaemonError if the file is unreadable or does not contain a valid token. */
   constructor(file: string) {
-    let token: string;
-    try {
-      token = readFileSync(file, "utf8").trim();
-    } catch (error) {
-      throw new DaemonError(
-        `cannot read token file: ${error instanceof Error ? error.message : String(error)}`,
-      );
-    }
-    if (!/^[\x21-\x7e]+$/.test(token) || token.length < MIN_TOKEN_LENGTH)
-      throw new DaemonError(
-        `${file}: invalid token: expected at least ${MIN_TOKEN_LENGTH} characters without spaces`,
-        { hints: [`openssl rand -hex 32 > ${file}`] },
-      );
-    this.#digest = sha256(token);
+    this.#digest = sha256(readTokenFile(file));
   }
 
   /** Returns a 401 response, or null if the request is authenticated. */

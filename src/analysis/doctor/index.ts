@@ -19,7 +19,7 @@ export { listFixesWithTrace } from "./framework/problem.ts";
 export { getProblemState } from "./framework/severity.ts";
 export { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 export { findInconsistentZones } from "./inconsistent-zones.ts";
-export type { Mute, MuteState } from "./mutes.ts";
+export type { Mute, MutedDiagnosis, MuteState } from "./mutes.ts";
 export { applyMutes, isObsoleteMute, omitExpiredMutes } from "./mutes.ts";
 export { ProblemTracker } from "./problem-tracker.ts";
 export type { BaselineOptions, DoctorReport } from "./run-checks.ts";

@@ -1,5 +1,6 @@
 /** Suppression of known problems. */
 
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorReport } from "./run-checks.ts";
 
 /** A rule that hides the problems that one check reported when the rule was created. */
@@ -22,6 +23,14 @@ export interface MuteState {
   readonly problems: number;
 }
 
+/** A state with its findings, from a direct read or from the monitor. */
+export interface MutedDiagnosis {
+  readonly deployment: DeploymentState;
+  /** The report without the muted problems. */
+  readonly diagnosis: DoctorReport;
+  readonly mutes: readonly MuteState[];
+}
+
 /** Checks whether a mute predates the identities. Its IDs contain spaces, and match no problem. */
 export function isObsoleteMute({ ids }: Mute): boolean {
   return ids.some((id) => id.includes(" "));
@@ -36,7 +45,7 @@ export function applyMutes(
   diagnosis: DoctorReport,
   mutes: readonly Mute[],
   now: Date,
-): { readonly diagnosis: DoctorReport; readonly mutes: readonly MuteState[] } {
+): Omit<MutedDiagnosis, "deployment"> {
   const codeById = new Map(diagnosis.problems.map(({ id, code }) => [id, code]));
   const current = omitExpiredMutes(mutes, now).map((mute) => {
     const hasCause = mute.ids.some((id) => codeById.get(id) === mute.code);

@@ -10,6 +10,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PathGroup, PathNetwork, PathSet } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
 import { summarizeReachability } from "../paths/summary.ts";
+import type { AssertionResult } from "../reachability/index.ts";
 import { brokenPath } from "./checks/routes/broken-path.ts";
 import type { DoctorCheck } from "./framework/check.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
@@ -24,6 +25,7 @@ interface TrackedReport {
   /** The paths. A broken path is `unknown` until it is confirmed. */
   readonly groups: readonly PathGroup[];
   readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
+  readonly assertions: readonly AssertionResult[];
   /** The keys of the changes that are pending, but not yet overdue. A run from cron is not awaited. */
   readonly awaited: ReadonlySet<string>;
   /** The keys of the changes that have been pending for the whole timeout, or whose cron job is overdue, by problem ID. */
@@ -77,14 +79,11 @@ export class ProblemTracker {
     now: number,
   ): Steps<TrackedReport> {
     const expired = new Set([...this.#deadlines].flatMap(([key, deadline]) => (deadline <= now ? key : [])));
-    const { report, pending, scheduled, reportsPaths, groups, pathsByProblem } = yield* inspectInSteps(
-      deployment,
-      checks,
-      {
+    const { report, pending, scheduled, reportsPaths, groups, pathsByProblem, assertions } =
+      yield* inspectInSteps(deployment, checks, {
         ...this.#options,
         overdue: { keys: expired, timeout: this.#timeout },
-      },
-    );
+      });
     const shown = this.listShown(report).filter(({ id }) => pending.has(id));
     const changes = new Map(
       shown.flatMap(({ id }) => (scheduled.has(id) ? [] : [[id, pending.get(id) ?? []]])),
@@ -116,6 +115,7 @@ export class ProblemTracker {
       reportsPaths,
       groups: confirmedGroups,
       pathsByProblem,
+      assertions,
       awaited,
       overdue,
       expiresAt:

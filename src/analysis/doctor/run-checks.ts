@@ -22,7 +22,7 @@ import { gateFixes } from "../fixes/fix-gate.ts";
 import type { PathGroup, PathSet } from "../paths/paths.ts";
 import type { LossCounts, PathCounts } from "../paths/summary.ts";
 import { countByGrade, countByVerdict } from "../paths/summary.ts";
-import type { AssertionCounts } from "../reachability/index.ts";
+import type { AssertionCounts, AssertionResult } from "../reachability/index.ts";
 import {
   analyzeReachability,
   analyzeReachabilityInSteps,
@@ -114,6 +114,7 @@ interface Inspection {
   readonly groups: readonly PathGroup[];
   /** The paths that each problem breaks, by problem ID. */
   readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
+  readonly assertions: readonly AssertionResult[];
 }
 
 /** The options of `diagnoseDeployment` and `computeStatus`. */
@@ -262,7 +263,7 @@ export function* inspectInSteps(
       if (job !== undefined) scheduled.set(detection.problem.id, job);
     }
     const pending = new Map(waiting.map((detection) => [detection.problem.id, detection.pending]));
-    return { report, pending, scheduled, reportsPaths, groups, pathsByProblem };
+    return { report, pending, scheduled, reportsPaths, groups, pathsByProblem, assertions };
   }
   return yield* withMemoizationInSteps(deployment, inspect());
 }

@@ -40,6 +40,34 @@ export class FindingTracker {
   }
 }
 
+/** Records when each finding in a monitor's reports appeared. A mute or an unreadable database does not reset the time. */
+export class FindingOnsets {
+  /** When the first analysis ended; null until then. */
+  startedAt: Date | null = null;
+  readonly #known = new Map<string, DoctorProblem>();
+
+  update(report: MonitorReport): void {
+    const now = new Date();
+    const since = this.startedAt === null ? null : now.toISOString();
+    if (report.analyzedAt.epoch > 0) this.startedAt ??= now;
+    const findings = [...report.health.problems, ...report.health.mutedProblems];
+    const ids = new Set(findings.map(({ id }) => id));
+    for (const [id, finding] of this.#known)
+      if (!ids.has(id) && wasChecked(report, finding)) this.#known.delete(id);
+    for (const finding of findings)
+      if (!this.#known.has(finding.id)) this.#known.set(finding.id, { ...finding, since });
+  }
+
+  /** Sets `since` in the findings of the last report. */
+  addTimes(report: MonitorReport): MonitorReport {
+    const problems = report.health.problems.map((finding) => ({
+      ...finding,
+      since: this.#known.get(finding.id)?.since ?? null,
+    }));
+    return { ...report, health: { ...report.health, problems } };
+  }
+}
+
 /** Checks whether a report covers an earlier finding. A finding is also absent if its databases cannot be read. */
 function wasChecked({ deployment, health, isComplete }: MonitorReport, problem: DoctorProblem): boolean {
   const zones = [problem.zone ?? [], problem.paths?.zones ?? []].flat();

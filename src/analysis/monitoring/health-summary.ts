@@ -8,6 +8,7 @@ import type { Steps } from "#core/util/steps";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PathLoss } from "../doctor/framework/baseline/comparison.ts";
+import { mergeBrokenPaths } from "../doctor/framework/broken-paths.ts";
 import type { DoctorProblem, DoctorReport, Mute, ProblemTracker } from "../doctor/index.ts";
 import { applyMutes, getProblemState } from "../doctor/index.ts";
 import { createPathMatcher } from "../doctor/problem-tracker.ts";
@@ -15,6 +16,7 @@ import type { PathGroup } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
 import type { PathCounts } from "../paths/summary.ts";
 import { countAllPaths, countByVerdict } from "../paths/summary.ts";
+import type { AssertionState } from "../reachability/index.ts";
 import { attributeProblems } from "../status/attribution.ts";
 import type { ListedTransitPort } from "../status/gateways.ts";
 import { listGatewaysInSteps } from "../status/gateways.ts";
@@ -55,9 +57,19 @@ export interface HealthSummary {
     readonly counts: PathCounts;
     readonly groups: readonly PathGroup[];
   }[];
+  /** Whether a routing domain has no paths because a database was not read. */
+  readonly hasUncountedPaths: boolean;
   readonly ports: readonly Pick<ListedTransitPort, "zone" | "name" | "state">[];
   /** The confirmed findings that are not muted. */
   readonly problems: readonly DoctorProblem[];
+  readonly mutedProblems: readonly DoctorProblem[];
+  readonly mutes: readonly Mute[];
+  /** `name` is the transit switch that has the assertion. */
+  readonly assertions: readonly {
+    readonly name: string;
+    readonly key: string;
+    readonly state: AssertionState;
+  }[];
   /** The owners of the findings that fail or degrade a state. */
   readonly owners: readonly FaultOwner[];
   readonly skipped: DoctorReport["skipped"];
@@ -69,7 +81,7 @@ export interface HealthSummary {
 
 type Observation = Pick<
   ReturnType<ProblemTracker["observe"]>,
-  "report" | "reportsPaths" | "groups" | "pathsByProblem" | "overdue"
+  "report" | "reportsPaths" | "groups" | "pathsByProblem" | "assertions" | "overdue"
 >;
 
 /**
@@ -81,13 +93,14 @@ type Observation = Pick<
 export function* summarizeHealth(
   deployment: DeploymentState,
   unscoped: DeploymentState,
-  { report, reportsPaths, groups, pathsByProblem, overdue }: Observation,
+  { report, reportsPaths, groups, pathsByProblem, assertions, overdue }: Observation,
   mutes: readonly Mute[],
 ): Steps<HealthSummary> {
   const ports = reportsPaths ? (yield* listGatewaysInSteps(deployment)).ports : [];
   yield;
   const { diagnosis } = applyMutes(report, mutes, new Date());
   const { problems } = diagnosis;
+  const shown = new Set(problems);
   const { zones, ic, transits, detachedRouters } = deriveStatus(deployment, diagnosis, unscoped);
   const faults = problems.filter((problem) => getProblemState(problem) !== "healthy");
   const isReported = createPathMatcher(
@@ -118,8 +131,12 @@ export function* summarizeHealth(
       counts: countByVerdict(own.filter((group) => !isBroken(group.verdict) || isReported(group))),
       groups: own,
     })),
+    hasUncountedPaths: reportsPaths && report.paths === null,
     ports: ports.map(({ zone, name, state }) => ({ zone, name, state })),
     problems,
+    mutedProblems: report.problems.filter((problem) => !shown.has(problem)),
+    mutes,
+    assertions: assertions.map(({ transitSwitch: { name }, key, state }) => ({ name, key, state })),
     owners: attributeProblems(deployment.withOptionalIc(), faults, unscoped.withOptionalIc()).map((fault) =>
       getFaultOwner(deployment, fault),
     ),
@@ -135,14 +152,17 @@ export function* summarizeHealth(
 export function omitFaults(health: HealthSummary, ended: readonly FaultId[]): HealthSummary {
   const hasEnded = ({ faults = [], causedBy = [] }: DoctorProblem) =>
     [...faults, ...causedBy].some((id) => ended.includes(id));
-  const omitted = health.problems.filter(hasEnded);
+  const reason = "a component has recovered, and the analysis is being repeated";
+  const gaps = health.problems
+    .filter(hasEnded)
+    .filter(({ zone, code }) => health.zones.some((status) => zone === status.zone && code === status.code))
+    .map(({ zone, code }) => ({ zone, reason, failed: false, checks: [code] }));
   return {
     ...health,
     zones: health.zones.map((status) =>
-      omitted.some(({ zone, code }) => zone === status.zone && code === status.code)
-        ? { zone: status.zone, state: "unknown" }
-        : status,
+      gaps.some(({ zone }) => zone === status.zone) ? { zone: status.zone, state: "unknown" } : status,
     ),
+    skipped: [...health.skipped, ...gaps],
     problems: health.problems.filter((problem) => !hasEnded(problem)),
   };
 }
@@ -198,8 +218,6 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
   ): T[] => selectDistinct(parts.flatMap(select), getKey, getRank);
   const byState = (health: Pick<ZoneStatus, "state" | "isAffected">) =>
     SHOWN_STATES.indexOf(getShownState(health));
-  const bySeverity = ({ severity }: DoctorProblem) => -SEVERITIES.indexOf(severity);
-  const getId = ({ id }: DoctorProblem) => id;
   const zones = merge(
     (part) => part.zones,
     ({ zone }) => zone,
@@ -226,16 +244,26 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
       ({ transit }) => transit,
       ({ counts }) => counts.reachable + counts.peer,
     ),
+    hasUncountedPaths: parts.some((part) => part.hasUncountedPaths),
     ports: merge(
       ({ ports }) => ports,
       ({ zone, name }) => joinKey(zone ?? "", name),
       ({ state }) => Number(state === "redundant"),
     ),
-    problems: merge(({ problems }) => problems, getId, bySeverity),
+    problems: mergeFindings(parts.flatMap(({ problems }) => problems)),
+    mutedProblems: mergeFindings(parts.flatMap(({ mutedProblems }) => mutedProblems)),
+    mutes: merge(
+      ({ mutes }) => mutes,
+      ({ code, row }) => joinKey(code, row ?? ""),
+    ),
+    assertions: merge(
+      ({ assertions }) => assertions,
+      ({ key }) => key,
+    ),
     owners: parts.flatMap(({ owners }) => owners),
     skipped: merge(
       ({ skipped }) => skipped,
-      ({ zone, reason, checks }) => joinKey(zone ?? "", reason, checks.join()),
+      (gap) => JSON.stringify(gap),
     ),
     overdueChanges: merge(
       ({ overdueChanges }) => overdueChanges,
@@ -243,4 +271,17 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
     ),
     lostPaths: parts.flatMap(({ lostPaths }) => lostPaths),
   };
+}
+
+/** Returns the most severe finding of each identity, with the paths of all parts, because a gateway serves many domains. */
+function mergeFindings(findings: readonly DoctorProblem[]): DoctorProblem[] {
+  const byId = groupByKeys(findings, ({ id }) => [id]);
+  const bySeverity = ({ severity }: DoctorProblem) => -SEVERITIES.indexOf(severity);
+  return selectDistinct(findings, ({ id }) => id, bySeverity).map((worst) => {
+    const all = byId.get(worst.id)?.flatMap(({ paths }) => paths ?? []) ?? [];
+    const paths =
+      all.some((own) => own !== worst.paths) &&
+      mergeBrokenPaths(selectDistinct(all, ({ transits }) => transits.join()));
+    return paths ? { ...worst, paths } : worst;
+  });
 }

@@ -56,6 +56,7 @@ export class LossHealth {
       report,
       reportsPaths: false,
       groups: [],
+      assertions: [],
       pathsByProblem: new Map(),
       overdue: new Map(),
     };

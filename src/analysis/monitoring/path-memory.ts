@@ -18,7 +18,7 @@ import { mayHaveLostTraffic } from "./possible-losses.ts";
 import type { Shard, ShardResult } from "./shard.ts";
 
 /** After this time, a loss counts as accepted. */
-const RETENTION_MS = 24 * 3_600_000;
+export const LOSS_RETENTION_MS = 24 * 3_600_000;
 
 /**
  * Each baseline costs one comparison after each change of its domains. A further baseline is needed only for paths that
@@ -65,7 +65,7 @@ export class PathMemory {
     if (this.baselines.some(({ result }) => result !== null && !this.#merged.has(result)))
       yield* this.#mergeLosses(now);
     const isOpen = ({ grade, startedAt }: TrackedLoss) =>
-      grade !== "retired" && now < startedAt + RETENTION_MS;
+      grade !== "retired" && now < startedAt + LOSS_RETENTION_MS;
     // The paths of a drained zone must return when it is undrained.
     const kept = this.#selectBaselines(this.#tracked.filter((loss) => isOpen(loss) || loss.hasDrainedEnd));
     this.baselines = this.baselines.filter((baseline) => baseline.result === null || kept.has(baseline));
@@ -78,7 +78,7 @@ export class PathMemory {
     if (confirmed.length !== this.lost.length || confirmed.some((loss, i) => loss !== this.lost[i]))
       this.lost = confirmed;
     this.dueAt = open
-      .flatMap(({ startedAt }) => [startedAt + this.#timeout, startedAt + RETENTION_MS])
+      .flatMap(({ startedAt }) => [startedAt + this.#timeout, startedAt + LOSS_RETENTION_MS])
       .reduce((due, time) => (time > now ? Math.min(due, time) : due), Number.POSITIVE_INFINITY);
   }
 

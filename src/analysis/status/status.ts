@@ -78,6 +78,8 @@ export interface Health {
   readonly occurrences?: Occurrences;
   /** The next step if a peer must act. */
   readonly contact?: PeerContact;
+  /** See `DoctorProblem.since`. */
+  readonly since?: string | null;
 }
 
 /** The health of one part of a zone. */
@@ -533,7 +535,7 @@ function assessCauses(deployment: DeploymentState, problems: readonly DoctorProb
 }
 
 function toHealth(problem: DoctorProblem): Health {
-  const { degrades: reason, text, code, fix, occurrences, contact } = problem;
+  const { degrades: reason, text, code, fix, occurrences, contact, since } = problem;
   return {
     state: getProblemState(problem),
     ...(reason && { reason }),
@@ -543,6 +545,7 @@ function toHealth(problem: DoctorProblem): Health {
     fix: problem.severity === "warning" ? listFixesWithTrace(problem) : fix,
     ...(occurrences && { occurrences }),
     ...(contact && { contact }),
+    ...(since !== undefined && { since }),
   };
 }
 

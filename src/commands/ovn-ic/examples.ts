@@ -43,7 +43,7 @@ export const EXAMPLES: Readonly<Record<string, readonly [string, string]>> = {
   "snapshot restore": ["snapshot restore before.snap --dry-run", "snapshot restore before.snap --except az3"],
   "snapshot save": ["snapshot save before.snap", "snapshot save daily.snap --overwrite"],
   "snapshot show": ["snapshot show before.snap", "snapshot show before.snap --table Route"],
-  status: ["status", "status --zone az1 --watch"],
+  status: ["status --from http://127.0.0.1:9477", "status --zone az1 --watch"],
   sync: ["sync --dry-run", "sync --config /etc/ovn/ovn-ic.toml --zone az1"],
   topology: ["topology --zone az1", "topology --format html > topology.html"],
   trace: ["trace az1/vm1 az2/vm2", "trace 10.0.1.2 10.0.2.2 --tcp 443"],

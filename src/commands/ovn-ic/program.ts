@@ -2,7 +2,7 @@ import { Command, CommanderError } from "commander";
 import { formatHintLines } from "#commands/shared/hints";
 import type { Clock } from "#core/util/clock";
 import { ProblemError } from "#core/util/problem";
-import { setSuggestedConfig, setSuggestedFiles } from "#core/util/suggested-commands";
+import { setSuggestedConfig, setSuggestedSources } from "#core/util/suggested-commands";
 import { setCommandClock } from "../shared/command-clock.ts";
 import { installJsonErrorHandlers, recordFailure, requestsJson } from "../shared/json-errors.ts";
 import { print } from "../shared/output.ts";
@@ -20,9 +20,9 @@ export async function runCommandLine(
   setCommandClock(clock);
   const program = await createProgram(subcommand);
   program.hook("preAction", (_, action) => {
-    const { config = null, from = [] } = action.optsWithGlobals<{ config?: string; from?: string[] }>();
-    setSuggestedConfig(config);
-    setSuggestedFiles(from);
+    const options = action.optsWithGlobals<{ config?: string; from?: string[]; httpTokenFile?: string }>();
+    setSuggestedConfig(options.config ?? null);
+    setSuggestedSources(options.from ?? [], options.httpTokenFile);
   });
   if (requestsJson(words)) installJsonErrorHandlers(findCommandPath(program, words).join(" "));
   try {

@@ -6,16 +6,27 @@ import { shellQuote } from "./printable.ts";
 /** A process runs one command, so this is a property of the process. It stays null in a program that uses the library. */
 let configPath: string | null = null;
 
-let sourceFiles: readonly string[] = [];
+let sources: readonly string[] = [];
+let tokenPath: string | undefined;
 
 /** The subcommands that have `--from`. */
 const READS_FILES = /^(doctor(?! unmute)|export|gateway list|reachability|route|status|topology|trace)( |$)/;
 /** The options with which those subcommands need the servers, or read no database. */
 const EXCLUDES_FILES = /^--(explain|fix|ovn-trace|probe|watch)(=|$)/;
 
-/** Adds `--from` to all later suggestions that can read files. */
-export function setSuggestedFiles(paths: readonly string[]): void {
-  sourceFiles = paths;
+/** The options that `status` and `doctor` accept together with the URL of a monitor. */
+export const MONITOR_OPTIONS =
+  /^(-v|--(config|fail-on|from|http-token-file|json|switch|timeout|verbose|zone))(=|$)/;
+
+/** Checks whether a value of `--from` names a monitor instead of a file. */
+export function isMonitorUrl(source: string): boolean {
+  return /^https?:\/\//i.test(source);
+}
+
+/** Adds `--from`, and the token file of a monitor, to all later suggestions that accept them. */
+export function setSuggestedSources(from: readonly string[], tokenFile?: string): void {
+  sources = from;
+  tokenPath = tokenFile;
 }
 
 /** Adds a config file to all later suggestions. Do not cache a suggestion in a module-level constant. */
@@ -28,9 +39,21 @@ export function setSuggestedConfig(path: string | null): void {
  * @example suggestArgv("az", "drain", "az1"); // ["ovn-icctl", "az", "drain", "az1"]
  */
 export function suggestArgv(...words: readonly string[]): string[] {
-  const readsFiles = READS_FILES.test(words.join(" ")) && !words.some((word) => EXCLUDES_FILES.test(word));
-  const sources = readsFiles ? sourceFiles.map((path) => `--from=${path}`) : [];
-  return ["ovn-icctl", ...words, ...sources, ...(configPath === null ? [] : ["--config", configPath])];
+  return [
+    "ovn-icctl",
+    ...words,
+    ...listSourceOptions(words),
+    ...(configPath === null ? [] : ["--config", configPath]),
+  ];
+}
+
+function listSourceOptions(words: readonly string[]): string[] {
+  const from = sources.map((source) => `--from=${source}`);
+  if (!sources.some(isMonitorUrl))
+    return READS_FILES.test(words.join(" ")) && !words.some((word) => EXCLUDES_FILES.test(word)) ? from : [];
+  const [name = "", ...options] = words;
+  if (!["status", "doctor"].includes(name) || !options.every((word) => MONITOR_OPTIONS.test(word))) return [];
+  return tokenPath === undefined ? from : [...from, `--http-token-file=${tokenPath}`];
 }
 
 /** Like `suggestArgv`, but quoted for a shell. */

@@ -1,10 +1,10 @@
 import type { Command } from "commander";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { loadCommand, SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
-import { setSuggestedFiles, suggestArgv, suggestCommand } from "#core/util/suggested-commands";
+import { setSuggestedSources, suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 
-beforeEach(() => setSuggestedFiles(["a.snap", "b c.snap"]));
-afterEach(() => setSuggestedFiles([]));
+beforeEach(() => setSuggestedSources(["a.snap", "b c.snap"]));
+afterEach(() => setSuggestedSources([]));
 
 test("a suggestion has --from exactly if its subcommand has that option", async () => {
   const check = (command: Command, words: readonly string[]) => {
@@ -27,3 +27,16 @@ test.each(["status --probe", "gateway list --probe", "doctor --fix", "doctor --e
   "%s gets no --from",
   (line) => expect(suggestCommand(...line.split(" "))).toBe(`ovn-icctl ${line}`),
 );
+
+test.each([
+  ["status -v", true],
+  ["doctor --switch=ts1", true],
+  ["status --probe", false],
+  ["doctor --explain IC0655", false],
+  ["doctor unmute IC0655", false],
+  ["reachability", false],
+])("%s gets the URL and the token file of a monitor: %s", (line, isKept) => {
+  setSuggestedSources(["https://monitor"], "token");
+  const options = isKept ? " --from=https://monitor --http-token-file=token" : "";
+  expect(suggestCommand(...line.split(" "))).toBe(`ovn-icctl ${line}${options}`);
+});

@@ -45,6 +45,8 @@ export interface DoctorProblem extends Problem {
   readonly occurrences?: Occurrences;
   /** The next step if a peer must act. `fix` then omits the commands that run in a peer. */
   readonly contact?: PeerContact;
+  /** When a monitor first reported the finding, in ISO 8601 format; null if its first analysis did. Absent in a direct read. */
+  readonly since?: string | null;
 }
 
 /** The findings that one problem stands for. */

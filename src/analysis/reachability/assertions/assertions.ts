@@ -77,7 +77,7 @@ export function listAssertedZones({ from, to }: Assertion): string[] {
   return [from, to].map((end) => splitEnd(end).zone);
 }
 
-export function countAssertions(results: readonly AssertionResult[]): AssertionCounts {
+export function countAssertions(results: readonly Pick<AssertionResult, "state">[]): AssertionCounts {
   const counts = { violated: 0, invalid: 0, unknown: 0, undecided: 0, satisfied: 0 };
   for (const { state } of results) counts[state]++;
   return counts;

@@ -2,8 +2,7 @@ import { Command, Option } from "commander";
 import type { UpgradePlan } from "#analysis/compatibility/upgrade-plan";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
 import type { DoctorCheck, DoctorReport } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, groupByCause } from "#analysis/doctor/index";
-import { deriveStatus, selectShownStatus } from "#analysis/status/status";
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { selectPalette } from "#commands/shared/colors";
 import { CommandError } from "#commands/shared/index";
 import type { FailOnSeverity } from "#commands/shared/output";
@@ -20,19 +19,21 @@ import type { WriteOptions } from "../shared/change/options.ts";
 import { addDryRunOptions, addPlanOptions } from "../shared/change/options.ts";
 import type { ComparisonOptions } from "../shared/databases/baseline.ts";
 import { baselineOption } from "../shared/databases/baseline.ts";
-import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { formatRemoteCheck } from "../shared/databases/remote-check.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { countRemainingRows, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { readAndDiagnose } from "../shared/diagnose.ts";
+import type { MonitorSourceOptions } from "../shared/monitor-options.ts";
+import { addSourceOptions, asksMonitor } from "../shared/monitor-options.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
+import { buildDoctorResults } from "../shared/results.ts";
 import type { FixResult } from "./fix.ts";
 import { formatDiagnosis, formatManualCount } from "./format.ts";
 import { muteCommands } from "./mute-command.ts";
 import { parseCheck, parseChecks } from "./parse-checks.ts";
 import { formatUpgradePlan, parseOvnVersion } from "./upgrade.ts";
 
-interface Options extends ComparisonOptions, WriteOptions {
+interface Options extends ComparisonOptions, MonitorSourceOptions, WriteOptions {
   readonly check?: readonly DoctorCheck[];
   readonly skip?: readonly DoctorCheck[];
   readonly explain?: DoctorCheck;
@@ -69,8 +70,8 @@ export function doctorCommand(): Command {
     .option("-v, --verbose", "Show every finding, without truncating long lists")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
-  addDeploymentOptions(addScopeOptions(command)).action((options: Options) =>
-    runSubcommand("doctor", () => doctor(options)),
+  addSourceOptions(addScopeOptions(command)).action((options: Options) =>
+    runSubcommand("doctor", () => (asksMonitor(options) ? printMonitorFindings(options) : doctor(options))),
   );
   addPlanOptions(addDryRunOptions(command.optionsGroup("Options for --fix:")));
   for (const subcommand of muteCommands()) command.addCommand(subcommand);
@@ -91,33 +92,41 @@ async function doctor(options: Options): Promise<number> {
     return EXIT_STATUS.ok;
   }
   const fixed = options.fix === true ? await fix(options) : undefined;
-  const { deployment, diagnosis, mutes } = await readAndDiagnose(options, selectChecks(options));
-  const problems =
-    options.verbose === true ? diagnosis.problems : groupByCause(deployment, diagnosis.problems);
+  const diagnosed = await readAndDiagnose(options, selectChecks(options));
+  const { deployment, diagnosis, mutes } = diagnosed;
+  const { status, doctor: report } = buildDoctorResults(diagnosed, options.verbose);
   const upgrade = options.upgradeTo === undefined ? undefined : planUpgrade(deployment, options.upgradeTo);
   if (options.json === true)
-    printJson("doctor", { ...diagnosis, problems, mutes, upgrade, ...(fixed && { change: fixed.change }) });
+    printJson("doctor", { ...report, upgrade, ...(fixed && { change: fixed.change }) });
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    const status = selectShownStatus(deployment, deriveStatus(deployment, diagnosis));
     const maxRows = countRemainingRows(deployment.dumps);
     const remoteCheck = formatRemoteCheck(deployment, options, palette);
     if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
     printVerdict(
       formatDiagnosis(
-        { ...diagnosis, problems },
+        report,
         { status, mutes, verbose: options.verbose, maxRows, selection: options, remoteCheck },
         palette,
       ),
     );
     if (fixed !== undefined) print(formatManualCount(diagnosis));
   }
-  const status = reportUnreadableZones(
+  const checksStatus = reportUnreadableZones(
     "doctor",
     deployment.dumps,
     exitStatus(diagnosis, options.failOn, upgrade),
   );
-  return fixed?.exitStatus || status;
+  return fixed?.exitStatus || checksStatus;
+}
+
+async function printMonitorFindings(options: Options): Promise<number> {
+  const { askMonitor } = await import("../shared/monitor-client.ts");
+  const { status, doctor: report, monitor } = await askMonitor("doctor", options);
+  const format = { status, mutes: report.mutes ?? [], verbose: options.verbose, selection: options, monitor };
+  if (options.json === true) printJson("doctor", { ...report, monitor });
+  else printVerdict(formatDiagnosis(report, format, await selectPalette(process.stdout, process.env)));
+  return exitStatus(report, options.failOn);
 }
 
 /** Returns the help page of a check. The build embeds the pages. */

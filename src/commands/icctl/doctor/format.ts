@@ -25,7 +25,7 @@ import {
 } from "#commands/shared/format/shorten";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
-import { shellQuote, toPrintable } from "#core/util/printable";
+import { escapeControlChars, shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
@@ -42,9 +42,11 @@ import {
   summarizeUntested,
 } from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
+import { describeMonitorTimes, describeOnset } from "../shared/format/monitor-times.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { describeSelection, hasSelection } from "../shared/format/selection.ts";
 import { formatContactLines, formatFixLines } from "../shared/format/shell-command.ts";
+import type { MonitorTimes } from "../shared/results.ts";
 
 /** If no layout fits on a screen, a report with at most this many problems shows all of them. */
 const MAX_PROBLEMS = 10;
@@ -68,6 +70,8 @@ interface FormatOptions {
   readonly remoteCheck?: readonly string[];
   /** Default: the whole deployment. */
   readonly selection?: SelectionOptions;
+  /** Set if the results come from a monitor. */
+  readonly monitor?: MonitorTimes | undefined;
 }
 
 /** The amount of detail in a report. */
@@ -132,14 +136,18 @@ function formatWithLayout(
   const paragraphs = [
     wrapLines([
       formatHeadline(diagnosis, faults, palette),
-      ...(diagnosis.icImpact === undefined ? [] : [diagnosis.icImpact]),
+      ...(diagnosis.icImpact === undefined ? [] : [toPrintable(diagnosis.icImpact)]),
       ...describeSelection(selection),
     ]),
     ...formatSections(diagnosis.problems, layout, palette),
     formatCheckSummary(diagnosis, verbose, maxItems, palette),
     wrapLines(shortenLines(mutes.map(formatMute), { verbose, maxItems, noun: "mutes" })),
     [
-      wrapLines([...describeLossCounts(diagnosis.losses), ...describeEvidence(diagnosis, options)]),
+      wrapLines([
+        ...describeLossCounts(diagnosis.losses),
+        ...describeEvidence(diagnosis, options),
+        ...describeMonitorTimes(options.monitor),
+      ]),
       ...remoteCheck,
       formatNextStep(diagnosis, remoteCheck.length > 0 ? "Then" : "Next", palette),
     ]
@@ -232,14 +240,18 @@ function formatProblems(
       palette.wrap(shorten(formatProblemText(problem)), 2),
       ...describeOccurrences(problem, maxItems).map((line) => palette.wrap(shorten(line), 2)),
       ...(problem.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(problem.paths, problem), 2)]),
-      ...(Number.isFinite(maxItems) ? [] : [palette.dim(`identity: ${problem.id}`)]),
+      ...(problem.since === undefined ? [] : [describeOnset(problem.since)]),
+      ...(Number.isFinite(maxItems) ? [] : [palette.dim(`identity: ${escapeControlChars(problem.id)}`)]),
       ...[
         ...(problem.contact === undefined ? [] : formatContactLines(problem.contact, palette)),
         ...formatCommands(listFixesWithTrace(problem), maxItems, palette),
       ].map((line) => `  ${line}`),
     ]);
   if (problems.length > maxItems) lines.push(`and ${problems.length - maxItems} more (use -v)`);
-  return [`${label} ${palette.heading(`${first.code} ${first.name}`)}`, ...lines.map((line) => `  ${line}`)];
+  return [
+    `${label} ${palette.heading(`${first.code} ${toPrintable(first.name)}`)}`,
+    ...lines.map((line) => `  ${line}`),
+  ];
 }
 
 /** Formats the first commands. A command is never cut, because a part of it could have another effect. */
@@ -248,7 +260,7 @@ function formatCommands(commands: readonly Fix[], maxItems: number, palette: Ter
   const [shown, rest] = splitAtLimit(commands, limit);
   const format = (fix: Fix) =>
     Number.isFinite(maxItems) && !isShortCommand(fix)
-      ? palette.dim(`# a long ${fix.argv[0]} command is not shown (use -v)`)
+      ? palette.dim(`# a long ${toPrintable(fix.argv[0] ?? "")} command is not shown (use -v)`)
       : formatFixLines(fix, palette);
   return [...shown.flatMap(format), ...rest.map((line) => palette.dim(`# ${line}`))];
 }
@@ -309,7 +321,7 @@ function formatMute({ mute, problems }: MuteState): string {
     return `${name} is no longer muted, because the mute has an old format. Renew it with ${suggest("mute")}, or remove it with ${suggest("unmute")}`;
   if (problems === 0 && isLossCode(code)) return `${name} is muted for --baseline and the monitor.`;
   if (problems === 0) return `${name} is muted but no longer occurs. Remove the mute: ${suggest("unmute")}`;
-  return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
+  return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${toPrintable(until)}`}.`;
 }
 
 /** Returns the lines about the parts that were verified, and those that were not tested. */

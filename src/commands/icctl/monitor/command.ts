@@ -16,6 +16,7 @@ import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "../shared/health-monitor.ts";
 import { followMuteFile } from "../shared/mute-file.ts";
 import { createMonitorExporter } from "./metrics.ts";
+import { ResultsApi } from "./results-api.ts";
 import { createTransitionLog } from "./transition-log.ts";
 import { WebUi } from "./web-ui.ts";
 
@@ -27,7 +28,7 @@ interface MonitorOptions extends DeploymentOptions, MetricsOptions {
 
 export function monitorCommand(): Command {
   const command = addMetricsOptions(new Command("monitor"), "127.0.0.1:9477")
-    .option("--http-token-file <FILE>", "Require the token in FILE for the web UI")
+    .option("--http-token-file <FILE>", "Require the token in FILE for the web UI and the API")
     .option(
       "--interval <SECONDS>",
       "Pause between liveness probes, and between analyses of changed VM ports",
@@ -50,7 +51,8 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
   });
   const signals = new TerminationSignals();
   try {
-    const webUi = new WebUi(monitor, options.metricsListen, options.httpTokenFile);
+    const results = new ResultsApi(monitor, toTimeoutMs(options.interval));
+    const webUi = new WebUi(monitor, results, options.metricsListen, options.httpTokenFile);
     await serve(monitor, webUi, options, signals.abortSignal).finally(() => webUi.close());
     return EXIT_STATUS.ok;
   } finally {

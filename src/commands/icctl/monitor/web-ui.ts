@@ -1,4 +1,5 @@
 /** Serves the web UI from the results of a `HealthMonitor`. The topology is built only while a client needs it. */
+
 import type { Socket } from "node:net";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
@@ -13,9 +14,11 @@ import { HttpTokenAuth } from "#daemon/http-token";
 import { renderHtml } from "../shared/format/topology-html.ts";
 import type { HealthMonitor } from "../shared/health-monitor.ts";
 import { EventHistory } from "./event-history.ts";
+import type { ResultsApi } from "./results-api.ts";
+import { RESULT_PATHS } from "./results-api.ts";
 import { SseClients } from "./sse-clients.ts";
 
-const PATHS = { page: "/", topology: "/api/v1/topology", events: "/api/v1/events" };
+const PATHS = { page: "/", topology: "/api/v1/topology", events: "/api/v1/events", ...RESULT_PATHS };
 
 const MAX_OPEN_REQUESTS = 256;
 /** The time limit of a response, including the wait for the monitor's first results. */
@@ -41,6 +44,7 @@ export class WebUi {
   /** False if other hosts could connect without a token. All requests are then rejected. */
   readonly isEnabled: boolean;
   readonly #monitor: HealthMonitor;
+  readonly #results: ResultsApi;
   readonly #token: HttpTokenAuth | null;
   readonly #subscribers: SseClients;
   readonly #history = new EventHistory();
@@ -57,8 +61,9 @@ export class WebUi {
   #retry: NodeJS.Timeout | undefined;
 
   /** @throws ProblemError if the listen address or the token file is invalid */
-  constructor(monitor: HealthMonitor, address: string, tokenFile: string | undefined) {
+  constructor(monitor: HealthMonitor, results: ResultsApi, address: string, tokenFile: string | undefined) {
     this.#monitor = monitor;
+    this.#results = results;
     this.#token = tokenFile === undefined ? null : new HttpTokenAuth(tokenFile);
     this.isEnabled = this.#token !== null || isLoopback(address);
     this.#subscribers = new SseClients();
@@ -77,9 +82,12 @@ export class WebUi {
       socket,
       setTimeout(() => socket.destroy(), RESPONSE_TIMEOUT_MS),
     );
-    this.#waiting.set(socket, request);
     socket.once("close", () => this.#release(socket));
-    this.#monitor.requestUpdate();
+    if (Object.values(RESULT_PATHS).includes(request.path)) this.#results.enqueue(request, socket);
+    else {
+      this.#waiting.set(socket, request);
+      this.#monitor.requestUpdate();
+    }
     return null;
   }
 
@@ -90,6 +98,7 @@ export class WebUi {
 
   /** Sends the changes to the subscribers, and responds to the waiting requests. */
   update(report: MonitorReport): void {
+    this.#results.update(report);
     clearTimeout(this.#retry);
     this.#retry = undefined;
     if (this.#waiting.size > 0 || this.#subscribers.size > 0) {

@@ -1,12 +1,11 @@
 // Reads the databases and runs the checks, for `status` and `doctor`.
 
-import type { DoctorCheck, DoctorReport, Mute, MuteState } from "#analysis/doctor/index";
+import type { DoctorCheck, DoctorReport, Mute, MutedDiagnosis } from "#analysis/doctor/index";
 import { applyMutes, confirmProblems } from "#analysis/doctor/index";
 import { checkSelectedTenants, omitOtherTenants } from "#analysis/status/attribution";
 import { getCommandClock } from "#commands/shared/command-clock";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { getResponseTimeout } from "#core/connection/timeouts";
-import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ComparisonOptions } from "./databases/baseline.ts";
 import { readWithBaseline } from "./databases/baseline.ts";
 
@@ -14,13 +13,6 @@ interface CheckSelection {
   readonly checks: readonly DoctorCheck[];
   readonly mutes: readonly Mute[];
   readonly verbose?: boolean;
-}
-
-interface MutedDiagnosis {
-  readonly deployment: DeploymentState;
-  /** The report without the muted problems. */
-  readonly diagnosis: DoctorReport;
-  readonly mutes: readonly MuteState[];
 }
 
 /**

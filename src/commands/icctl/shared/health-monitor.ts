@@ -108,6 +108,11 @@ export class HealthMonitor {
     return (performance.now() - (this.#probingSince ?? Number.NEGATIVE_INFINITY)) * MAX_SHARE_OF_PROBE_TIME;
   }
 
+  /** Waits until no evaluation is running. The rows of `report` are then valid until the caller yields. */
+  waitForEvaluation(): Promise<void> {
+    return this.#evaluation;
+  }
+
   /** Makes `run` call `onUpdate` soon, even if nothing has changed. It has no effect during that call. */
   requestUpdate(): void {
     this.#wakeEvaluation();

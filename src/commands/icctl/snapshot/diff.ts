@@ -11,7 +11,7 @@ import { shortenLines } from "#commands/shared/format/shorten";
 import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";
 import { toPrintable } from "#core/util/printable";
-import { setSuggestedFiles } from "#core/util/suggested-commands";
+import { setSuggestedSources } from "#core/util/suggested-commands";
 import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { TenantSelection } from "#deployment/scope/selected-tenants";
@@ -49,7 +49,7 @@ export function snapshotDiffCommand(): Command {
 }
 
 async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOptions): Promise<number> {
-  if (b !== undefined) setSuggestedFiles([b]);
+  if (b !== undefined) setSuggestedSources([b]);
   const read = async (file: string | undefined) =>
     readDumps(await openSource({ ...options, from: file === undefined ? undefined : [file] }), {
       complete: true,

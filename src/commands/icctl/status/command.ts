@@ -14,11 +14,11 @@ import {
 import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { baselineOption } from "../shared/databases/baseline.ts";
-import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
+import { addSourceOptions, asksMonitor } from "../shared/monitor-options.ts";
 import type { StatusCommandOptions } from "./collect.ts";
-import { collectStatus } from "./collect.ts";
+import { collectStatus, presentStatus } from "./collect.ts";
 
 export function statusCommand(): Command {
   const command = new Command("status")
@@ -32,12 +32,21 @@ export function statusCommand(): Command {
     .option("--watch", "Refresh the output after each change, until interrupted")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
-  return addDeploymentOptions(addScopeOptions(command)).action((options: StatusCommandOptions) =>
+  return addSourceOptions(addScopeOptions(command)).action((options: StatusCommandOptions) =>
     runSubcommand("status", () => (options.watch === true ? watchStatus(options) : runStatus(options))),
   );
 }
 
+async function printMonitorStatus(options: StatusCommandOptions): Promise<number> {
+  const { askMonitor } = await import("../shared/monitor-client.ts");
+  const { shown, text, exitStatus } = await presentStatus(await askMonitor("status", options), options);
+  if (options.json === true) printJson("status", shown);
+  else printVerdict(text);
+  return exitStatus;
+}
+
 async function runStatus(options: StatusCommandOptions): Promise<number> {
+  if (asksMonitor(options)) return printMonitorStatus(options);
   if (options.probe === true && options.from !== undefined)
     throw new CommandError("--probe cannot be used with --from");
   const { shown, text, dumps, exitStatus } = await collectStatus(options);

@@ -39,9 +39,11 @@ import {
   summarizeUntested,
 } from "../shared/format/coverage.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
+import { describeMonitorTimes, describeOnset } from "../shared/format/monitor-times.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { formatFollowUp, hasSelection } from "../shared/format/selection.ts";
 import { formatContactLines, listFixNotes } from "../shared/format/shell-command.ts";
+import type { MonitorTimes } from "../shared/results.ts";
 import { formatComponentTable } from "./components.ts";
 import { describeIcServers } from "./ic-databases.ts";
 
@@ -53,6 +55,8 @@ interface FormatOptions {
   readonly maxRows?: number;
   /** Default: the whole deployment. */
   readonly selection?: SelectionOptions;
+  /** Set if the results come from a monitor. */
+  readonly monitor?: MonitorTimes | undefined;
   /** The result of `formatRemoteCheck`, which precedes the other steps. Default: none. */
   readonly remoteCheck?: readonly string[];
   /** False if the data comes from a file. */
@@ -70,6 +74,8 @@ interface FormatOptions {
  * screen.
  */
 const MAX_DETAILED_ITEMS = 10;
+
+const BLOCKED_PATHS_HINT = "To see if blocked paths worked before, use --from MONITOR_URL or --baseline.";
 
 /** Formats the verdict, a table of zones and the suggested next commands. */
 export function formatStatus(
@@ -112,12 +118,14 @@ function formatWithLimit(
   // The databases do not show whether tunnels work. Mention that only if the state is healthy, because a
   // broken tunnel would not contradict any other state.
   const withTunnels = summarizeStatus(status, isSelected).state === "healthy";
+  const hasBaseline = status.losses !== undefined || options.monitor !== undefined;
   const notes = [
-    ...(ic.impact === undefined ? [] : [ic.impact]),
+    ...(ic.impact === undefined ? [] : [toPrintable(ic.impact)]),
     ...describeCronJobsAndDrains(zones, maxItems),
     ...(unreachable.length === 0 ? [`${icLabel}: ${icText}.`] : []),
     ...describeIcServers(ic),
     describePathCounts(paths, selection),
+    ...(paths?.blocked && !hasBaseline ? [BLOCKED_PATHS_HINT] : []),
     ...describeUnknownPeers(status),
     ...describeLossCounts(status.losses),
     ...(atFault === "" ? [] : [`Paths are broken by a problem in ${atFault}; see ${doctor}.`]),
@@ -131,6 +139,7 @@ function formatWithLimit(
       : summarizeUntested({ peers, zones: probed, withTunnels })),
     ...(advice === 0 ? [] : [`Advice: ${formatCountedNoun(advice, "warning")}; see ${doctor}.`]),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ${doctor}.`]),
+    ...describeMonitorTimes(options.monitor),
   ];
   if (notes.length > 0) parts.push(notes.map((note) => `${palette.wrap(note)}\n`).join(""));
   const next = [...(options.remoteCheck ?? []), ...suggestCommands(status, options, maxItems, palette)];
@@ -203,14 +212,19 @@ function formatHealthTable(
   const cells = rows
     .filter((row) => shown.has(row))
     .map((row) => ({ ...row, text: omitRepeated(row.text) }))
-    .map(({ name, state, isAffected, text, occurrences }) => [
+    .map(({ name, state, isAffected, text, occurrences, since }) => [
       name,
       isAffected ? "affected" : formatState(state),
       (Number.isFinite(maxItems) ? shortenText(text) : text) +
-        (occurrences === undefined ? "" : ` [${occurrences.count} findings]`),
+        (occurrences === undefined ? "" : ` [${occurrences.count} findings]`) +
+        formatOnset(since),
     ]);
   const table = formatTextTable([title, "STATE", "DETAILS"], cells, palette, getStateStyles(palette));
   return table + rest.map((line) => `${line}\n`).join("");
+}
+
+function formatOnset(since: Health["since"]): string {
+  return since === undefined ? "" : ` [${describeOnset(since)}]`;
 }
 
 function formatOverviewTable(
@@ -234,11 +248,11 @@ function formatTenantTable(
 function formatDetailTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
   const omitRepeated = createRepeatedErrorFilter();
   const rows = zones.flatMap(({ zone, steps }) =>
-    steps.map(({ stage, state, text }, i) => [
+    steps.map(({ stage, state, text, since }, i) => [
       i === 0 ? zone : "",
       stage,
       formatState(state),
-      omitRepeated(text),
+      omitRepeated(text) + formatOnset(since),
     ]),
   );
   return formatTextTable(["ZONE", "STAGE", "STATE", "DETAILS"], rows, palette, getStateStyles(palette));

@@ -1,20 +1,25 @@
 // Compares the incremental results with those of `doctor` and `status`, for the failing case of each check.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import type { Mute } from "#analysis/doctor/index";
+import type { Mute, MutedDiagnosis } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index";
-import { FindingTracker } from "#analysis/monitoring/finding-tracker";
+import { FindingOnsets, FindingTracker } from "#analysis/monitoring/finding-tracker";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import { listZoneStates } from "#analysis/monitoring/infrastructure";
 import { KeptBaseline } from "#analysis/monitoring/kept-baseline";
+import { buildMonitorDiagnosis } from "#analysis/monitoring/monitor-diagnosis";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
 import { listStateFaults } from "#analysis/monitoring/state-faults";
 import { WorkloadPause } from "#analysis/monitoring/workload-pause";
+import { omitOtherTenants } from "#analysis/status/attribution";
 import { computeStatus, getShownState } from "#analysis/status/status";
+import { buildStatusResults } from "#commands/icctl/shared/results";
 import { runSteps } from "#core/util/steps";
+import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { markChangedRows } from "#test/harness/analysis/row-changes";
+import { expectJsonDefinition } from "#test/harness/json-output";
 import { addChassis, addSbGroup, assign } from "#test/unit/deployment/gateway-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { CASES } from "../doctor/cases/all.ts";
@@ -42,9 +47,10 @@ function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
 class Follower {
   readonly incremental = new IncrementalHealth(TIMEOUT_MS, 1);
   mutes: Mute[] = [];
-  #deployment = buildDeployment();
+  #deployment: DeploymentState;
 
-  constructor() {
+  constructor(deployment = buildDeployment()) {
+    this.#deployment = deployment;
     this.advance(0);
   }
 
@@ -103,6 +109,89 @@ test.each(CASES)(
     expect(follower.change(buildDeployment()).incremental.health).toEqual(healthy);
   },
 );
+
+/** Omits the texts, which can name another example or count the rows of one shard. */
+function summarizeResults(diagnosed: MutedDiagnosis) {
+  const { status, findings } = buildStatusResults(diagnosed, []);
+  const { zones, ic, transits, detachedRouters, paths, assertions } = status;
+  const parts = [ic, ...zones, ...zones.flatMap(({ steps }) => steps), ...transits, ...detachedRouters];
+  return {
+    states: parts.map((part) => `${getShownState(part)} ${part.code}`),
+    identities: diagnosed.diagnosis.problems
+      .map((own) => `${own.id} ${own.severity} ${own.paths?.count}`)
+      .sort(),
+    findings,
+    paths,
+    assertions,
+  };
+}
+
+/** Diagnoses a state like a direct read, which waits for the pending changes. */
+function diagnoseDirectly(deployment: DeploymentState): MutedDiagnosis {
+  const tracker = new ProblemTracker(TIMEOUT_MS);
+  const first = tracker.observe(deployment, DOCTOR_CHECKS, 0);
+  const { report } =
+    first.awaited.size === 0 ? first : tracker.observe(deployment, DOCTOR_CHECKS, TIMEOUT_MS);
+  const problems = report.problems.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text));
+  return { deployment, diagnosis: omitOtherTenants(deployment, { ...report, problems }), mutes: [] };
+}
+
+test.each(CASES)(
+  "a new monitor has the states and findings of a direct read for $code (case %$)",
+  ({ mutate }) => {
+    const deployment = buildDeployment(mutate);
+    const { report } = new Follower(deployment).advance(TIMEOUT_MS);
+    const served = buildMonitorDiagnosis(report);
+    expect(summarizeResults(served)).toEqual(summarizeResults(diagnoseDirectly(deployment)));
+    const { status } = buildStatusResults(served, []);
+    expect(status.zones.map(getShownState)).toEqual(listZoneStates(report).map(getShownState));
+    // The commands reject a response that violates a schema.
+    expectJsonDefinition("status.json", { version: 1, command: "status", ...status });
+    expectJsonDefinition("doctor.json", { version: 1, command: "doctor", ...served.diagnosis });
+  },
+);
+
+test.each([1, 2])(
+  "a monitor and a direct read agree on the switch of tenant %i if tenant 1 has a fault",
+  (tenant) => {
+    const fixture = buildTenantFixture(6);
+    releasePort(fixture, 1);
+    const deployment = new DeploymentState(fixture.dumps);
+    const selector = { switches: [`ts${tenant}`] };
+    const served = buildMonitorDiagnosis(new Follower(deployment).advance(TIMEOUT_MS).report, selector);
+    expect(summarizeResults(served)).toEqual(
+      summarizeResults(diagnoseDirectly(selectDomains(deployment, selector))),
+    );
+  },
+);
+
+test("a finding about a gateway counts the paths of all shards", () => {
+  const fixture = buildTenantFixture(6);
+  fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } });
+  const deployment = new DeploymentState(fixture.dumps);
+  const served = buildMonitorDiagnosis(new Follower(deployment).advance(TIMEOUT_MS).report);
+  expect(summarizeResults(served)).toEqual(summarizeResults(diagnoseDirectly(deployment)));
+});
+
+test("a finding of the first analysis has no time, also after a mute, until it clears and returns", () => {
+  const follower = new Follower(buildDeployment(disablePort));
+  const onsets = new FindingOnsets();
+  const observe = () => {
+    const { report } = follower.advance(TIMEOUT_MS);
+    onsets.update(report);
+    return onsets.addTimes(report).health.problems.find(({ code }) => code === "IC0412")?.since;
+  };
+  expect(observe()).toBeNull();
+  const ids = follower.report.health.problems.map(({ id }) => id);
+  follower.mutes = [{ code: "IC0412", row: null, until: null, ids }];
+  expect(observe()).toBeUndefined();
+  follower.mutes = [];
+  expect(observe()).toBeNull();
+  follower.change(buildDeployment());
+  expect(observe()).toBeUndefined();
+  follower.change(buildDeployment(disablePort));
+  expect(observe()).toMatch(/^\d{4}-.*Z$/);
+});
 
 const addRouter =
   (name: string): FixtureMutation =>

@@ -2,6 +2,7 @@ import { CommandError, writeEscaped } from "#commands/shared/index";
 import { addClosingNote, markIncomplete } from "#commands/shared/output";
 import { DATABASE_LABELS } from "#core/model/index";
 import { toPrintable } from "#core/util/printable";
+import { isMonitorUrl } from "#core/util/suggested-commands";
 import { isDatabasePath, readDatabaseFiles } from "#deployment/reader/index";
 import { combineDumps, haveSameIcRows, isSameDeployment } from "#deployment/state/combine-dumps";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -45,6 +46,13 @@ export async function readDumpFiles(
   verbose: boolean,
   loader?: IncrementalLoader,
 ): Promise<DeploymentDumps> {
+  if (paths.some(isMonitorUrl))
+    throw new CommandError(
+      "cannot read rows from a URL: a monitor serves only the results of status and doctor",
+      {
+        hints: ["read the databases or a snapshot instead"],
+      },
+    );
   const isDatabase = await Promise.all(paths.map(isDatabasePath));
   if (!isDatabase.includes(true)) return combineSnapshots(paths, loader);
   const other = paths.find((_, i) => !isDatabase[i]);

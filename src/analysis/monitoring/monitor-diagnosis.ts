@@ -1,0 +1,84 @@
+/** Presents the results of a `HealthMonitor` like those of a direct read, without running a check or tracing a path. */
+
+import { groupByKeys } from "#core/util/group-by";
+import { selectDomains } from "#deployment/scope/select-domains";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listPeerZones } from "#deployment/state/deployment-state";
+import type { MutedDiagnosis, SkippedChecks } from "../doctor/index.ts";
+import { applyMutes, DOCTOR_CHECKS } from "../doctor/index.ts";
+import { compareProblems } from "../doctor/run-checks.ts";
+import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
+import { SCOPE_REASON } from "../doctor/skipped-checks.ts";
+import type { PathGroup } from "../paths/paths.ts";
+import { countByGrade, countByVerdict } from "../paths/summary.ts";
+import { countAssertions } from "../reachability/index.ts";
+import { attributeProblems, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
+import type { MonitorReport } from "./monitor-report.ts";
+import { listSeeds } from "./shard.ts";
+
+const CHECK_CODES = DOCTOR_CHECKS.map(({ code }) => code);
+
+const INCOMPLETE_ANALYSIS = {
+  zone: null,
+  reason: "the analysis is not complete",
+  failed: true,
+  checks: CHECK_CODES,
+};
+
+/**
+ * Returns the input of `deriveStatus` for the selected routing domains, by default all. The faults of zones are always
+ * included.
+ *
+ * @throws ProblemError in the same cases as `selectDomains`
+ */
+export function buildMonitorDiagnosis(
+  { deployment: whole, health, isComplete }: MonitorReport,
+  selector: DomainSelector | null = null,
+): MutedDiagnosis {
+  const deployment = selector === null ? whole : selectDomains(whole, selector);
+  const selected = selector && new Set([...(selector.switches ?? []), ...listSeeds(deployment).switches]);
+  const isInScope = (transits: readonly string[]) => !selected || transits.some((name) => selected.has(name));
+  const isCounted = (paths: Pick<PathGroup, "sources" | "destinations" | "transits">) =>
+    isInScope(paths.transits) && !getTenantSelection(deployment)?.excludesPaths(paths);
+
+  let problems = [...health.problems, ...health.mutedProblems].sort(compareProblems);
+  if (selector !== null)
+    problems = attributeProblems(whole.withOptionalIc(), problems)
+      .filter(({ isTenantFault, transits }) => !isTenantFault || isInScope(transits))
+      .filter(({ zone }) => deployment.zones.get(zone)?.kind !== "ignored")
+      .map(({ problem }) => problem);
+  const skipped = [
+    ...uniteSkippedChecks(deployment, health.skipped),
+    ...(isComplete ? [] : [INCOMPLETE_ANALYSIS]),
+  ];
+  const peers = listPeerZones(deployment);
+  const groups = health.paths.flatMap((domain) => domain.groups).filter(isCounted);
+  const lost = health.lostPaths.filter(isCounted);
+  const assertions = selectTransitStatuses(deployment, health.assertions);
+  const icImpact = describeIcOutage(deployment);
+  const report = {
+    // The counts are added afterwards, because `omitOtherTenants` would trace the paths to correct them.
+    ...omitOtherTenants(deployment, { problems, checks: CHECK_CODES, peers, skipped, paths: null }),
+    paths: groups.length === 0 && (health.hasUncountedPaths || !isComplete) ? null : countByVerdict(groups),
+    ...(icImpact && { icImpact }),
+    ...(lost.length > 0 && { losses: countByGrade(lost) }),
+    ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
+  };
+  return { deployment, ...applyMutes(report, health.mutes, new Date()) };
+}
+
+/** Combines the entries of the shards. A check that a shard skips because of its scope has run on the whole deployment. */
+function uniteSkippedChecks({ zones }: DeploymentState, skipped: readonly SkippedChecks[]): SkippedChecks[] {
+  const groups = groupByKeys(skipped, ({ zone, transit, tag, reason }) =>
+    reason === SCOPE_REASON ? [] : [JSON.stringify({ zone, transit, tag, reason })],
+  );
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map((gap) => ({
+      ...gap,
+      failed: gap.failed && zones.get(gap.zone)?.kind !== "ignored",
+      checks: [...new Set(group.flatMap(({ checks }) => checks))].sort(),
+    })),
+  );
+}

@@ -1,0 +1,125 @@
+// Requests the results of a monitor. Import this module dynamically, because the validator is slow to load.
+
+import { Ajv2020 } from "ajv/dist/2020.js";
+import commonSchema from "ovn-ic-tools/json-schema/common.json" with { type: "json" };
+import doctorSchema from "ovn-ic-tools/json-schema/doctor.json" with { type: "json" };
+import monitorSchema from "ovn-ic-tools/json-schema/monitor.json" with { type: "json" };
+import statusSchema from "ovn-ic-tools/json-schema/status.json" with { type: "json" };
+import { CommandError } from "#commands/shared/index";
+import { toTimeoutMs } from "#commands/shared/seconds";
+import { toPrintable } from "#core/util/printable";
+import { readTokenFile } from "#daemon/http-token";
+import type { MonitorSourceOptions } from "./monitor-options.ts";
+import type { DoctorResults, StatusResults } from "./results.ts";
+
+interface ResultsByCommand {
+  readonly status: StatusResults;
+  readonly doctor: DoctorResults;
+}
+
+/** The limit applies after decompression. A finding takes about 1 KiB. */
+const MAX_RESPONSE_MIB = 64;
+
+/** Forbids the results of `--fix` and `--upgrade-to`, so that their schemas need not be compiled. */
+const SERVED_DOCTOR_SCHEMA = {
+  ...doctorSchema,
+  properties: { ...doctorSchema.properties, change: false, upgrade: false },
+};
+
+const INCOMPATIBLE = "the server is not a monitor of a compatible version";
+
+/**
+ * Returns the validated results of the monitor that `--from` names. Their texts are not escaped.
+ *
+ * @throws ProblemError if the URL or the token file is invalid, or if the monitor returns no current results
+ */
+export async function askMonitor<Name extends keyof ResultsByCommand>(
+  command: Name,
+  options: MonitorSourceOptions,
+): Promise<ResultsByCommand[Name]> {
+  const url = buildUrl(command, options);
+  const token = options.httpTokenFile === undefined ? null : readTokenFile(options.httpTokenFile);
+  const signal = AbortSignal.timeout(toTimeoutMs(options.timeout));
+  try {
+    const headers: Record<string, string> = token === null ? {} : { authorization: `Bearer ${token}` };
+    const response = await fetch(url, { headers, redirect: "manual", signal });
+    const body = await readBody(response);
+    // The error page of a proxy can quote the request.
+    if (!response.ok)
+      throw new Error(describeRejection(response, token ? body.replaceAll(token, "TOKEN") : body));
+    return parseResults(command, body);
+  } catch (error) {
+    const reason = signal.aborted ? `no response within ${options.timeout} s` : describeFailure(error);
+    throw new CommandError(toPrintable(`no results from the monitor at ${url.origin}: ${reason}`), {
+      hints: ["to read the databases instead, omit --from"],
+    });
+  }
+}
+
+function buildUrl(command: string, options: MonitorSourceOptions): URL {
+  const [text = ""] = options.from ?? [];
+  const url = URL.canParse(text) ? new URL(text) : null;
+  // The message omits the URL, which may contain a password.
+  if (url === null || url.href !== url.origin + url.pathname)
+    throw new CommandError("invalid --from: expected http[s]://HOST[:PORT][/PATH]", {
+      hints: ["pass a token with --http-token-file"],
+    });
+  url.pathname = `${url.pathname.replace(/\/$/, "")}/api/v1/${command}`;
+  for (const key of ["zone", "switch"] as const)
+    for (const name of options[key] ?? []) url.searchParams.append(key, name);
+  if (options.verbose === true) url.searchParams.set("verbose", "true");
+  return url;
+}
+
+async function readBody({ body }: Response): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for await (const chunk of body ?? []) {
+    size += chunk.length;
+    if (size > MAX_RESPONSE_MIB * 2 ** 20) throw new Error(`the response exceeds ${MAX_RESPONSE_MIB} MiB`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
+}
+
+function describeRejection({ status, headers }: Response, body: string): string {
+  if (status < 400) return `redirects are not followed (HTTP ${status})`;
+  if (status === 401) return "the token is missing or wrong; check --http-token-file";
+  if (status === 404) return `${INCOMPATIBLE} (HTTP 404)`;
+  const isText = headers.get("content-type")?.startsWith("text/plain");
+  return `${isText ? body.trim().replaceAll("\nhint:", ";") : "the request failed"} (HTTP ${status})`;
+}
+
+/** Returns the innermost message, because that of `fetch` is always the same. */
+function describeFailure(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const cause: unknown = error instanceof AggregateError ? error.errors[0] : error.cause;
+  return cause === undefined ? error.message.trim() : describeFailure(cause);
+}
+
+function parseResults<Name extends keyof ResultsByCommand>(
+  command: Name,
+  body: string,
+): ResultsByCommand[Name] {
+  let results: unknown;
+  try {
+    results = JSON.parse(body);
+  } catch {
+    throw new Error(`${INCOMPATIBLE}: the response is not JSON`);
+  }
+  const ajv = new Ajv2020({
+    schemas: {
+      "common.json": commonSchema,
+      "status.json": statusSchema,
+      "doctor.json": SERVED_DOCTOR_SCHEMA,
+    },
+    // The validator runs once, so these options minimize the time to compile it. Tests check the schemas.
+    strict: false,
+    meta: false,
+    validateSchema: false,
+    inlineRefs: false,
+    code: { optimize: false },
+  });
+  if (ajv.validate<ResultsByCommand[Name]>(monitorSchema.$defs[command], results)) return results;
+  throw new Error(`${INCOMPATIBLE}: ${ajv.errorsText(ajv.errors, { dataVar: "response" })}`);
+}
