@@ -2,15 +2,14 @@
 
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { getFaultId } from "#core/model/diagnostics/faults";
+import type { Severity } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findCutOffZones, pathLost, reportLosses } from "../doctor/checks/routes/path-lost.ts";
 import type { LossCause } from "../doctor/framework/baseline/comparison.ts";
-import { listSummarizedPaths } from "../doctor/framework/broken-paths.ts";
 import { toProblem } from "../doctor/framework/problem.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
-import { createPathMatcher } from "../doctor/problem-tracker.ts";
 import { isFaultCause } from "../paths/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
 import { mergeHealth, summarizeHealth } from "./health-summary.ts";
@@ -41,16 +40,13 @@ export class LossHealth {
     }
     const groups = current?.paths.flatMap((domain) => domain.groups);
     const cutOffZones = groups ? findCutOffZones(deployment, lost, groups) : [];
-    const warnings = current?.problems.filter(({ severity, paths }) => severity === "warning" && paths) ?? [];
-    const reported = new Set(current?.problems.flatMap(({ faults = [] }) => faults));
-    const key = JSON.stringify([
-      [...reported],
-      inputs.key,
-      cutOffZones,
-      warnings.map(({ id, paths }) => [id, paths?.count]),
-    ]);
+    const reporters = current?.problems.filter(({ paths }) => paths !== undefined) ?? [];
+    const reported = new Map(
+      reporters.flatMap(({ faults = [], severity }) => faults.map((id) => [id, severity] as const)),
+    );
+    const key = JSON.stringify([[...reported], inputs.key, cutOffZones]);
     if (this.#last?.lost === lost && this.#last.key === key) return this.#last.health;
-    const problems = listLossProblems(deployment, lost, reported, cutOffZones, warnings);
+    const problems = listLossProblems(deployment, lost, reported, cutOffZones);
     const report = { problems, checks: [], skipped: [], peers: [], paths: null };
     const observation = {
       report,
@@ -69,24 +65,29 @@ export class LossHealth {
   }
 }
 
+/**
+ * Checks whether to report a cause of a loss. A broken path already has a finding, so its loss is reported only if it
+ * adds to that finding: it raises a warning to an error, or names the change and its undo.
+ *
+ * @param reported the severity of each fault that breaks paths. It omits muted faults, so no loss overrides a mute.
+ */
+function isShown(cause: LossCause, reported: ReadonlyMap<FaultId, Severity>): boolean {
+  if (cause.verdict !== "broken" || !isFaultCause(cause)) return true;
+  const [severity] = [getFaultId(cause), ...(cause.causedBy ?? [])].flatMap((id) => reported.get(id) ?? []);
+  return severity === "warning" || (severity !== undefined && cause.changed !== undefined);
+}
+
 function listLossProblems(
   deployment: DeploymentState,
   lost: readonly LostPaths[],
-  reported: ReadonlySet<FaultId>,
+  reported: ReadonlyMap<FaultId, Severity>,
   cutOffZones: readonly string[],
-  warnings: readonly DoctorProblem[],
 ): DoctorProblem[] {
-  // A broken path already has a finding. The loss raises a warning to an error, as with a baseline, but must
-  // not override a mute.
-  const hasWarning = createPathMatcher(warnings.flatMap(({ paths }) => listSummarizedPaths(paths)));
-  // A loss that names a change is listed under the finding for its fault, to which it adds the values and the undo.
-  const isShown = (cause: LossCause) =>
-    cause.verdict !== "broken" ||
-    (cause.changed !== undefined && isFaultCause(cause) && reported.has(getFaultId(cause)));
-  const unreported = lost.map((loss) =>
-    hasWarning(loss) ? loss : { ...loss, causes: loss.causes.filter(isShown) },
-  );
-  return reportLosses(deployment, unreported, { cutOffZones, since: "" }).map((finding) => {
+  const shown = lost.map((loss) => ({
+    ...loss,
+    causes: loss.causes.filter((cause) => isShown(cause, reported)),
+  }));
+  return reportLosses(deployment, shown, { cutOffZones, since: "" }).map((finding) => {
     const problem = toProblem(deployment, pathLost, finding);
     const argv = suggestArgv("doctor", "mute", "--for=24h", problem.id);
     return { ...problem, fix: [...problem.fix, { zone: null, argv, condition: "the loss is intended" }] };

@@ -556,6 +556,13 @@ test("a path that breaks keeps its own finding, with the time of the loss", () =
   expect(buildMonitorTopology(follower.report).causes[0]).toMatchObject({ since: expect.any(String) });
 });
 
+test("a mute of the finding of a broken path also hides its loss", () => {
+  const follower = followLoss(disablePort);
+  const ids = follower.report.health.problems.map(({ id }) => id).filter((id) => id.startsWith("IC0412"));
+  follower.mutes = [{ code: "IC0412", row: null, until: null, ids }];
+  expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);
+});
+
 test.each([
   { removed: "the switch port", hasRouterPort: true, grade: "closed" },
   { removed: "the switch port and the router port", hasRouterPort: false, grade: "removed" },
