@@ -48,3 +48,13 @@ export function createUnknownZoneLiveness(
   const unknown = { state: "unknown", text: `was not checked: ${reason}`, hint } as const;
   return { zone, configIndex, activeController: null, controller: unknown, northd: unknown, gateways: [] };
 }
+
+/** Replaces a fault of a zone's controller with `unknown`, unless the outage of a database cannot explain it. */
+export function excuseController(zone: ZoneLiveness, reason: string, hint: string): ZoneLiveness {
+  const { controller, activeController } = zone;
+  if (controller.state !== "not-working") return zone;
+  // The zone lock and the challenge in the zone's SB do not depend on the other databases.
+  const isFrozen = controller.cause === "unresponsive" && activeController === "ovn-ic-tools";
+  if (controller.cause === "stopped" || isFrozen) return zone;
+  return { ...zone, controller: { state: "unknown", text: `was not checked: ${reason}`, hint } };
+}

@@ -12,6 +12,7 @@ import { assessCronJob } from "#core/model/liveness/cron-job";
 import { is, requireArguments } from "#core/util/arguments";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
+import { excuseController } from "../liveness/liveness.ts";
 import { LeaderClient } from "./leader-client.ts";
 import type { ControllerDemands } from "./probe-controller.ts";
 import { probeController } from "./probe-controller.ts";
@@ -210,13 +211,8 @@ function attributeToDatabase(
   zone: ZoneLiveness,
   databases: Pick<DeploymentLiveness, IcDatabaseName>,
 ): ZoneLiveness {
-  const { controller, activeController } = zone;
   const failed = (["icSb", "icNb"] as const).find((name) => databases[name].liveness.state === "not-working");
-  if (failed === undefined || controller.state !== "not-working") return zone;
-  // The zone lock and the challenge in the zone's SB do not depend on the IC databases.
-  const isFrozen = controller.cause === "unresponsive" && activeController === "ovn-ic-tools";
-  if (controller.cause === "stopped" || isFrozen) return zone;
+  if (failed === undefined) return zone;
   const label = DATABASE_LABELS[failed];
-  const text = `was not checked: ${label} ${databases[failed].liveness.text}`;
-  return { ...zone, controller: { state: "unknown", text, hint: `repair ${label} first` } };
+  return excuseController(zone, `${label} ${databases[failed].liveness.text}`, `repair ${label} first`);
 }

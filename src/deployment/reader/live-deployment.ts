@@ -39,7 +39,7 @@ interface LiveDeploymentOptions extends FetchLimits {
   /** Called when a needed row may have changed. */
   readonly onChange?: () => void;
   /** Called when a database connects or disconnects. */
-  readonly onStateChange?: () => void;
+  readonly onStateChange?: (database: ReplicatedDatabase) => void;
 }
 
 type MissingRows = ReadonlyMap<ReplicatedDatabase, readonly MissingLookup[]>;
@@ -81,7 +81,7 @@ export class LiveDeployment {
     const onStateChange = (database: ReplicatedDatabase) => {
       this.#buffered.reset(database);
       this.#tracker.reset();
-      options.onStateChange?.();
+      options.onStateChange?.(database);
       this.#requestSearch();
     };
     this.watcher = new DeploymentWatcher(clients, options.tables, options.listsRows === true, {

@@ -2,6 +2,7 @@ import { onAbort } from "ovsdb-client-ts/internal";
 import type { Mute } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { excuseReconnectingControllers } from "#analysis/monitoring/reconnections";
 import { WorkloadPause } from "#analysis/monitoring/workload-pause";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
@@ -9,8 +10,10 @@ import type { DeploymentEndpoints } from "#core/connection/endpoints";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { Steps } from "#core/util/steps";
+import type { DeploymentLiveness } from "#deployment/liveness/liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { LiveDeployment, needInterconnection } from "#deployment/reader/index";
+import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** The settings of a `HealthMonitor`. Durations are in milliseconds. */
@@ -71,6 +74,8 @@ export class HealthMonitor {
   #analyzedAt = { monotonic: 0, epoch: 0 };
   /** Whether a database has connected or disconnected since the start of the last probe. */
   #hasStateChange = true;
+  /** When each database last became readable after an outage. */
+  readonly #returnedAt = new Map<DatabaseId, number>();
   #wakeProbes = () => {};
   #wakeEvaluation = () => {};
 
@@ -90,7 +95,8 @@ export class HealthMonitor {
       defersWorkloadChanges: true,
       waitsForReconnect: false,
       onChange: () => this.#requestEvaluation(),
-      onStateChange: () => {
+      onStateChange: (database) => {
+        if (database.unavailableReason === null) this.#recordReturn(database);
         this.#hasStateChange = true;
         this.#wakeProbes();
       },
@@ -184,12 +190,25 @@ export class HealthMonitor {
         signal,
       });
     this.#isCleanupDue ||= includesServers;
-    replicas.liveness = liveness;
+    this.#setLiveness(liveness, this.#probingSince - getResponseTimeout(timeout));
     this.#mutes = this.#options.readMutes();
     this.#probingSince = null;
     this.#probedAt = performance.now();
     this.#hasNewProbe = true;
     this.#requestEvaluation();
+  }
+
+  /** Prevents the last probe, which saw a database's outage, from being evaluated with the rows after the outage. */
+  #recordReturn(database: DatabaseId): void {
+    const { liveness } = this.#live.replicas;
+    // Before the first probe, the monitor is only loading the databases.
+    if (liveness === undefined) return;
+    this.#returnedAt.set(database, performance.now());
+    this.#setLiveness(liveness, this.#probedAt);
+  }
+
+  #setLiveness(liveness: DeploymentLiveness, excusedSince: number): void {
+    this.#live.replicas.liveness = excuseReconnectingControllers(liveness, this.#returnedAt, excusedSince);
   }
 
   #requestEvaluation(): void {

@@ -179,6 +179,28 @@ test.each([
   },
 );
 
+test("the controllers that could not reach a stopped IC-SB are not reported when it returns", async () => {
+  const { env, processes } = await getSandbox();
+  const monitor = await startMonitor(env, "--interval=1", "--timeout=1800");
+  await processes.get("ic-sb")?.stop();
+  await waitUntil(
+    async () => "az1 controller not-working" in (await monitor.read("ovn_ic_component_state")),
+    "a probe has found the disconnected controller",
+  );
+  // The next probe waits for the suspended controller, so the shards are evaluated before it ends.
+  const pid = processes.get("az1/ovn-ic")?.pid;
+  if (pid == null) throw new Error("the controller is not running");
+  process.kill(pid, "SIGSTOP");
+  onTestFinished(() => void process.kill(pid, "SIGCONT"));
+  await processes.get("ic-sb")?.start();
+  await waitUntil(() => monitor.readLog().includes("no longer reported: cannot read"), "IC-SB has returned");
+  await expectMetric(monitor, "paths", { reachable: PATHS });
+  process.kill(pid, "SIGCONT");
+  await expectHealthy(monitor);
+  await monitor.stop();
+  expect(monitor.readLog()).not.toContain("IC0205");
+});
+
 test("SIGTERM ends the monitor while a probe waits for a frozen database", async () => {
   const { env, processes } = await getSandbox();
   const monitor = await startMonitor(env, "--interval=600", "--timeout=1800");

@@ -1,0 +1,28 @@
+import { expect, test } from "vitest";
+import { excuseReconnectingControllers } from "#analysis/monitoring/reconnections";
+import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+
+const SINCE = 100;
+const RETURNED_AT = { recently: SINCE + 1, earlier: SINCE - 1 };
+
+test.each([
+  ["icSb", "recently", "impaired", ["az1", "az2"]],
+  ["nb", "recently", "impaired", ["az1"]],
+  ["icSb", "earlier", "impaired", []],
+  ["icSb", "recently", "stopped", []],
+] as const)(
+  "if %s has returned %s, the %s controllers of %j are excused",
+  (database, when, cause, excused) => {
+    const controller = { state: "not-working", cause, text: "is not working" } as const;
+    const fixture = new DeploymentFixture()
+      .setLiveness("az1", { controller })
+      .setLiveness("az2", { controller });
+    const { liveness } = fixture.dumps;
+    if (liveness === undefined) throw new Error("the fixture has no liveness");
+    const returnedAt = new Map([[{ database, zone: database === "nb" ? 0 : null }, RETURNED_AT[when]]]);
+    const { zones } = excuseReconnectingControllers(liveness, returnedAt, SINCE);
+    expect(zones.filter((zone) => zone.controller.state === "unknown").map(({ zone }) => zone)).toEqual(
+      excused,
+    );
+  },
+);
