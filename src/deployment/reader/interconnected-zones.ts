@@ -2,6 +2,7 @@
 
 import type { ZoneSources } from "#core/model/index";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
+import type { LogicalRouter } from "#core/schema/nb";
 import { findMatchingRows } from "../state/row-lookups.ts";
 
 /** With fewer attached routers, the routers are no evidence of how the zone's other rows are used. */
@@ -12,13 +13,12 @@ const MIN_ATTACHED_ROUTERS = 32;
  * `nb` must have all switches and routers, but needs none of their ports.
  */
 export function isMostlyInterconnected({ nb, icSb }: Pick<ZoneSources, "nb" | "icSb">): boolean {
-  const transitPorts = icSb.table("Port_Binding");
+  const hasTransitPort = (router: LogicalRouter) => {
+    const lookup = { column: "external_ids", key: PORT_ROUTER_KEY.name, value: router._uuid };
+    return findMatchingRows(icSb.table("Port_Binding"), lookup).length > 0;
+  };
   const routers = nb.table("Logical_Router");
-  const attached = [...routers].filter(
-    ({ _uuid }) =>
-      findMatchingRows(transitPorts, { column: "external_ids", key: PORT_ROUTER_KEY.name, value: _uuid })
-        .length > 0,
-  );
+  const attached = [...routers].filter(hasTransitPort);
   if (attached.length < Math.max(MIN_ATTACHED_ROUTERS, routers.size / 2)) return false;
   // The switch behind each router port is still unknown. Assume the smallest switches, so that a large provider
   // network without a router does not count.
