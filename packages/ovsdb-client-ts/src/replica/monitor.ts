@@ -245,7 +245,10 @@ export class Monitor {
     instance.changing = true;
     next.changing = true;
     try {
-      await connection.request(method, this.#monitorParams(next, method, ZERO_UUID, getWhere), { onResult });
+      await Promise.all([
+        connection.request(method, this.#monitorParams(next, method, ZERO_UUID, getWhere), { onResult }),
+        ...Array.from(next.loaders.values(), (loader) => loader.omitEmptyColumns()),
+      ]);
       for (const [table, loader] of next.loaders) await loader.load(large.get(table)?.() ?? []);
       next.loaders.clear();
       next.changing = false;

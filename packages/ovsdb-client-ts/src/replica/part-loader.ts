@@ -11,6 +11,7 @@ import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";
 import { ProtocolError } from "../support/errors.ts";
+import { defaultDatum, encodeDatum } from "../wire/datum.ts";
 import { AnyChange } from "./changes.ts";
 import { InitialDump, SKIP_INITIAL_ROWS } from "./initial-dump.ts";
 import type { AnyRow } from "./row-layout.ts";
@@ -46,6 +47,13 @@ export function matchUuid(uuid: string): JsonValue {
   return ["_uuid", "==", ["uuid", uuid]];
 }
 
+/** Returns the rows of the `select` at a position in a transaction. @throws ProtocolError */
+function getSelectedRows(reply: JsonValue, position: number, table: string): readonly JsonValue[] {
+  const result = isJsonArray(reply) ? reply[position] : undefined;
+  if (isJsonObject(result) && isJsonArray(result.rows)) return result.rows;
+  throw new ProtocolError(`table ${table}: the reply to a select has no rows`);
+}
+
 interface PartLoaderHost {
   readonly connection: Connection;
   readonly database: string;
@@ -61,13 +69,35 @@ export class PartLoader {
   readonly updatedRows = new Set<Uuid>();
   readonly #host: PartLoaderHost;
   readonly #store: TableStore;
-  readonly #columns: readonly string[];
+  /** The columns that the parts select. */
+  #columns: readonly string[];
   #dump: InitialDump | undefined;
 
   constructor(host: PartLoaderHost, store: TableStore) {
     this.#host = host;
     this.#store = store;
     this.#columns = store.layout.monitored;
+  }
+
+  /**
+   * Leaves the columns that are empty in all rows out of the parts. Otherwise, both the request and the reply name
+   * them for each row. Call it after sending the monitor request, so that the monitor reports any later value.
+   */
+  async omitEmptyColumns(): Promise<void> {
+    const { connection, database } = this.#host;
+    const { name: table, layout } = this.#store;
+    const checks = layout.columns.map(async ({ server: column }) => {
+      if (column?.min !== 0) return;
+      const where = [[column.name, "!=", encodeDatum(defaultDatum(column), column)]];
+      // The server omits duplicates (RFC 7047 §5.2.2), so a select without columns returns at most one row.
+      const reply = await connection.request("transact", [
+        database,
+        { op: "select", table, where, columns: [] },
+      ]);
+      if (getSelectedRows(reply, 0, table).length === 0)
+        this.#columns = this.#columns.filter((name) => name !== column.name);
+    });
+    await Promise.all(checks);
   }
 
   /** @param uuids all rows that the table had when the monitor started, or later */
@@ -93,10 +123,7 @@ export class PartLoader {
     const { name: table, layout } = this.#store;
     const decodeRows = (reply: JsonValue) =>
       uuids.flatMap((uuid, i) => {
-        const result = isJsonArray(reply) ? reply[i] : undefined;
-        if (!isJsonObject(result) || !isJsonArray(result.rows))
-          throw new ProtocolError(`table ${table}: the reply to a select has no rows`);
-        const [row] = result.rows;
+        const [row] = getSelectedRows(reply, i, table);
         return isJsonObject(row) ? layout.decode(uuid, row) : [];
       });
     const selects = uuids.map((uuid) => ({
@@ -110,8 +137,8 @@ export class PartLoader {
 
   async #readAgain(uuids: readonly Uuid[]): Promise<void> {
     const { connection, database, monitor } = this.#host;
-    const { name } = this.#store;
-    const request = { columns: ["_uuid", ...this.#columns], where: [false], ...SKIP_INITIAL_ROWS };
+    const { name, layout } = this.#store;
+    const request = { columns: ["_uuid", ...layout.monitored], where: [false], ...SKIP_INITIAL_ROWS };
     this.#dump = new InitialDump(connection, {
       monitor,
       method: "monitor_cond",

@@ -78,8 +78,35 @@ test("rows that are modified, deleted and inserted between two parts have their 
   expect(proxy.connections).toBe(1);
 });
 
+test("the parts omit a column that is empty in all rows, but a value that is set meanwhile arrives", async () => {
+  const { remote, proxy, replica, load } = await start();
+  const setAnimal = (keeper: string, ...columns: string[]) => {
+    const row = Object.fromEntries(columns.map((column) => [column, ["named-uuid", "animal"]]));
+    const animal = { op: "insert", table: "Animal", "uuid-name": "animal", row: { kind: "bird" } };
+    return transact(remote, "Zoo", animal, { op: "update", ...named(keeper), row });
+  };
+  await setAnimal("keeper1", "animals");
+  const parts: string[] = [];
+  const isStalled = new Promise<void>((resolve) => {
+    proxy.onMessage(({ text }) => {
+      if (!/"transact".*"_uuid"/.test(text) || parts.push(text) !== 1) return;
+      proxy.stall();
+      resolve();
+    });
+  });
+  const loaded = load();
+  await isStalled;
+  await setAnimal("keeper2", "animals", "favourite");
+  proxy.resume();
+  await loaded;
+  const keepers = replica.table("Keeper").index(["name"]);
+  expect(keepers.get("keeper1")).toMatchObject({ animals: [expect.any(String)], favourite: null });
+  expect(keepers.get("keeper2")).toMatchObject({ favourite: expect.any(String) });
+  expect(parts.join()).not.toContain("favourite");
+});
+
 test("a connection that is lost between two parts yields all rows after the reconnect", async () => {
   const { proxy, load, listNames } = await start();
-  await Promise.all([proxy.cutWhen(({ text }) => text.includes('"rows"')), load()]);
+  await Promise.all([proxy.cutWhen(({ text }) => /"rows".*keeper/.test(text)), load()]);
   expect(listNames()).toEqual(NAMES.toSorted());
 });
