@@ -173,6 +173,7 @@ function findAddresseeLinkFault(
 function checkArp(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
   const { packet } = trace;
   if (packet.source.family === 6) return trace;
+  // Any other port can also have port security.
   if (port === ANY_HOST_PORT && listFilteringStages(trace.zone.view, ls, port.name).length === 0)
     return trace;
   const arpRequest = { ...packet, isArp: true };

@@ -78,6 +78,7 @@ export function recordLookup(trace: LookupContext, table: LookupTable): void {
   if (!isIsolated(trace)) lookups.push({ table, zone, packet });
 }
 
+/** The outcome of a stage in which no rule can match. */
 export const NO_MATCH: MatchRuleOutcome<never> = { matched: null, uncertain: [], blocker: null };
 
 /** Evaluates a list of rules for the packet of a trace, and records the lookup. */

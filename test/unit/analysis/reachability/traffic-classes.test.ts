@@ -214,3 +214,15 @@ test("the number of traces is linear in the floating IPs on the transit ports", 
     );
   expect(count(4) + count(12)).toBe(2 * count(8));
 });
+
+test.each([
+  ["vm1", false],
+  ["s0", true],
+])("a path between networks evaluates an ACL for port %s: %s", (port, isEvaluated) => {
+  const acl = { direction: "to-lport", priority: 1, match: `outport == "${port}" && tcp`, action: "drop" };
+  const state = buildDeployment(1, 24, () => ({ acls: [acl] }));
+  const lookups = runSteps(getProbedPairs(state))
+    .flatMap(({ classes }) => classes.flatMap(({ probes }) => probes))
+    .flatMap((probe) => traceInStates(probe, [[0, state]]).lookups.flatMap((traced) => traced.lookups));
+  expect(lookups.some(({ table }) => table.kind === "rules")).toBe(isEvaluated);
+});
