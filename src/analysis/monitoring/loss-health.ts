@@ -72,9 +72,10 @@ export class LossHealth {
  * @param reported the severity of each fault that breaks paths. It omits muted faults, so no loss overrides a mute.
  */
 function isShown(cause: LossCause, reported: ReadonlyMap<FaultId, Severity>): boolean {
+  const namesChange = cause.changed !== undefined;
   if (cause.verdict !== "broken" || !isFaultCause(cause)) return true;
   const [severity] = [getFaultId(cause), ...(cause.causedBy ?? [])].flatMap((id) => reported.get(id) ?? []);
-  return severity === "warning" || (severity !== undefined && cause.changed !== undefined);
+  return severity === "warning" || (severity !== undefined && namesChange);
 }
 
 function listLossProblems(
