@@ -100,17 +100,17 @@ export async function planChange(
       : new DeploymentState(deployment.dumps, deployment.rows, new Set(retiredZones));
   const current = await summarizeState(remaining);
   const attachmentWarnings = findAttachmentWarnings(deployment, edited);
-  const directDiff = diffForwarding(current, summarizeForwarding(edited));
+  const unchanged = await simulateUnchanged(deployment, retiredZones, current);
+  // Count the entries that the edits themselves delete. The comparison with `unchanged` misses a stale entry,
+  // because the simulated controllers also delete it without the change. Yet that entry may still carry traffic.
+  const deleted = unchanged.differs ? diffForwarding(current, await summarizeState(edited)).removed : [];
 
   const { converged, writes } = await simulation.converge();
   const after = simulation.getState();
   const forwarding = await summarizeState(after);
-  const unchanged = await simulateUnchanged(deployment, retiredZones, current);
 
   const { added, removed } = diffForwarding(unchanged.forwarding, forwarding);
-  // Count the entries that the edits themselves delete. The comparison above misses a stale entry, because
-  // the simulated controllers also delete it without the change. Yet that entry may still carry traffic.
-  const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
+  const deletedDirectly = [...deleted].filter(([key]) => !forwarding.has(key));
   const work = omitUnusedCopies(after, {
     diff: { added, removed: new Map([...removed, ...deletedDirectly]) },
     writes: subtractWrites(writes, unchanged.writes),
