@@ -120,7 +120,8 @@ export class RowCollector {
     else if (selector.isInterconnection) this.#addIcRows();
     if (selector.isInterconnection) this.#addAttachedRows();
     for (const { zone: name, table, uuid } of selector.rows ?? [])
-      for (const zone of this.zones) if (zone.name === name) this.#addOwners(zone, table, uuid);
+      for (const zone of this.zones)
+        if (zone.name === name) this.#addOwners(zone, table, uuid, { onlyNew: true });
     for (const text of selector.switches ?? [])
       for (const name of expandTransitName(deployment, text)) this.#addTransit(name);
     const { routers = [], endpoints = [] } = selector;
@@ -238,12 +239,17 @@ export class RowCollector {
     }
   }
 
-  /** Adds a router or switch, or those that contain a row of one of the tables in `PARENT_COLUMNS`. */
-  #addOwners(zone: ScopedZone, table: string, uuid: string): void {
+  /**
+   * Adds a router or switch, or those that contain a row of one of the tables in `PARENT_COLUMNS`.
+   *
+   * @param onlyNew whether to skip the routers whose domains the earlier search has already selected
+   */
+  #addOwners(zone: ScopedZone, table: string, uuid: string, { onlyNew = false } = {}): void {
     const { nb } = zone;
+    if (onlyNew && table === "Logical_Router" && nb.wasSelected(table, uuid)) return;
     const parent = PARENT_COLUMNS[table];
     if (parent !== undefined)
-      for (const row of nb.list(...parent, uuid)) this.#addOwners(zone, parent[0], row._uuid);
+      for (const row of nb.list(...parent, uuid)) this.#addOwners(zone, parent[0], row._uuid, { onlyNew });
     else if (table === "Logical_Router")
       for (const row of nb.list(table, "_uuid", uuid)) this.#addRouter(zone, row);
     else if (table === "Logical_Switch")
