@@ -1,7 +1,14 @@
 /** A full reconciliation pass without a scheduler, for dry runs and convergence checks. */
 
 import type { Diagnostic } from "#core/model/index";
-import { DATABASE_NAMES, describeHeldRows, findOrphans, findRunningGracePeriod } from "#core/model/index";
+import {
+  DATABASE_NAMES,
+  describeHeldRows,
+  findOrphans,
+  findRunningGracePeriod,
+  isSameIdentity,
+} from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import { reportProgress } from "#core/util/progress";
 import type { ControllerView } from "./controller-view.ts";
 import { holdDeletions } from "./held-rows.ts";
@@ -19,6 +26,11 @@ export interface FullPassOptions {
   readonly observers?: readonly PlanObserver[];
   /** Whether to plan as the leader, which is the holder of the IC-SB lock. Default: `view.leader`. */
   readonly leader?: boolean;
+  /**
+   * The keys of the work items for which earlier passes planned nothing. The pass skips these items, so it omits their
+   * diagnostics, and adds further keys. After each row change, the caller must remove the keys that the watches return.
+   */
+  readonly settledKeys?: Map<Reconciler, Set<string>>;
 }
 
 /**
@@ -43,14 +55,15 @@ function planAll(
   options: FullPassOptions,
 ): PlannedTransaction[] {
   const parts = new Map<string, WorkItemOperations[]>(DATABASE_NAMES.map((database) => [database, []]));
-  view.refreshIdentity();
+  if (!isSameIdentity(view.identity, view.refreshIdentity())) options.settledKeys?.clear();
   if (findOrphans(view) !== null) return [];
   const period = findRunningGracePeriod(view, view.mode === "daemon");
   const tunnelKeys = new TunnelKeyAllocator(view, period !== null);
   const heldRows: string[] = [];
   const hasChanges = () => [...parts.values()].some((list) => list.length > 0);
-  const planItems = (reconciler: Reconciler) => {
+  const planItems = (reconciler: Reconciler, settled?: Set<string>) => {
     for (const key of listAllKeys(reconciler, view, options.explain !== undefined)) {
+      if (settled?.has(key)) continue;
       reportProgress();
       const plan = new Plan({
         warn: options.warn ?? (() => {}),
@@ -61,6 +74,8 @@ function planAll(
         owner: view.rowOwner,
       });
       runWithObservers(options.observers ?? [], { reconciler, key }, () => reconciler.plan(key, view, plan));
+      // An item may be waiting for a tunnel key, and no watch reports that a key has become free.
+      if (plan.isEmpty && tunnelKeys.failedAllocations === 0) settled?.add(key);
       for (const database of DATABASE_NAMES) {
         const planned = plan.operations[database];
         const split = period === null ? null : holdDeletions(view, database, planned);
@@ -71,7 +86,8 @@ function planAll(
     }
   };
   for (const reconciler of reconcilers) {
-    if (reconciler.runsLast !== true) planItems(reconciler);
+    const settled = options.settledKeys && getOrCreate(options.settledKeys, reconciler, () => new Set());
+    if (reconciler.runsLast !== true) planItems(reconciler, settled);
     else if (!hasChanges())
       view.withContext({ icSbReset: { holdsRows: heldRows.length > 0 } }, () => planItems(reconciler));
   }

@@ -57,12 +57,15 @@ export async function simulate(
   return converge(run, reconcilers, options);
 }
 
-/** Like `simulate`, but modifies the caller's simulated zone, and leaves its grace timers as they are. */
+/**
+ * Like `simulate`, but modifies the caller's simulated zone, and leaves its grace timers as they are. The plans then
+ * depend only on rows, so a work item without changes is planned again only after a watch has returned its key.
+ */
 export function simulateInPlace(
   zone: SimulatedZone,
   reconcilers: readonly Reconciler[],
 ): Promise<Simulation> {
-  return converge(new SimulationRun(zone), reconcilers, {});
+  return converge(new SimulationRun(zone), reconcilers, { settledKeys: zone.settledKeys });
 }
 
 /** Plans and applies changes until none remain. The result includes the earlier changes of `run`. */

@@ -80,8 +80,9 @@ export async function bindRemainingPorts(zone: SimulatedZone, original: ZoneView
   for (const { name } of original.nbIndexes.switchPortByType.find("remote"))
     if (!nbIndexes.switchPortByName.has(name)) writer.remove(name);
   for (const port of nb.Logical_Switch_Port) {
-    const [parent, chassis] = [nbIndexes.switchByPort.get(port._uuid), REQUESTED_CHASSIS_OPTION.get(port)];
-    if (parent === undefined || chassis === undefined || port.type === "router") continue;
+    const chassis = REQUESTED_CHASSIS_OPTION.get(port);
+    const parent = chassis === undefined ? undefined : nbIndexes.switchByPort.get(port._uuid);
+    if (parent === undefined || port.type === "router") continue;
     if (chassis !== REQUESTED_CHASSIS_OPTION.get(original.nbIndexes.switchPortByName.get(port.name)))
       writer.write(port.name, parent._uuid, "logical-switch", {
         type: port.type,

@@ -2,10 +2,10 @@
 import type { ChangeSet, CommitResult, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas, ZoneSources } from "#core/model/index";
-import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import { changesMisownedRows, DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import { ControllerView } from "../plan/controller-view.ts";
-import type { NewRow, WorkItemOperations } from "../plan/index.ts";
-import { applyOperations, getRowName } from "../plan/index.ts";
+import type { NewRow, Reconciler, WorkItemOperations } from "../plan/index.ts";
+import { ALL_KEYS, applyOperations, ChangeBatch, collectAffectedKeys, getRowName } from "../plan/index.ts";
 
 export type MemoryDatabases = { readonly [D in DatabaseName]: MemoryDatabase<Schemas[D]> };
 
@@ -19,6 +19,8 @@ export class SimulatedZone {
    * that would create the row.
    */
   readonly preconditions = new Map<string, string>();
+  /** See `FullPassOptions.settledKeys`. */
+  readonly settledKeys = new Map<Reconciler, Set<string>>();
 
   /** @param databases modified in place */
   constructor(databases: MemoryDatabases) {
@@ -39,6 +41,7 @@ export class SimulatedZone {
       const database = this.databases[name] as unknown as MemoryDatabase<OvsSchema>;
       database.subscribe((changes: ChangeSet) => {
         this.view.reassignedRows.handleChanges(name, changes, this.view.zone);
+        this.view.passCache.run(() => this.#requeueAffectedItems(name, changes));
         for (const { table, uuid, old, new: row } of changes)
           if (old === null && row !== null)
             this.newRows.set(uuid, { table, name: getRowName(row), after: this.preconditions.get(uuid) });
@@ -54,6 +57,17 @@ export class SimulatedZone {
     const transaction = this.databases[database].transaction() as unknown as Transaction<OvsSchema>;
     applyOperations(transaction, parts);
     return transaction.commit();
+  }
+
+  /** Makes the next pass plan the work items that the scheduler would enqueue for these changes. */
+  #requeueAffectedItems(database: DatabaseName, changes: ChangeSet): void {
+    if (database === "icSb" && changesMisownedRows(this.view, changes)) this.settledKeys.clear();
+    const batch = new ChangeBatch(database, changes);
+    for (const [reconciler, settled] of this.settledKeys) {
+      const keys = collectAffectedKeys(reconciler, this.view, batch);
+      if (keys === ALL_KEYS) settled.clear();
+      else for (const key of keys) settled.delete(key);
+    }
   }
 }
 

@@ -119,6 +119,8 @@ export class SimulatedDeployment {
       }
       if (written > 0) continue;
       for (const { zone, original } of controllers) {
+        // No pass follows, so the remaining writes need no watches.
+        zone.settledKeys.clear();
         await bindRemainingPorts(zone, original);
         await applyRequestedKeys(zone, original);
         await copyChangedAddressSets(zone, original);

@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { Reconciler } from "#core/sync/plan/index";
 import { updateRow } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
-import { simulate } from "#core/sync/simulation/index";
+import { SimulatedZone, simulate, simulateInPlace } from "#core/sync/simulation/index";
+import { copyDatabases } from "#core/sync/simulation/simulated-zone";
 import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
@@ -60,5 +61,41 @@ describe("simulate", () => {
     };
     const { unfinished } = await simulate(new MemoryZone(newZone).databases, [restless]);
     expect(unfinished).toContain("restless: it");
+  });
+});
+
+describe("simulateInPlace", () => {
+  it("plans the same rows for a new zone as full passes do", async () => {
+    const { databases } = new MemoryZone(newZone);
+    const { rows } = await simulateInPlace(new SimulatedZone(copyDatabases(databases)), RECONCILERS);
+    expect(rows).toEqual((await simulate(databases, RECONCILERS)).rows);
+  });
+
+  it("plans an item without changes again only if a watch returns its key or the zone is renamed", async () => {
+    const planned: string[] = [];
+    const recorder: Reconciler = {
+      name: "recorder",
+      writes: [],
+      dependsOnLeader: false,
+      watches: { icNb: { Transit_Switch: ({ new: row }) => (row === null ? [] : [row.name]) } },
+      keys: () => ["ts1", "ts2"],
+      plan: (key) => void planned.push(key),
+    };
+    const zone = new SimulatedZone(copyDatabases(new MemoryZone(newZone).databases));
+    const listPlanned = async () => {
+      await simulateInPlace(zone, [recorder]);
+      return planned.splice(0);
+    };
+    expect(await listPlanned()).toEqual(["ts1", "ts2"]);
+
+    const insertion = zone.databases.icNb.transaction();
+    insertion.insert("Transit_Switch", { name: "ts2" });
+    await insertion.commit();
+    expect(await listPlanned()).toEqual(["ts2"]);
+
+    const rename = zone.databases.nb.transaction();
+    for (const { _uuid } of zone.view.nb.NB_Global) rename.update("NB_Global", _uuid, { name: "az2" });
+    await rename.commit();
+    expect(await listPlanned()).toEqual(["ts1", "ts2"]);
   });
 });
