@@ -2,6 +2,7 @@
 
 import type { PathCrossing } from "#analysis/paths/paths";
 import type { TraceStep } from "#analysis/trace/index";
+import { joinKey } from "#core/model/index";
 
 /** A crossing with a key that identifies it. */
 type KeyedCrossing = readonly [key: string, crossing: PathCrossing];
@@ -22,6 +23,5 @@ export function listCrossings(steps: readonly TraceStep[]): KeyedCrossing[] {
 
 /** Returns the key of a crossing in `ProbeResult.crossings`. */
 export function getCrossingKey({ transit, from, to }: PathCrossing): string {
-  // Each result retains its keys, and the concatenations of `joinKey` take more memory than one joined string.
-  return [transit, from.zone, from.port, from.gateway, to.zone, to.port, to.gateway].join("\0");
+  return joinKey(transit, from.zone, from.port, from.gateway ?? "", to.zone, to.port, to.gateway ?? "");
 }
