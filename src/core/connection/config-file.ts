@@ -33,7 +33,7 @@ class ConfigError extends Error {
   override readonly name = "ConfigError";
 }
 
-const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
+export const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
 
 /**
  * Returns the path of the config file to use when the caller gives none. If `$OVN_IC_CONFIG` is set,

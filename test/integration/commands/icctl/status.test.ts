@@ -29,6 +29,17 @@ test("status of a new sandbox shows no registered zones and the next step", asyn
   expect(stdout).toContain("Next, for az1 (IC0204):\n");
 });
 
+test("status without IC remotes names the config file as the first step", async () => {
+  const home = createTempDirectory();
+  const env = { PATH: process.env["PATH"], XDG_CONFIG_HOME: home, OVN_RUNDIR: home, OVN_SYSCONFDIR: home };
+  const run = async (...args: string[]) =>
+    (await runProgram([...OVN_IC_COMMAND, "status", ...args], env)).stdout;
+  expect(await run()).toContain("\nNext: list the databases in the config file /etc/ovn/ovn-ic.toml");
+  const file = join(home, "empty.toml");
+  writeFileSync(file, "");
+  expect(await run("--config", file)).toContain("\nNext: set nb and sb in the [ic] table of the config file");
+});
+
 test("status reports an unreadable database and gives no verdict on its zone", async () => {
   const sandbox = await startTwoSyncedZones();
   for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);

@@ -4,6 +4,7 @@ import { detectForeignIcDatabases } from "#analysis/doctor/shared/foreign-ic-dat
 import type { TerminalPalette } from "#commands/shared/colors";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { describeRemoteSource } from "#commands/shared/databases/remote-sources";
+import { EMPTY_CONFIG, loadConfig, SYSTEM_CONFIG_PATH } from "#core/connection/config-file";
 import { DEFAULT_SOURCE } from "#core/connection/resolve-endpoints";
 import { DATABASE_LABELS, IC_DATABASES } from "#core/model/index";
 import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "#core/util/connection-failures";
@@ -43,7 +44,11 @@ export function formatRemoteCheck(
     const endpoint = endpoints.zones[0]?.[database === "nb" ? "nb" : "sb"];
     if (endpoint) lines.push(describeRemoteSource(DATABASE_LABELS[database], endpoint));
   }
+  let step = "check the remotes:";
   if (suspects.some((name) => endpoints[name].source === DEFAULT_SOURCE))
-    lines.push("For IC databases on another host, set OVN_IC_NB_DB and OVN_IC_SB_DB.");
-  return [palette.heading("Next: check the remotes:"), ...lines.map((line) => `  ${line}`)];
+    step =
+      loadConfig(options.config, process.env) === EMPTY_CONFIG
+        ? `list the databases in the config file ${SYSTEM_CONFIG_PATH}, or pass --config. Tried:`
+        : "set nb and sb in the [ic] table of the config file. Tried:";
+  return [palette.heading(palette.wrap(`Next: ${step}`)), ...lines.map((line) => `  ${line}`)];
 }
