@@ -6,6 +6,7 @@ import { reportProgress } from "#core/util/progress";
 import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
+import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import { describeUnreachable } from "#deployment/state/database-dump";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
@@ -232,11 +233,17 @@ export function* inspectInSteps(
     const assertions = withoutPaths ? [] : yield* evaluateAssertionsInSteps(deployment);
     const icImpact = describeIcOutage(deployment);
     const skipped = listSkipped();
+    const annotate = createNameAnnotator(deployment);
     const report = {
       problems: detections
         .filter(({ problem }) => selected.has(problem.code))
         .map((detection) => completeProblem(deployment, detection, overdue))
         .map((problem) => referToPeer(problem, peers))
+        .map(({ text, paths, ...rest }) => ({
+          ...rest,
+          text: annotate(text),
+          ...(paths && { paths: { ...paths, example: annotate(paths.example) } }),
+        }))
         .sort(compareProblems),
       checks: [...selected],
       peers,

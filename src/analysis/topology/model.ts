@@ -60,6 +60,8 @@ export interface TopologyPort extends TopologyElement {
   readonly zone: string;
   /** The attached router's name, or its UUID if the zone's databases are unavailable. */
   readonly router: string | null;
+  /** The name that OpenStack shows for the router; absent unless Neutron manages it. */
+  readonly neutronName?: string;
   /** The router port that is connected to this port. */
   readonly routerPort: string | null;
   readonly mac: string | null;
@@ -217,4 +219,9 @@ export interface ActivityEntry {
   /** ISO 8601, UTC. */
   readonly at: string;
   readonly text: string;
+}
+
+/** Names the router of a port, with its Neutron name. If the router is unknown, names the port. */
+export function describePortRouter({ name, router, neutronName }: TopologyPort): string {
+  return neutronName ? `${router} (${neutronName})` : (router ?? name);
 }

@@ -1,6 +1,6 @@
 import { listOtherGateways, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
-import { hasGatewayDrainRecord } from "#core/model/index";
+import { getNeutronRouterName, hasGatewayDrainRecord } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
 import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
@@ -79,6 +79,7 @@ function buildPort(
   const view = findView(zone);
   // The routers behind declared ports exchange no routes, so the diagrams omit them.
   const behind = port.kind === "router" ? port : undefined;
+  const neutronName = behind?.router && getNeutronRouterName(behind.router);
   const describe = (chassis: string, isPublished: boolean): PortGateway => ({
     name: chassis,
     drained: view === undefined ? null : hasGatewayDrainRecord(view, chassis),
@@ -90,6 +91,7 @@ function buildPort(
     name,
     zone: zone?.name ?? "",
     router: behind?.router?.name ?? behind?.routerId ?? null,
+    ...(neutronName && { neutronName }),
     routerPort: behind?.routerPort?.name ?? null,
     mac,
     addresses,

@@ -25,15 +25,19 @@ export function resolveRouterName(routers: Iterable<LogicalRouter>, name: string
 /** Adds the Neutron name, in parentheses, after each router or port name in a text. */
 export type NameAnnotator = (text: string) => string;
 
-/** Creates a `NameAnnotator` for all readable zones. Quoted names, as in match expressions, stay unchanged. */
-export function createNameAnnotator({ loadedZones }: DeploymentState): NameAnnotator {
+/**
+ * Creates a `NameAnnotator` for all readable zones. Quoted names, as in match expressions, stay unchanged.
+ *
+ * @param withPorts whether to annotate switch ports too, which requires a pass over all of them
+ */
+export function createNameAnnotator({ loadedZones }: DeploymentState, withPorts = false): NameAnnotator {
   const names = new Map<string, string | undefined>();
   // Do not annotate an NB name if several rows have that name and their Neutron names differ.
   const add = (name: string, alias: string | undefined) =>
     names.set(name, names.has(name) && names.get(name) !== alias ? undefined : alias);
   for (const { view } of loadedZones.values()) {
     for (const router of view.nb.Logical_Router) add(router.name, getNeutronRouterName(router));
-    for (const port of view.nb.Logical_Switch_Port) add(port.name, getNeutronPortName(port));
+    if (withPorts) for (const port of view.nb.Logical_Switch_Port) add(port.name, getNeutronPortName(port));
   }
   return (text) =>
     text.replace(/"[^"]*"|[\w-]+/g, (word) => {

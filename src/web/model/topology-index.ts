@@ -10,6 +10,7 @@ import type {
   TransitDatapath,
   TransitRoute,
 } from "#analysis/topology/model";
+import { describePortRouter } from "#analysis/topology/model";
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
 import type { ViewLocation } from "./view-location.ts";
@@ -170,7 +171,8 @@ export function getTransitLocation({ kind, name }: TransitDatapath | TopologyTen
  * Formats a router's name. If the zone's databases are unavailable, only the router's UUID is known, so an
  * abbreviated UUID is returned.
  */
-export function formatRouterName({ port: { router, routerPort, name } }: AttachedPort): string {
-  if (router === null) return name;
-  return routerPort === null && /^[0-9a-f]{8}-/.test(router) ? `router ${router.slice(0, 8)}` : router;
+export function formatRouterName({ port }: AttachedPort): string {
+  const router = describePortRouter(port);
+  const isUnread = port.router !== null && port.routerPort === null;
+  return isUnread && /^[0-9a-f]{8}-/.test(router) ? `router ${router.slice(0, 8)}` : router;
 }

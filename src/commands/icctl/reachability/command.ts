@@ -5,6 +5,7 @@ import { analyzeReachability } from "#analysis/reachability/index";
 import { listSelectedPaths } from "#analysis/status/attribution";
 import { selectPalette } from "#commands/shared/colors";
 import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/shared/output";
+import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readSelected } from "../shared/databases/read-deployment.ts";
@@ -46,8 +47,9 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
     peers: listPeerZones(deployment),
     ...(options.verbose === true && { working: listWorkingPaths(groups) }),
   };
+  const format = { ...options, annotate: createNameAnnotator(deployment) };
   if (options.json === true) printJson("reachability", report);
-  else printVerdict(formatReachability(report, options, await selectPalette(process.stdout, process.env)));
+  else printVerdict(formatReachability(report, format, await selectPalette(process.stdout, process.env)));
   const status = { broken: EXIT_STATUS.findings, unknown: EXIT_STATUS.unknown, healthy: EXIT_STATUS.ok };
   return reportUnreadableDatabases("reachability", deployment.dumps, status[verdict]);
 }

@@ -10,6 +10,7 @@ import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
+import type { NameAnnotator } from "#deployment/names/neutron-names";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import { describePeers, NO_PATHS_REASON, nameVerdict } from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
@@ -28,6 +29,8 @@ export interface ReachabilityReport extends ReachabilitySummary {
   readonly working?: readonly Pick<PathGroup, "verdict" | "sources" | "destinations">[];
 }
 
+type FormatOptions = PathListOptions & SelectionOptions & { readonly annotate: NameAnnotator };
+
 /** The verdicts in the order of the columns. */
 const COLUMNS: readonly PathVerdict[] = [
   "reachable",
@@ -37,7 +40,7 @@ const COLUMNS: readonly PathVerdict[] = [
 /** Formats the verdict, one row for each zone, and the causes. */
 export function formatReachability(
   report: ReachabilityReport,
-  options: PathListOptions & SelectionOptions,
+  options: FormatOptions,
   palette: TerminalPalette,
 ): string {
   const { verdict, counts, zonePairs, causes } = report;
@@ -58,7 +61,7 @@ export function formatReachability(
     ],
     zonePairs.length === 0 ? [] : [formatZoneTable(report, palette).trimEnd()],
     ...truncateCauses(relevant, options, (cause) => formatCauseLines(cause, options, palette)),
-    ...formatWorkingPaths(report, palette),
+    ...formatWorkingPaths(report, options, palette),
     notes.map((note) => palette.wrap(note)),
   ]
     .flatMap((lines) => (lines.length === 0 ? [] : `${lines.join("\n")}\n`))
@@ -120,11 +123,11 @@ function describeDestinations(pairs: readonly ZonePairPaths[]): string {
   }).join("; ");
 }
 
-function formatCauseLines(cause: CausePaths, options: PathListOptions, palette: TerminalPalette): string[] {
+function formatCauseLines(cause: CausePaths, options: FormatOptions, palette: TerminalPalette): string[] {
   const title = `${formatCountedNoun(cause.pathCount, "path")} ${formatVerdict(cause.verdict)}`;
   const style = cause.verdict === "broken" ? palette.failed : palette.heading;
   return [
-    palette.wrap(`${style(title)}: ${toPrintable(describeCause(cause))}`),
+    palette.wrap(`${style(title)}: ${toPrintable(options.annotate(describeCause(cause)))}`),
     ...formatPathLines(cause.paths, cause.trace, options),
   ];
 }
@@ -133,13 +136,17 @@ function formatCauseLines(cause: CausePaths, options: PathListOptions, palette: 
  * Lists the paths on which all or some traffic works. The list is not shortened, because an audit needs every
  * network.
  */
-function formatWorkingPaths({ working = [] }: ReachabilityReport, palette: TerminalPalette): string[][] {
+function formatWorkingPaths(
+  { working = [] }: ReachabilityReport,
+  { annotate }: FormatOptions,
+  palette: TerminalPalette,
+): string[][] {
   const byTitle = groupByKeys(working, ({ verdict }) => [
     verdict === "reachable" || verdict === "peer" ? nameVerdict(verdict) : "reachable for some traffic",
   ]);
   return [...byTitle].map(([title, sets]) => [
     `${palette.heading(`${formatCountedNoun(countAllPaths(sets), "path")} ${title}`)}:`,
-    ...sets.map((set) => `  ${toPrintable(describeAllPaths(set))}`),
+    ...sets.map((set) => `  ${toPrintable(annotate(describeAllPaths(set)))}`),
   ]);
 }
 

@@ -49,7 +49,7 @@ export function formatRouteExplanation(
   // Rejected routes are not a problem if static routes are used instead of route exchange.
   const paths = found.verdict === "static" && !verbose ? [] : found.paths;
   const shown = verbose ? paths : selectRelevantPaths(paths);
-  const rows = shown.flatMap((path) => formatPathRows(path, verbose));
+  const rows = shown.flatMap((path) => formatPathRows(path, verbose)).map((row) => row.map(annotate));
   const more = paths.length - shown.length;
   const styles = new Map([
     [RULE_STATE_LABELS.rejected, palette.failed],
@@ -61,7 +61,7 @@ export function formatRouteExplanation(
   const choices = [
     ...found.routers.flatMap(formatRouterRows),
     ...found.staticPaths.flatMap(formatStaticRows),
-  ];
+  ].map((row) => row.map(annotate));
   if (choices.length > 0)
     parts.push(
       formatShortTable(

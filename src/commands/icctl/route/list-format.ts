@@ -58,6 +58,7 @@ export function formatRouteList(
   palette: TerminalPalette,
   verbose = false,
   getDomainName = (_transitSwitch: string) => "",
+  annotate = (router: string) => router,
 ): string {
   if (instances.length === 0) return "No routes found.\n";
   const routes = new Set<string>();
@@ -73,7 +74,17 @@ export function formatRouteList(
     const name = network === null ? prefix : formatPrefix(network);
     routes.add(`${name} ${from} ${getDomainName(transitSwitch)}`);
     const details = formatDetails(instance);
-    return [name, nexthop || "-", zone, router ?? "?", state, origin ?? "", transitSwitch, from, details];
+    return [
+      name,
+      nexthop || "-",
+      zone,
+      annotate(router ?? "?"),
+      state,
+      origin ?? "",
+      transitSwitch,
+      from,
+      details,
+    ];
   });
   const states = ROUTE_STATES.flatMap((state) => {
     const count = instances.filter((instance) => instance.state === state).length;

@@ -19,6 +19,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readSelected } from "../shared/databases/read-deployment.ts";
@@ -93,7 +94,10 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
       findRoutingDomain(deployment, { kind: "transit-switch", name })?.transitSwitches[0] ?? name;
     const gap = describeUnavailableIc(unavailable);
     if (gap !== null && routes.length === 0) print(`Routes unknown: ${gap}.\n`);
-    else print(formatRouteList(routes, palette, options.verbose, getDomainName));
+    else
+      print(
+        formatRouteList(routes, palette, options.verbose, getDomainName, createNameAnnotator(deployment)),
+      );
     for (const line of describePeers(listPeerZones(deployment))) print(`\n${line}\n`);
     // Suggest `route explain` only if the user selected routes by state, because filtered routes are normal
     // in a healthy deployment.

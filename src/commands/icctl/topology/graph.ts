@@ -3,6 +3,7 @@
 
 import type { Topology, TopologyPort, TransitDatapath } from "#analysis/topology/index";
 import { describeActiveGateway, describeStandbyGateways, isPortBound } from "#analysis/topology/index";
+import { describePortRouter } from "#analysis/topology/model";
 import { toPrintable } from "#core/util/printable";
 
 /** A router, or a port whose router is unknown. */
@@ -50,7 +51,7 @@ export function buildRenderGraph({ zones, transits }: Topology): RenderGraph {
     const to = `t${i}`;
     for (const port of ports) {
       const key = JSON.stringify([port.zone, port.router ?? port.name]);
-      const label = toPrintable(port.router ?? port.name, MAX_LABEL_LENGTH);
+      const label = toPrintable(describePortRouter(port), MAX_LABEL_LENGTH);
       const node = routers.get(key) ?? { id: `r${routers.size}`, label, zone: port.zone };
       routers.set(key, node);
       edges.push({ from: node.id, to, lines: formatPortLabel(port), bound: isPortBound(port) });

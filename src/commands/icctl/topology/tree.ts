@@ -1,5 +1,6 @@
 import type { Topology, TopologyPort, TransitDatapath } from "#analysis/topology/index";
 import { describeActiveGateway, describeStandbyGateways, NO_ACTIVE_GATEWAY } from "#analysis/topology/index";
+import { describePortRouter } from "#analysis/topology/model";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { takeFitting } from "#commands/shared/format/shorten";
 import { measureColumns } from "#commands/shared/format/table";
@@ -105,11 +106,11 @@ function countRoutesByPort({ routes }: Topology): Map<string, number> {
 }
 
 function formatPortCells(port: TopologyPort, routes: number, problems: Topology["problems"]): string[] {
-  const { name, zone, router, addresses } = port;
+  const { zone, addresses } = port;
   const codes = new Set(port.problems.flatMap((index) => problems[index]?.code ?? []));
   return [
     zone,
-    router ?? name,
+    describePortRouter(port),
     addresses.join(" "),
     describeActiveGateway(port),
     describeStandbyGateways(port),

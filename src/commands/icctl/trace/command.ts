@@ -71,7 +71,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    const annotate = createNameAnnotator(deployment);
+    const annotate = createNameAnnotator(deployment, true);
     printVerdict(formatTrace(found, { source, target, annotate }, options.verbose === true, palette));
     if (compared !== null) print(`\n${formatOvnTraceComparison(found, compared, annotate)}`);
   }

@@ -85,7 +85,7 @@ test("trace gives no verdict for missing data or ambiguous arguments", async () 
   expect(await refused("az1/lr1", "vm2")).toMatch(/: cannot locate vm2: cannot read az2 \(/);
 });
 
-test("accepts Neutron names, compares every leg with ovn-trace, and traces without IC-SB", async () => {
+test("accepts and prints Neutron names, compares every leg with ovn-trace, and traces without IC-SB", async () => {
   const { sandbox, nbctl, sbctl, settled } = await startTwoZones();
   const portOf = (n: number) => `0000000${n}-0000-4000-8000-000000000007`;
   for (const n of [1, 2]) {
@@ -118,6 +118,21 @@ test("accepts Neutron names, compares every leg with ovn-trace, and traces witho
     status: 0,
     stdout: expect.stringContaining("router lr1 (router1) of zone az1"),
   });
+  // Unlike the routers of this fixture, those of Neutron have unique names.
+  await nbctl("az2", "set", "Logical_Router", "lr1", "name=lr2");
+  await settled();
+  const print = async (line: string) => (await runOvnIc(sandbox, ...line.split(" "))).stdout;
+  for (const line of ["topology", "topology --format=mermaid", "route list", "reachability -v"])
+    expect(await print(line), line).toMatch(/lr2 .{1,4}router2/);
+  await nbctl("az2", "set", "Logical_Router", "lr2", "enabled=false");
+  await settled();
+  for (const line of ["status", "doctor", "reachability"]) {
+    const output = await print(line);
+    expect(output).toContain("router lr2 (router2) is disabled");
+    expect(output).not.toMatch(/ovn-\w+ctl .*\(router/);
+  }
+  await nbctl("az2", "clear", "Logical_Router", "lr2", "enabled");
+  await settled();
 
   await sandbox.processes.get("ic-sb")?.stop();
   expect(await runOvnIc(sandbox, "trace", "vm1", "vm2")).toMatchObject({

@@ -8,6 +8,7 @@ import { shortenList } from "#commands/shared/format/shorten";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
+import type { NameAnnotator } from "#deployment/names/neutron-names";
 
 const MAX_LISTED_SETS = 3;
 /** Up to `maxItems` causes are shown in full. A longer list is cut to `maxLines` lines. */
@@ -16,6 +17,8 @@ const CAUSE_LIMITS = { maxItems: 10, maxLines: 30 };
 export interface PathListOptions {
   /** Lists all causes and all sets of paths. */
   readonly verbose?: boolean | undefined;
+  /** Default: no Neutron names are added. */
+  readonly annotate?: NameAnnotator;
 }
 
 /**
@@ -25,13 +28,13 @@ export interface PathListOptions {
 export function formatPathLines(
   all: readonly PathSet[],
   trace: readonly string[] | null,
-  { verbose }: PathListOptions,
+  { verbose, annotate = (text) => text }: PathListOptions,
 ): string[] {
   const sets = all.flatMap(splitByRouter);
   const shown = verbose === true ? sets : sets.slice(0, MAX_LISTED_SETS);
   const more = countAllPaths(sets.slice(shown.length));
   return [
-    ...shown.map((set) => toPrintable(describePathSet(set))),
+    ...shown.map((set) => toPrintable(annotate(describePathSet(set)))),
     ...(more === 0 ? [] : [`and ${formatCountedNoun(more, "more path")}`]),
     ...(trace === null ? [] : [`Next: ${suggestCommand("trace", ...trace)}`]),
   ].map((line) => `  ${line}`);

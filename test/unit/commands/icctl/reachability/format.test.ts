@@ -24,7 +24,7 @@ function createGroups(verdict: "broken" | "blocked"): PathGroup[] {
 
 function format(verdict: "healthy" | "broken", groups: readonly PathGroup[], verbose = false): string {
   const report = { verdict, ...summarizeReachability({ groups }), unavailable: [], peers: [] };
-  return formatReachability(report, { verbose }, PLAIN_PALETTE);
+  return formatReachability(report, { verbose, annotate: (text) => text }, PLAIN_PALETTE);
 }
 
 test("50 zones take one short line each, and only -v lists all causes", () => {
