@@ -19,6 +19,7 @@ export type { BrokenPaths, Degradation, FindingSubject } from "#analysis/fixes/f
 export type { BestRouteSelection, CompetingRoute } from "#analysis/routing/best-route";
 export type { TraceService } from "#analysis/routing/packet";
 export type { ChosenRoute } from "#analysis/routing/route-lookup";
+export type { DeploymentDiagnosis } from "#analysis/status/diagnose-deployment";
 export { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 export type { GatewayList, ListedGateway, ListedTransitPort } from "#analysis/status/gateways";
 export { listGateways } from "#analysis/status/gateways";
@@ -29,6 +30,7 @@ export type {
   HealthState,
   IcStatus,
   StageResult,
+  StatusReport,
   TenantStatus,
   ZoneStatus,
 } from "#analysis/status/status";
@@ -48,7 +50,7 @@ export { probeLiveness } from "#deployment/probes/probe-liveness";
 export type { DatabaseFileSet, DumpOptions } from "#deployment/reader/index";
 export { dumpDatabase, readDatabaseFiles } from "#deployment/reader/index";
 export { selectDomains } from "#deployment/scope/select-domains";
-export type { DatabaseDump, DumpResult, UnreachableDatabase } from "#deployment/state/database-dump";
+export type { DatabaseDump, DumpFailure, DumpResult } from "#deployment/state/database-dump";
 export { isDatabaseDump } from "#deployment/state/database-dump";
 export type { DeploymentScope, DomainSelector } from "#deployment/state/deployment-scope";
 export type {

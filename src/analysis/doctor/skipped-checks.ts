@@ -6,7 +6,7 @@ import { getOrCreate } from "#core/util/maps";
 import { formatTenant } from "#deployment/domains/tag-tenants";
 import { listRouterTenants } from "#deployment/domains/tenant-domains";
 import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
-import type { UnreachableDatabase } from "#deployment/state/database-dump";
+import type { DumpFailure } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
@@ -62,8 +62,8 @@ export function createSkipRecorder(selected: ReadonlySet<CheckCode>) {
 export function findUnreachableIcDatabase(
   { dumps }: DeploymentState,
   names: readonly (typeof IC_DATABASES)[number][],
-): UnreachableDatabase | undefined {
-  return names.map((name) => dumps[name]).find((dump): dump is UnreachableDatabase => !isDatabaseDump(dump));
+): DumpFailure | undefined {
+  return names.map((name) => dumps[name]).find((dump): dump is DumpFailure => !isDatabaseDump(dump));
 }
 
 /**
@@ -204,6 +204,6 @@ export function describeNotLoaded(zone: ZoneState): [reason: string, failed: boo
   if (zone.kind === "peer") return ["its databases are not configured", false];
   if (zone.kind === "ignored") return [IGNORED_ZONE_REASONS[zone.reason], false];
   const { dumps } = zone;
-  const away = [dumps.nb, dumps.sb].find((dump): dump is UnreachableDatabase => !isDatabaseDump(dump));
+  const away = [dumps.nb, dumps.sb].find((dump): dump is DumpFailure => !isDatabaseDump(dump));
   return [away === undefined ? "" : describeUnreachable(away), true];
 }

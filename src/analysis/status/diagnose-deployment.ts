@@ -1,18 +1,41 @@
 import { requireArguments } from "#core/util/arguments";
-import type { DeploymentState } from "#deployment/state/deployment-state";
-import { DEPLOYMENT } from "#deployment/state/deployment-state";
+import type { Severity } from "#core/util/severity";
+import { SEVERITIES } from "#core/util/severity";
+import type { DeploymentState, UnavailableDatabase } from "#deployment/state/deployment-state";
+import { DEPLOYMENT, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { groupByCause } from "../doctor/causes.ts";
 import type { BaselineOptions, DoctorReport } from "../doctor/run-checks.ts";
 import { BASELINE_OPTIONS, DOCTOR_CHECKS } from "../doctor/run-checks.ts";
 import { checkSelectedTenants } from "./attribution.ts";
+
+/** The result of `diagnoseDeployment`. */
+export interface DeploymentDiagnosis extends DoctorReport {
+  /** The highest severity of the findings; null if there are none. */
+  readonly severity: Severity | null;
+  /** The databases that could not be read. */
+  readonly unavailable: readonly UnavailableDatabase[];
+}
+
+/** @internal Completes a report for output. Its findings must already be muted and selected. */
+export function toDiagnosis(
+  report: DoctorReport,
+  unavailable: readonly UnavailableDatabase[],
+): DeploymentDiagnosis {
+  const highest = SEVERITIES.findLast((level) => report.problems.some(({ severity }) => severity === level));
+  return { severity: highest ?? null, ...report, unavailable };
+}
 
 /**
  * Runs all checks of `ovn-icctl doctor`. Findings with one cause are combined, and none is muted.
  *
  * @example for (const { code, zone, text } of diagnoseDeployment(deployment).problems) console.log(code, zone, text);
  */
-export function diagnoseDeployment(deployment: DeploymentState, options: BaselineOptions = {}): DoctorReport {
+export function diagnoseDeployment(
+  deployment: DeploymentState,
+  options: BaselineOptions = {},
+): DeploymentDiagnosis {
   requireArguments(arguments, { deployment: DEPLOYMENT, options: BASELINE_OPTIONS });
   const report = checkSelectedTenants(deployment, DOCTOR_CHECKS, options);
-  return { ...report, problems: groupByCause(deployment, report.problems) };
+  const problems = groupByCause(deployment, report.problems);
+  return toDiagnosis({ ...report, problems }, listUnavailableDatabases(deployment));
 }

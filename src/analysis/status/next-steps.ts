@@ -10,7 +10,7 @@ import { nameZone } from "#deployment/state/deployment-state";
 import type { PeerContact } from "../doctor/index.ts";
 import { isUndoFix } from "../fixes/undo.ts";
 import type { DeploymentStatus, Health } from "./status.ts";
-import { HEALTH_STATES } from "./status.ts";
+import { HEALTH_STATES, listUnavailableIc } from "./status.ts";
 import { listTenantFaults } from "./verdict.ts";
 
 /** An action that the operator should take. */
@@ -47,9 +47,9 @@ export function findServerHint(failures: readonly { readonly reason: string }[])
 /** Lists the next steps. The IC databases must work before any other fault can be repaired. */
 export function listNextSteps(status: DeploymentStatus): NextStep[] {
   const hints = listIcHints(status);
-  if (hints.length === 0 && !status.unreachable.every(isAbsentDatabase))
+  if (hints.length === 0 && !listUnavailableIc(status).every(isAbsentDatabase))
     hints.push(
-      findServerHint(status.unreachable) ?? "check the remotes, and the permissions of local sockets",
+      findServerHint(listUnavailableIc(status)) ?? "check the remotes, and the permissions of local sockets",
     );
   if (hints.length > 0) return hints.map((text) => ({ text, fix: [] }));
   const steps = listRepairSteps(status);

@@ -22,10 +22,14 @@ import type { DrainedGateway } from "#deployment/gateways/gateway-drains";
 import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
-import type { UnreachableDatabase } from "#deployment/state/database-dump";
-import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
-import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { DEPLOYMENT, getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
+import { describeUnreachable } from "#deployment/state/database-dump";
+import type { DeploymentState, UnavailableDatabase, ZoneState } from "#deployment/state/deployment-state";
+import {
+  DEPLOYMENT,
+  getDatabaseLiveness,
+  isLoaded,
+  listUnavailableDatabases,
+} from "#deployment/state/deployment-state";
 import type {
   BaselineOptions,
   Degradation,
@@ -133,7 +137,7 @@ export interface IcStatus extends Health {
   readonly databases: Readonly<Record<"icNb" | "icSb", DatabaseLiveness>>;
 }
 
-/** The result of `computeStatus`. */
+/** The health of each part of a deployment. */
 export interface DeploymentStatus {
   readonly zones: readonly ZoneStatus[];
   readonly ic: IcStatus;
@@ -147,8 +151,32 @@ export interface DeploymentStatus {
   readonly losses?: LossCounts | null;
   /** Absent if there are no assertions. */
   readonly assertions?: AssertionCounts;
-  /** The IC databases that could not be read. */
-  readonly unreachable: readonly UnreachableDatabase[];
+  /** The databases that could not be read. */
+  readonly unavailable: readonly UnavailableDatabase[];
+}
+
+/** The result of `computeStatus`. */
+export interface StatusReport extends DeploymentStatus {
+  /**
+   * The worst state of the zones, the tenants and the IC databases. It is `affected` if they are healthy, but a zone
+   * that is not selected breaks their paths.
+   */
+  readonly state: HealthState | "affected";
+}
+
+/** @internal Returns the worst state of the zones, the tenants' own faults and the IC databases. */
+export function getWorstState({ ic, zones, transits, detachedRouters }: DeploymentStatus): HealthState {
+  const tenants = [...transits, ...detachedRouters].filter(({ cause }) => cause === "tenant");
+  const states = [ic, ...zones, ...tenants].map(({ state }) => state);
+  if (zones.length === 0) states.push("unknown");
+  return HEALTH_STATES.find((candidate) => states.includes(candidate)) ?? "unknown";
+}
+
+/** @internal Lists the IC databases that could not be read. */
+export function listUnavailableIc({
+  unavailable,
+}: Pick<DeploymentStatus, "unavailable">): UnavailableDatabase[] {
+  return unavailable.filter(({ zone }) => zone === null);
 }
 
 /**
@@ -156,14 +184,14 @@ export interface DeploymentStatus {
  * findings are muted. Ignored zones and unselected tenants are omitted.
  * @example for (const { zone, state } of computeStatus(deployment).zones) console.log(zone, state);
  */
-export function computeStatus(deployment: DeploymentState, options: BaselineOptions = {}): DeploymentStatus {
+export function computeStatus(deployment: DeploymentState, options: BaselineOptions = {}): StatusReport {
   requireArguments(arguments, { deployment: DEPLOYMENT, options: BASELINE_OPTIONS });
   const report = checkSelectedTenants(deployment, DOCTOR_CHECKS, options);
   return selectShownStatus(deployment, deriveStatus(deployment, report));
 }
 
 /**
- * @internal Omits the zones and transit datapaths that the user has not selected.
+ * @internal Omits the zones and transit datapaths that the user has not selected, and adds the overall state.
  *
  * @param names the selected zones; by default, all that are not ignored
  */
@@ -171,14 +199,18 @@ export function selectShownStatus(
   deployment: DeploymentState,
   status: DeploymentStatus,
   names: readonly string[] = [],
-): DeploymentStatus {
+): StatusReport {
   const isShown = (zone: string) =>
     names.length === 0 ? deployment.zones.get(zone)?.kind !== "ignored" : names.includes(zone);
-  return {
+  const shown = {
     ...status,
     zones: status.zones.filter(({ zone }) => isShown(zone)),
     transits: selectTransitStatuses(deployment, status.transits),
+    unavailable: status.unavailable.filter(({ zone }) => zone === null || isShown(zone)),
   };
+  const state = getWorstState(shown);
+  const isAffected = state === "healthy" && shown.zones.some((zone) => zone.isAffected);
+  return { state: isAffected ? "affected" : state, ...shown };
 }
 
 /**
@@ -206,9 +238,7 @@ export function deriveStatus(
     isTenantFault ? [] : [zone !== null && deployment.zones.has(zone) ? zone : null],
   );
   const getFindings = (zone: string | null) => (byZone.get(zone) ?? []).map(({ problem }) => problem);
-  const unreachable = [deployment.dumps.icNb, deployment.dumps.icSb].flatMap((dump) =>
-    isDatabaseDump(dump) ? [] : [{ database: dump.database, remote: dump.remote, reason: dump.reason }],
-  );
+  const unavailable = listUnavailableDatabases(deployment);
   const selection = getTenantSelection(deployment);
   const counts = {
     transitSwitches: [...icNb.Transit_Switch].filter(({ name }) => !selection?.excludesTransit(name)).length,
@@ -222,7 +252,7 @@ export function deriveStatus(
   ];
   const icResults = [
     ...assessCauses(deployment, getFindings(null)),
-    ...unreachable.map((dump) => unknown(describeUnreachable(dump))),
+    ...listUnavailableIc({ unavailable }).map((dump) => unknown(describeUnreachable(dump))),
   ];
   const icHealth = findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") };
   // If the deployment has several tenants, the skipped checks of one transit switch or router count against
@@ -290,7 +320,7 @@ export function deriveStatus(
     paths,
     ...(losses !== undefined && { losses }),
     ...(assertions && { assertions }),
-    unreachable,
+    unavailable,
   };
 }
 

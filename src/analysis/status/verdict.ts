@@ -7,7 +7,7 @@ import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import type { Degradation } from "../doctor/index.ts";
 import type { DeploymentStatus, Health, HealthState, TenantStatus, ZoneStatus } from "./status.ts";
-import { HEALTH_STATES } from "./status.ts";
+import { getWorstState, HEALTH_STATES, listUnavailableIc } from "./status.ts";
 
 /** The overall health of a deployment. */
 export interface DeploymentVerdict {
@@ -94,11 +94,8 @@ export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus
  * @param isSelected whether only some routing domains were read; the text then names them even if they are healthy
  */
 export function summarizeStatus(status: DeploymentStatus, isSelected = false): DeploymentVerdict {
-  const { zones, ic, unreachable } = status;
-  const states = [ic, ...zones, ...listTenantFaults(status)].map(({ state }) => state);
-  if (zones.length === 0) states.push("unknown");
-  const state = HEALTH_STATES.find((candidate) => states.includes(candidate)) ?? "unknown";
-  if (unreachable.length > 0 && state !== "failed")
+  const state = getWorstState(status);
+  if (listUnavailableIc(status).length > 0 && state !== "failed")
     return { state, text: `Status unknown: ${describeUnreadDatabases(status)}` };
   return { state, text: joinClauses(selectClauses(status, isSelected)) };
 }
@@ -113,7 +110,7 @@ export function summarizeTenants(tenants: readonly TenantStatus[]): DeploymentVe
 
 /** Returns the clauses of `summarizeStatus` about faults. The text is empty without a fault. */
 export function summarizeFaults(status: DeploymentStatus, isSelected = false): string {
-  return status.unreachable.length > 0
+  return listUnavailableIc(status).length > 0
     ? summarizeStatus(status, isSelected).text
     : joinClauses(selectClauses(status, isSelected).filter(isFault));
 }
@@ -162,9 +159,10 @@ function createSentence(topic: Clause["topic"], text: string): Clause {
   return { topic, text: upperFirst(text), isCapitalized: true };
 }
 
-function describeUnreadDatabases({ unreachable }: DeploymentStatus): string {
-  const [absent, other] = unreachable.filter(isAbsentDatabase);
-  if (absent === undefined) return `cannot read ${unreachable.length === 1 ? "one of " : ""}the IC databases`;
+function describeUnreadDatabases(status: DeploymentStatus): string {
+  const unread = listUnavailableIc(status);
+  const [absent, other] = unread.filter(isAbsentDatabase);
+  if (absent === undefined) return `cannot read ${unread.length === 1 ? "one of " : ""}the IC databases`;
   const subject = other ? "the IC databases are" : `the ${DATABASE_LABELS[absent.database]} database is`;
   return `${subject} ${absent.reason}`;
 }

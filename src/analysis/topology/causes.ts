@@ -6,7 +6,7 @@ import { describeCause } from "../paths/descriptions.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
 import type { DeploymentStatus, Health } from "../status/status.ts";
-import { HEALTH_STATES } from "../status/status.ts";
+import { HEALTH_STATES, listUnavailableIc } from "../status/status.ts";
 import { listTenantFaults, listVerdictSubjects } from "../status/verdict.ts";
 import type { TopologyCause, ViolatedAssertion } from "./model.ts";
 
@@ -33,7 +33,7 @@ export function listCauses(
     ({ state, code }) => state === "unknown" && code === undefined,
   );
   const gaps = [
-    ...status.unreachable.map((database) => ({ text: describeUnreachable(database), zones: [] })),
+    ...listUnavailableIc(status).map((database) => ({ text: describeUnreachable(database), zones: [] })),
     ...[...groupByKeys(unchecked, ({ text }) => [text])].map(([text, subjects]) => ({
       text,
       zones: subjects.flatMap((subject) => ("zone" in subject ? subject.zone : [])),

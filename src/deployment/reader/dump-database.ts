@@ -71,7 +71,7 @@ export const MAX_DUMP_ATTEMPTS = 3;
 /**
  * Reads one consistent state of a database. Large tables are read in parts, from an up-to-date follower if possible. Of
  * the MAC bindings in SB, only those of transit ports are read, separately. Connection and server errors are returned as
- * an `UnreachableDatabase`, not thrown, as is an IC database whose remotes belong to different clusters.
+ * a `DumpFailure`, not thrown, as is an IC database whose remotes belong to different clusters.
  *
  * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
  * @throws ProblemError if a remote or the timeout is invalid

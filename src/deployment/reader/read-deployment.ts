@@ -11,7 +11,7 @@ import { SCHEMAS } from "#core/model/index";
 import { ProblemError } from "#core/util/problem";
 import { markIgnoredZones } from "../scope/ignored-zones.ts";
 import { buildScopedState, collectRows } from "../scope/select-domains.ts";
-import type { DumpResult, UnreachableDatabase } from "../state/database-dump.ts";
+import type { DumpFailure, DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DatabaseId } from "../state/database-id.ts";
 import type { DeploymentDumps } from "../state/deployment-state.ts";
@@ -205,7 +205,7 @@ async function readStatus(source: PooledSource, id: DatabaseId): Promise<DumpRes
 function findEarlierFailure(
   { before }: ServerSource,
   { database, zone }: DatabaseId,
-): UnreachableDatabase | undefined {
+): DumpFailure | undefined {
   const dump =
     database === "icNb" || database === "icSb" ? before?.[database] : before?.zones[zone ?? -1]?.[database];
   return dump === undefined || isDatabaseDump(dump) ? undefined : dump;

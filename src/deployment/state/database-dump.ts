@@ -36,7 +36,7 @@ export interface DatabaseDump {
 }
 
 /** Why a database could not be read. */
-export interface UnreachableDatabase {
+export interface DumpFailure {
   readonly database: DatabaseName;
   /** null if no remote is configured. */
   readonly remote: string | null;
@@ -45,7 +45,7 @@ export interface UnreachableDatabase {
 }
 
 /** A database's contents, or the reason why it could not be read. */
-export type DumpResult = DatabaseDump | UnreachableDatabase;
+export type DumpResult = DatabaseDump | DumpFailure;
 
 /**
  * Whether the database was read.
@@ -61,7 +61,7 @@ export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDu
 export const ABSENT_REASON = "not in these files";
 
 /** Stands for a database that a set of database files does not include. */
-export function createAbsentDatabase(database: DatabaseName): UnreachableDatabase {
+export function createAbsentDatabase(database: DatabaseName): DumpFailure {
   return { database, remote: null, reason: ABSENT_REASON };
 }
 
@@ -71,7 +71,7 @@ export function isAbsentDatabase(dump: DumpResult): boolean {
 }
 
 /** Formats the database name, the remote and the error for display. */
-export function describeUnreachable({ database, remote, reason }: UnreachableDatabase): string {
+export function describeUnreachable({ database, remote, reason }: DumpFailure): string {
   const name = DATABASE_LABELS[database];
   return remote === null || remote.split(",").some((address) => reason.includes(address))
     ? `${name}: ${reason}`

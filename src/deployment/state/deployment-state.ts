@@ -11,7 +11,7 @@ import type { Steps } from "#core/util/steps";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import type { ZoneComponent } from "../liveness/zone-components.ts";
-import type { DatabaseDump, DumpResult } from "./database-dump.ts";
+import type { DatabaseDump, DumpFailure, DumpResult } from "./database-dump.ts";
 import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
 import type { DatabaseId } from "./database-id.ts";
 import type { DeploymentScope } from "./deployment-scope.ts";
@@ -378,10 +378,9 @@ export function getDatabaseLiveness({ dumps }: DeploymentState, database: "icNb"
 }
 
 /** A database that is unreachable or not configured. */
-export interface UnavailableDatabase {
+export interface UnavailableDatabase extends Omit<DumpFailure, "probe"> {
   /** null for an IC database. */
   readonly zone: string | null;
-  readonly reason: string;
 }
 
 /**
@@ -391,13 +390,19 @@ export interface UnavailableDatabase {
 export const listUnavailableDatabases = memoizeByIdentity(
   ({ dumps, zones }: DeploymentState): readonly UnavailableDatabase[] => {
     const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnavailableDatabase[] =>
-      all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
+      all.flatMap((dump) =>
+        isDatabaseDump(dump)
+          ? []
+          : { zone, database: dump.database, remote: dump.remote, reason: dump.reason },
+      );
     return [
       ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
       ...[...zones.values()].flatMap((zone) => {
         if (zone.kind === "ignored") return [];
         if (zone.kind !== "peer") return reasonsOf(zone.name, [zone.dumps.nb, zone.dumps.sb]);
-        return dumps.zones.length > 0 ? [] : { zone: zone.name, reason: "no NB or SB remote configured" };
+        if (dumps.zones.length > 0) return [];
+        const failure = { zone: zone.name, remote: null, reason: "no NB or SB remote configured" };
+        return (["nb", "sb"] as const).map((database) => ({ ...failure, database }));
       }),
     ];
   },

@@ -5,6 +5,7 @@ import type { DoctorCheck, DoctorReport } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { selectPalette } from "#commands/shared/colors";
 import { CommandError } from "#commands/shared/index";
+import { zoneOption } from "#commands/shared/names";
 import type { FailOnSeverity } from "#commands/shared/output";
 import {
   decideExitStatus,
@@ -21,7 +22,11 @@ import type { ComparisonOptions } from "../shared/databases/baseline.ts";
 import { baselineOption } from "../shared/databases/baseline.ts";
 import { formatRemoteCheck } from "../shared/databases/remote-check.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
-import { countRemainingRows, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import {
+  countRemainingRows,
+  reportUnreadableZones,
+  selectZoneDumps,
+} from "../shared/databases/unreadable-zones.ts";
 import { readAndDiagnose } from "../shared/diagnose.ts";
 import type { MonitorSourceOptions } from "../shared/monitor-options.ts";
 import { addSourceOptions, asksMonitor } from "../shared/monitor-options.ts";
@@ -46,6 +51,7 @@ const FIX_ONLY_OPTIONS = ["dryRun", "force", "allow", "commands", "out", "overwr
 
 export function doctorCommand(): Command {
   const command = new Command("doctor")
+    .addOption(zoneOption("Only findings that concern these zones").conflicts(["fix", "upgradeTo"]))
     .option(
       "--check <CHECKS>",
       "Run only these checks (codes, names or groups); repeatable, comma-separated",
@@ -75,9 +81,10 @@ export function doctorCommand(): Command {
   );
   addPlanOptions(addDryRunOptions(command.optionsGroup("Options for --fix:")));
   for (const subcommand of muteCommands()) command.addCommand(subcommand);
-  // Commander accepts the options of `doctor` for its subcommands, which have no JSON output.
+  // Commander accepts the options of `doctor` for its subcommands, which have no JSON output and affect all zones.
   return command.hook("preSubcommand", (_, subcommand) => {
-    if (command.opts<Options>().json === true) subcommand.error("error: unknown option '--json'");
+    for (const name of ["json", "zone"] as const)
+      if (command.opts<Options>()[name]) subcommand.error(`error: unknown option '--${name}'`);
   });
 }
 
@@ -94,7 +101,7 @@ async function doctor(options: Options): Promise<number> {
   const fixed = options.fix === true ? await fix(options) : undefined;
   const diagnosed = await readAndDiagnose(options, selectChecks(options));
   const { deployment, diagnosis, mutes } = diagnosed;
-  const { status, doctor: report } = buildDoctorResults(diagnosed, options.verbose);
+  const { status, doctor: report } = buildDoctorResults(diagnosed, options.zone ?? [], options.verbose);
   const upgrade = options.upgradeTo === undefined ? undefined : planUpgrade(deployment, options.upgradeTo);
   if (options.json === true)
     printJson("doctor", { ...report, upgrade, ...(fixed && { change: fixed.change }) });
@@ -114,8 +121,8 @@ async function doctor(options: Options): Promise<number> {
   }
   const checksStatus = reportUnreadableZones(
     "doctor",
-    deployment.dumps,
-    exitStatus(diagnosis, options.failOn, upgrade),
+    selectZoneDumps(deployment.dumps, options.zone),
+    exitStatus(report, options.failOn, upgrade),
   );
   return fixed?.exitStatus || checksStatus;
 }

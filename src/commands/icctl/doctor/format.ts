@@ -11,6 +11,7 @@ import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import type { BrokenPaths } from "#analysis/fixes/finding";
 import { findServerHint, isShortCommand } from "#analysis/status/next-steps";
 import type { DeploymentStatus } from "#analysis/status/status";
+import { listUnavailableIc } from "#analysis/status/status";
 import { summarizeFaults } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
@@ -331,7 +332,7 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
   const isClean = !hasProblems(diagnosis) && !hasUnreachableDatabase(diagnosis);
   const zones = isClean ? status.zones : [];
   // Also show the path counts if an IC database is unreachable, because little else can be verified then.
-  const showsPaths = paths !== null && (isClean || status.unreachable.length > 0);
+  const showsPaths = paths !== null && (isClean || listUnavailableIc(status).length > 0);
   const verified = [
     ...(showsPaths ? [describePathCounts(paths, selection), ...describeUnknownPeers(status)] : []),
     ...(isClean ? describeAssertionCounts(assertions) : []),

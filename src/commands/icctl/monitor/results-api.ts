@@ -71,11 +71,12 @@ export class ResultsApi {
     const parameters = new URLSearchParams(query);
     const selector = parameters.has("switch") ? { switches: parameters.getAll("switch") } : null;
     const diagnosis = buildMonitorDiagnosis(this.#onsets.addTimes(this.#monitor.report), selector);
+    const zones = parameters.getAll("zone");
     if (path === RESULT_PATHS.status) {
-      const { status, findings } = buildStatusResults(diagnosis, parameters.getAll("zone"));
+      const { status, findings } = buildStatusResults(diagnosis, zones);
       return { status: toJsonDocument("status", status), findings };
     }
-    const { status, doctor } = buildDoctorResults(diagnosis, parameters.get("verbose") === "true");
+    const { status, doctor } = buildDoctorResults(diagnosis, zones, parameters.get("verbose") === "true");
     return { status: toJsonDocument("status", status), doctor: toJsonDocument("doctor", doctor) };
   }
 

@@ -4,7 +4,9 @@ import { sortPathSets, summarizeReachability } from "#analysis/paths/summary";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { listSelectedPaths } from "#analysis/status/attribution";
 import { selectPalette } from "#commands/shared/colors";
+import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/shared/output";
+import { requireKnownNames } from "#core/util/known-names";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
@@ -15,12 +17,14 @@ import type { ReachabilityReport } from "./format.ts";
 import { formatReachability } from "./format.ts";
 
 interface ReachabilityOptions extends DeploymentOptions {
+  readonly zone?: readonly string[];
   readonly verbose?: boolean;
   readonly json?: boolean;
 }
 
 export function reachabilityCommand(): Command {
   const command = new Command("reachability")
+    .addOption(zoneOption("Only paths that start or end in these zones"))
     .option("-v, --verbose", "List the reachable paths, and the causes of all others")
     .option("--json", "Print JSON");
   return addDeploymentOptions(addScopeOptions(command)).action((options: ReachabilityOptions) =>
@@ -30,8 +34,12 @@ export function reachabilityCommand(): Command {
 
 async function runReachability(options: ReachabilityOptions): Promise<number> {
   const deployment = await readSelected(options);
+  if (deployment.isAvailable("icSb")) requireKnownNames("zone", options.zone, deployment.zones.keys());
   const { unreadZones } = analyzeReachability(deployment);
-  const groups = listSelectedPaths(deployment);
+  const groups = listSelectedPaths(deployment).filter(
+    ({ sources: [from], destinations: [to] }) =>
+      options.zone?.some((zone) => zone === from?.zone || zone === to?.zone) ?? true,
+  );
   const summary = summarizeReachability({ groups });
   // A zone that is registered but attached to nothing has no paths, so its databases are not needed.
   const unavailable = listUnavailableDatabases(deployment).filter(

@@ -2,7 +2,9 @@
 
 import type { DoctorReport, MutedDiagnosis, MuteState } from "#analysis/doctor/index";
 import { getProblemState, groupByCause } from "#analysis/doctor/index";
-import type { DeploymentStatus } from "#analysis/status/status";
+import type { DeploymentDiagnosis } from "#analysis/status/diagnose-deployment";
+import { toDiagnosis } from "#analysis/status/diagnose-deployment";
+import type { StatusReport } from "#analysis/status/status";
 import { deriveStatus, selectShownStatus } from "#analysis/status/status";
 import { requireKnownNames } from "#core/util/known-names";
 import type { Severity } from "#core/util/severity";
@@ -17,7 +19,7 @@ export interface MonitorTimes {
 /** See json-schema/monitor.json. */
 export interface StatusResults {
   readonly monitor?: MonitorTimes;
-  readonly status: DeploymentStatus;
+  readonly status: StatusReport;
   readonly findings: {
     readonly severities: readonly Severity[];
     readonly isIncomplete: boolean;
@@ -29,7 +31,29 @@ export interface StatusResults {
 
 /** See json-schema/monitor.json. */
 export interface DoctorResults extends Omit<StatusResults, "findings"> {
-  readonly doctor: DoctorReport & { readonly mutes?: readonly MuteState[] };
+  readonly doctor: DeploymentDiagnosis & { readonly mutes?: readonly MuteState[] };
+}
+
+/** Restricts the report and the status to the zones in `names`, unless it is empty. */
+function selectZones(
+  { deployment, diagnosis: report }: MutedDiagnosis,
+  names: readonly string[],
+): { readonly report: DoctorReport; readonly status: StatusReport } {
+  if (deployment.isAvailable("icSb")) requireKnownNames("zone", names, deployment.zones.keys());
+  const all = deriveStatus(deployment, report);
+  if (names.length === 0) return { report, status: selectShownStatus(deployment, all) };
+  const isShown = (zone: string | null) => zone === null || names.includes(zone);
+  // A zone loses its traffic regardless of which end of a path is at fault.
+  const problems = report.problems.filter(({ zone, paths }) => isShown(zone) || paths?.zones.some(isShown));
+  const { transits, detachedRouters } = deriveStatus(deployment, { ...report, problems });
+  const ignored = names
+    .filter((zone) => deployment.zones.get(zone)?.kind === "ignored")
+    .map((zone) => ({ zone, reason: "the zone was not read", failed: true, checks: report.checks }));
+  const skipped = [...report.skipped.filter(({ zone }) => isShown(zone)), ...ignored];
+  return {
+    report: { ...report, problems, skipped },
+    status: selectShownStatus(deployment, { ...all, transits, detachedRouters }, names),
+  };
 }
 
 /**
@@ -37,44 +61,35 @@ export interface DoctorResults extends Omit<StatusResults, "findings"> {
  *
  * @throws ProblemError if a zone is unknown
  */
-export function buildStatusResults(
-  { deployment, diagnosis: report, mutes }: MutedDiagnosis,
-  names: readonly string[],
-): StatusResults {
-  if (deployment.isAvailable("icSb")) requireKnownNames("zone", names, deployment.zones.keys());
-  const isShown = (zone: string | null) => names.length === 0 || zone === null || names.includes(zone);
-  const all = deriveStatus(deployment, report);
-  // A zone loses its traffic regardless of which end of a path is at fault.
-  const problems = report.problems.filter(({ zone, paths }) => isShown(zone) || paths?.zones.some(isShown));
-  const { transits, detachedRouters } =
-    names.length === 0 ? all : deriveStatus(deployment, { ...report, problems });
-  const isIgnored = (zone: string) => deployment.zones.get(zone)?.kind === "ignored";
+export function buildStatusResults(diagnosed: MutedDiagnosis, names: readonly string[]): StatusResults {
+  const { deployment, mutes } = diagnosed;
+  const { report, status } = selectZones(diagnosed, names);
+  const { problems } = report;
   // `doctor` does not list a warning separately if another finding is its cause.
   const advice = groupByCause(deployment, problems).filter(
     (problem) => problem.severity === "warning" && getProblemState(problem) === "healthy",
   );
   const zonesAtFault = new Set(problems.flatMap(({ zone }) => zone ?? []));
   return {
-    status: selectShownStatus(deployment, { ...all, transits, detachedRouters }, names),
+    status,
     findings: {
       severities: [...new Set(problems.map(({ severity }) => severity))],
-      isIncomplete:
-        names.some(isIgnored) || report.skipped.some(({ zone, failed }) => failed && isShown(zone)),
+      isIncomplete: report.skipped.some(({ failed }) => failed),
       muted: mutes.reduce((sum, mute) => sum + mute.problems, 0),
       advice: advice.length,
-      otherZonesAtFault: [...zonesAtFault].filter((zone) => !isShown(zone)),
+      otherZonesAtFault: [...zonesAtFault].filter((zone) => names.length > 0 && !names.includes(zone)),
     },
   };
 }
 
-/** Combines the findings that have one cause, unless `verbose` is set. */
+/** Like `buildStatusResults`, but lists the findings. Those with one cause are combined, unless `verbose` is set. */
 export function buildDoctorResults(
-  { deployment, diagnosis, mutes }: MutedDiagnosis,
+  diagnosed: MutedDiagnosis,
+  names: readonly string[],
   verbose = false,
 ): DoctorResults {
-  const problems = verbose ? diagnosis.problems : groupByCause(deployment, diagnosis.problems);
-  return {
-    status: selectShownStatus(deployment, deriveStatus(deployment, diagnosis)),
-    doctor: { ...diagnosis, problems, mutes },
-  };
+  const { deployment, mutes } = diagnosed;
+  const { report, status } = selectZones(diagnosed, names);
+  const problems = verbose ? report.problems : groupByCause(deployment, report.problems);
+  return { status, doctor: { ...toDiagnosis({ ...report, problems }, status.unavailable), mutes } };
 }

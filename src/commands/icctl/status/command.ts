@@ -15,7 +15,7 @@ import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { baselineOption } from "../shared/databases/baseline.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
-import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
+import { reportUnreadableDatabases, selectZoneDumps } from "../shared/databases/unreadable-zones.ts";
 import { addSourceOptions, asksMonitor } from "../shared/monitor-options.ts";
 import type { StatusCommandOptions } from "./collect.ts";
 import { collectStatus, presentStatus } from "./collect.ts";
@@ -52,8 +52,7 @@ async function runStatus(options: StatusCommandOptions): Promise<number> {
   const { shown, text, dumps, exitStatus } = await collectStatus(options);
   if (options.json === true) printJson("status", shown);
   else printVerdict(text);
-  const zones = dumps.zones.filter(({ name }) => name === null || (options.zone?.includes(name) ?? true));
-  return reportUnreadableDatabases("status", { ...dumps, zones }, exitStatus);
+  return reportUnreadableDatabases("status", selectZoneDumps(dumps, options.zone), exitStatus);
 }
 
 /**

@@ -6,7 +6,7 @@ import type {
   TenantStatus,
   ZoneStatus,
 } from "#analysis/status/status";
-import { HEALTH_STATES } from "#analysis/status/status";
+import { HEALTH_STATES, listUnavailableIc } from "#analysis/status/status";
 import { listTenantFaults, summarizeFaults, summarizeStatus } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
@@ -97,7 +97,8 @@ function formatWithLimit(
   palette: TerminalPalette,
 ): string {
   const { verbose, selection = {}, muted, advice = 0, otherZonesAtFault = [] } = options;
-  const { zones, ic, paths, unreachable } = status;
+  const { zones, ic, paths } = status;
+  const unreadIc = listUnavailableIc(status);
   const isSelected = hasSelection(selection);
   const doctor = formatFollowUp(["doctor"], selection);
   const icLabel = isSelected && ic.state === "healthy" ? "Selected" : "IC databases";
@@ -112,7 +113,7 @@ function formatWithLimit(
   const faults = listTenantFaults(status);
   if (faults.length > 0) parts.push(formatTenantTable(faults, maxItems, palette));
   const peers = zones.flatMap(({ zone, mode }) => (mode === "peer" ? zone : []));
-  const probed = unreachable.every(isAbsentDatabase) ? zones : [];
+  const probed = unreadIc.every(isAbsentDatabase) ? zones : [];
   const atFault = toPrintable(formatNameList(otherZonesAtFault.toSorted(compareNatural)));
   const icText = toPrintable(Number.isFinite(maxItems) ? shortenText(ic.text) : ic.text);
   // The databases do not show whether tunnels work. Mention that only if the state is healthy, because a
@@ -122,7 +123,7 @@ function formatWithLimit(
   const notes = [
     ...(ic.impact === undefined ? [] : [toPrintable(ic.impact)]),
     ...describeCronJobsAndDrains(zones, maxItems),
-    ...(unreachable.length === 0 ? [`${icLabel}: ${icText}.`] : []),
+    ...(unreadIc.length === 0 ? [`${icLabel}: ${icText}.`] : []),
     ...describeIcServers(ic),
     describePathCounts(paths, selection),
     ...(paths?.blocked && !hasBaseline ? [BLOCKED_PATHS_HINT] : []),
@@ -271,16 +272,17 @@ function suggestCommands(
   maxItems: number,
   palette: TerminalPalette,
 ): string[] {
-  const { zones, ic, unreachable } = status;
+  const { zones, ic } = status;
+  const unreadIc = listUnavailableIc(status);
   const heading = (text: string) => palette.heading(palette.wrap(text));
   const next = remoteCheck.length > 0 ? "Then" : "Next";
   const hints = listIcHints(status).map((hint) => toPrintable(hint));
   if (hints.length > 0) return hints.map((hint, i) => heading(`${i === 0 ? next : "Then"}: ${hint}`));
-  if (!unreachable.every(isAbsentDatabase)) {
-    const hint = live ? findServerHint(unreachable) : undefined;
+  if (!unreadIc.every(isAbsentDatabase)) {
+    const hint = live ? findServerHint(unreadIc) : undefined;
     return hint === undefined ? [] : [heading(`${next}: ${hint}`)];
   }
-  if (zones.length === 0 && unreachable.length === 0)
+  if (zones.length === 0 && unreadIc.length === 0)
     return [
       heading("Next: set the zone's name and run its controller:"),
       "  ovn-nbctl set NB_Global . name=az1",
@@ -293,7 +295,7 @@ function suggestCommands(
   ]);
   if ([ic, ...zones, ...listTenantFaults(status)].some(({ code }) => code !== undefined))
     return [...fixes, heading(`For all findings, run: ${formatFollowUp(["doctor"], selection)}`)];
-  if (fixes.length > 0 || unreachable.length > 0) return fixes;
+  if (fixes.length > 0 || unreadIc.length > 0) return fixes;
   // A zone need not take part in the selected routing domains.
   if (hasSelection(selection)) return [];
   if (ic.transitSwitches + ic.transitRouters === 0) return [heading("Next: ovn-ic-nbctl ts-add ts1")];

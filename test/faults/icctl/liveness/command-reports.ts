@@ -1,7 +1,9 @@
 /** Runs the commands of the liveness table, and extracts the components that their messages name. */
 
+import { listUnavailableIc } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import type { Component } from "#test/harness/icctl/liveness/component-faults";
 import type { LivenessTestbed } from "#test/harness/icctl/liveness/liveness-testbed";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -83,12 +85,12 @@ interface StatusOutput {
     liveness: ZoneLiveness;
   }[];
   readonly ic: Health;
-  readonly unreachable: readonly { readonly database: string; readonly reason: string }[];
+  readonly unavailable: readonly UnavailableDatabase[];
 }
 
 /** Runs `status`. Its problems are the stages that are failed or degraded. An unknown component must affect its zone. */
 export function runStatus(testbed: LivenessTestbed, ...args: string[]): Promise<CommandReport> {
-  return runJsonCommand<StatusOutput>(testbed, ["status", ...args], ({ zones, ic, unreachable }) => {
+  return runJsonCommand<StatusOutput>(testbed, ["status", ...args], ({ zones, ic, unavailable }) => {
     const stages = [ic, ...zones.flatMap(({ zone, steps }) => steps.map((step) => ({ ...step, zone })))];
     const unhealthy = zones.filter(({ state }) => state !== "healthy");
     const components = unhealthy.flatMap(({ zone, liveness }): [Component, ComponentLiveness][] => [
@@ -102,7 +104,7 @@ export function runStatus(testbed: LivenessTestbed, ...args: string[]): Promise<
     return {
       problems: [
         ...stages.filter(({ state }) => state === "failed" || state === "degraded"),
-        ...unreachable.map(({ database, reason }) => ({
+        ...listUnavailableIc({ unavailable }).map(({ database, reason }) => ({
           text: `${database === "icSb" ? "IC-SB" : "IC-NB"}: ${reason}`,
         })),
       ],

@@ -35,7 +35,7 @@ test("a snapshot gives the same output as live databases and is readable only by
       { zone: "az2" },
     ],
     ic: { transitSwitches: 1, routes: 2 },
-    unreachable: [],
+    unavailable: [],
   });
 });
 

@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startExampleSandbox } from "#test/harness/icctl/example-sandbox";
+import { parseJsonOutput } from "#test/harness/json-output";
 import {
   createTempDirectory,
   OVN_IC_COMMAND,
@@ -50,6 +51,11 @@ test("status reports an unreadable database and gives no verdict on its zone", a
   expect(zone.stdout).toMatch(
     /^Zone az2 could not be fully checked; 1 path is unknown\.$[\s\S]*^az2 +databases +unknown +SB: .*$/m,
   );
+  for (const line of ["status", "doctor", "reachability", "topology", "route list", "gateway list"]) {
+    const { stdout } = await runOvnIc(sandbox, ...line.split(" "), "--json");
+    expect(parseJsonOutput(stdout), line).toMatchObject({ unavailable: [{ zone: "az2", database: "sb" }] });
+  }
+  expect(await runOvnIc(sandbox, "doctor", "--zone=az1")).toMatchObject({ status: 0, stderr: "" });
   await sandbox.processes.get("ic-sb")?.stop();
   const global = await runOvnIc(sandbox, "status", "--fail-on=never");
   expect(global.status).toBe(1);
@@ -68,15 +74,23 @@ test("status reports an unreadable database and gives no verdict on its zone", a
   expect((await runOvnIc(sandbox, "status", "--from", file)).stdout).not.toContain("Next:");
 });
 
-test("status --zone fails for a fault of another zone only if it breaks the zone's paths", async () => {
+test("status and doctor with --zone fail for a fault of another zone only if it breaks the zone's paths", async () => {
   const { sandbox, az2, nbctl, settled } = await startTwoZones();
   for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await settled();
   await az2.close();
-  expect(await runOvnIc(sandbox, "status", "--zone=az2")).toMatchObject({ status: 2 });
-  expect(await runOvnIc(sandbox, "status", "--zone=az1")).toMatchObject({ status: 0 });
+  const run = async (...args: string[]) => {
+    const { status, stdout } = await runOvnIc(sandbox, ...args, "--json");
+    return [status, parseJsonOutput(stdout)];
+  };
+  expect(await run("status", "--zone=az2")).toMatchObject([2, { state: "failed" }]);
+  expect(await run("status", "--zone=az1")).toMatchObject([0, { state: "healthy" }]);
+  expect(await run("doctor", "--zone=az2")).toMatchObject([2, { severity: "error" }]);
+  expect(await run("doctor", "--zone=az1", "--check=zones")).toMatchObject([0, { severity: null }]);
 
   await nbctl("az2", "--wait=sb", "lrp-set-enabled", "lr1-ts1", "disabled");
+  expect(await run("status", "--zone=az1")).toMatchObject([2, { state: "affected" }]);
+  expect(await run("doctor", "--zone=az1")).toMatchObject([2, { severity: "error" }]);
   const { status, stdout } = await runOvnIc(sandbox, "status", "--zone=az1");
   expect(stdout).toMatch(/^2 paths are broken; zone az1 is affected\.\n/);
   expect(status).toBe(2);
@@ -155,6 +169,9 @@ const getEmptyZone = shareSandbox({ azs: ["az1"], northd: false });
 
 test.each<[what: string, args: string[], said: RegExp]>([
   ["an unknown zone", ["status", "--zone=az9"], /unknown zone "az9"\nhint: did you mean "az1"/],
+  ["an unknown zone for reachability", ["reachability", "--zone=az9"], /unknown zone "az9"/],
+  ["doctor --fix for one zone", ["doctor", "--fix", "--zone=az1"], /cannot be used with/],
+  ["a mute for one zone", ["doctor", "mute", "IC0204", "--zone=az1"], /unknown option '--zone'/],
   ["a zone without databases", ["status", "--az", "az1"], /--az az1: missing databases; expected NAME,nb=/],
   ["an invalid remote", ["status", "--az", "az1,nb=nix"], /nix/],
   [

@@ -109,7 +109,7 @@ test("lists unavailable databases and omits the results that depend on them", ()
     state: "unknown",
     text: "az2 could not be fully checked; 1 path is unknown",
   });
-  expect(unavailable).toEqual([{ zone: "az2", reason: expect.stringContaining("no server") }]);
+  expect(unavailable).toMatchObject([{ zone: "az2", reason: expect.stringContaining("no server") }]);
   expect(routes.map(({ ruleChain, outcomes }) => [ruleChain === null, outcomes.length])).toEqual([
     [false, 0],
     [true, 1],

@@ -3,7 +3,7 @@ import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { parseJson } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
-import type { DatabaseDump, UnreachableDatabase } from "#deployment/state/database-dump";
+import type { DatabaseDump, DumpFailure } from "#deployment/state/database-dump";
 import type { DeploymentDumps, ZoneDumps } from "#deployment/state/deployment-state";
 
 let uuidCounter = 0;
@@ -34,7 +34,7 @@ export function buildDump(database: DatabaseName, rows: Rows): DatabaseDump {
   };
 }
 
-export function buildUnreachable(database: DatabaseName, reason = "no server"): UnreachableDatabase {
+export function buildUnreachable(database: DatabaseName, reason = "no server"): DumpFailure {
   return { database, remote: `unix:${database}.sock`, reason };
 }
 

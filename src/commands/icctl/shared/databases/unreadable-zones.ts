@@ -33,6 +33,17 @@ export function listUnreadableZoneDatabases({ zones }: ReportedDumps): ReadFailu
   );
 }
 
+/** Omits the zones that `--zone` does not select. The local zone is kept, because its name may be unknown. */
+export function selectZoneDumps(
+  dumps: DeploymentDumps,
+  names: readonly string[] | undefined,
+): DeploymentDumps {
+  return {
+    ...dumps,
+    zones: dumps.zones.filter(({ name }) => name === null || (names?.includes(name) ?? true)),
+  };
+}
+
 /** Returns one message for each distinct error. */
 export function describeReadFailures(failures: readonly ReadFailure[]): string[] {
   return [...groupByKeys(failures, ({ reason }) => [splitCommandError(reason).error])].map(

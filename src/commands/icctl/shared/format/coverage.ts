@@ -38,8 +38,8 @@ export function describePathCounts(counts: PathCounts | null, selection: Selecti
 }
 
 /** Returns the sentence that qualifies the path counts if IC-SB, which lists the peers, was not read. */
-export function describeUnknownPeers({ paths, unreachable }: DeploymentStatus): string[] {
-  const isPartial = paths !== null && unreachable.some(({ database }) => database === "icSb");
+export function describeUnknownPeers({ paths, unavailable }: DeploymentStatus): string[] {
+  const isPartial = paths !== null && unavailable.some(({ database }) => database === "icSb");
   return isPartial ? ["Paths to peers: unknown without IC-SB."] : [];
 }
 
@@ -144,7 +144,9 @@ export function describePeers(peers: readonly string[]): string[] {
 }
 
 /** Returns a clause about the IC databases if one of them is unavailable, and otherwise null. */
-export function describeUnavailableIc(unavailable: readonly UnavailableDatabase[]): string | null {
+export function describeUnavailableIc(
+  unavailable: readonly Pick<UnavailableDatabase, "zone" | "reason">[],
+): string | null {
   const missing = unavailable.find(({ zone }) => zone === null);
   if (missing === undefined) return null;
   return missing.reason === ABSENT_REASON

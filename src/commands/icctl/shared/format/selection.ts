@@ -2,12 +2,13 @@
 
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
-import { formatNameList } from "#core/util/summarize-names";
+import { formatNameList, summarizeNames } from "#core/util/summarize-names";
 import type { ScopeOptions } from "../databases/scope-options.ts";
 
-/** The options that determine which rows a command reads. */
+/** The options that determine which rows a command reads and reports. */
 export interface SelectionOptions extends ScopeOptions {
   readonly baseline?: string | undefined;
+  readonly zone?: readonly string[];
 }
 
 /** Checks whether the options select routing domains. */
@@ -15,7 +16,7 @@ export function hasSelection(options: SelectionOptions): boolean {
   return [...(options.switch ?? []), ...(options.router ?? [])].length > 0;
 }
 
-/** Returns the sentence that follows a verdict about selected routing domains, or no sentence for a whole deployment. */
+/** Returns the sentence that follows a verdict about selected zones or routing domains, and otherwise none. */
 export function describeSelection(options: SelectionOptions): string[] {
   const describe = (noun: string, names: readonly string[] = []) =>
     names.length === 0
@@ -24,7 +25,9 @@ export function describeSelection(options: SelectionOptions): string[] {
   // For --router, the text has "tenant". That option can select less than a routing domain, because several
   // tenants can share a domain.
   const parts = [describe("routing domain", options.switch), describe("tenant", options.router)].flat();
-  return parts.length === 0 ? [] : [`Checked only ${parts.join(" and ")}.`];
+  const zones = summarizeNames("zone", options.zone ?? []).map((names) => toPrintable(names));
+  const subject = [parts.join(" and ") || [], zones].flat().join(" in ");
+  return subject === "" ? [] : [`Checked only ${subject}.`];
 }
 
 /**

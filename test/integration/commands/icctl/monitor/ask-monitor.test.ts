@@ -51,14 +51,20 @@ test("with the token, the JSON equals that of a direct read; without it, the com
   const sandbox = await getSandbox();
   const token = createTokenOption();
   const { address } = await startMonitor(sandbox.env, token);
-  for (const words of [["status"], ["status", "--zone=az2", "--switch=ts-t1"], ["doctor"]]) {
+  for (const words of [
+    ["status"],
+    ["status", "--zone=az2", "--switch=ts-t1"],
+    ["doctor"],
+    ["doctor", "--zone=az2"],
+  ]) {
     const direct = JSON.parse((await runOvnIc(sandbox, ...words, "--json")).stdout);
     const served = await ask(address, ...words, "--json", token);
     expect(served).toMatchObject({ status: 0, stderr: "" });
     expect(parseJsonOutput(served.stdout)).toMatchObject({ ...direct, monitor: {} });
   }
   expect(await ask(address, "status")).toEqual(failure("the token is missing or wrong"));
-  expect(await ask(address, "status", "--zone=az9", token)).toEqual(failure('unknown zone "az9"'));
+  for (const name of ["status", "doctor"])
+    expect(await ask(address, name, "--zone=az9", token)).toEqual(failure('unknown zone "az9"'));
   expect(await ask(address, "doctor", "--switch=ts-t9", token)).toEqual(failure("unknown transit switch"));
 });
 
