@@ -9,6 +9,7 @@ import { ADVERTISE_OPTION, DRAINED_OPTION, isTrue } from "#core/schema/keys/inde
 import type { NBGlobal } from "#core/schema/nb";
 import { is, requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { createUnknownNameError } from "#core/util/known-names";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
@@ -38,6 +39,7 @@ import { isControllerResponding, planRouteWithdrawal } from "./lost-zone.ts";
 import {
   adoptZoneRow,
   deleteZoneRows,
+  isZoneNameInUse,
   moveZoneReservations,
   renameZoneRow,
   setZoneName,
@@ -354,7 +356,7 @@ export async function renameZone(
  * Moves a zone's IC-SB rows from the zone's former name to its current name, like `ovn-icctl az adopt`.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
- * @throws ProblemError if the two names are the same
+ * @throws ProblemError if the two names are the same, or if `former` is unknown and `options.force` is not set
  * @example await adoptZone(session, "az2", "london");
  */
 export async function adoptZone(
@@ -377,7 +379,11 @@ export async function adoptZone(
   const checkController = createControllerCheck(session, former, options);
   const buildRequest = async (): Promise<ChangeRequest> => {
     const controller = await checkController();
-    const conflicts = findAdoptionConflicts(session.deployment(), former, name);
+    const deployment = session.deployment();
+    // A completed adoption looks like a misspelled name, so repeating it requires `force`.
+    if (!options.force && deployment.hasIc && !isZoneNameInUse(deployment, former))
+      throw createUnknownNameError("zone", former, [...deployment.zones.keys()]);
+    const conflicts = findAdoptionConflicts(deployment, former, name);
     return {
       edits: [edit, buildReservationMove(former, name)],
       errors: [...controller.errors, ...conflicts],

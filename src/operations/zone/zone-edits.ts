@@ -6,6 +6,7 @@ import { OWNER_COLUMN } from "#core/model/rbac/index";
 import { PreconditionError } from "#core/model/tables/database-edit";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
 import { suggestCommand } from "#core/util/suggested-commands";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 type IcSbTransaction = Transaction<Schemas["icSb"]>;
@@ -103,4 +104,15 @@ export function moveZoneReservations(
       if (next === null) txn.removeKey("Transit_Switch", _uuid, "external_ids", key);
       else txn.setKey("Transit_Switch", _uuid, "external_ids", key, next + owner.slice(zone.length));
     }
+}
+
+/** Checks whether a zone, the owner of a row or an address reservation has a zone name. */
+export function isZoneNameInUse({ ic, zones }: DeploymentState, name: string): boolean {
+  const rows = [...ZONE_OWNED_TABLES, "Encap" as const].flatMap((table) => [...ic.icSb[table]]);
+  const reservations = [...ic.icNb.Transit_Switch].flatMap((row) => listReservations(row.external_ids));
+  return (
+    zones.has(name) ||
+    rows.some((row) => row[OWNER_COLUMN] === name) ||
+    reservations.some(({ owner }) => owner.startsWith(`${name}/`))
+  );
 }

@@ -84,6 +84,7 @@ function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<DeploymentOp
   if (left.length === mutes.length)
     throw new CommandError(`no matching mute for ${formatMuteTarget({ check, row })} in ${file}`);
   writeMuteFile(file, left);
+  writeEscaped(1, `${formatMuteTarget({ check, row })} is no longer muted.\n`);
   return EXIT_STATUS.ok;
 }
 

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { Command, InvalidArgumentError } from "commander";
 import type { RouteExplanation } from "#analysis/explain/index";
 import { explainRoute } from "#analysis/explain/index";
@@ -65,6 +66,12 @@ function parseZoneRouter(text: string): RouterSelector {
 }
 
 async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {
+  // Next to --to, --from is easily mistaken for the option that takes ZONE[/ROUTER].
+  const zone = options.from?.find((path) => /^[\w-]+(\/[\w-]+)?$/.test(path) && !existsSync(path));
+  if (zone !== undefined)
+    throw new CommandError(`--from ${zone}: no such file or directory`, {
+      hints: [`to select the routes from a zone or router, use --source ${zone}`],
+    });
   const query = { text, from: options.source ?? null, to: options.to ?? null };
   const { deployment, knownPrefixes } = await readDeploymentForPrefix(query, {
     ...options,

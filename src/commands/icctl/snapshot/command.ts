@@ -3,6 +3,7 @@ import { Command, Option } from "commander";
 import { formatTextTable } from "#commands/shared/format/table";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
+import { DATABASE_LABELS } from "#core/model/index";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable, toPrintableJson } from "#core/util/printable";
 import { isDatabasePath } from "#deployment/reader/index";
@@ -82,7 +83,7 @@ async function showSnapshot(file: string, { table, report, json }: ShowOptions):
     print(`${heading.join("\n")}\n\n`);
     const rows = databases.map(({ zone, database, schemaVersion, remote, rows, reason }) => [
       zone ?? "",
-      database,
+      DATABASE_LABELS[database],
       schemaVersion ?? "",
       remote ?? "",
       // This text can be long, so it goes in the last column, which is the only column that wraps on a narrow

@@ -218,7 +218,11 @@ test("--fix requires confirmation, and muted findings are hidden", async () => {
   expect(await problems()).toEqual(["IC0204"]);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   expect(await problems()).toEqual(["IC0204", "IC0303"]);
-  expect(await mute("unmute", "IC0303=ts1")).toMatchObject({ status: 0, stderr: "" });
+  expect(await mute("unmute", "IC0303=ts1")).toMatchObject({
+    status: 0,
+    stdout: "IC0303=ts1 is no longer muted.\n",
+    stderr: "",
+  });
   expect(await problems()).toEqual(["IC0204", "IC0303", "IC0303"]);
   expect(await mute("mute", "IC0303:ts2")).toMatchObject({ status: 0, stderr: "" });
   expect(await problems()).toEqual(["IC0204", "IC0303"]);

@@ -20,7 +20,7 @@ test("gather writes a snapshot with findings, versions and controller status", a
   const env = { ...process.env, ...sandbox.env, OVN_RUNDIR: daemon.env["OVN_RUNDIR"] };
   const gathered = await runProgram([...OVN_IC_COMMAND, "gather", file], env);
   expect(gathered).toMatchObject({ status: 0, stderr: "" });
-  expect(gathered.stdout).toMatch(/: 6 databases, reports doctor, versions, controller, \d+ KiB\n$/);
+  expect(gathered.stdout).toMatch(/: 6 databases, 3 reports \(doctor, versions, controller\), \d+ KiB\n$/);
   expect(gunzipSync(readFileSync(file)).toString()).not.toContain("private.pem");
   const show = async (...args: string[]) =>
     (await runProgram([...OVN_IC_COMMAND, "snapshot", "show", file, ...args], env)).stdout;

@@ -53,6 +53,7 @@ describe("healthy tenants", { timeout: TIMEOUT_MS }, () => {
 
   test.each([
     ["route explain 10.1.0.0/24", "more paths (use -v)"],
+    ["gateway drain az1-gw1 --dry-run", "more paths moved (use -v)"],
     ["az safe-to-remove az1", "az1 is still in use"],
     ["attach az1/vpc-t1 ts-t2 --dry-run", "refused because the change joins the routing domains"],
     ["attach az1/vpc-t1 ts-t2 --dry-run --allow join-domains", "refused because of"],

@@ -83,7 +83,9 @@ test("snapshot never overwrites a file, rejects invalid files and prints stored 
   expect(await runOvnIc(sandbox, "snapshot", "save", "--overwrite", file)).toMatchObject({ status: 0 });
   parseJsonOutput((await runOvnIc(sandbox, "snapshot", "show", file, "--json")).stdout);
   const shown = await runOvnIc(sandbox, "snapshot", "show", file);
-  expect(shown.stdout).toMatch(/^Taken 20\S+Z, SHA-256 [0-9a-f]{64}\n\nZONE +DATABASE +SCHEMA +FROM +ROWS\n/);
+  expect(shown.stdout).toMatch(
+    /^Taken 20\S+Z, SHA-256 [0-9a-f]{64}\n\nZONE +DATABASE +SCHEMA +FROM +ROWS\n +IC-NB /,
+  );
   const table = await runOvnIc(sandbox, "snapshot", "show", file, "--table=NB_Global");
   expect(JSON.parse(table.stdout)).toMatchObject({ zone: "az1", database: "nb", row: { name: "az1" } });
   expect(await runOvnIc(sandbox, "snapshot", "show", file, "--table=Nix")).toMatchObject({

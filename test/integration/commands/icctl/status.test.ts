@@ -172,6 +172,7 @@ test.each<[what: string, args: string[], said: RegExp]>([
   ["an unknown zone for reachability", ["reachability", "--zone=az9"], /unknown zone "az9"/],
   ["doctor --fix for one zone", ["doctor", "--fix", "--zone=az1"], /cannot be used with/],
   ["a mute for one zone", ["doctor", "mute", "IC0204", "--zone=az1"], /unknown option '--zone'/],
+  ["a zone in --from", ["route", "explain", "10.0.1.0/24", "--from=az1"], /\nhint: .* use --source az1\n/],
   ["a zone without databases", ["status", "--az", "az1"], /--az az1: missing databases; expected NAME,nb=/],
   ["an invalid remote", ["status", "--az", "az1,nb=nix"], /nix/],
   [

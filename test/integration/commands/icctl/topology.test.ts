@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
+import type { ZonePairPaths } from "#analysis/paths/summary";
 import { DEMO_ZONES } from "#test/harness/icctl/demo-deployment";
 import { useDemoDeployment } from "#test/harness/icctl/shared-demo-deployment";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -61,6 +62,16 @@ describe("six zones on five transit switches", () => {
       expect(text).not.toMatch(/key \d/);
     },
   );
+
+  it("reachability --zone keeps exactly the paths that start or end in the zone", async () => {
+    const listPairs = async (...args: string[]): Promise<ZonePairPaths[]> => {
+      const words = ["reachability", "--json", "--from", demoDeployment.snapshot, ...args];
+      return JSON.parse((await runProgram([...OVN_IC_COMMAND, ...words], process.env)).stdout).zonePairs;
+    };
+    const expected = (await listPairs()).filter(({ from, to }) => from === "fra1" || to === "fra1");
+    expect(expected).not.toEqual([]);
+    expect(await listPairs("--zone=fra1")).toEqual(expected);
+  });
 
   it("filters by zone or routing domain and rejects unknown names", async () => {
     const { stdout } = await runTopologyFromSnapshot("--zone", "fra1", "--switch", "payments,voice");

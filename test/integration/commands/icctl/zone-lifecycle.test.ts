@@ -276,7 +276,8 @@ test("a renamed zone keeps its rows, and rename names the line of the config fil
   expect(await az("adopt", "rome", "paris", "--force")).toMatchObject({ status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "paris")).toHaveLength(1);
   expect(await listReservationOwners(sandbox)).toEqual(["paris/lr1", "az20/lr1"]);
-  expect(await az("adopt", "rome", "london")).toMatchObject(
+  expect(await az("adopt", "oslo", "paris")).toMatchObject(refusedWith('unknown zone "oslo"'));
+  expect(await az("adopt", "rome", "london", "--force")).toMatchObject(
     refusedWith("neither zone rome nor zone london is registered"),
   );
 });

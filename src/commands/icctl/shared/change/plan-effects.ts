@@ -66,9 +66,9 @@ function formatPathImpacts(
     describeOmitted: (omitted) => {
       const countPaths = (some: readonly PathImpact[]) => countAllPaths(some.flatMap(({ sets }) => sets));
       const counts = [...groupByKeys(omitted, ({ effect }) => [effect])].map(
-        ([effect, own]) => `${countPaths(own)} ${effect.replace("-", " ")}`,
+        ([effect, own]) => `${formatCountedNoun(countPaths(own), "more path")} ${effect.replace("-", " ")}`,
       );
-      return `... and ${formatCountedNoun(countPaths(omitted), "more path")}: ${counts.join(", ")} (use -v)`;
+      return `... and ${counts.join(", ")} (use -v)`;
     },
   })
     .flat()

@@ -54,7 +54,7 @@ export async function saveSnapshot(
   const { dumps: stored, reports }: SnapshotContents = (await prepare?.(dumps)) ?? { dumps };
   const bytes = await writeSnapshot(stored, new Date().toISOString(), reports);
   writeFileAtomically(file, bytes);
-  const also = reports === undefined ? "" : `, reports ${[...reports.keys()].join(", ")}`;
+  const also = reports === undefined ? "" : `, ${reports.size} reports (${[...reports.keys()].join(", ")})`;
   print(
     `${toPrintable(file)}: ${successfulDumps.length} databases${also}, ${Math.ceil(bytes.length / 1024)} KiB\n`,
   );

@@ -1,4 +1,5 @@
-import type { ChangeEvent } from "#analysis/events/index";
+import type { ChangeCause, ChangeEvent } from "#analysis/events/index";
+import { isRouteReason, REASON_CODES } from "#core/model/diagnostics/reason-codes";
 import { formatChangedResource, formatDifference } from "./differences.ts";
 import { formatCause, formatTruncatedNames } from "./route-explanation.ts";
 
@@ -21,9 +22,9 @@ export function formatEventLines(event: ChangeEvent, all = false): EventLine[] {
   if (all || resources.length <= MAX_INDIVIDUAL_LINES)
     return resources.map((resource) => ({
       text: formatDifference({ ...event, resources: [resource] }),
-      why: resource.cause === undefined ? "" : formatCause(resource.cause),
+      why: resource.cause === undefined ? "" : describeCause(resource.cause),
     }));
-  const causes = new Set(resources.flatMap(({ cause }) => (cause === undefined ? [] : formatCause(cause))));
+  const causes = new Set(resources.flatMap(({ cause }) => (cause === undefined ? [] : describeCause(cause))));
   const names = formatTruncatedNames(
     resources.map((resource) => resource.prefix ?? formatChangedResource(resource)),
   );
@@ -33,4 +34,11 @@ export function formatEventLines(event: ChangeEvent, all = false): EventLine[] {
       why: [...causes].slice(0, MAX_INDIVIDUAL_LINES).join("; "),
     },
   ];
+}
+
+/** Describes a reason in words if no row explains its code. */
+function describeCause(cause: ChangeCause): string {
+  const { reason = "", decidedBy } = cause;
+  if (decidedBy !== undefined || !isRouteReason(reason)) return formatCause(cause);
+  return REASON_CODES[reason].replace(/^./, (first) => first.toLowerCase()).replace(/\.$/, "");
 }
