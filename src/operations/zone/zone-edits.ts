@@ -1,7 +1,13 @@
 /** Transactions that delete, rename and adopt a zone. */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import type { Schemas } from "#core/model/index";
-import { formatReservationKey, isOwnedByZone, listReservations, ZONE_OWNED_TABLES } from "#core/model/index";
+import {
+  formatReservationKey,
+  isOwnedByZone,
+  listMisownedRows,
+  listReservations,
+  ZONE_OWNED_TABLES,
+} from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import { PreconditionError } from "#core/model/tables/database-edit";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
@@ -108,11 +114,10 @@ export function moveZoneReservations(
 
 /** Checks whether a zone, the owner of a row or an address reservation has a zone name. */
 export function isZoneNameInUse({ ic, zones }: DeploymentState, name: string): boolean {
-  const rows = [...ZONE_OWNED_TABLES, "Encap" as const].flatMap((table) => [...ic.icSb[table]]);
   const reservations = [...ic.icNb.Transit_Switch].flatMap((row) => listReservations(row.external_ids));
   return (
     zones.has(name) ||
-    rows.some((row) => row[OWNER_COLUMN] === name) ||
+    listMisownedRows(ic).some(({ owner }) => owner === name) ||
     reservations.some(({ owner }) => owner.startsWith(`${name}/`))
   );
 }

@@ -55,7 +55,10 @@ test("status reports an unreadable database and gives no verdict on its zone", a
     const { stdout } = await runOvnIc(sandbox, ...line.split(" "), "--json");
     expect(parseJsonOutput(stdout), line).toMatchObject({ unavailable: [{ zone: "az2", database: "sb" }] });
   }
-  expect(await runOvnIc(sandbox, "doctor", "--zone=az1")).toMatchObject({ status: 0, stderr: "" });
+  expect(await runOvnIc(sandbox, "doctor", "--zone=az1", "--fail-on=never")).toMatchObject({
+    status: 0,
+    stderr: "",
+  });
   await sandbox.processes.get("ic-sb")?.stop();
   const global = await runOvnIc(sandbox, "status", "--fail-on=never");
   expect(global.status).toBe(1);

@@ -131,7 +131,8 @@ test("accepts and prints Neutron names, compares every leg with ovn-trace, and t
     expect(output).toContain("router lr2 (router2) is disabled");
     expect(output).not.toMatch(/ovn-\w+ctl .*\(router/);
   }
-  await nbctl("az2", "clear", "Logical_Router", "lr2", "enabled");
+  await nbctl("az2", "--wait=sb", "clear", "Logical_Router", "lr2", "enabled");
+  await sbctl("az2", "lsp-bind", "cr-lr1-ts1", "gw2");
   await settled();
 
   await sandbox.processes.get("ic-sb")?.stop();
