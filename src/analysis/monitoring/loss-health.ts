@@ -91,6 +91,7 @@ function listLossProblems(
   return reportLosses(deployment, shown, { cutOffZones, since: "" }).map((finding) => {
     const problem = toProblem(deployment, pathLost, finding);
     const argv = suggestArgv("doctor", "mute", "--for=24h", problem.id);
-    return { ...problem, fix: [...problem.fix, { zone: null, argv, condition: "the loss is intended" }] };
+    const mute = { zone: null, host: "the host of the monitor", argv, condition: "the loss is intended" };
+    return { ...problem, fix: [...problem.fix, mute] };
   });
 }

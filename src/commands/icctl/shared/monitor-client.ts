@@ -40,9 +40,13 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
   const url = buildUrl(command, options);
   const token = options.httpTokenFile === undefined ? null : readTokenFile(options.httpTokenFile);
   const signal = AbortSignal.timeout(toTimeoutMs(options.timeout));
+  const monitorOptions = token === null ? "--from" : "--from and --http-token-file";
+  let hints = [`to read the databases instead, omit ${monitorOptions}`];
   try {
     const headers: Record<string, string> = token === null ? {} : { authorization: `Bearer ${token}` };
     const response = await fetch(url, { headers, redirect: "manual", signal });
+    // The user should correct the request, because a direct read would not report the lost paths.
+    if (response.status === 400 || response.status === 401) hints = [];
     const body = await readBody(response);
     // The error page of a proxy can quote the request.
     if (!response.ok)
@@ -50,9 +54,7 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
     return parseResults(command, body);
   } catch (error) {
     const reason = signal.aborted ? `no response within ${options.timeout} s` : describeFailure(error);
-    throw new CommandError(toPrintable(`no results from the monitor at ${url.origin}: ${reason}`), {
-      hints: ["to read the databases instead, omit --from"],
-    });
+    throw new CommandError(toPrintable(`no results from the monitor at ${url.origin}: ${reason}`), { hints });
   }
 }
 
@@ -82,10 +84,10 @@ async function readBody({ body }: Response): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-function describeRejection({ status, headers }: Response, body: string): string {
+function describeRejection({ status, headers, url }: Response, body: string): string {
   if (status < 400) return `redirects are not followed (HTTP ${status})`;
   if (status === 401) return "the token is missing or wrong; check --http-token-file";
-  if (status === 404) return `${INCOMPATIBLE} (HTTP 404)`;
+  if (status === 404) return `the URL is wrong, or ${INCOMPATIBLE} (HTTP 404 for ${new URL(url).pathname})`;
   const isText = headers.get("content-type")?.startsWith("text/plain");
   return `${isText ? body.trim().replaceAll("\nhint:", ";") : "the request failed"} (HTTP ${status})`;
 }

@@ -8,6 +8,7 @@ import type { StatusReport } from "#analysis/status/status";
 import { deriveStatus, selectShownStatus } from "#analysis/status/status";
 import { requireKnownNames } from "#core/util/known-names";
 import type { Severity } from "#core/util/severity";
+import { listUnreadableMessages, selectZoneDumps } from "./databases/unreadable-zones.ts";
 
 /** The period that the results of a monitor cover. See `monitor` in json-schema/common.json. */
 export interface MonitorTimes {
@@ -23,6 +24,7 @@ export interface StatusResults {
   readonly findings: {
     readonly severities: readonly Severity[];
     readonly isIncomplete: boolean;
+    readonly readErrors: readonly string[];
     readonly muted: number;
     readonly advice: number;
     readonly otherZonesAtFault: readonly string[];
@@ -75,6 +77,9 @@ export function buildStatusResults(diagnosed: MutedDiagnosis, names: readonly st
     findings: {
       severities: [...new Set(problems.map(({ severity }) => severity))],
       isIncomplete: report.skipped.some(({ failed }) => failed),
+      readErrors: listUnreadableMessages(
+        selectZoneDumps(deployment.dumps, names.length > 0 ? names : undefined),
+      ),
       muted: mutes.reduce((sum, mute) => sum + mute.problems, 0),
       advice: advice.length,
       otherZonesAtFault: [...zonesAtFault].filter((zone) => names.length > 0 && !names.includes(zone)),

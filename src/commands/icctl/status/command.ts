@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
-import { CommandError } from "#commands/shared/index";
+import { CommandError, writeEscaped } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { zoneOption } from "#commands/shared/names";
 import {
@@ -13,6 +13,7 @@ import {
 } from "#commands/shared/output";
 import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
+import { toPrintable } from "#core/util/printable";
 import { baselineOption } from "../shared/databases/baseline.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableDatabases, selectZoneDumps } from "../shared/databases/unreadable-zones.ts";
@@ -39,9 +40,12 @@ export function statusCommand(): Command {
 
 async function printMonitorStatus(options: StatusCommandOptions): Promise<number> {
   const { askMonitor } = await import("../shared/monitor-client.ts");
-  const { shown, text, exitStatus } = await presentStatus(await askMonitor("status", options), options);
+  const results = await askMonitor("status", options);
+  const { shown, text, exitStatus } = await presentStatus(results, options);
   if (options.json === true) printJson("status", shown);
   else printVerdict(text);
+  for (const error of results.findings.readErrors)
+    writeEscaped(2, `ovn-icctl status: monitor: ${toPrintable(error)}\n`);
   return exitStatus;
 }
 

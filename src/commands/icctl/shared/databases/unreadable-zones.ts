@@ -57,7 +57,8 @@ export function describeReadFailures(failures: readonly ReadFailure[]): string[]
 
 const MAX_LISTED_ZONE_ERRORS = 2;
 
-function listUnreadableMessages(dumps: ReportedDumps): string[] {
+/** Returns the errors of the unreadable databases. A long list is truncated. */
+export function listUnreadableMessages(dumps: ReportedDumps): string[] {
   const ic = Object.entries({ "IC-NB": dumps.icNb, "IC-SB": dumps.icSb }).flatMap(([name, dump]) =>
     dump === undefined || isDatabaseDump(dump) ? [] : { name, reason: dump.reason },
   );

@@ -1,6 +1,6 @@
 // Runs `status --from URL` and `doctor --from URL`, without access to the databases.
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import type { RequestListener } from "node:http";
 import { createServer } from "node:http";
 import { join } from "node:path";
@@ -62,10 +62,26 @@ test("with the token, the JSON equals that of a direct read; without it, the com
     expect(served).toMatchObject({ status: 0, stderr: "" });
     expect(parseJsonOutput(served.stdout)).toMatchObject({ ...direct, monitor: {} });
   }
-  expect(await ask(address, "status")).toEqual(failure("the token is missing or wrong"));
-  for (const name of ["status", "doctor"])
-    expect(await ask(address, name, "--zone=az9", token)).toEqual(failure('unknown zone "az9"'));
+  const noToken = await ask(address, "status");
+  expect(noToken).toEqual(failure("the token is missing or wrong"));
+  for (const name of ["status", "doctor"]) {
+    const unknownZone = await ask(address, name, "--zone=az9", token);
+    expect(unknownZone).toEqual(failure('unknown zone "az9"'));
+    expect(noToken.stderr + unknownZone.stderr).not.toContain("omit --from");
+  }
+  const wrongPath = await ask(`${address}/metrics`, "status", token);
+  expect(wrongPath).toEqual(failure("HTTP 404 for /metrics/api/v1/status"));
+  expect(wrongPath.stderr).toContain("omit --from and --http-token-file");
   expect(await ask(address, "doctor", "--switch=ts-t9", token)).toEqual(failure("unknown transit switch"));
+});
+
+test("status prints the monitor's error for an unreadable NB, unless --zone excludes its zone", async () => {
+  const { env } = await getSandbox();
+  const config = join(createTempDirectory(), "config.toml");
+  writeFileSync(config, readFileSync(env.OVN_IC_CONFIG ?? "", "utf8").replace("az1/ovnnb_db", "az1/missing"));
+  const { address } = await startMonitor({ ...env, OVN_IC_CONFIG: config });
+  expect((await ask(address, "status")).stderr).toMatch(/monitor: cannot read the NB of zone az1: .*missing/);
+  expect(await ask(address, "status", "--zone=az2")).toMatchObject({ stderr: "" });
 });
 
 test("a path that a new policy closes fails its tenant, with the time, until the monitor's mute hides it", async () => {
@@ -85,6 +101,7 @@ test("a path that a new policy closes fails its tenant, with the time, until the
   expect(status).toBe(2);
   expect(stdout).toMatch(/^ts-t1 +FAILED .*\[since \d{4}-\S+Z\]$/m);
   expect(stdout).toContain("2 closed");
+  expect(stdout).toContain("# on the host of the monitor, if the loss is intended");
   expect(stdout).toMatch(/^Monitor: results are \d+ s old; losses are recorded since \S+Z\.$/m);
   expect(stdout).toContain(`ovn-icctl doctor --from=http://${address}\n`);
   expect(await ask(address, "status", "--switch=ts-t1")).toMatchObject({ status: 2 });
