@@ -272,9 +272,22 @@ function listBlockingFilters(
   if (cause === null) return [];
   // The result now depends on the route filters, which can differ for other addresses. A trace that found a
   // route has not recorded that lookup, so add it here.
-  const lookup = lookups.find(({ packet }) => packet.isReply === (direction === "reply"));
-  if (lookup !== undefined) lookups.push({ ...lookup, table: { kind: "advertisements" } });
+  recordDependency(
+    lookups,
+    { kind: "advertisements" },
+    ({ packet }) => packet.isReply === (direction === "reply"),
+  );
   return [cause];
+}
+
+/** Adds a lookup in `table` for the first IP packet that `matches` accepts. The lookups of ARP divide no traffic. */
+function recordDependency(
+  lookups: Lookup[],
+  table: Lookup["table"],
+  matches: (lookup: Lookup) => boolean,
+): void {
+  const lookup = lookups.find((candidate) => candidate.packet.isArp !== true && matches(candidate));
+  if (lookup !== undefined) lookups.push({ ...lookup, table });
 }
 
 /**
@@ -306,9 +319,8 @@ function recordNamedNetwork(
   if (causes.length === 0 || owner === null) return;
   const port = getEdgeNetworks(owner.view, owner.router).get(key)?.port;
   const isNamed = causes.some(({ row }) => port && row && isRowOfPort(owner.view, port, row.uuid));
-  const lookup =
-    isNamed && lookups.find((candidate) => candidate.zone.name === zone && candidate.packet.isArp !== true);
-  if (lookup) lookups.push({ ...lookup, table: { kind: "network", field, prefix: key } });
+  if (isNamed)
+    recordDependency(lookups, { kind: "network", field, prefix: key }, (lookup) => lookup.zone.name === zone);
 }
 
 /** Gives each rule an effect of its own. */

@@ -5,18 +5,18 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
-import { setRoutes } from "./fixtures.ts";
+import { addRoutedNetworks, setRoutes } from "./fixtures.ts";
 
 type Change = (fixture: DeploymentFixture) => DeploymentFixture;
 
 const NETWORK = "10.0.2.0/24";
 
-/** Returns the verdict and the causes of the path from lr1 to the network of lr2. */
-function summarize({ dumps }: DeploymentFixture): string {
+/** Returns the verdict and the causes of the path from lr1 to a network of lr2. */
+function summarize({ dumps }: DeploymentFixture, network = NETWORK): string {
   const group = analyzeReachability(new DeploymentState(dumps)).groups.find(
     ({ sources, destinations }) =>
       sources[0]?.router === "lr1" &&
-      destinations.some(({ router, prefix }) => router === "lr2" && prefix === NETWORK),
+      destinations.some(({ router, prefix }) => router === "lr2" && prefix === network),
   );
   return [group?.verdict, ...(group?.causes.map(({ cause }) => cause) ?? [])].join(" ");
 }
@@ -142,4 +142,25 @@ describe.each(FILTERS)("%s rejects the route", (_, filter) => {
 test("without a filter, a static route to another tenant breaks the path", () => {
   const fixture = route(NETWORK, "169.254.100.3")(addOtherTenant(createDeploymentWithVms()));
   expect(summarize(fixture)).toMatch(/^broken/);
+});
+
+test("with an ACL on the source's switch, a filtered network does not hide the broken path to another one", () => {
+  const networks = ["10.8.0.0/24", "10.9.0.0/24"] as const;
+  const fixture = addOtherTenant(addRoutedNetworks(createDeploymentWithVms(), networks));
+  const copies = networks.map((ip_prefix, i) => ({ _uuid: `copy${i}`, ip_prefix, nexthop: "10.0.2.10" }));
+  for (const network of networks) fixture.drop("az1.nb", "Logical_Router_Static_Route", network);
+  setRoutes(fixture, "keep", { ip_prefix: "10.8.0.0/14", nexthop: "169.254.100.3" })
+    .add("az2.nb", "Logical_Router_Static_Route", ...copies)
+    .set("az2.nb", "Logical_Router", "lr3", { static_routes: copies.map(({ _uuid }) => _uuid) })
+    .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": networks[0] } })
+    .add("az1.nb", "ACL", {
+      _uuid: "acl",
+      direction: "from-lport",
+      priority: 1,
+      action: "allow",
+      match: "ip4",
+    })
+    .set("az1.nb", "Logical_Switch", "ls1", { acls: ["acl"] });
+  expect(summarize(fixture, networks[0])).toBe("blocked no-route");
+  expect(summarize(fixture, networks[1])).toMatch(/^broken/);
 });
