@@ -151,7 +151,7 @@ function findMissingDatabases(baseline: DeploymentState, { name, kind }: ZoneSta
  */
 export function listUnknownLosses(
   { zones }: DeploymentState,
-  { losses }: BaselineComparison,
+  { losses }: Pick<BaselineComparison, "losses">,
 ): SkippedChecks[] {
   const unknown = losses.filter(({ grade }) => grade === "unknown");
   const gaps = unknown.flatMap(({ transits, causes: [cause], ...paths }) => {

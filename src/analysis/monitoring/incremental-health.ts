@@ -104,10 +104,11 @@ export class IncrementalHealth {
     return this.#memory.retiredCount;
   }
 
-  /** Whether every routing domain has a result for the databases that can be read now. */
+  /** Whether every routing domain and every known outage has a result for the databases that can be read now. */
   get isComplete(): boolean {
-    const isKnown = ({ result }: Shard) => result?.inputs.readable === this.#inputs?.readable;
-    return this.#inputs !== null && this.#listActive().every(isKnown);
+    const isKnown = ({ result }: EvaluationUnit) => result?.inputs.readable === this.#inputs?.readable;
+    const units = [...this.#listActive(), ...this.#memory.listOutageBaselines()];
+    return this.#inputs !== null && units.every(isKnown);
   }
 
   /** The time up to which the results of all domains include all changes. */

@@ -10,7 +10,7 @@ import type { MutedDiagnosis, SkippedChecks } from "../doctor/index.ts";
 import { applyMutes, DOCTOR_CHECKS } from "../doctor/index.ts";
 import { compareProblems } from "../doctor/run-checks.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
-import { SCOPE_REASON } from "../doctor/skipped-checks.ts";
+import { listUnknownLosses, SCOPE_REASON } from "../doctor/skipped-checks.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { countByGrade, countByVerdict } from "../paths/summary.ts";
 import { countAssertions } from "../reachability/index.ts";
@@ -49,13 +49,14 @@ export function buildMonitorDiagnosis(
       .filter(({ isTenantFault, transits }) => !isTenantFault || isInScope(transits))
       .filter(({ zone }) => deployment.zones.get(zone)?.kind !== "ignored")
       .map(({ problem }) => problem);
+  const lost = health.lostPaths.filter(isCounted);
   const skipped = [
     ...uniteSkippedChecks(deployment, health.skipped),
     ...(isComplete ? [] : [INCOMPLETE_ANALYSIS]),
+    ...listUnknownLosses(deployment, { losses: lost }),
   ];
   const peers = listPeerZones(deployment);
   const groups = health.paths.flatMap((domain) => domain.groups).filter(isCounted);
-  const lost = health.lostPaths.filter(isCounted);
   const assertions = selectTransitStatuses(deployment, health.assertions);
   const icImpact = describeIcOutage(deployment);
   const report = {

@@ -59,6 +59,11 @@ export class PathMemory {
     this.#timeout = timeout;
   }
 
+  /** Lists the baselines that show closed or removed paths, or did so before these paths became unknown. */
+  listOutageBaselines(): KeptBaseline[] {
+    return this.#tracked.flatMap(({ baseline, wasStopped }) => (wasStopped ? baseline : []));
+  }
+
   /** Must be called after each evaluation of shards or baselines. */
   *update(shards: readonly Shard[], now: number): Steps<void> {
     yield* this.#addBaselines(shards);

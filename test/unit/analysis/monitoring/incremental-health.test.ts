@@ -432,6 +432,35 @@ test("a finding does not clear while the NB at either end of its paths cannot be
   expect(follow(buildTenants())).toEqual(["removed"]);
 });
 
+test("after an outage of NB, the analysis is incomplete until an earlier loss is compared again", () => {
+  const fixture = buildTenantFixture(2);
+  dropTraffic(2)(fixture);
+  const { dumps } = fixture;
+  const zones = dumps.zones.map((zone, i) => (i === 0 ? { ...zone, nb: buildUnreachable("nb") } : zone));
+  const follower = followLoss(dropTraffic(2));
+  const evaluate = vi.spyOn(KeptBaseline.prototype, "evaluate");
+  follower.change(new DeploymentState({ ...dumps, zones })).advance(TIMEOUT_MS);
+  // An expensive comparison is repeated later than the evaluation of its shard.
+  for (const baseline of evaluate.mock.contexts)
+    if (baseline instanceof KeptBaseline) baseline.cpuTime = TIMEOUT_MS;
+  evaluate.mockRestore();
+  expect(follower.change(new DeploymentState(dumps)).losses).toEqual([]);
+  expect(follower.report.isComplete).toBe(false);
+  expect(follower.advance(2 * TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
+  expect(follower.report.isComplete).toBe(true);
+});
+
+test("a path that may have been lost makes its tenant unknown, as in a direct read with a baseline", () => {
+  const inbound = `inport == "${getTenantNames(2, 1).port}" && tcp.dst == 443`;
+  const { report } = followLoss(dropTraffic(2, `${inbound} && reg0 == 1`));
+  expect(buildMonitorDiagnosis(report).diagnosis.paths).toMatchObject({ reachable: 3, unknown: 1 });
+  const { transits } = buildStatusResults(buildMonitorDiagnosis(report), []).status;
+  expect(transits.map(({ name, state }) => `${name} ${state}`).sort()).toEqual([
+    "ts1 healthy",
+    "ts2 unknown",
+  ]);
+});
+
 test("the fault of a restarted controller ends before the shards are evaluated again, and other faults stay", () => {
   const follower = followLoss(disablePort, (fixture) => fixture.stopController("az1"));
   expect(listFaults(follower)).toContain("az1 failed IC0215");
