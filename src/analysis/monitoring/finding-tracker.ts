@@ -49,7 +49,7 @@ export class FindingOnsets {
   update(report: MonitorReport): void {
     const now = new Date();
     const since = this.startedAt === null ? null : now.toISOString();
-    if (report.analyzedAt.epoch > 0) this.startedAt ??= now;
+    if (!report.isStarting) this.startedAt ??= now;
     const findings = [...report.health.problems, ...report.health.mutedProblems];
     const ids = new Set(findings.map(({ id }) => id));
     for (const [id, finding] of this.#known)

@@ -48,6 +48,10 @@ const SEQUENCE_COLUMNS = new Set(["nb_ic_cfg", "sb_ic_cfg"]);
 export class IncrementalHealth {
   /** How often the analyses have run on a shard. */
   evaluations = 0;
+  /** See `MonitorReport.isStarting`. */
+  isStarting = true;
+  /** When all changes that were pending in the first analysis are overdue; null until that analysis is complete. */
+  #startDeadline: number | null = null;
   readonly #timeout: number;
   readonly #minSeedsToShard: number;
   #shards: Shard[] = [];
@@ -195,6 +199,10 @@ export class IncrementalHealth {
       inputs,
     );
     this.#withLosses = losses && mergeHealth([merged, losses]);
+    if (this.isStarting && this.isComplete) {
+      this.#startDeadline ??= now + this.#timeout;
+      this.isStarting = this.expiresAt <= this.#startDeadline;
+    }
   }
 
   *#evaluateShard(shard: Shard, deployment: DeploymentState, inputs: SharedInputs, now: number): Steps<void> {

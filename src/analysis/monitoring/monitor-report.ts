@@ -9,6 +9,11 @@ export interface MonitorReport {
   /** False at the start, and after a database was lost or has returned, until all domains are evaluated. */
   readonly isComplete: boolean;
   /**
+   * True until the first analysis is complete, and each change that was pending in it is applied or overdue. Until then,
+   * the results can omit a fault that is older than the monitor.
+   */
+  readonly isStarting: boolean;
+  /**
    * The results include all changes up to this time, except for the deferred ones. In milliseconds on each clock; 0
    * before the first analysis.
    */

@@ -14,12 +14,13 @@ export type Alert = Readonly<Record<string, string>>;
 
 /** Returns the response to a scrape of a monitor that has evaluated `deployment`. */
 export function scrapeMonitor(monitor: IncrementalHealth, deployment: DeploymentState): Promise<string> {
-  const { health, isComplete, evaluations, retiredPaths } = monitor;
+  const { health, isComplete, isStarting, evaluations, retiredPaths } = monitor;
   const analyzedAt = { monotonic: 1, epoch: 1 };
   const exporter = createMonitorExporter(() => ({
     deployment,
     health,
     isComplete,
+    isStarting,
     evaluations,
     retiredPaths,
     analyzedAt,

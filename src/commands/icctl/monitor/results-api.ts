@@ -52,7 +52,7 @@ export class ResultsApi {
 
   #rejectUnlessCurrent(): HttpResponse | null {
     const { monotonic } = this.#monitor.report.analyzedAt;
-    if (monotonic === 0)
+    if (this.#monitor.report.isStarting)
       return textResponse(503, "the monitor is starting, and its first analysis is not complete\n");
     if (performance.now() - monotonic <= this.#maxAge) return null;
     return textResponse(503, `the last analysis is outdated: it is ${countSecondsSince(monotonic)} s old\n`);

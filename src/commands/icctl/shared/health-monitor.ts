@@ -139,8 +139,16 @@ export class HealthMonitor {
   }
 
   #buildReport(deployment: DeploymentState): MonitorReport {
-    const { health, isComplete, evaluations, retiredPaths } = this.#incremental;
-    return { deployment, health, isComplete, analyzedAt: this.#analyzedAt, evaluations, retiredPaths };
+    const { health, isComplete, isStarting, evaluations, retiredPaths } = this.#incremental;
+    return {
+      deployment,
+      health,
+      isComplete,
+      isStarting,
+      analyzedAt: this.#analyzedAt,
+      evaluations,
+      retiredPaths,
+    };
   }
 
   /** Avoids evaluating all domains again for each database that arrives. */

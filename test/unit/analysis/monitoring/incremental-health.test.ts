@@ -69,9 +69,17 @@ class Follower {
   }
 
   get report(): MonitorReport {
-    const { health, isComplete, evaluations, retiredPaths } = this.incremental;
+    const { health, isComplete, isStarting, evaluations, retiredPaths } = this.incremental;
     const analyzedAt = { monotonic: 1, epoch: 1 };
-    return { deployment: this.#deployment, health, isComplete, evaluations, retiredPaths, analyzedAt };
+    return {
+      deployment: this.#deployment,
+      health,
+      isComplete,
+      isStarting,
+      evaluations,
+      retiredPaths,
+      analyzedAt,
+    };
   }
 
   get codes(): string[] {
@@ -206,6 +214,19 @@ test("a pending change is reported only after the timeout, and a series of chang
     expect(follower.change(buildDeployment(addRouter(name))).advance(TIMEOUT_MS - 1).codes).toEqual([]);
   expect(follower.advance(1).codes).toEqual(["IC0209 az1"]);
   expect(follower.incremental.health.overdueChanges).toMatchObject([{ zone: "az1" }]);
+});
+
+test("a change that is pending at the start prolongs the start, and its finding has no time", () => {
+  expect(new Follower().report.isStarting).toBe(false);
+  const follower = new Follower(buildDeployment(addRouter("a"))).advance(TIMEOUT_MS - 1);
+  const onsets = new FindingOnsets();
+  onsets.update(follower.report);
+  expect(follower.report.isStarting).toBe(true);
+  // A later change does not prolong it further.
+  const { report } = follower.change(buildDeployment(addRouter("a"), addRouter("b"))).advance(1);
+  onsets.update(report);
+  expect(report.isStarting).toBe(false);
+  expect(onsets.addTimes(report).health.problems.find(({ code }) => code === "IC0209")?.since).toBeNull();
 });
 
 test("the topology shows a pending change only when it is overdue", () => {

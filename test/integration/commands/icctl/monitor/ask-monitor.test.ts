@@ -154,7 +154,7 @@ test("a monitor serves no results before its first analysis, or after its analys
   expect(await ask(server.address, "status")).toEqual(failure("the monitor is starting"));
   const stop = new AbortController();
   const running = monitor.run(stop.signal, (report) => webUi.update(report));
-  await waitUntil(async () => monitor.report.analyzedAt.epoch > 0, "the first analysis is complete");
+  await waitUntil(async () => !monitor.report.isStarting, "the first analysis is complete");
   stop.abort();
   await running;
   const now = performance.now.bind(performance);
