@@ -82,7 +82,7 @@ function discountIfUnread(liveness: ComponentLiveness, wasRead: boolean): Compon
   if (liveness.state !== "working" || wasRead) return liveness;
   return {
     state: "unknown",
-    text: "was not checked: a database cannot be read",
+    text: "was not tested: a database cannot be read",
     hint: `run ${suggestCommand("doctor")}`,
   };
 }

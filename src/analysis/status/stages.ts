@@ -90,7 +90,7 @@ export function countStaticTransitRoutes(deployment: DeploymentState, zone: Zone
 
 function describeController({ activeController, controller, cronJob }: ZoneLiveness): string {
   if (controller.state === "not-working")
-    return `${controller.cause === "stopped" ? "not running" : "not working"} (muted)`;
+    return `${controller.cause === "stopped" ? "stopped or paused" : "not working"} (muted)`;
   if (cronJob !== undefined) return `runs from cron ${describeCronJob(cronJob)}`;
-  return controller.state === "unknown" && activeController === null ? "no evidence" : "running";
+  return controller.state === "unknown" && activeController === null ? "not tested" : "running";
 }

@@ -13,7 +13,7 @@
  *   passive evidence.
  * - `cause`: the component responded to an earlier probe, but not to this one. That does not prove a failure.
  *
- * `text` is a phrase that follows the name of the component, as in "ovn-northd is not running".
+ * `text` is a phrase that follows the name of the component, as in "ovn-northd is stopped or paused".
  */
 export type ComponentLiveness =
   | { readonly state: "working"; readonly evidence: "response" | "passive"; readonly text: string }

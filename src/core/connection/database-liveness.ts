@@ -78,7 +78,7 @@ function findFault(
   if (missing.length === servers.length) {
     // The servers may be unreachable only from this host.
     const reasons = servers.flatMap(({ reason }) => reason ?? []).join("; ");
-    const text = `was not checked: ${reasons || "no server was probed"}`;
+    const text = `was not tested: ${reasons || "no server was probed"}`;
     const hint = "check that its servers are running and reachable from this host";
     return { liveness: { state: "unknown", text, hint }, hints: [] };
   }

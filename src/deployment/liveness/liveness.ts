@@ -45,7 +45,7 @@ export function createUnknownZoneLiveness(
   reason: string,
   hint: string,
 ): ZoneLiveness {
-  const unknown = { state: "unknown", text: `was not checked: ${reason}`, hint } as const;
+  const unknown = { state: "unknown", text: `was not tested: ${reason}`, hint } as const;
   return { zone, configIndex, activeController: null, controller: unknown, northd: unknown, gateways: [] };
 }
 
@@ -56,5 +56,5 @@ export function excuseController(zone: ZoneLiveness, reason: string, hint: strin
   // The zone lock and the challenge in the zone's SB do not depend on the other databases.
   const isFrozen = controller.cause === "unresponsive" && activeController === "ovn-ic-tools";
   if (controller.cause === "stopped" || isFrozen) return zone;
-  return { ...zone, controller: { state: "unknown", text: `was not checked: ${reason}`, hint } };
+  return { ...zone, controller: { state: "unknown", text: `was not tested: ${reason}`, hint } };
 }

@@ -33,7 +33,7 @@ export function listFailedComponents(zone: Parameters<typeof listZoneComponents>
   return listZoneComponents(zone).filter(({ liveness }) => liveness.state === "not-working");
 }
 
-/** Returns a clause such as `ovn-northd of zone az1 is not running`. */
+/** Returns a clause such as `ovn-northd of zone az1 is stopped or paused`. */
 export function describeZoneComponent({ zone, kind, chassis, liveness }: ZoneComponent): string {
   const subjects = {
     controller: "the controller",

@@ -121,7 +121,7 @@ class ControllerProbe {
     if (standby !== null) return standby;
     // An instance may have taken over or exited in the meantime.
     const holder = await sb.run(({ session }) => identifyController(session, sb.limits));
-    if (holder === null) return this.#observeStopped(pendingFault("stopped", "is not running"));
+    if (holder === null) return this.#observeStopped(pendingFault("stopped", "is stopped or paused"));
     return holder === "ovn" ? this.#observeOvnController() : this.#observeResponder();
   }
 
@@ -211,7 +211,7 @@ class ControllerProbe {
       history?.runsFromCron === true && (acknowledgement === null || this.#context.allowsCronPeers === true);
     const canRespond = history?.hasResponded === true && !isExcused;
     if (request instanceof LeaderError) {
-      const [text, { hint }] = [`was not checked: ${request.message}`, request];
+      const [text, { hint }] = [`was not tested: ${request.message}`, request];
       return { liveness: { state: "unknown", text, hint, ...(canRespond && { cause: "unresponsive" }) } };
     }
     if (!canRespond)
@@ -356,7 +356,7 @@ class ControllerProbe {
 const BLOCKED: LivenessObservation = {
   liveness: {
     state: "unknown",
-    text: "was not checked: too many other probes are waiting for it",
+    text: "was not tested: too many other probes are waiting for it",
     hint: "run the command again",
   },
   isPending: true,

@@ -24,7 +24,7 @@ export function observeStoppedProcess(
     if (await isLockHeld(session, lock, sb.limits)) return null;
     // After an election, the process needs time to find the new leader.
     const isPending = session.model === "clustered";
-    return { liveness: { state: "not-working", cause: "stopped", text: "is not running" }, isPending };
+    return { liveness: { state: "not-working", cause: "stopped", text: "is stopped or paused" }, isPending };
   });
 }
 
@@ -77,13 +77,13 @@ export async function probeDataPlane(
 
 const BEHIND_NORTHD: ComponentLiveness = {
   state: "unknown",
-  text: "was not checked: ovn-northd did not pass on nb_cfg",
+  text: "was not tested: ovn-northd did not pass on nb_cfg",
   hint: "check ovn-northd first",
 };
 
 const UNREGISTERED: ComponentLiveness = {
   state: "unknown",
-  text: "was not checked: the chassis has no Chassis_Private row",
+  text: "was not tested: the chassis has no Chassis_Private row",
   hint: "start ovn-controller on the chassis",
   isUntestable: true,
 };

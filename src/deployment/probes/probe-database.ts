@@ -55,7 +55,7 @@ export async function testDatabaseWrite<D extends IcDatabaseName>(
     const after = await probeDatabase(servers, limits);
     if (after.liveness.state === "not-working") return after;
     const hint = "run the command again";
-    return { ...probed, liveness: { state: "unknown", text: `was not checked: ${result.message}`, hint } };
+    return { ...probed, liveness: { state: "unknown", text: `was not tested: ${result.message}`, hint } };
   }
   if (result.outcome === "passed")
     return { ...probed, writeTest: "passed", liveness: { state: "working", evidence: "response", text } };

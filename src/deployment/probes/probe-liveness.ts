@@ -67,7 +67,7 @@ function describeSkippedController(): Pick<ZoneLiveness, "activeController" | "c
     activeController: null,
     controller: {
       state: "unknown",
-      text: "was not checked",
+      text: "was not tested",
       hint: `run ${suggestCommand("status", "--probe")}`,
     },
   };

@@ -41,12 +41,12 @@ export async function settle(
     const { liveness, isPending = false } = await observe().catch(observeLeaderError);
     if (!isPending) return liveness;
     pending = [liveness.text];
-    if (signal?.aborted) return unknown("was not checked: the probe was cancelled", "run the command again");
+    if (signal?.aborted) return unknown("was not tested: the probe was cancelled", "run the command again");
     const changed = databases.find(({ changedAt }) => now < changedAt + timeout);
     if (changed === undefined && now >= start + timeout) return liveness;
     if (changed !== undefined && now >= start + 2 * timeout)
       return unknown(
-        `was not checked: the leader of ${changed.label} keeps changing`,
+        `was not tested: the leader of ${changed.label} keeps changing`,
         "run the command again",
       );
     await delay(interval);
@@ -56,7 +56,7 @@ export async function settle(
 /** Converts a `LeaderError` to an `unknown` result, and throws any other error. */
 export function observeLeaderError(error: unknown): LivenessObservation {
   if (!(error instanceof LeaderError)) throw error;
-  return { liveness: unknown(`was not checked: ${error.message}`, error.hint), isPending: error.isTransient };
+  return { liveness: unknown(`was not tested: ${error.message}`, error.hint), isPending: error.isTransient };
 }
 
 /**

@@ -49,7 +49,7 @@ export function createControllerCheck(
     if (controller.isUntestable && !dryRun && !force)
       return warn(`its controller is assumed to be stopped: it ${controller.text}`);
     return dryRun || force
-      ? warn("its controller was not checked, because its SB cannot be read")
+      ? warn("its controller was not tested, because its SB cannot be read")
       : failUnknown(`it ${controller.text}`);
   };
 

@@ -1,4 +1,6 @@
 /** Shows whether the controller, ovn-northd and the gateways of zones are working. */
+
+import { nameComponentState } from "#analysis/topology/component-state";
 import type { Topology, TopologyZone } from "#analysis/topology/model";
 import { h, icon } from "../util/dom.ts";
 import { renderLink } from "./link.ts";
@@ -6,20 +8,20 @@ import { renderHtmlTable } from "./table.ts";
 
 type Component = TopologyZone["components"][number];
 
-const STATE_ICONS = { working: "ok", "not-working": "failed", unknown: "unknown" } as const;
+const STATE_ICONS = {
+  working: "ok",
+  "not working": "failed",
+  "not tested": "unknown",
+  unknown: "unknown",
+} as const;
 
-function describeState({ liveness }: Component): string {
-  if (liveness.state === "working") return liveness.evidence === "response" ? "working" : "no fault found";
-  return liveness.state === "unknown" ? "unknown" : "not working";
-}
-
-function renderState(component: Component, label = ""): HTMLElement {
-  const { state } = component.liveness;
+function renderState({ liveness }: Component, label = ""): HTMLElement {
+  const state = nameComponentState(liveness);
   return h(
     "div",
-    { class: `liveness ${state}` },
+    { class: `liveness ${state.replace(" ", "-")}` },
     icon(STATE_ICONS[state]),
-    ` ${label}${describeState(component)}`,
+    ` ${label}${state}`,
   );
 }
 
@@ -57,7 +59,7 @@ export function renderComponentOverview(zones: readonly TopologyZone[]): HTMLEle
 
 /** Marks the state of all zones and components as unknown, for a live page that receives no updates. */
 export function withdrawZoneStates(zones: Topology["zones"]): Topology["zones"] {
-  const text = "was not checked: the page is not connected";
+  const text = "was not tested: the page is not connected";
   const liveness = { state: "unknown", text, hint: "check the monitor that serves it" } as const;
   return zones.map((zone) => ({
     ...zone,

@@ -118,11 +118,11 @@ test("shows a gateway failover, a stopped ovn-northd, and an unknown status afte
 
   // The exit of ovn-northd changes no row, so only the next probe can find it.
   const components = page.getByRole("table", { name: "Components" });
-  await components.getByRole("row", { name: /^az1 working no fault found gw1: unknown/ }).waitFor();
+  await components.getByRole("row", { name: /^az1 working not tested gw1: not tested/ }).waitFor();
   await sandbox.processes.get("az1/northd")?.stop();
   await components.getByRole("row", { name: /^az1 working not working/ }).waitFor();
   await components.getByRole("link", { name: "az1" }).click();
-  await components.getByRole("row", { name: "ovn-northd not working is not running" }).waitFor();
+  await components.getByRole("row", { name: "ovn-northd not working is stopped or paused" }).waitFor();
 
   await monitor.stop();
   await components.getByRole("row", { name: /^Controller unknown .* not connected/ }).waitFor();

@@ -1,15 +1,14 @@
 // The output of `status` about the liveness of each zone's processes.
 
 import type { ZoneStatus } from "#analysis/status/status";
+import { nameComponentState } from "#analysis/topology/component-state";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import { formatTextTable } from "#commands/shared/format/table";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
-import { isUntested, nameController } from "../shared/format/coverage.ts";
+import { nameController } from "../shared/format/coverage.ts";
 
-const STATE_TEXTS = { working: "working", "not-working": "NOT WORKING", unknown: "unknown" } as const;
-/** The state of a component that shows no sign of a failure, but did not have to respond. */
-const NOT_TESTED = "not tested";
+const NOT_WORKING = "NOT WORKING";
 
 /** Formats a table with a row for each zone's controller, ovn-northd and gateways. */
 export function formatComponentTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
@@ -22,14 +21,14 @@ export function formatComponentTable(zones: readonly ZoneStatus[], palette: Term
     ].map(({ name, liveness }, i) => [
       i === 0 ? zone : "",
       name,
-      isUntested(liveness) ? NOT_TESTED : STATE_TEXTS[liveness.state],
+      liveness.state === "not-working" ? NOT_WORKING : nameComponentState(liveness),
       omitRepeated(describe(liveness)),
     ]),
   );
   const styles = new Map([
-    [STATE_TEXTS.working, palette.healthy],
-    [STATE_TEXTS["not-working"], palette.failed],
-    [STATE_TEXTS.unknown, palette.warning],
+    ["working", palette.healthy],
+    [NOT_WORKING, palette.failed],
+    ["unknown", palette.warning],
   ]);
   return formatTextTable(["ZONE", "COMPONENT", "STATE", "DETAILS"], rows, palette, styles);
 }

@@ -75,7 +75,7 @@ function getProcessLiveness(
 
 const UNNAMED: ComponentLiveness = {
   state: "unknown",
-  text: "was not checked: the zone's name is not set or has just changed",
+  text: "was not tested: the zone's name is not set or has just changed",
   hint: "check NB_Global.name in the zone",
 };
 
@@ -132,7 +132,7 @@ export function isBlockingFault({ isRequired, liveness }: Probed): boolean {
   return isRequired && liveness.state === "not-working";
 }
 
-/** Describes the state of a component, as in "az2: ovn-northd is not running". */
+/** Describes the state of a component, as in "az2: ovn-northd is stopped or paused". */
 export function describeComponent(
   component: Component & Partial<Pick<Probed, "isIcSbFault">>,
   liveness: ComponentLiveness,

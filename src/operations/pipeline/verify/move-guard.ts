@@ -137,7 +137,7 @@ export class MoveGuard {
     const isVisible = isOwn ? this.#isPublished() : result !== "pending";
     const failures = isVisible
       ? await this.#probePeers(peers, signal, this.#listNewGateways(request))
-      : new Map(peers.map((zone) => [zone, "was not checked: the move is not complete"]));
+      : new Map(peers.map((zone) => [zone, "was not tested: the move is not complete"]));
     const problems: Problem[] = [];
     const notes: string[] = [];
     for (const zone of peers) {
@@ -249,7 +249,7 @@ export class MoveGuard {
       zones.flatMap((zone) => {
         const controller = probed.zones.find((liveness) => liveness.zone === zone)?.controller;
         if (controller?.state === "working") return [];
-        return [[zone, controller?.text ?? "was not checked: IC-SB cannot be read"] as const];
+        return [[zone, controller?.text ?? "was not tested: IC-SB cannot be read"] as const];
       }),
     );
   }

@@ -155,7 +155,7 @@ test("a stopped controller refuses a change, and gives exit status 4 if the chan
   await az2.close();
   const command = "attach az1/lr1 ts1 --advertise=192.168.0.0/16 --yes";
   expect(await run(command)).toMatchObject({
-    stderr: expect.stringMatching(/^error: az2: the controller is not running.*Nothing was written/ms),
+    stderr: expect.stringMatching(/^error: az2: the controller is stopped or paused.*Nothing was written/ms),
     status: 1,
   });
   for (const [line, verdict] of [
@@ -163,7 +163,7 @@ test("a stopped controller refuses a change, and gives exit status 4 if the chan
     [command, "An earlier change is not fully in effect"],
   ] as const) {
     const { stderr, status } = await run(line);
-    expect(stderr).toContain(`${verdict}:\n  az2: the controller is not running\n`);
+    expect(stderr).toContain(`${verdict}:\n  az2: the controller is stopped or paused\n`);
     expect(stderr).toContain("az2: the learned route 10.0.1.0/24 has not been removed");
     expect(status).toBe(4);
   }
@@ -178,7 +178,7 @@ test("a drain of a zone needs ovn-northd only in the other zones, and is pending
   const northd = sandbox.processes.get("az1/northd");
   await northd?.stop();
   expect(await run("az drain az2 --yes")).toMatchObject({
-    stderr: expect.stringContaining("error: az1: ovn-northd is not running"),
+    stderr: expect.stringContaining("error: az1: ovn-northd is stopped or paused"),
     status: 1,
   });
   expect(await nbctl("az2", "get", "NB_Global", ".", "options:ic-route-adv")).toBe('"true"\n');
@@ -277,7 +277,7 @@ test("a new MAC address that a stopped controller has not copied gives exit stat
   const { stderr, status } = await expireWaits(/^verification: az2: /, () =>
     run("attach az1/lr1 ts1 --mac=02:00:00:aa:aa:aa --yes --force"),
   );
-  expect(stderr).toContain("Applied, but not in effect yet:\n  az2: the controller is not running\n");
+  expect(stderr).toContain("Applied, but not in effect yet:\n  az2: the controller is stopped or paused\n");
   expect(status).toBe(4);
 });
 
@@ -296,7 +296,7 @@ test.each([
     await followGatewayPriorities(sandbox, "az1");
     const { stderr, status } = await run("attach az1/lr1 ts1 --gateway=gw3 --yes --force");
     expect(stderr).toContain("restored the gateway settings of port ts1-az1");
-    expect(stderr).toContain(`\n  ${zone}: the controller is not running\n`);
+    expect(stderr).toContain(`\n  ${zone}: the controller is stopped or paused\n`);
     expect(stderr).not.toContain("after the rollback");
     expect(stderr).toContain(text);
     expect(status).toBe(4);

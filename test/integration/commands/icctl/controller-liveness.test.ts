@@ -32,17 +32,17 @@ test("status, doctor and wait report a killed ovn-ic, and a snapshot records it"
 
   controller.kill("SIGKILL");
   await waitUntil(async () => (await runOvnIc(sandbox, ...check)).status === 2, "the lock is free");
-  const text = "no controller (ovn-ic) is running in zone az1";
+  const text = "the controller (ovn-ic) of zone az1 is stopped or paused";
   const reported = { status: 2, stdout: expect.stringContaining(text) };
   expect(await runOvnIc(sandbox, ...check)).toMatchObject(reported);
   expect(await runOvnIc(sandbox, "status", "-v")).toMatchObject(reported);
   expect(
-    await expireWaits(/^wait: the controller of zone az1 is not running/, () =>
+    await expireWaits(/^wait: the controller of zone az1 is stopped or paused/, () =>
       runOvnIc(sandbox, "wait", "--all"),
     ),
   ).toMatchObject({
     status: 4,
-    stderr: "ovn-icctl wait: the controller of zone az1 is not running\n",
+    stderr: "ovn-icctl wait: the controller of zone az1 is stopped or paused\n",
   });
   const file = join(createTempDirectory(), "a.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
@@ -56,10 +56,10 @@ test("a stopped controller of this project is reported until it is muted, and is
     (await runOvnIc(sandbox, "status", "-v")).stdout.match(/(?<= controller +)(healthy|FAILED).*/g);
   expect(await readStages()).toEqual([
     expect.stringMatching(/^healthy +running$/),
-    expect.stringMatching(/^FAILED +no controller \(ovn-ic\) is running in zone az2$/),
+    expect.stringMatching(/^FAILED +the controller \(ovn-ic\) of zone az2 is stopped or paused$/),
   ]);
   await runOvnIc(sandbox, "doctor", "mute", "controller-not-running=az2");
-  expect((await readStages())?.[1]).toMatch(/^healthy +not running \(muted\)$/);
+  expect((await readStages())?.[1]).toMatch(/^healthy +stopped or paused \(muted\)$/);
 
   const { OVN_IC_NB_DB, OVN_IC_SB_DB } = sandbox.env;
   const env = { OVN_IC_NB_DB, OVN_IC_SB_DB, OVN_RUNDIR: createTempDirectory(), HOME: "/nonexistent" };

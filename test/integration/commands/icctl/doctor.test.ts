@@ -50,7 +50,7 @@ async function syncAndClaimPorts(sandbox: Sandbox): Promise<void> {
   }
 }
 
-/** Mutes the "no controller is running" finding. An operator who runs `sync` from cron would do the same. */
+/** Mutes the finding about a stopped controller. An operator who runs `sync` from cron would do the same. */
 async function muteStoppedControllers(sandbox: Sandbox): Promise<void> {
   expect(await doctor(sandbox, "mute", "controller-not-running")).toMatchObject({ status: 0 });
 }
@@ -207,7 +207,9 @@ test("--fix requires confirmation, and muted findings are hidden", async () => {
   expect(await problems("-v")).toContain("IC0801");
   const fixed = await doctor(sandbox, "--fix", "--yes", "-v", "--check=IC0801");
   expect(fixed).toMatchObject({
-    stderr: expect.stringContaining("Applied, but not fully verified:\n  az1: ovn-northd is not running\n"),
+    stderr: expect.stringContaining(
+      "Applied, but not fully verified:\n  az1: ovn-northd is stopped or paused\n",
+    ),
     status: 0,
   });
   expect(fixed.stdout).toContain("No problems found.");

@@ -180,9 +180,9 @@ test("a port does not move away from the gateway that a zone without a controlle
   const expectRefusal = async (line: string, reason: string) =>
     expect(await run(line)).toMatchObject({ stderr: expect.stringContaining(reason), status: 1 });
   await az2.close();
-  expect(await list()).toContain("no failover (the controller of zone az2 is not running)");
+  expect(await list()).toContain("no failover (the controller of zone az2 is stopped or paused)");
   for (const line of ["gateway drain gw1 --yes", "attach az1/lr1 ts1 --gateway gwb --dry-run"])
-    await expectRefusal(line, "error: az2: the controller is not running");
+    await expectRefusal(line, "error: az2: the controller is stopped or paused");
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
 
   const forced = await run("gateway drain gw1 --yes --force", LAGGING_AZ2);
@@ -197,7 +197,7 @@ test("a port does not move away from the gateway that a zone without a controlle
   // If gw1 does not respond, the drain needs no other zone, and the port stays on gwb.
   await sbctl("az1", "create", "Chassis_Private", "name=gw1");
   expect(await run("gateway drain gw1 --yes", SILENT_GW1, LAGGING_AZ2)).toMatchObject({
-    stderr: expect.stringContaining("warning: az2: the controller is not running"),
+    stderr: expect.stringContaining("warning: az2: the controller is stopped or paused"),
     status: 4,
   });
   await acknowledgeNbCfg(sandbox, "az1", "gw1");
@@ -206,7 +206,7 @@ test("a port does not move away from the gateway that a zone without a controlle
   expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
 
   await az1.close();
-  await expectRefusal("gateway drain gw1 --dry-run", "error: az1: the controller is not running");
+  await expectRefusal("gateway drain gw1 --dry-run", "error: az1: the controller is stopped or paused");
 });
 
 test("a drain is rolled back if a zone that has not followed becomes unreadable, and reports no loss there", async () => {

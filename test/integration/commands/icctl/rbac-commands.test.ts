@@ -18,7 +18,7 @@ test("sync, --commands and rbac status account for the limits of RBAC and of OVN
   expect(await run("rbac", "status")).toMatchObject({
     status: 2,
     stdout: expect.stringMatching(
-      /^ {2}the controller of zone az1 is not running$.*^az1 +unknown \(it does not/ms,
+      /^ {2}the controller of zone az1 is stopped or paused$.*^az1 +unknown \(it does not/ms,
     ),
   });
 

@@ -102,7 +102,7 @@ test("restore warns about a decommissioned zone and can exclude it", async () =>
   const planned = await restore("--dry-run");
   expect(planned.stderr).toBe(
     "warning: az2: the zone is not in IC-SB and will be recreated with 1 route\n    hint: if the zone was decommissioned, skip it with --except az2\n" +
-      "warning: az2: the controller is not running; the change cannot be fully verified\n    hint: ovn-icctl status --probe\n",
+      "warning: az2: the controller is stopped or paused; the change cannot be fully verified\n    hint: ovn-icctl status --probe\n",
   );
   expect(planned.status).toBe(2);
   expect(await restore("--yes")).toMatchObject({ status: 0 });

@@ -50,7 +50,7 @@ test("the suggested fix unblocks the path, and a snapshot gives the same result"
   for (const command of [asked, ["route", "explain", "10.0.2.0/24"]])
     expect(await runOvnIc(sandbox, ...command)).toMatchObject({
       status: 2,
-      stdout: expect.stringMatching(/^.*\nWarning: the controller of zone az1 is not running\. /),
+      stdout: expect.stringMatching(/^.*\nWarning: the controller of zone az1 is stopped or paused\. /),
     });
 });
 

@@ -93,10 +93,10 @@ test("wait exits 4 for a zone and for a route in NB while ovn-northd is stopped"
   const { sandbox } = await startTwoZones();
   await sandbox.processes.get("az1/northd")?.stop();
   const { status, stderr } = await expireWaits(
-    [/^flows /, /^wait: .*(is not running|has not confirmed)/],
+    [/^flows /, /^wait: .*(is stopped or paused|has not confirmed)/],
     () => runOvnIc(sandbox, "wait", "--any", "--zone=az1", "--route=10.0.2.0/24@az1"),
   );
-  expect(stderr).toContain("ovn-northd of zone az1 is not running\n");
+  expect(stderr).toContain("ovn-northd of zone az1 is stopped or paused\n");
   expect(stderr).toContain("has a route to 10.0.2.0/24, but ovn-northd has not confirmed");
   expect(status).toBe(4);
 });
@@ -107,7 +107,7 @@ test("wait reports a connection that may not increment nb_cfg, and does not succ
   const { status, stderr } = await expireWaits(/^wait: .*cannot increment nb_cfg/, () =>
     runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1"),
   );
-  expect(stderr).toMatch(/ovn-northd of zone az1 was not checked: NB: cannot increment nb_cfg: not allowed/);
+  expect(stderr).toMatch(/ovn-northd of zone az1 was not tested: NB: cannot increment nb_cfg: not allowed/);
   expect(status).toBe(1);
 });
 

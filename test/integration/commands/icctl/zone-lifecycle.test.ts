@@ -104,7 +104,7 @@ test("safe-to-remove gives no verdict while ovn-northd is stopped in a zone that
   expect(await runOvnIc(sandbox, "az", "safe-to-remove", "az2")).toMatchObject({
     status: 1,
     stdout:
-      "Cannot confirm that az2 is unused (not checked: az1).\n  ovn-northd of zone az1 is not running\n",
+      "Cannot confirm that az2 is unused (not checked: az1).\n  ovn-northd of zone az1 is stopped or paused\n",
   });
 });
 
@@ -299,7 +299,7 @@ test("adopt and decommission use IC-SB to detect the controller of an unconfigur
   const before = await readSequenceNumber();
   expect(await az("decommission", "az2", "--dry-run")).toMatchObject({
     status: 2,
-    stderr: expect.stringContaining("its controller was not checked"),
+    stderr: expect.stringContaining("its controller was not tested"),
   });
   expect(await readSequenceNumber()).toEqual(before);
   expect(await expireWaits(/^controller az2:/, () => az("decommission", "az2", "--yes"))).toMatchObject({

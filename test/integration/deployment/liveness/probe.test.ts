@@ -221,7 +221,7 @@ test("the zone lock is found on the leader of a clustered SB, and is unknown wit
     const zones = [{ name: "az1", nb: null, sb: toTarget(sb) }];
     return (await probeLiveness({ icNb: missing, icSb: missing, zones }, limits)).zones[0]?.controller;
   };
-  const expiring = createExpiringLimits(/^(controller|northd) az1: is not running/);
+  const expiring = createExpiringLimits(/^(controller|northd) az1: is stopped or paused/);
   await waitUntil(
     async () => (await probe(remotes, expiring))?.state === "not-working",
     "no controller is found",

@@ -163,7 +163,7 @@ function buildIcTables(): { readonly icNb: Tables; readonly icSb: Tables } {
 type ZoneComponents = Omit<ZoneLiveness, "zone" | "configIndex">;
 
 export const WORKING = { state: "working", evidence: "response", text: "responded" } as const;
-export const STOPPED = { state: "not-working", cause: "stopped", text: "is not running" } as const;
+export const STOPPED = { state: "not-working", cause: "stopped", text: "is stopped or paused" } as const;
 export const UNRESPONSIVE = {
   state: "not-working",
   cause: "unresponsive",

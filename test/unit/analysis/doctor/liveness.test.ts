@@ -8,7 +8,7 @@ import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture, UNRESPONSIVE, WORKING } from "./deployment-fixture.ts";
 
-const UNKNOWN = { state: "unknown", text: "was not checked", hint: "retry" } as const;
+const UNKNOWN = { state: "unknown", text: "was not tested", hint: "retry" } as const;
 const PASSIVE = { ...WORKING, evidence: "passive" } as const;
 
 const diagnose = ({ dumps }: DeploymentFixture) =>
@@ -110,7 +110,7 @@ test("the component table does not show a component as working if it did not hav
 });
 
 test("the controller of a silent peer is listed as not tested", () => {
-  const northd = { state: "unknown", text: "was not checked", hint: "" } as const;
+  const northd = { state: "unknown", text: "was not tested", hint: "" } as const;
   const liveness = {
     activeController: null,
     controller: { ...northd, isUntestable: true },

@@ -101,7 +101,7 @@ test.each<[string, string, Mutation[]]>([
 });
 
 const SILENT = { state: "not-working", cause: "unresponsive", text: "is not responding" } as const;
-const UNCHECKED = { state: "unknown", text: "was not checked", hint: "" } as const;
+const UNTESTED = { state: "unknown", text: "was not tested", hint: "" } as const;
 
 test.each<[string, string, Partial<ZoneLiveness>, string]>([
   [
@@ -119,13 +119,13 @@ test.each<[string, string, Partial<ZoneLiveness>, string]>([
   [
     "an unchecked standby",
     "az1",
-    { gateways: [{ name: "gw3", liveness: UNCHECKED }] },
-    "unknown: ovn-controller on gw3 was not checked",
+    { gateways: [{ name: "gw3", liveness: UNTESTED }] },
+    "unknown: ovn-controller on gw3 was not tested",
   ],
   [
     "a standby without evidence",
     "az1",
-    { gateways: [{ name: "gw3", liveness: { ...UNCHECKED, isUntestable: true } }] },
+    { gateways: [{ name: "gw3", liveness: { ...UNTESTED, isUntestable: true } }] },
     "redundant: can fail over to gw3",
   ],
   [
@@ -137,8 +137,8 @@ test.each<[string, string, Partial<ZoneLiveness>, string]>([
   [
     "cron",
     "az2",
-    { activeController: "cron", controller: UNCHECKED },
-    "no-failover: the controller of zone az2 was not checked",
+    { activeController: "cron", controller: UNTESTED },
+    "no-failover: the controller of zone az2 was not tested",
   ],
   ["a frozen ovn-northd", "az2", { northd: SILENT }, "unknown: ovn-northd of zone az2 is not responding"],
 ])("reports the state of a redundant port with %s in %s", (_, zone, liveness, expected) => {

@@ -75,7 +75,7 @@ test("a stopped controller fails its zone, is shown before its stale rows, and s
   expect(getStatus(dumps).zones[1]).toMatchObject({
     state: "failed",
     code: "IC0215",
-    text: "no controller (ovn-ic) is running in zone az2",
+    text: "the controller (ovn-ic) of zone az2 is stopped or paused",
     occurrences: { examples: expect.arrayContaining([expect.stringMatching(/^IC070\d /)]) },
   });
 });
@@ -98,7 +98,11 @@ test("a muted finding does not affect the state", () => {
   const mute = { code: "IC0215", row: "az1", until: null, ids };
   const { zones } = deriveStatus(deployment, applyMutes(report, [mute], new Date()).diagnosis);
   expect(zones.map(({ state }) => state)).toEqual(["healthy", "failed"]);
-  expect(zones[0]?.steps[1]).toEqual({ stage: "controller", state: "healthy", text: "not running (muted)" });
+  expect(zones[0]?.steps[1]).toEqual({
+    stage: "controller",
+    state: "healthy",
+    text: "stopped or paused (muted)",
+  });
 });
 
 test("a zone is unknown if its controller was not probed or a database was not read", () => {

@@ -10,7 +10,7 @@ export const controllerNotRunning = defineCheck({
   name: "controller-not-running",
   subject: "interconnection",
   severity: "error",
-  title: "no controller is running in a zone",
+  title: "a zone's controller is stopped or paused",
   inChange: { validation: "skip" },
   // A zone that runs from cron is judged by its last run (IC0221).
   skipReasonIn: ({ liveness: { activeController, controller } }) =>
@@ -22,7 +22,7 @@ export const controllerNotRunning = defineCheck({
     if (row === undefined || controller.state !== "not-working" || controller.cause !== "stopped") return;
     yield {
       zone: name,
-      text: `no controller (ovn-ic) is running in zone ${name}`,
+      text: `the controller (ovn-ic) of zone ${name} is stopped or paused`,
       rows: listZoneRows(zone),
       faults: [createLagId(name)],
       fix: [

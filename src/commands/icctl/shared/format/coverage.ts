@@ -165,6 +165,6 @@ function isPassive(liveness: ComponentLiveness): boolean {
 }
 
 /** Checks whether a component did not have to respond, and shows no sign of a failure. */
-export function isUntested(liveness: ComponentLiveness): boolean {
+function isUntested(liveness: ComponentLiveness): boolean {
   return isPassive(liveness) || isOffline(liveness);
 }
