@@ -3,6 +3,7 @@
  * shared by several features.
  */
 
+export { networkKey } from "../net/prefix.ts";
 export { groupByKeys } from "../util/group-by.ts";
 export { summarizeNames } from "../util/summarize-names.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostics/diagnostic.ts";
@@ -93,7 +94,6 @@ export {
   getLearnedRouteSource,
   isLearnedRoute,
   joinKey,
-  networkKey,
   normalizeRouteName,
   prefixKey,
   splitKey,

@@ -1,7 +1,7 @@
 /** Tables of outgoing and incoming routes. */
 import type { RouteState, TransitRoute } from "#analysis/topology/model";
 import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
-import { normalizePrefix } from "../model/topology-index.ts";
+import { networkKey } from "#core/net/prefix";
 import type { Child, IconName } from "../util/dom.ts";
 import { h, icon } from "../util/dom.ts";
 import { renderLink } from "./link.ts";
@@ -34,8 +34,8 @@ export function renderRouteState(
 }
 
 function renderPrefixLink(index: TopologyIndex, route: TransitRoute): HTMLElement {
-  const tenant = index.getTenantName(route);
-  return renderLink({ view: "route", prefix: normalizePrefix(route.prefix), tenant }, route.prefix);
+  const prefix = networkKey(route.prefix);
+  return renderLink({ view: "route", prefix, tenant: index.getTenantName(route) }, prefix);
 }
 
 /**

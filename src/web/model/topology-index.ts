@@ -11,7 +11,7 @@ import type {
   TransitRoute,
 } from "#analysis/topology/model";
 import { describePortRouter } from "#analysis/topology/model";
-import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
+import { networkKey } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
 import type { ViewLocation } from "./view-location.ts";
 
@@ -56,7 +56,7 @@ export class TopologyIndex {
    * overview page does not need them.
    */
   get #byNetwork(): ReadonlyMap<string, readonly TransitRoute[]> {
-    this.#routesByNetwork ??= groupByKeys(this.topology.routes, ({ prefix }) => [normalizePrefix(prefix)]);
+    this.#routesByNetwork ??= groupByKeys(this.topology.routes, ({ prefix }) => [networkKey(prefix)]);
     return this.#routesByNetwork;
   }
 
@@ -143,15 +143,6 @@ export class TopologyIndex {
 
 export function isAdvertised(route: TransitRoute): boolean {
   return route.state === "advertised";
-}
-
-/**
- * Clears the host bits of a prefix, because different zones may store the same prefix with or without host
- * bits.
- */
-export function normalizePrefix(prefix: string): string {
-  const parsed = parsePrefix(prefix);
-  return parsed === null ? prefix : formatPrefix(clearHostBits(parsed));
 }
 
 /**

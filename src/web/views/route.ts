@@ -1,4 +1,5 @@
 import type { TransitRoute } from "#analysis/topology/model";
+import { networkKey } from "#core/net/prefix";
 import { formatNameList } from "#core/util/summarize-names";
 import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
 import { renderOutgoingRoutes, renderRouteState } from "../components/route-table.ts";
@@ -8,7 +9,7 @@ import { createLinkStatusLookup } from "../model/link-status.ts";
 import { countVerdicts, findDestinations } from "../model/paths.ts";
 import { hasPort, hasRoute, selectTenantPaths } from "../model/tenants.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
-import { formatRouterName, normalizePrefix } from "../model/topology-index.ts";
+import { formatRouterName } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
@@ -18,7 +19,7 @@ export function buildRouteView(index: TopologyIndex, prefix: string, tenantName?
   const tenant =
     tenantName === undefined ? null : (index.findTenant("switch", tenantName) ?? { transit: tenantName });
   const isShown = (route: TransitRoute) => tenant === null || hasRoute(tenant, route);
-  const network = normalizePrefix(prefix);
+  const network = networkKey(prefix);
   const routes = index.getRoutesToNetwork(network).filter(isShown);
   if (routes.length === 0) return buildNotFoundView(`route to ${prefix}`);
   const aggregates = routes.flatMap((route) => findAggregates(index, route));
@@ -109,7 +110,7 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
     h(
       "h3",
       {},
-      h("span", { class: "prefix" }, prefix),
+      h("span", { class: "prefix" }, networkKey(prefix)),
       ` from ${zone}${router === null ? "" : ` / ${router}`} on ${transitSwitch}`,
     ),
     step(

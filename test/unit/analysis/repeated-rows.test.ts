@@ -94,7 +94,7 @@ test.each([
     {
       code: "IC0657",
       severity: "warning",
-      text: `router lr1 has 600 copies of route 10.0.2.1/24 via 169.254.100.2${advice}`,
+      text: `router lr1 has 600 copies of route 10.0.2.0/24 via 169.254.100.2${advice}`,
     },
   ]);
 });

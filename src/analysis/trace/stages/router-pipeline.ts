@@ -8,7 +8,7 @@ import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { hasRouteTable, lookupRoutes } from "#analysis/routing/route-lookup";
 import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
-import {
+import { normalizeRouteName,
   listRouterPorts,
   listStaticRoutes,
   memoizePerPass,
@@ -213,7 +213,7 @@ function reportBfdDown(
     cause: "no-route",
     // The session can come up without a change of the configuration.
     certain: trace.packet.header === undefined,
-    text: `router ${router.name} ignores its route to ${name}: the BFD session with ${nexthop} is down`,
+    text: `router ${router.name} ignores its route to ${normalizeRouteName(name)}: the BFD session with ${nexthop} is down`,
     row: { database: "nb", table: "Logical_Router_Static_Route", uuid, name },
     fix: {
       ...nbctlFix(trace.zone.name, [clearColumn("Logical_Router_Static_Route", uuid, "bfd")]),

@@ -3,7 +3,7 @@ import { ROUTE_STATES } from "#analysis/explain/index";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatShortTable } from "#commands/shared/format/table";
 import type { Prefix } from "#core/net/prefix";
-import { clearHostBits, compareAddresses, formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
+import { clearHostBits, compareAddresses, networkKey, parsePrefix, prefixContains } from "#core/net/prefix";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { compareNatural } from "#core/util/natural-order";
 import { formatCause } from "../shared/format/route-explanation.ts";
@@ -70,8 +70,7 @@ export function formatRouteList(
   const sorted = isComplete ? instances : instances.toSorted(compare);
   const rows = sorted.map((instance) => {
     const { zone, router, state, prefix, nexthop, origin, transitSwitch, from } = instance;
-    const network = parseNetwork(prefix);
-    const name = network === null ? prefix : formatPrefix(network);
+    const name = networkKey(prefix);
     routes.add(`${name} ${from} ${getDomainName(transitSwitch)}`);
     const details = formatDetails(instance);
     return [

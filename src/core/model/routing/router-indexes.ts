@@ -3,6 +3,7 @@
  * a router's transit switches.
  */
 import { setHas } from "ovsdb-client-ts/internal";
+import { networkKey } from "../../net/prefix.ts";
 import { listVipPrefixes } from "../../net/vips.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type {
@@ -12,7 +13,7 @@ import type {
   LogicalRouterStaticRoute,
 } from "../../schema/nb.ts";
 import type { LearnedRoute } from "../../schema/sb.ts";
-import { isLearnedRoute, joinKey, networkKey, prefixKey } from "../tables/keys.ts";
+import { isLearnedRoute, joinKey, prefixKey } from "../tables/keys.ts";
 import { memoizePerPass } from "../tables/memoize.ts";
 import { findRouterIdByDatapath, listDynamicRoutes } from "../transit/datapaths.ts";
 import { listAttachedTransitSwitches } from "../transit/transit-ports.ts";

@@ -4,6 +4,7 @@
  */
 
 import { hostKeys } from "../../net/port-addresses.ts";
+import { networkKey } from "../../net/prefix.ts";
 import { listVipPrefixes } from "../../net/vips.ts";
 import {
   DATAPATH_ROUTER_KEY,
@@ -15,7 +16,7 @@ import {
 } from "../../schema/keys/index.ts";
 import type { CountedTables } from "./counted-tables.ts";
 import type { Schemas } from "./databases.ts";
-import { isLearnedRoute, joinKey, networkKey, prefixKey } from "./keys.ts";
+import { isLearnedRoute, joinKey, prefixKey } from "./keys.ts";
 
 export function createIcNbIndexes(tables: CountedTables<Schemas["icNb"]>) {
   return {

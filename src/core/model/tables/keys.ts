@@ -3,13 +3,10 @@ import type { Uuid } from "ovsdb-client-ts";
 import { toUuid } from "ovsdb-client-ts/internal";
 import {
   canonicalizePrefix,
-  clearHostBits,
   formatAddress,
-  formatPrefix,
-  isPlainIpv4Network,
   isPlainIpv4Prefix,
   parseAddress,
-  parseRoutePrefix,
+  networkKey,
   unmapIpv4,
 } from "../../net/prefix.ts";
 import { LEARNED_ROUTE_KEY } from "../../schema/keys/index.ts";
@@ -39,16 +36,6 @@ export function splitKey(key: string): string[] {
 /** Returns the canonical form of a prefix, or `text` if it is invalid. */
 export function prefixKey(text: string): string {
   return isPlainIpv4Prefix(text) ? text : (canonicalizePrefix(text) ?? text);
-}
-
-/** Returns the canonical form of a prefix without host bits, or `text` if it is invalid. */
-export function networkKey(text: string): string {
-  if (isPlainIpv4Network(text)) return text;
-  const prefix = parseRoutePrefix(text);
-  const key = prefix === null ? text : formatPrefix(clearHostBits(prefix));
-  // If the text is already canonical, return the original string instead of an equal copy. This saves memory,
-  // because indexes keep a reference to each key.
-  return key === text ? text : key;
 }
 
 /** Clears the host bits of the prefix at the start of a string such as `10.0.1.1/24 via 169.254.100.1`. */

@@ -117,7 +117,7 @@ test("a fault and a filter affect only their own tenant, live and in a snapshot"
   expect(diff.stdout).toMatchInlineSnapshot(`
     "az1: option lr1 ic-route-deny-learn (10.0.2.0/24) set
     az2: port ts2-az2 on ts2: gw2 -> no gateway
-    az1: learned route 10.0.2.1/24 via 169.254.100.2 in lr1 removed
+    az1: learned route 10.0.2.0/24 via 169.254.100.2 in lr1 removed
 
     2 paths lost (closed): in az1, router lr1 has no route to 10.0.2.2; the route of az2 is rejected: deny-list (Logical_Router lr1 options:ic-route-deny-learn=10.0.2.0/24)
       az1/lr1 10.0.1.0/24 to az2/lr1 10.0.2.0/24

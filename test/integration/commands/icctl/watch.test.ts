@@ -43,8 +43,8 @@ const getTenants = shareTenants({ tenants: 2 });
 
 const WITHDRAWN = [
   "az2: option lr1 ic-route-deny-adv (10.0.0.0/8) set",
-  "az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 withdrawn: deny-list (Logical_Router lr1 ic-route-deny-adv=10.0.0.0/8)",
-  "az1: learned route 10.0.2.1/24 via 169.254.100.2 in lr1 removed: the advertising zone has withdrawn the route",
+  "az2: route 10.0.2.0/24 via 169.254.100.2 on ts1 withdrawn: deny-list (Logical_Router lr1 ic-route-deny-adv=10.0.0.0/8)",
+  "az1: learned route 10.0.2.0/24 via 169.254.100.2 in lr1 removed: the advertising zone has withdrawn the route",
 ];
 
 test("watch reports the effects of a new filter with their cause, and snapshot diff agrees", async () => {
@@ -61,7 +61,7 @@ test("watch reports the effects of a new filter with their cause, and snapshot d
     { kind: "advertised route", zone: "az2", change: "removed", cause: { reason: "deny-list" } },
   ]);
   const diff = await runOvnIc(sandbox, "snapshot", "diff", before);
-  expect(diff.stdout).toContain("az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 withdrawn\n");
+  expect(diff.stdout).toContain("az2: route 10.0.2.0/24 via 169.254.100.2 on ts1 withdrawn\n");
 });
 
 test("watch reports that it waits for an unknown switch or router", async () => {
@@ -115,7 +115,7 @@ test("watch --switch reports the routers of one tenant, and --router=!ROUTER the
     );
   await says(
     "az2: option vpc-t2 ic-route-deny-adv (10.0.0.0/8) set",
-    "az1: learned route 10.2.0.1/24 via 169.254.100.2 in vpc-t2 removed: the advertising zone has withdrawn the route",
+    "az1: learned route 10.2.0.0/24 via 169.254.100.2 in vpc-t2 removed: the advertising zone has withdrawn the route",
   );
   await end();
   expect(lines.join("\n")).not.toContain("-t1");

@@ -15,7 +15,7 @@ import {
 } from "#core/model/index";
 import { findAttachedSwitch, findOutputPort } from "#core/model/routing/next-hops";
 import type { Address, Prefix } from "#core/net/prefix";
-import {
+import { formatPrefix,
   isDefaultRoute,
   isSameAddress,
   parsePrefix,
@@ -56,7 +56,7 @@ export const learnedOverConnected = defineCheck({
         if (prefix === null || !hit || !isLearnedRoute(route)) continue;
         if (!findBestRoutes(view, router, networkKey(route.ip_prefix)).has(route._uuid)) continue;
         const rows = [staticRouteRef(route), routerPortRef(hit.port)];
-        const text = `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`;
+        const text = `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${networkKey(formatPrefix(hit.network))} on port ${hit.port.name}`;
         const origin = view.icSb.Route.get(getLearnedRouteSource(route))?.origin ?? ORIGIN_OPTION.get(route);
         // Only on a static route does `override-connected` show the operator's intent. A controller also sets
         // the option by itself, on its copies of connected routes.

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { groupEqualRows } from "#analysis/routing/row-copies";
-import { listStaticRoutes, routerRef } from "#core/model/index";
+import { normalizeRouteName, listStaticRoutes, routerRef } from "#core/model/index";
 import { findNextChange } from "#core/model/releases/releases";
 import { LEARNED_ROUTE_KEY } from "#core/schema/keys/index";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
@@ -25,7 +25,7 @@ export const routeCopies = defineCheck({
       const advice = fixed ? `; upgrade OVN's ovn-ic to ${fixed}, which fixes one cause` : "";
       yield {
         zone,
-        text: `router ${router.name} has ${equal.length} copies of route ${equal[0].ip_prefix} via ${equal[0].nexthop}${more}${advice}`,
+        text: `router ${router.name} has ${equal.length} copies of route ${normalizeRouteName(equal[0].ip_prefix)} via ${equal[0].nexthop}${more}${advice}`,
         rows: [routerRef(router)],
         fix: [],
       };

@@ -7,7 +7,7 @@ import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "#analys
 import { isTranslatedOnIngress } from "#analysis/routing/translated-destinations";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
-import { getLearnedRouteSource, isLearnedRoute, staticRouteRef } from "#core/model/index";
+import { normalizeRouteName, getLearnedRouteSource, isLearnedRoute, staticRouteRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { findReceivingPort } from "#deployment/ports/neighbors";
@@ -49,7 +49,7 @@ export const routeLoop = defineCheck({
           : `and zone ${back.zone} has a static route back`;
         yield {
           zone: name,
-          text: `routing loop for ${route.ip_prefix}: zone ${name} routes it to zone ${back.zone} (via ${route.nexthop}) ${cause}`,
+          text: `routing loop for ${normalizeRouteName(route.ip_prefix)}: zone ${name} routes it to zone ${back.zone} (via ${route.nexthop}) ${cause}`,
           rows: [staticRouteRef(route)],
           key: [(isLearned ? [route] : [route, back.route]).map(staticRouteRef)],
           isShared: true,

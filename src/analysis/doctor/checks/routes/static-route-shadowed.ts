@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { selectBestRoute } from "#analysis/routing/best-route";
-import {
+import { normalizeRouteName,
   isAggregateRoute,
   listOwnStaticRoutes,
   networkKey,
@@ -40,7 +40,7 @@ export const staticRouteShadowed = defineCheck({
           yield {
             zone: name,
             text:
-              `static route ${own.ip_prefix} via ${own.nexthop} on router ${router.name} ` +
+              `static route ${normalizeRouteName(own.ip_prefix)} via ${own.nexthop} on router ${router.name} ` +
               `is overridden by learned route ${networkKey(learned.ip_prefix)} via ${learned.nexthop}`,
             rows: [row, routerRef(router)],
             fix: inspectRouteFixes(name, row, network),

@@ -74,10 +74,10 @@ function restartAfterRebuildFix(zone: string): Fix {
 
 /** Describes a change and its reason, without the name of the reconciler. */
 function describeChange({ action, table, name, why = "" }: PlannedRowChange): string {
-  const reason = why.replace(/^[a-z-]+: /, "");
+  const reason = why.replace(/^[a-z-]+: /, "").split(" ").map(normalizeRouteName).join(" ");
   // Omit the row's name if the reason already contains it. For a route, compare only the prefix, because the
   // reason names the original route, which can have another next hop.
   const [subject = ""] = name.split(" via ");
-  const isNamed = ` ${reason.split(" ").map(normalizeRouteName).join(" ")} `.includes(` ${subject} `);
+  const isNamed = ` ${reason} `.includes(` ${subject} `);
   return `${action} ${table}${isNamed ? "" : ` ${name}`} (${reason})`;
 }

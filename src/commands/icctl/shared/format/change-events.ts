@@ -1,5 +1,6 @@
 import type { ChangeCause, ChangeEvent } from "#analysis/events/index";
 import { isRouteReason, REASON_CODES } from "#core/model/diagnostics/reason-codes";
+import { normalizeRouteName } from "#core/model/index";
 import { formatChangedResource, formatDifference } from "./differences.ts";
 import { formatCause, formatTruncatedNames } from "./route-explanation.ts";
 
@@ -26,7 +27,7 @@ export function formatEventLines(event: ChangeEvent, all = false): EventLine[] {
     }));
   const causes = new Set(resources.flatMap(({ cause }) => (cause === undefined ? [] : describeCause(cause))));
   const names = formatTruncatedNames(
-    resources.map((resource) => resource.prefix ?? formatChangedResource(resource)),
+    resources.map((resource) => normalizeRouteName(resource.prefix ?? formatChangedResource(resource))),
   );
   return [
     {

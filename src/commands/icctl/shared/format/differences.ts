@@ -1,4 +1,5 @@
 import type { ResourceDiff, ResourceKindName } from "#analysis/events/index";
+import { normalizeRouteName } from "#core/model/index";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
@@ -57,5 +58,5 @@ export function formatChangedResource({ name, old, new: now }: ChangedResource, 
   let value = "";
   if (old !== undefined && now !== undefined) value = `: ${old} -> ${now}`;
   else if (old || now) value = ` (${old || now})`;
-  return toPrintable(`${name}${value}${predicate === "" ? "" : ` ${predicate}`}`);
+  return toPrintable(`${normalizeRouteName(name)}${value}${predicate === "" ? "" : ` ${predicate}`}`);
 }

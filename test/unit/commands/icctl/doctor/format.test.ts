@@ -136,7 +136,7 @@ test("a pending learned route is stated once", () => {
     .drop("az2.nb", "Logical_Router_Static_Route")
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
   expect(diagnose(fixture)).toContain(
-    "1 pending change: insert Logical_Router_Static_Route (IC-SB Route 10.0.1.1/24 via 169.254.100.1 from az1 on ts1)\n",
+    "1 pending change: insert Logical_Router_Static_Route (IC-SB Route 10.0.1.0/24 via 169.254.100.1 from az1 on ts1)\n",
   );
 });
 
