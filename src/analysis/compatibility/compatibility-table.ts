@@ -157,7 +157,7 @@ const checkSequenceNumbers: CompatibilityRule = (zone, release, { deployment, mi
   return {
     harm: "none",
     text:
-      `${describeZone(zone, release)} does not acknowledge nb_ic_cfg, which the IC databases have since OVN 24.03, ` +
+      `${describeZone(zone, release)} does not acknowledge nb_ic_cfg, which was added in OVN 24.03, ` +
       "so ovn-ic-nbctl --wait=sb times out",
     hint: `omit --wait=sb, or ${RUN_OWN_CONTROLLER} or OVN 24.03 or later in ${zone.name}`,
   };

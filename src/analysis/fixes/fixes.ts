@@ -193,8 +193,8 @@ const CONTROLLER_HOST = "the ovn-ic host";
  * Builds a command that restarts ovn-northd. Unlike `ovn-ctl start_northd`, a restart also replaces a hung
  * process. The option `--ovn-manage-ovsdb=no` prevents `ovn-ctl` from stopping the zone's databases.
  */
-export function restartNorthdFix(zone: string): Fix {
-  return ovnCtlFix(zone, NORTHD_HOST, ["--ovn-manage-ovsdb=no", "restart_northd"]);
+export function restartNorthdFix(zone: string, condition?: string): Fix {
+  return ovnCtlFix(zone, NORTHD_HOST, ["--ovn-manage-ovsdb=no", "restart_northd"], condition);
 }
 
 /** Forces a full recompute in ovn-northd. */
@@ -204,11 +204,10 @@ export function recomputeNorthdFix(zone: string): Fix {
 
 /**
  * Builds a command that restarts a zone's controller. `ovn-ctl` uses the name `ovn-ic` for both this
- * project's controller and the upstream OVN daemon.
+ * project's controller and the upstream OVN daemon, which deletes the zone's transit switches if IC-NB is empty.
  */
-export function restartControllerFix(zone: string): Fix {
-  const condition = "IC-NB is not empty (OVN's ovn-ic would delete the zone's transit switches)";
-  return ovnCtlFix(zone, CONTROLLER_HOST, ["restart_ic"], condition);
+export function restartControllerFix(zone: string, ...conditions: readonly string[]): Fix {
+  return ovnCtlFix(zone, CONTROLLER_HOST, ["restart_ic"], [...conditions, "IC-NB is not empty"].join(", "));
 }
 
 /** Builds a command that shows the state of a zone's controller. It has a timeout, because the controller may be frozen. */

@@ -17,21 +17,24 @@ export interface DeploymentVerdict {
   readonly text: string;
 }
 
-/** The singular and plural phrase for each group of zones or tenants. */
+/** A negative phrase has a third form, which follows "neither zone" or "none of the 3 zones". */
+type Phrases = readonly [singular: string, plural: string, afterNone?: string];
+
+/** The phrases for each group of zones or tenants. */
 const PHRASES = {
   failed: ["has failed", "have failed"],
   lost: [
     "did not respond to the probe, and may have failed",
     "did not respond to the probe, and may have failed",
   ],
-  unknown: ["could not be fully checked", "could not be fully checked"],
+  unknown: ["could not be fully checked", "could not be fully checked", "could be fully checked"],
   degraded: ["is degraded", "are degraded"],
   affected: ["is affected", "are affected"],
   healthy: ["is healthy", "are healthy"],
   silent: ["is a peer that did not respond to the probe", "are peers that did not respond to the probe"],
   peer: ["is a peer", "are peers"],
   drained: ["is drained", "are drained"],
-  unattached: ["is not attached to a transit switch", "are not attached to a transit switch"],
+  unattached: ["is not attached to a transit switch", "are not attached to a transit switch", "is attached to a transit switch"],
 } as const;
 
 /** A selection of routing domains hides a zone's ports on other transit switches. */
@@ -40,12 +43,13 @@ const SELECTION_PHRASES = {
   unattached: [
     "has no transit ports in the selected routing domains",
     "have no transit ports in the selected routing domains",
+    "has transit ports in the selected routing domains",
   ],
 } as const;
 
 const REASONS: Readonly<Record<Degradation, string | null>> = {
   "redundancy-lost": "redundancy lost",
-  "failure-foreseeable": "failure foreseeable",
+  "failure-foreseeable": "at risk of failure",
   "no-routes": "routes missing",
   "backends-unreachable": "load balancer backends unreachable",
   "vms-unreachable": "VMs unreachable",
@@ -53,7 +57,7 @@ const REASONS: Readonly<Record<Degradation, string | null>> = {
   // Another clause counts the broken paths.
   "paths-broken": null,
   "paths-lost": "paths lost",
-  "paths-waiting": "paths wait for a change",
+  "paths-waiting": "paths waiting for a change",
   "sync-overdue": "sync from cron overdue",
 };
 
@@ -191,9 +195,9 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean): Clause
     const own = zones.filter((zone) => getZoneGroup(zone) === topic);
     const [first] = own;
     if (topic === "paths" || first === undefined) return [];
-    const phrase = selectPhrase((isSelected ? SELECTION_PHRASES : PHRASES)[topic], own);
-    if (own.length === zones.length && own.length > 1)
-      return createSentence(topic, `${formatAllOf(own.length, "zones")} ${phrase}`);
+    const phrases = (isSelected ? SELECTION_PHRASES : PHRASES)[topic];
+    if (own.length === zones.length && own.length > 1) return createSentence(topic, describeAllZones(phrases, own));
+    const phrase = selectPhrase(phrases, own);
     const isCounted =
       topic === "healthy" && own.length < zones.length && !zones.some(({ mode }) => mode === "peer");
     if (isCounted || own.length > MAX_LISTED_NAMES)
@@ -208,6 +212,12 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean): Clause
       ? createSentence(topic, `zone ${names} ${phrase}`)
       : { topic, text: `${names} ${phrase}` };
   });
+}
+
+function describeAllZones(phrases: Phrases, zones: readonly ZoneStatus[]): string {
+  const [, , afterNone] = phrases;
+  if (afterNone === undefined) return `${formatAllOf(zones.length, "zones")} ${selectPhrase(phrases, zones)}`;
+  return `${zones.length === 2 ? "neither zone" : `none of the ${zones.length} zones`} ${afterNone}`;
 }
 
 function getZoneGroup({ state, mode, isAffected, isSilent, contact }: ZoneStatus): keyof typeof PHRASES {
@@ -256,7 +266,7 @@ function describeSelectedTenants(tenants: readonly TenantStatus[]): Clause[] {
   });
 }
 
-function selectPhrase([singular, plural]: readonly [string, string], subjects: readonly Health[]): string {
+function selectPhrase([singular, plural]: Phrases, subjects: readonly Health[]): string {
   return (subjects.length === 1 ? singular : plural) + describeReasons(subjects);
 }
 

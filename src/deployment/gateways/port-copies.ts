@@ -121,8 +121,8 @@ function compareLocations(
 ): PortFault[] {
   const faults: PortFault[] = [];
   const report = (cause: FaultKind, fact: string, current: string, copied: string) => {
-    const text = `port ${name} ${fact} ${current}, but ${place} has ${copied}`;
-    const reason = `${place} has ${copied} instead of ${current}`;
+    const text = `port ${name} ${fact} ${current}, but its copy in ${place} has ${copied}`;
+    const reason = `its copy in ${place} has ${copied} instead of ${current}`;
     faults.push({ cause, zone, row: getPortRef(view, name), reason, text });
   };
   const [[address], [copiedAddress]] = [actual.tunnelAddresses, copy.tunnelAddresses];

@@ -9,7 +9,7 @@ export class SearchBox {
   readonly #input = h("input", {
     type: "search",
     role: "combobox",
-    placeholder: "Find a zone, gateway, switch, router, or prefix",
+    placeholder: "Find a zone, gateway, switch, router or prefix",
     "aria-label": "Find a zone, gateway, switch, router, address or prefix",
     "aria-expanded": "false",
     "aria-controls": "hits",

@@ -87,11 +87,11 @@ function formatHeadline({ verdict, counts }: ReachabilityReport): string {
 
 function formatUnreadDatabases({ unavailable }: ReachabilityReport, palette: TerminalPalette): string[] {
   const names = [
-    ...(unavailable.some(({ zone }) => zone === null) ? ["an IC database"] : []),
+    ...(unavailable.some(({ zone }) => zone === null) ? ["the IC databases"] : []),
     ...summarizeNames("zone", [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))]),
   ];
   if (names.length === 0) return [];
-  return [palette.wrap(toPrintable(`Paths may be missing. Not read: ${names.join("; ")}.`))];
+  return [palette.wrap(toPrintable(`Paths may be missing: cannot read ${names.join(" or ")}.`))];
 }
 
 /** Has one row for each source zone, because a row or a cell for each pair is unreadable with many zones. */

@@ -36,7 +36,7 @@ test("IC0206 suggests a conditional restart of OVN's controller after IC-SB is r
   await rebuild(true);
   await addGateway(2);
   const { stdout } = await expireWaits(/^changes:/, () => runOvnIc(sandbox, "doctor", "--check=IC0206"));
-  expect(stdout).toMatch(/# if IC-NB is not empty .*"stale data".*relays.*\n.*ovn-ctl restart_ic/);
+  expect(stdout).toMatch(/# if .*"stale data".*relays.*IC-NB is not empty .*\n.*ovn-ctl restart_ic/);
 
   await getProcess("az1/ovn-ic").stop();
   await getProcess("az1/ovn-ic").start();

@@ -159,7 +159,7 @@ test("a drain of a dead gateway is not rolled back, and fails, also when it is r
   expect((await run("doctor", SILENT_GW1)).stdout.replace(/\s+/g, " ")).toContain("do not shut down gw1");
   await az2.close();
   await sbctl("az1", ...joinCtlCommands("lsp-unbind cr-lr1-ts1", "lsp-bind cr-lr1-ts1 gwb"));
-  expect(await expectPending("port ts1-az1 is on gateway gwb, but zone az2 has gw1")).toMatch(
+  expect(await expectPending("port ts1-az1 is on gateway gwb, but its copy in zone az2 has gw1")).toMatch(
     /earlier drain of gw1 is incomplete.*undrain/s,
   );
   await sandbox.processes.get("az2/sb")?.stop();
@@ -201,7 +201,7 @@ test("a port does not move away from the gateway that a zone without a controlle
     status: 4,
   });
   await acknowledgeNbCfg(sandbox, "az1", "gw1");
-  await expect.poll(list, { timeout: WAIT_TIMEOUT_MS }).toContain("DOWN (zone az2 has gw1 instead of gwb)");
+  await expect.poll(list, { timeout: WAIT_TIMEOUT_MS }).toContain("DOWN (its copy in zone az2 has gw1 instead of gwb)");
   expect(await list()).toContain("Gateway gw1 is drained, but another zone still sends traffic to it.");
   expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
 

@@ -334,9 +334,9 @@ test("a drain that cuts a load balancer off from a backend is refused, and degra
   await settled();
   const drain = (...args: string[]) => runOvnIc(sandbox, "az", "drain", "--yes", ...args);
   expect(await drain("az2")).toMatchObject(
-    refusedWith("shop loses the requests to backend 10.0.2.5 in zone az2"),
+    refusedWith("shop loses requests to backend 10.0.2.5 in zone az2"),
   );
-  expect(await drain("az1")).toMatchObject(refusedWith("shop loses the replies from backend 10.0.2.5"));
+  expect(await drain("az1")).toMatchObject(refusedWith("shop loses replies from backend 10.0.2.5"));
   expect(await drain("az2", "--allow=IC0642:az1/lb=shop/requests/az2")).toMatchObject({ status: 0 });
   expect((await runOvnIc(sandbox, "status")).stdout).toContain("load balancer backends unreachable");
 });
@@ -372,6 +372,6 @@ test("a drain that cuts a VIP off from a backend with a health check is refused"
     await sbctl("az2", "set", "Service_Monitor", String(uuid), "status=online");
   await settled();
   expect(await runOvnIc(sandbox, "az", "drain", "--yes", "az2")).toMatchObject(
-    refusedWith("shop loses the requests to backend 10.0.2.5 in zone az2"),
+    refusedWith("shop loses requests to backend 10.0.2.5 in zone az2"),
   );
 });

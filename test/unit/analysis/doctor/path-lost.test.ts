@@ -131,7 +131,7 @@ const withoutGateway = () =>
     .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1"] });
 
 test.each([
-  ["changed", readdress(), 'networks lost "10.0.2.1/24", networks gained "10.0.77.1/24"'],
+  ["changed", readdress(), 'removed from networks: "10.0.2.1/24", added to networks: "10.0.77.1/24"'],
   ["removed", withoutGateway(), 'networks "10.0.2.1/24", mac "aa:aa:aa:aa:02:01"'],
 ])("a router port that was %s while its VMs remain is a loss", (change, now, values) => {
   expect(findLosses(now).problems).toMatchObject([

@@ -177,7 +177,7 @@ describe("ovn-northd stopped before processing a port's gateway chassis", () => 
     expect(found).toEqual([
       [
         "IC0209",
-        "ovn-northd has not processed the gateway chassis of port lr1-ts1: it is stopped, hung or lagging",
+        "ovn-northd has not processed the gateway chassis of port lr1-ts1: the daemon is stopped, hung or lagging",
       ],
     ]);
   });

@@ -160,7 +160,7 @@ test.each<[string, string, string[], FixtureMutation[]]>([
 test("a failover that IC-SB does not show is an error that names both gateways", () => {
   expect(diagnose(failOver)[0]).toMatchObject({
     severity: "error",
-    text: expect.stringContaining("is on gateway gw1b, but IC-SB has gw1"),
+    text: expect.stringContaining("is on gateway gw1b, but its copy in IC-SB has gw1"),
   });
 });
 

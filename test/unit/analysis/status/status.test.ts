@@ -225,7 +225,7 @@ test("a warning that affects no traffic leaves the zone healthy", () => {
 
 test("the zones are unknown if none of their paths can be evaluated, but a failure outranks that", async () => {
   const fixture = addAcl(createDeploymentWithVms(), "reg0 == 1");
-  expect(await format(fixture)).toMatch(/^Both zones could not be fully checked; 2 paths are unknown\.\n/);
+  expect(await format(fixture)).toMatch(/^Neither zone could be fully checked; 2 paths are unknown\.\n/);
   expect(await format(fixture)).toMatch(/no path over ts1 can be evaluated: in az\d, /);
   expect(getStates(fixture.stopController("az2").dumps)).toEqual(["unknown", "failed"]);
 });

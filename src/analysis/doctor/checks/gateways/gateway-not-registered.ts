@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
-import { addCondition, restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
+import { restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId, createMissingGatewayId } from "#core/model/diagnostics/faults";
 import { findRedirectChassis } from "#core/model/gateways/chassis";
 import { nbGlobalRef } from "#core/model/index";
@@ -41,8 +41,7 @@ export const gatewayNotRegistered = defineCheck({
         port === undefined
           ? [syncOnceFix(name)]
           : [
-              addCondition(
-                restartControllerFix(name),
+              restartControllerFix(name,
                 "--ovnnb-db and --ovnsb-db now point to this zone's databases",
               ),
             ],

@@ -5,8 +5,8 @@ import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys } from "#core/util/group-by";
 
 const LOSS_TEXTS = {
-  requests: "loses the requests to",
-  replies: "loses the replies from",
+  requests: "loses requests to",
+  replies: "loses replies from",
   probes: "cannot probe",
 };
 

@@ -34,7 +34,7 @@ export const dynamicRouteRedistributed = defineCheck({
           zone: name,
           text:
             `router ${router.name} redistributes ${summarizeNames("route", prefixes)}, which zone ${sourceZone} ` +
-            "has from a routing protocol: such a route can circulate without a source, and its traffic then loops",
+            "learned from a routing protocol: such a route can circulate without a source, and its traffic then loops",
           rows: [routerRef(router)],
           key: [routerRef(router), sourceZone],
           fix: [],

@@ -28,7 +28,7 @@ export const adminControllerMissing = defineCheck({
         : `no tunnel key is allocated for ${waiting}`;
     const remotes = ["--ovn-ic-nb-db=IC_NB", "--ovn-ic-sb-db=IC_SB"];
     const condition =
-      "IC_NB and IC_SB are unrestricted listeners, and /etc/ovn/ovn-ic-db-params.conf does not override them";
+      "IC_NB and IC_SB are unrestricted listeners that /etc/ovn/ovn-ic-db-params.conf does not override";
     const restart = ovnCtlFix(
       null,
       "the ovn-ic host of a trusted zone",

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { detectMiswiredControllers } from "#analysis/doctor/shared/miswired-controllers";
-import { addCondition, restartControllerFix } from "#analysis/fixes/fixes";
+import { restartControllerFix } from "#analysis/fixes/fixes";
 
 export const controllerMiswired = defineCheck({
   code: "IC0213",
@@ -20,8 +20,7 @@ export const controllerMiswired = defineCheck({
           `a controller (ovn-ic) uses the NB of ${other.name} and the SB of ${zone.name}`,
         rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
         fix: [zone, other].map(({ name }) =>
-          addCondition(
-            restartControllerFix(name),
+          restartControllerFix(name,
             "--ovnnb-db and --ovnsb-db now point to this zone's databases",
           ),
         ),

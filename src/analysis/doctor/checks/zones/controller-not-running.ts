@@ -31,7 +31,7 @@ export const controllerNotRunning = defineCheck({
           zone: name,
           host: "the host of the cron job",
           argv: suggestArgv("sync", "--cron", ...listZoneOptions(zone)),
-          condition: "the zone runs sync from cron; also add --cron to that job",
+          condition: "the zone runs sync from cron (also add --cron to that job)",
         },
       ],
     };

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { detectDatabaseMismatches } from "#analysis/doctor/shared/mismatched-databases";
-import { addCondition, restartNorthdFix } from "#analysis/fixes/fixes";
+import { restartNorthdFix } from "#analysis/fixes/fixes";
 import { nbGlobalRef } from "#core/model/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 
@@ -26,7 +26,7 @@ export const nbSbMismatch = defineCheck({
         text: `the SB configured for zone ${name}${where} does not match its NB: ${whose}`,
         rows: [nbGlobalRef(view)],
         fix:
-          owner === null ? [addCondition(restartNorthdFix(name), "both databases belong to this zone")] : [],
+          owner === null ? [restartNorthdFix(name, "both databases belong to this zone")] : [],
       };
     }
   },

@@ -35,7 +35,7 @@ export const northdBehind = defineCheck({
       yield {
         ...finding,
         pending: missing.map(getNorthdRowKey),
-        text: `ovn-northd has not processed ${rows}: it is stopped, hung or lagging`,
+        text: `ovn-northd has not processed ${rows}: the daemon is stopped, hung or lagging`,
       };
   },
 });

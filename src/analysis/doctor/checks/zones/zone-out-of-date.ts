@@ -5,7 +5,7 @@ import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
 import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
 import { isControllerRestricted } from "#analysis/doctor/shared/rbac";
 import { hasFailedIcDatabase, listZoneRows } from "#analysis/doctor/shared/zone-liveness";
-import { addCondition, restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
+import { restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/diagnostics/faults";
 import { normalizeRouteName } from "#core/model/index";
 import { WRITE_CONFLICT_KEY } from "#core/schema/keys/index";
@@ -68,8 +68,8 @@ export const zoneOutOfDate = defineCheck({
  * index of a cluster, and reject a rebuilt one whose index is lower.
  */
 function restartAfterRebuildFix(zone: string): Fix {
-  const condition = 'the controller logs "stale data" after a cluster was rebuilt; restart the relays first';
-  return addCondition(restartControllerFix(zone), condition);
+  const condition = 'the controller logs "stale data" after a cluster was rebuilt';
+  return restartControllerFix(zone, condition, "any relays have been restarted");
 }
 
 /** Describes a change and its reason, without the name of the reconciler. */

@@ -13,7 +13,7 @@ import { REDACTED } from "#deployment/state/redact";
 
 /** A column with one value, a key of a map or a member of a set that differs between two versions of a row. */
 export interface ValueChange {
-  /** @example "enabled", "options:chassis", "addresses gained" */
+  /** @example "enabled", "options:chassis", "added to addresses:" */
   readonly label: string;
   /** The key or the member. It is empty for a column with one value. */
   readonly key: string;
@@ -62,7 +62,7 @@ export function listValueChanges(
       const isDangling = type.refTable !== null && from !== undefined && !follow(zones[1], from);
       const undo = isDangling ? undefined : restoreValue(table, now._uuid, column, key, from);
       if (kind !== "set") return { label, key, text: `${oldText} -> ${newText}`, undo };
-      return { label: `${label} ${from === undefined ? "gained" : "lost"}`, key, text, undo };
+      return { label: `${from === undefined ? "added to" : "removed from"} ${label}:`, key, text, undo };
     });
   });
 }
@@ -86,7 +86,7 @@ export function restoreReferences(zones: ZoneVersions, target: string, uuid: str
   );
 }
 
-/** @example describeValueChanges(changes); // 'enabled unset -> false, networks lost "10.0.1.1/24"' */
+/** @example describeValueChanges(changes); // 'enabled unset -> false, removed from networks: "10.0.1.1/24"' */
 export function describeValueChanges(changes: readonly ValueChange[]): string {
   return Array.from(
     groupByKeys(changes, ({ label }) => [label]),

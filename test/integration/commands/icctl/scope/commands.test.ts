@@ -55,8 +55,8 @@ describe.sequential("16 tenants", () => {
     await nbctl("az1", "lr-add spare");
     const { stdout } = await run("status", "--router=spare");
     await nbctl("az1", "lr-del spare");
-    expect(stdout).toContain("have no transit ports in the selected routing domains");
-    expect(stdout).not.toContain("not attached");
+    expect(stdout).toMatch(/(neither zone|none of the \d zones) has transit ports in the selected routing domains/i);
+    expect(stdout).not.toContain("attached to a transit switch");
   });
 
   test("a disabled port fails only its own domain, live and in a snapshot", async () => {
