@@ -402,8 +402,8 @@ function parseNetworks(...texts: string[]): readonly Prefix[] {
 /** Returns the canonical form of a prefix without host bits, or `text` if it is invalid. */
 export function networkKey(text: string): string {
   if (isPlainIpv4Network(text)) return text;
-  const prefix = parseRoutePrefix(text);
-  const key = prefix === null ? text : formatPrefix(clearHostBits(prefix));
+  const prefix = parseNetwork(text);
+  const key = prefix === null ? text : formatPrefix(prefix);
   // If the text is already canonical, return the original string instead of an equal copy. This saves memory,
   // because indexes keep a reference to each key.
   return key === text ? text : key;

@@ -3,15 +3,10 @@ import { ROUTE_STATES } from "#analysis/explain/index";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatShortTable } from "#commands/shared/format/table";
 import type { Prefix } from "#core/net/prefix";
-import { clearHostBits, compareAddresses, networkKey, parsePrefix, prefixContains } from "#core/net/prefix";
+import { compareAddresses, networkKey, parseNetwork, prefixContains } from "#core/net/prefix";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { compareNatural } from "#core/util/natural-order";
 import { formatCause } from "../shared/format/route-explanation.ts";
-
-function parseNetwork(text: string): Prefix | null {
-  const prefix = parsePrefix(text);
-  return prefix && clearHostBits(prefix);
-}
 
 /**
  * Sorts routes by network: IPv4 first, then IPv6, then invalid prefixes. Routes to the same network keep
