@@ -2,7 +2,7 @@
 
 import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { normalizeRouteName, isLearnedRoute, listRouterPorts, listStaticRoutes } from "#core/model/index";
+import { isLearnedRoute, listRouterPorts, listStaticRoutes, normalizeRouteName } from "#core/model/index";
 import { findAdjacentRouterPort, listPolicyNexthops } from "#core/model/routing/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -89,7 +89,10 @@ export function describeDiversion(
   { row, policy, effect, nexthops, source }: Diversion,
   destination: string,
 ): string {
-  const cause = policy === null ? `src-ip route ${normalizeRouteName(row.name)}` : `policy ${policy.priority} (${policy.match})`;
+  const cause =
+    policy === null
+      ? `src-ip route ${normalizeRouteName(row.name)}`
+      : `policy ${policy.priority} (${policy.match})`;
   const verb = nexthops.length === 0 && policy?.action !== "jump" ? "drop" : "divert";
   const via = nexthops.length === 0 ? "" : ` via ${nexthops.join(", ")}`;
   const action = effect === "uncertain" ? `may ${verb}` : `${verb}s`;

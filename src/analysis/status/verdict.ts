@@ -34,7 +34,11 @@ const PHRASES = {
   silent: ["is a peer that did not respond to the probe", "are peers that did not respond to the probe"],
   peer: ["is a peer", "are peers"],
   drained: ["is drained", "are drained"],
-  unattached: ["is not attached to a transit switch", "are not attached to a transit switch", "is attached to a transit switch"],
+  unattached: [
+    "is not attached to a transit switch",
+    "are not attached to a transit switch",
+    "is attached to a transit switch",
+  ],
 } as const;
 
 /** A selection of routing domains hides a zone's ports on other transit switches. */
@@ -196,7 +200,8 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean): Clause
     const [first] = own;
     if (topic === "paths" || first === undefined) return [];
     const phrases = (isSelected ? SELECTION_PHRASES : PHRASES)[topic];
-    if (own.length === zones.length && own.length > 1) return createSentence(topic, describeAllZones(phrases, own));
+    if (own.length === zones.length && own.length > 1)
+      return createSentence(topic, describeAllZones(phrases, own));
     const phrase = selectPhrase(phrases, own);
     const isCounted =
       topic === "healthy" && own.length < zones.length && !zones.some(({ mode }) => mode === "peer");

@@ -408,4 +408,3 @@ export function networkKey(text: string): string {
   // because indexes keep a reference to each key.
   return key === text ? text : key;
 }
-

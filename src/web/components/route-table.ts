@@ -1,7 +1,7 @@
 /** Tables of outgoing and incoming routes. */
 import type { RouteState, TransitRoute } from "#analysis/topology/model";
-import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
 import { networkKey } from "#core/net/prefix";
+import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
 import type { Child, IconName } from "../util/dom.ts";
 import { h, icon } from "../util/dom.ts";
 import { renderLink } from "./link.ts";

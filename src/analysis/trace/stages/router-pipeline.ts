@@ -8,10 +8,11 @@ import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { hasRouteTable, lookupRoutes } from "#analysis/routing/route-lookup";
 import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { normalizeRouteName,
+import {
   listRouterPorts,
   listStaticRoutes,
   memoizePerPass,
+  normalizeRouteName,
   routerPortRef,
   routerRef,
 } from "#core/model/index";

@@ -5,8 +5,8 @@ import {
   canonicalizePrefix,
   formatAddress,
   isPlainIpv4Prefix,
-  parseAddress,
   networkKey,
+  parseAddress,
   unmapIpv4,
 } from "../../net/prefix.ts";
 import { LEARNED_ROUTE_KEY } from "../../schema/keys/index.ts";

@@ -201,7 +201,9 @@ test("a port does not move away from the gateway that a zone without a controlle
     status: 4,
   });
   await acknowledgeNbCfg(sandbox, "az1", "gw1");
-  await expect.poll(list, { timeout: WAIT_TIMEOUT_MS }).toContain("DOWN (its copy in zone az2 has gw1 instead of gwb)");
+  await expect
+    .poll(list, { timeout: WAIT_TIMEOUT_MS })
+    .toContain("DOWN (its copy in zone az2 has gw1 instead of gwb)");
   expect(await list()).toContain("Gateway gw1 is drained, but another zone still sends traffic to it.");
   expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
 

@@ -70,7 +70,11 @@ test.each<[string, Mutation[], string]>([
     "down: chassis gw1 and gw2 have no transport zone in common",
   ],
   ["no claim", [assign("gw1", "gw3"), bind(null)], "down: not claimed by any gateway chassis"],
-  ["an unpublished failover", [assign("gw1", "gw3"), bind("gw3")], "down: its copy in IC-SB has gw1 instead of gw3"],
+  [
+    "an unpublished failover",
+    [assign("gw1", "gw3"), bind("gw3")],
+    "down: its copy in IC-SB has gw1 instead of gw3",
+  ],
   [
     "an unregistered active gateway",
     [addChassis("gw4", "unregistered"), assign("gw4", "gw1"), bind("gw4")],

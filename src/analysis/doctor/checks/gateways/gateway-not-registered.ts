@@ -40,11 +40,7 @@ export const gatewayNotRegistered = defineCheck({
       fix:
         port === undefined
           ? [syncOnceFix(name)]
-          : [
-              restartControllerFix(name,
-                "--ovnnb-db and --ovnsb-db now point to this zone's databases",
-              ),
-            ],
+          : [restartControllerFix(name, "--ovnnb-db and --ovnsb-db now point to this zone's databases")],
     };
   },
 });

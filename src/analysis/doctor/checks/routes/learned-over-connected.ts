@@ -15,7 +15,8 @@ import {
 } from "#core/model/index";
 import { findAttachedSwitch, findOutputPort } from "#core/model/routing/next-hops";
 import type { Address, Prefix } from "#core/net/prefix";
-import { formatPrefix,
+import {
+  formatPrefix,
   isDefaultRoute,
   isSameAddress,
   parsePrefix,

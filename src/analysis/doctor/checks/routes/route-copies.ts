@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { groupEqualRows } from "#analysis/routing/row-copies";
-import { normalizeRouteName, listStaticRoutes, routerRef } from "#core/model/index";
+import { listStaticRoutes, normalizeRouteName, routerRef } from "#core/model/index";
 import { findNextChange } from "#core/model/releases/releases";
 import { LEARNED_ROUTE_KEY } from "#core/schema/keys/index";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";

@@ -7,7 +7,7 @@ import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "#analys
 import { isTranslatedOnIngress } from "#analysis/routing/translated-destinations";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
-import { normalizeRouteName, getLearnedRouteSource, isLearnedRoute, staticRouteRef } from "#core/model/index";
+import { getLearnedRouteSource, isLearnedRoute, normalizeRouteName, staticRouteRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { findReceivingPort } from "#deployment/ports/neighbors";

@@ -1,10 +1,11 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { selectBestRoute } from "#analysis/routing/best-route";
-import { normalizeRouteName,
+import {
   isAggregateRoute,
   listOwnStaticRoutes,
   networkKey,
+  normalizeRouteName,
   routerRef,
   staticRouteRef,
 } from "#core/model/index";

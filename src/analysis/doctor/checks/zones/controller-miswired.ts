@@ -20,9 +20,7 @@ export const controllerMiswired = defineCheck({
           `a controller (ovn-ic) uses the NB of ${other.name} and the SB of ${zone.name}`,
         rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
         fix: [zone, other].map(({ name }) =>
-          restartControllerFix(name,
-            "--ovnnb-db and --ovnsb-db now point to this zone's databases",
-          ),
+          restartControllerFix(name, "--ovnnb-db and --ovnsb-db now point to this zone's databases"),
         ),
       };
     }

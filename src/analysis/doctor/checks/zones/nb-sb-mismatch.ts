@@ -25,8 +25,7 @@ export const nbSbMismatch = defineCheck({
         zone: name,
         text: `the SB configured for zone ${name}${where} does not match its NB: ${whose}`,
         rows: [nbGlobalRef(view)],
-        fix:
-          owner === null ? [restartNorthdFix(name, "both databases belong to this zone")] : [],
+        fix: owner === null ? [restartNorthdFix(name, "both databases belong to this zone")] : [],
       };
     }
   },

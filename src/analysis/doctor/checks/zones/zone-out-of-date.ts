@@ -74,7 +74,11 @@ function restartAfterRebuildFix(zone: string): Fix {
 
 /** Describes a change and its reason, without the name of the reconciler. */
 function describeChange({ action, table, name, why = "" }: PlannedRowChange): string {
-  const reason = why.replace(/^[a-z-]+: /, "").split(" ").map(normalizeRouteName).join(" ");
+  const reason = why
+    .replace(/^[a-z-]+: /, "")
+    .split(" ")
+    .map(normalizeRouteName)
+    .join(" ");
   // Omit the row's name if the reason already contains it. For a route, compare only the prefix, because the
   // reason names the original route, which can have another next hop.
   const [subject = ""] = name.split(" via ");

@@ -1,6 +1,6 @@
 import type { ResourceDiff, ResourceKindName } from "#analysis/events/index";
-import { normalizeRouteName } from "#core/model/index";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
+import { normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 

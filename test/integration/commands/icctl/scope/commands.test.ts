@@ -55,7 +55,9 @@ describe.sequential("16 tenants", () => {
     await nbctl("az1", "lr-add spare");
     const { stdout } = await run("status", "--router=spare");
     await nbctl("az1", "lr-del spare");
-    expect(stdout).toMatch(/(neither zone|none of the \d zones) has transit ports in the selected routing domains/i);
+    expect(stdout).toMatch(
+      /(neither zone|none of the \d zones) has transit ports in the selected routing domains/i,
+    );
     expect(stdout).not.toContain("attached to a transit switch");
   });
 
