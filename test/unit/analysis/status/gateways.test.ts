@@ -341,7 +341,7 @@ gw1 in zone az1
   encap    geneve 10.255.0.1
   state    in service (ovn-controller not tested)
   active   lr1-ts1 on ts1: failover unknown (the controller of zone az2 was not
-           checked: no probe result is available)
+           tested: no probe result is available)
 
 gw3 in zone az1
   host     unknown
