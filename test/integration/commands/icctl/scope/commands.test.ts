@@ -48,7 +48,7 @@ describe.sequential("16 tenants", () => {
     await run("nbctl", "ts-add", "unused");
     const { stdout } = await run("status", "--switch=unused");
     await run("nbctl", "ts-del", "unused");
-    expect(stdout).toMatch(/^unused is healthy; both zones have no transit ports/);
+    expect(stdout).toMatch(/^unused is healthy; neither zone has transit ports/);
   });
 
   test("status of an unattached router does not report its zone as unattached", async () => {
