@@ -184,7 +184,7 @@ _ovn_ic_value() {
     --route) _ovn_ic_arrival ;;
     --port) _ovn_ic_names ports ;;
     --gone) _ovn_ic_list zones ;;
-    --fail-on) _ovn_ic_offer "info warning error never" ;;
+    --fail-on) _ovn_ic_offer "note warning error never" ;;
     --log-format) _ovn_ic_offer "text json" ;;
     --syslog-method) _ovn_ic_offer "libc null unix: udp:" ;;
     --ssl-protocols) _ovn_ic_offer "TLSv1.2 TLSv1.3" ;;

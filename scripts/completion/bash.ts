@@ -281,7 +281,7 @@ _ovn_ic_value() {
     --controller) _ovn_ic_offer "none c builtin" ;;
     --check | --skip | --explain) _ovn_ic_offer "${checks}" ;;
 ${[...new Map(named)].map(([option, offer]) => `    ${option}) ${offer} ;;`).join("\n")}
-    --fail-on) _ovn_ic_offer "info warning error never" ;;
+    --fail-on) _ovn_ic_offer "note warning error never" ;;
     --log-format) _ovn_ic_offer "text json" ;;
     --syslog-method) _ovn_ic_offer "libc null unix: udp:" ;;
     --ssl-protocols) _ovn_ic_offer "TLSv1.2 TLSv1.3" ;;

@@ -9,10 +9,10 @@
 
 export type { CheckCode, CheckGroup, StatusStage } from "#analysis/doctor/framework/check";
 export type {
-  DoctorProblem,
+  DoctorFinding,
   Occurrences,
   PeerContact,
-} from "#analysis/doctor/framework/problem";
+} from "#analysis/doctor/framework/doctor-finding";
 export type { BaselineOptions, DoctorReport } from "#analysis/doctor/run-checks";
 export type { SkippedChecks } from "#analysis/doctor/skipped-checks";
 export type { BrokenPaths, Degradation, FindingSubject } from "#analysis/fixes/finding";

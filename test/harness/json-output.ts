@@ -44,7 +44,7 @@ export function parseJsonError(stdout: string): unknown {
   return validateOutput("error.json", JSON.parse(stdout));
 }
 
-/** Validates a value against a definition, such as `doctor.json#/$defs/problem`, as `--json` would print it. */
+/** Validates a value against a definition, such as `doctor.json#/$defs/finding`, as `--json` would print it. */
 export function expectJsonDefinition(definition: string, value: unknown): void {
   validateOutput(definition, JSON.parse(JSON.stringify(value)));
 }

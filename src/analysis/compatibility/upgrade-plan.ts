@@ -20,7 +20,7 @@ export interface UpgradeStep {
   /** null for the IC databases. */
   readonly zone: string | null;
   /** The conflicts that start with this step. Those that lose traffic or changes are errors. */
-  readonly problems: readonly Required<Omit<Problem, "code" | "errorCode" | "waiver">>[];
+  readonly findings: readonly Required<Omit<Problem, "code" | "errorCode" | "waiver">>[];
 }
 
 /** The result of `planUpgrade`. See `upgrade` in json-schema/doctor.json. */
@@ -70,7 +70,7 @@ export function planUpgrade(rawDeployment: DeploymentState, target: string): Upg
     const added = subtractIncompatibilities(found, known);
     const step = {
       zone,
-      problems: added.map((incompatibility) => toStepProblem(deployment, incompatibility)),
+      findings: added.map((incompatibility) => toStepFinding(deployment, incompatibility)),
     };
     if (added.some(isHarmful)) {
       blocked.push(step);
@@ -157,13 +157,13 @@ const SEVERITY_BY_HARM = {
   confirmed: "error",
   expected: "error",
   possible: "warning",
-  none: "info",
+  none: "note",
 } as const;
 
-function toStepProblem(
+function toStepFinding(
   deployment: DeploymentState,
   { zone, harm, text, hint, fix }: Incompatibility,
-): UpgradeStep["problems"][number] {
+): UpgradeStep["findings"][number] {
   const severity = SEVERITY_BY_HARM[harm];
   return { zone, severity, text, hints: [hint], fix: gateFixes(deployment, { severity, fix }) };
 }

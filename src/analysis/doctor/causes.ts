@@ -13,34 +13,34 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isUndoFix } from "../fixes/undo.ts";
 import { mergeBrokenPaths } from "./framework/broken-paths.ts";
 import { getAssertionKind } from "./framework/check.ts";
+import type { DoctorFinding } from "./framework/doctor-finding.ts";
 import { buildPeerContact } from "./framework/peer-contact.ts";
-import type { DoctorProblem } from "./framework/problem.ts";
-import { compareProblems, getCheck, isLossCode } from "./run-checks.ts";
+import { compareFindings, getCheck, isLossCode } from "./run-checks.ts";
 
 const MAX_EXAMPLES = 3;
 
 /** @internal The cause of a finding. */
-export interface ProblemCause {
+export interface FindingCause {
   /** Equal for the findings that have the same cause. */
   readonly key: string;
   /** The finding at the start of the chain of causes. It is the finding itself if no other one explains it. */
-  readonly root: DoctorProblem;
+  readonly root: DoctorFinding;
   /** The failure of a zone or a gateway that `root` is part of. */
   readonly outage: PortOutage | undefined;
 }
 
 /**
- * @internal Returns a function that finds the cause of each of `problems`.
+ * @internal Returns a function that finds the cause of each of `findings`.
  *
  * @param deployment the state with the most routing domains that the caller has
  */
 export function createCauseFinder(
   deployment: DeploymentState,
-  problems: readonly DoctorProblem[],
-): (problem: DoctorProblem) => ProblemCause {
+  findings: readonly DoctorFinding[],
+): (finding: DoctorFinding) => FindingCause {
   // Several checks can report a fault. A finding that only observes its effects has `causedBy`, and is
   // sorted last, so that the first reporter of a fault is the finding that describes the fault itself.
-  const ranked = problems.toSorted(
+  const ranked = findings.toSorted(
     (left, right) =>
       Number(left.causedBy !== undefined) - Number(right.causedBy !== undefined) ||
       left.code.localeCompare(right.code),
@@ -59,21 +59,21 @@ export function createCauseFinder(
   const warnings = groupByKeys(others, ({ subject, degrades, causedBy = [], rows }) =>
     subject === "tenant" && degrades ? [findFaultRow(causedBy[0]) ?? rows[0]?.uuid] : [],
   );
-  const listExplanations = ({ code, rows, fix }: DoctorProblem): DoctorProblem[] => {
+  const listExplanations = ({ code, rows, fix }: DoctorFinding): DoctorFinding[] => {
     if (!isLossCode(code)) return [];
     const own = rows.filter(({ table }, i) => i === 0 || table !== "Logical_Router");
     // Without an undo, the first row may be an unchanged router or port.
     const ofChange = fix.some(isUndoFix) ? (warnings.get(rows[0]?.uuid) ?? []) : [];
     return [...own.flatMap(({ uuid }) => errors.get(uuid) ?? []), ...ofChange];
   };
-  const findRoot = (problem: DoctorProblem, visited: readonly DoctorProblem[] = []): DoctorProblem => {
+  const findRoot = (finding: DoctorFinding, visited: readonly DoctorFinding[] = []): DoctorFinding => {
     const next =
-      problem.causedBy?.map((id) => reporters.get(id)?.[0]).find((reporter) => reporter !== undefined) ??
-      listExplanations(problem)[0];
-    return next === undefined || visited.includes(next) ? problem : findRoot(next, [...visited, problem]);
+      finding.causedBy?.map((id) => reporters.get(id)?.[0]).find((reporter) => reporter !== undefined) ??
+      listExplanations(finding)[0];
+    return next === undefined || visited.includes(next) ? finding : findRoot(next, [...visited, finding]);
   };
-  return (problem) => {
-    const root = findRoot(problem);
+  return (finding) => {
+    const root = findRoot(finding);
     const fault: FaultId | undefined = root.causedBy?.[0] ?? root.faults?.[0];
     const zone = deployment.zones.get(root.zone);
     const outage = zone && fault && findPortOutages(deployment, zone).get(fault);
@@ -84,18 +84,18 @@ export function createCauseFinder(
 /** Returns one finding for each cause, most severe first. */
 export function groupByCause(
   deployment: DeploymentState,
-  problems: readonly DoctorProblem[],
-): DoctorProblem[] {
-  return listCauses(deployment, problems)
+  findings: readonly DoctorFinding[],
+): DoctorFinding[] {
+  return listCauses(deployment, findings)
     .map(({ cause }) => cause)
-    .sort(compareProblems);
+    .sort(compareFindings);
 }
 
 /** @internal Returns one finding for each cause, with the single findings that report the cause instead of an effect. */
-export function listCauses(deployment: DeploymentState, problems: readonly DoctorProblem[]) {
-  const findCause = createCauseFinder(deployment, problems);
-  return listGroups(problems, findCause).map((members) => {
-    const cause = mergeProblems(members, findCause);
+export function listCauses(deployment: DeploymentState, findings: readonly DoctorFinding[]) {
+  const findCause = createCauseFinder(deployment, findings);
+  return listGroups(findings, findCause).map((members) => {
+    const cause = mergeFindings(members, findCause);
     const reporters = members.filter(
       ({ code, faults }) => code === cause.code || faults?.some((id) => cause.faults?.includes(id)),
     );
@@ -112,11 +112,11 @@ export function listCauses(deployment: DeploymentState, problems: readonly Docto
  */
 export function selectWithEffects(
   deployment: DeploymentState,
-  problems: readonly DoctorProblem[],
-  isSelected: (problem: DoctorProblem) => boolean,
-): DoctorProblem[] {
-  const findCause = createCauseFinder(deployment, problems);
-  return listGroups(problems, findCause).flatMap((members) => {
+  findings: readonly DoctorFinding[],
+  isSelected: (finding: DoctorFinding) => boolean,
+): DoctorFinding[] {
+  const findCause = createCauseFinder(deployment, findings);
+  return listGroups(findings, findCause).flatMap((members) => {
     const { code } = selectHead(members, findCause);
     const isWhole = members.every((member) => member.code !== code || isSelected(member));
     return members.filter((member) => isSelected(member) || (isWhole && !isPendingChange(member)));
@@ -127,20 +127,20 @@ export function selectWithEffects(
  * Checks whether a finding reports a change that a component has not applied yet. The ID of such a finding
  * also matches later changes, so a mute of a stopped component must not include it.
  */
-function isPendingChange({ causedBy = [] }: DoctorProblem): boolean {
+function isPendingChange({ causedBy = [] }: DoctorFinding): boolean {
   return causedBy.some((id) => isFaultOfKind(id, "behind"));
 }
 
 /** The findings with one cause, most severe first. */
-type CauseGroup = readonly [DoctorProblem, ...DoctorProblem[]];
+type CauseGroup = readonly [DoctorFinding, ...DoctorFinding[]];
 
 type CauseFinder = ReturnType<typeof createCauseFinder>;
 
-function listGroups(problems: readonly DoctorProblem[], findCause: CauseFinder): CauseGroup[] {
+function listGroups(findings: readonly DoctorFinding[], findCause: CauseFinder): CauseGroup[] {
   // Violated assertions are grouped separately from their cause. The operator wrote the assertion, and must
   // see its violation under its own code.
-  const groups = groupByKeys(problems.toSorted(compareProblems), (problem) => [
-    joinKey(getAssertionKind(getCheck(problem.code)) ?? "", findCause(problem).key),
+  const groups = groupByKeys(findings.toSorted(compareFindings), (finding) => [
+    joinKey(getAssertionKind(getCheck(finding.code)) ?? "", findCause(finding).key),
   ]);
   return [...groups.values()].flatMap(([first, ...others]): CauseGroup[] =>
     first ? [[first, ...others]] : [],
@@ -148,12 +148,12 @@ function listGroups(problems: readonly DoctorProblem[], findCause: CauseFinder):
 }
 
 /** Selects the finding whose code a group is shown with. */
-function selectHead(members: CauseGroup, findCause: CauseFinder): DoctorProblem {
+function selectHead(members: CauseGroup, findCause: CauseFinder): DoctorFinding {
   const { root } = findCause(members[0]);
   return members.includes(root) ? root : members[0];
 }
 
-function mergeProblems(members: CauseGroup, findCause: CauseFinder): DoctorProblem {
+function mergeFindings(members: CauseGroup, findCause: CauseFinder): DoctorFinding {
   const [worst] = members;
   if (members.length === 1) return worst;
   const { root, outage } = findCause(worst);
@@ -166,7 +166,7 @@ function mergeProblems(members: CauseGroup, findCause: CauseFinder): DoctorProbl
   const degrades = worst.severity === "warning" && members.find((member) => member.degrades)?.degrades;
   // Count the paths that were lost since the baseline only if no other finding has paths. A lost path that is
   // broken is also listed by the finding about its cause, and would count twice.
-  const listPaths = (own: readonly DoctorProblem[]) => own.flatMap((member) => member.paths ?? []);
+  const listPaths = (own: readonly DoctorFinding[]) => own.flatMap((member) => member.paths ?? []);
   const paths =
     mergeBrokenPaths(listPaths(members.filter(({ code }) => !isLossCode(code)))) ??
     mergeBrokenPaths(listPaths(members));

@@ -17,8 +17,8 @@ import { analyzeReachability } from "../reachability/index.ts";
 import { groupByCause } from "./causes.ts";
 import type { DoctorCheck } from "./framework/check.ts";
 import { getAssertionKind } from "./framework/check.ts";
-import type { DoctorProblem } from "./framework/problem.ts";
-import { toProblem } from "./framework/problem.ts";
+import type { DoctorFinding } from "./framework/doctor-finding.ts";
+import { toDoctorFinding } from "./framework/doctor-finding.ts";
 import type { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 import { DOCTOR_CHECKS, getCheck, runChecks } from "./run-checks.ts";
 
@@ -26,11 +26,11 @@ import { DOCTOR_CHECKS, getCheck, runChecks } from "./run-checks.ts";
 export interface ChangeToDiagnose extends SimulatedChange {
   /** The state with which the paths of `after` were compared. */
   readonly before: DeploymentState;
-  /** The other states whose problems are not new. */
+  /** The other states whose findings are not new. */
   readonly earlier: readonly DeploymentState[];
   /** null if the paths were not evaluated. */
   readonly paths: PathPrediction | null;
-  /** The zones that the change only reconnects. Most checks could not see their problems before. */
+  /** The zones that the change only reconnects. Most checks could not see their findings before. */
   readonly recovering: readonly string[];
 }
 
@@ -40,8 +40,8 @@ interface ChangeDiagnosis {
   readonly warnings: readonly Problem[];
   /** The checks that report a new error after the change, whether or not it refuses the change. */
   readonly errorCodes: readonly string[];
-  /** Returns the problems of all states. The states must not have changed. */
-  readonly listKnown: () => readonly DoctorProblem[];
+  /** Returns the findings of all states. The states must not have changed. */
+  readonly listKnown: () => readonly DoctorFinding[];
 }
 
 function isSimulated({ group, inChange }: DoctorCheck): boolean {
@@ -49,38 +49,35 @@ function isSimulated({ group, inChange }: DoctorCheck): boolean {
 }
 
 const ROW_CHECKS = DOCTOR_CHECKS.filter(
-  (check) => isSimulated(check) && check.severity !== "info" && !check.inChange?.needsPaths,
+  (check) => isSimulated(check) && check.severity !== "note" && !check.inChange?.needsPaths,
 );
 
-/** Returns the problems that the rows of a state show without an evaluation of its paths. */
-export function findRowProblems(
-  deployment: DeploymentState,
-  dryRuns?: ZoneDryRuns,
-): readonly DoctorProblem[] {
-  return runChecks(deployment, ROW_CHECKS, { dryRuns, withoutPaths: true }).problems;
+/** Returns the findings that the rows of a state show without an evaluation of its paths. */
+export function checkRows(deployment: DeploymentState, dryRuns?: ZoneDryRuns): readonly DoctorFinding[] {
+  return runChecks(deployment, ROW_CHECKS, { dryRuns, withoutPaths: true }).findings;
 }
 
 /**
- * Checks whether a problem is only a note unless a path confirms it (see `CheckMetadata.confirmedBy`). If a
- * change adds such a path, the problem becomes more severe, but does not count as new.
+ * Checks whether a finding is only a note unless a path confirms it (see `CheckMetadata.confirmedBy`). If a
+ * change adds such a path, the finding becomes more severe, but does not count as new.
  */
-function needsConfirmation({ code }: DoctorProblem): boolean {
+function needsConfirmation({ code }: DoctorFinding): boolean {
   return getCheck(code).confirmedBy !== undefined;
 }
 
-/** Returns the problems whose identity is not known, or is known only with a lower severity. */
-export function subtractProblems(
-  problems: readonly DoctorProblem[],
-  known: readonly DoctorProblem[],
-  identify = ({ id }: DoctorProblem) => id,
-): DoctorProblem[] {
-  const byIdentity = groupByKeys(known, (problem) => [identify(problem)]);
-  const getRank = ({ severity }: DoctorProblem) => SEVERITIES.indexOf(severity);
-  return problems.filter(
-    (problem) =>
+/** Returns the findings whose identity is not known, or is known only with a lower severity. */
+export function subtractFindings(
+  findings: readonly DoctorFinding[],
+  known: readonly DoctorFinding[],
+  identify = ({ id }: DoctorFinding) => id,
+): DoctorFinding[] {
+  const byIdentity = groupByKeys(known, (finding) => [identify(finding)]);
+  const getRank = ({ severity }: DoctorFinding) => SEVERITIES.indexOf(severity);
+  return findings.filter(
+    (finding) =>
       !byIdentity
-        .get(identify(problem))
-        ?.some((earlier) => needsConfirmation(earlier) || getRank(earlier) >= getRank(problem)),
+        .get(identify(finding))
+        ?.some((earlier) => needsConfirmation(earlier) || getRank(earlier) >= getRank(finding)),
   );
 }
 
@@ -95,97 +92,97 @@ export function isZoneRenamed(before: DeploymentState, after: DeploymentState): 
 export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDiagnosis> {
   const { before, after, paths } = change;
   const diagnose = (state: DeploymentState) => {
-    const { problems } = runChecks(state, DOCTOR_CHECKS, { withoutPaths: paths === null });
-    return problems.filter(
-      (problem) => problem.severity !== "info" || needsConfirmation(problem) || isAddressConflict(problem),
+    const { findings } = runChecks(state, DOCTOR_CHECKS, { withoutPaths: paths === null });
+    return findings.filter(
+      (finding) => finding.severity !== "note" || needsConfirmation(finding) || isAddressConflict(finding),
     );
   };
   const diagnoseEarlier = memoizeByIdentity((state: DeploymentState) =>
-    state === before ? diagnose(state) : findRowProblems(state),
+    state === before ? diagnose(state) : checkRows(state),
   );
   await yieldToIo();
-  const problems = diagnose(after);
+  const findings = diagnose(after);
   const earlier = [before, ...change.earlier];
-  let known: DoctorProblem[] = [];
-  // The earlier states only show which of the problems are new.
-  for (const state of problems.length === 0 ? [] : earlier) {
+  let known: DoctorFinding[] = [];
+  // The earlier states only show which of the findings are new.
+  for (const state of findings.length === 0 ? [] : earlier) {
     await yieldToIo();
     known = [...known, ...diagnoseEarlier(state)];
   }
   await yieldToIo();
   // An identity includes the name of its zone.
   const added = new Set(
-    subtractProblems(problems, known, isZoneRenamed(before, after) ? identifyByRows : undefined),
+    subtractFindings(findings, known, isZoneRenamed(before, after) ? identifyByRows : undefined),
   );
-  const compared = compareStates(change, problems);
-  const judge = createJudge(change, problems, added);
-  const byVerdict = groupByKeys(problems, (problem) => [
-    compared.confirmed.has(problem) ? "refuse" : judge(problem),
+  const compared = compareStates(change, findings);
+  const judge = createJudge(change, findings, added);
+  const byVerdict = groupByKeys(findings, (finding) => [
+    compared.confirmed.has(finding) ? "refuse" : judge(finding),
   ]);
-  const describe = (verdict: ChangeVerdict, severity: DoctorProblem["severity"]) => [
-    ...groupByCause(after, byVerdict.get(verdict) ?? []).map((problem) => ({
-      ...problem,
-      text: describeWithPaths(problem),
-      hints: [...(compared.hints.get(problem.id) ?? problem.hints ?? []), ...listRepairHints(problem)],
+  const describe = (verdict: ChangeVerdict, severity: DoctorFinding["severity"]) => [
+    ...groupByCause(after, byVerdict.get(verdict) ?? []).map((finding) => ({
+      ...finding,
+      text: describeWithPaths(finding),
+      hints: [...(compared.hints.get(finding.id) ?? finding.hints ?? []), ...listRepairHints(finding)],
     })),
-    ...compared.others.filter((problem) => problem.severity === severity),
+    ...compared.others.filter((finding) => finding.severity === severity),
   ];
   // An invalid value is usually the cause of the other errors.
   const refused = describe("refuse", "error").sort(
     (left, right) => Number(isInvalidInput(right)) - Number(isInvalidInput(left)),
   );
   const failures = [...added].filter(
-    (problem) => problem.severity === "error" && judge(problem) !== "ignore",
+    (finding) => finding.severity === "error" && judge(finding) !== "ignore",
   );
   return {
     errorCodes: [...new Set(failures.map(({ code }) => code))],
-    errors: refused.map((problem) => ({ ...toChangeProblem(problem), waiver: problem.id })),
+    errors: refused.map((finding) => ({ ...toChangeProblem(finding), waiver: finding.id })),
     warnings: describe("warn", "warning").map(toChangeProblem),
-    listKnown: () => [...earlier.flatMap(diagnoseEarlier), ...problems],
+    listKnown: () => [...earlier.flatMap(diagnoseEarlier), ...findings],
   };
 }
 
-function identifyByRows({ code, rows }: DoctorProblem): string {
+function identifyByRows({ code, rows }: DoctorFinding): string {
   return [code, ...rows.map(({ uuid }) => uuid).sort()].join();
 }
 
 /**
- * Runs `inChange.find` of each check. If the same check reports the rows of an error in `problems`, those
- * problems are returned in `confirmed`. The findings that they do not fully cover are returned in `others`.
+ * Runs `inChange.find` of each check. If the same check reports the rows of an error in `findings`, those
+ * findings are returned in `confirmed`. The results that they do not fully cover are returned in `others`.
  */
-function compareStates(change: SimulatedChange, problems: readonly DoctorProblem[]) {
-  const byRow = groupByKeys(problems, ({ code, rows }) => rows.map(({ uuid }) => joinKey(code, uuid)));
-  const confirmed = new Set<DoctorProblem>();
+function compareStates(change: SimulatedChange, findings: readonly DoctorFinding[]) {
+  const byRow = groupByKeys(findings, ({ code, rows }) => rows.map(({ uuid }) => joinKey(code, uuid)));
+  const confirmed = new Set<DoctorFinding>();
   const hints = new Map<string, readonly Hint[] | undefined>();
-  const others = new Map<string, DoctorProblem>();
+  const others = new Map<string, DoctorFinding>();
   for (const check of DOCTOR_CHECKS)
-    for (const finding of check.inChange?.find?.(change) ?? []) {
-      const rows = finding.severity === "error" ? finding.rows : [];
+    for (const reported of check.inChange?.find?.(change) ?? []) {
+      const rows = reported.severity === "error" ? reported.rows : [];
       const reporters = rows.map(({ uuid }) => byRow.get(joinKey(check.code, uuid)) ?? []);
-      for (const problem of reporters.flat()) {
-        confirmed.add(problem);
-        hints.set(problem.id, finding.hints);
+      for (const finding of reporters.flat()) {
+        confirmed.add(finding);
+        hints.set(finding.id, reported.hints);
       }
       if (reporters.length > 0 && reporters.every((own) => own.length > 0)) continue;
-      const problem = toProblem(change.after, check, { ...finding, fix: [] });
-      others.set(joinKey(problem.id, problem.text), problem);
+      const finding = toDoctorFinding(change.after, check, { ...reported, fix: [] });
+      others.set(joinKey(finding.id, finding.text), finding);
     }
   return { confirmed, hints, others: [...others.values()] };
 }
 
 /**
- * Returns a function that decides whether a problem refuses the change, is shown as a warning, or is ignored.
+ * Returns a function that decides whether a finding refuses the change, is shown as a warning, or is ignored.
  *
- * @param problems the problems of the state after the change
- * @param added the problems that are new
+ * @param findings the findings of the state after the change
+ * @param added the findings that are new
  */
 function createJudge(
   change: ChangeToDiagnose,
-  problems: readonly DoctorProblem[],
-  added: ReadonlySet<DoctorProblem>,
-): (problem: DoctorProblem) => ChangeVerdict {
+  findings: readonly DoctorFinding[],
+  added: ReadonlySet<DoctorFinding>,
+): (finding: DoctorFinding) => ChangeVerdict {
   const { after, diff, paths, recovering } = change;
-  const brokenBy = assignBrokenPaths(paths?.broken ?? [], problems);
+  const brokenBy = assignBrokenPaths(paths?.broken ?? [], findings);
   const isTotalLoss = createTotalLossTest(brokenBy.size === 0 ? [] : analyzeReachability(after).groups);
   const attached = new Set(
     [...diff.added.values()].flatMap(({ kind, zone }) => (kind === "port" ? zone : [])),
@@ -193,31 +190,31 @@ function createJudge(
   const losesPaths = paths?.changes.some(
     ({ effect, before }) => effect === "lost" || (effect === "unknown" && before === "reachable"),
   );
-  return (problem) => {
-    const check = getCheck(problem.code);
-    const broken = brokenBy.get(problem) ?? [];
-    if (broken.length === 0 && !(added.has(problem) && isSimulated(check))) return "ignore";
-    const zone = problem.zone ?? "";
+  return (finding) => {
+    const check = getCheck(finding.code);
+    const broken = brokenBy.get(finding) ?? [];
+    if (broken.length === 0 && !(added.has(finding) && isSimulated(check))) return "ignore";
+    const zone = finding.zone ?? "";
     const isRecovering = recovering.includes(zone) && getAssertionKind(check) === undefined;
     if (!isRecovering && broken.some(({ wasUsed }) => wasUsed)) return "refuse";
-    const excused = check.inChange?.excuse?.(problem, change);
+    const excused = check.inChange?.excuse?.(finding, change);
     if (excused) return excused;
     if (isRecovering) return "warn";
     // An existing fault in another zone does not prevent an attachment.
-    if (!added.has(problem)) return attached.has(zone) && broken.some(isTotalLoss) ? "refuse" : "warn";
+    if (!added.has(finding)) return attached.has(zone) && broken.some(isTotalLoss) ? "refuse" : "warn";
     const isHarmful =
-      problem.severity === "error" ||
-      isInvalidInput(problem) ||
-      isAddressConflict(problem) ||
+      finding.severity === "error" ||
+      isInvalidInput(finding) ||
+      isAddressConflict(finding) ||
       check.inChange?.validation === "local-harm" ||
       (check.inChange?.validation === "lost-paths" && losesPaths);
     return isHarmful ? "refuse" : "warn";
   };
 }
 
-/** Groups newly broken paths by the problem to which `assessPaths` has assigned their cause. */
-function assignBrokenPaths(broken: readonly NewlyBrokenPaths[], problems: readonly DoctorProblem[]) {
-  const reporters = groupByKeys(problems, ({ faults = [], paths }) => (paths === undefined ? [] : faults));
+/** Groups newly broken paths by the finding to which `assessPaths` has assigned their cause. */
+function assignBrokenPaths(broken: readonly NewlyBrokenPaths[], findings: readonly DoctorFinding[]) {
+  const reporters = groupByKeys(findings, ({ faults = [], paths }) => (paths === undefined ? [] : faults));
   return groupByKeys(broken, ({ causes }) =>
     causes
       .filter(isFaultCause)
@@ -228,22 +225,22 @@ function assignBrokenPaths(broken: readonly NewlyBrokenPaths[], problems: readon
   );
 }
 
-function isInvalidInput({ code }: DoctorProblem): boolean {
+function isInvalidInput({ code }: DoctorFinding): boolean {
   return getCheck(code).inChange?.validation === "invalid-input";
 }
 
-function isAddressConflict({ code }: DoctorProblem): boolean {
+function isAddressConflict({ code }: DoctorFinding): boolean {
   return getCheck(code).inChange?.validation === "address-conflict";
 }
 
-function describeWithPaths({ text, paths }: DoctorProblem): string {
+function describeWithPaths({ text, paths }: DoctorFinding): string {
   if (paths === undefined) return text;
   const example = `${paths.example}${paths.count > 1 ? ", ..." : ""}`;
   return `${formatCountedNoun(paths.count, "path")} (${example}) would be broken: ${text}`;
 }
 
 /** Returns the fixes that set an option. The rows of other fixes may exist only in the simulation. */
-function listRepairHints({ paths, fix }: DoctorProblem): Hint[] {
+function listRepairHints({ paths, fix }: DoctorFinding): Hint[] {
   return fix
     .filter(({ argv }) => paths !== undefined && listNbWrites(argv).some(setsOption))
     .map(({ zone, argv, placeholders }) => ({
@@ -253,7 +250,7 @@ function listRepairHints({ paths, fix }: DoctorProblem): Hint[] {
     }));
 }
 
-/** Omits the rows and the fix of a problem, because they can refer to rows that exist only in the simulation. */
-export function toChangeProblem({ zone, text, code, hints = [] }: DoctorProblem): Problem {
+/** Omits the rows and the fix of a finding, because they can refer to rows that exist only in the simulation. */
+export function toChangeProblem({ zone, text, code, hints = [] }: DoctorFinding): Problem {
   return { zone, text, code, ...(hints.length > 0 && { hints }) };
 }

@@ -34,15 +34,15 @@ import type { BaselineComparison } from "./framework/baseline/comparison.ts";
 import { compareWithBaseline } from "./framework/baseline/comparison.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isDeploymentCheck } from "./framework/check.ts";
+import type { Detection, DoctorFinding } from "./framework/doctor-finding.ts";
+import { toDoctorFinding } from "./framework/doctor-finding.ts";
 import { completeExplainFix } from "./framework/explain-fix.ts";
 import { inferIcDatabases } from "./framework/inferred-ic.ts";
 import { assessPaths } from "./framework/path-assessment.ts";
 import { referToPeer } from "./framework/peer-contact.ts";
 import type { OverdueChanges } from "./framework/pending-changes.ts";
 import { canMakeProgress, putOverdueFirst } from "./framework/pending-changes.ts";
-import type { Detection, DoctorProblem } from "./framework/problem.ts";
-import { toProblem } from "./framework/problem.ts";
-import { assessProblem, findAwaitedCronJob } from "./framework/severity.ts";
+import { assessFinding, findAwaitedCronJob } from "./framework/severity.ts";
 import { selectSupportedFixes } from "./framework/supported-fixes.ts";
 import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
 import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
@@ -71,8 +71,8 @@ export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sor
 
 /** The findings of the checks, and the checks that ran or were skipped. */
 export interface DoctorReport {
-  /** Deduplicated problems, most severe first. */
-  readonly problems: readonly DoctorProblem[];
+  /** Deduplicated findings, most severe first. */
+  readonly findings: readonly DoctorFinding[];
   readonly checks: readonly CheckCode[];
   readonly skipped: readonly SkippedChecks[];
   /** The zones that are not configured. Only their rows in IC-SB were checked. */
@@ -91,8 +91,8 @@ export interface DoctorReport {
 }
 
 /**
- * Reports the problems of `checks`. The other checks run too, so that the selection changes neither the severity nor
- * the paths of a problem. If the data for a check is unavailable, the check is reported as skipped.
+ * Reports the findings of `checks`. The other checks run too, so that the selection changes neither the severity nor
+ * the paths of a finding. If the data for a check is unavailable, the check is reported as skipped.
  */
 export function runChecks(
   deployment: DeploymentState,
@@ -102,19 +102,19 @@ export function runChecks(
   return inspectDeployment(deployment, checks, options).report;
 }
 
-/** A report, and the pending changes that cause some of its problems. */
+/** A report, and the pending changes that cause some of its findings. */
 interface Inspection {
   readonly report: DoctorReport;
-  /** The keys of the changes, by problem ID. Changes that wait for a failed component are omitted. */
+  /** The keys of the changes, by finding ID. Changes that wait for a failed component are omitted. */
   readonly pending: ReadonlyMap<string, readonly string[]>;
-  /** The cron jobs whose next run clears a problem, by problem ID. */
+  /** The cron jobs whose next run clears a finding, by finding ID. */
   readonly scheduled: ReadonlyMap<string, CronJob>;
   /** Whether the check `broken-path` ran. */
   readonly reportsPaths: boolean;
   /** The verdicts of all paths. */
   readonly groups: readonly PathGroup[];
-  /** The paths that each problem breaks, by problem ID. */
-  readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
+  /** The paths that each finding breaks, by finding ID. */
+  readonly pathsByFinding: ReadonlyMap<string, readonly PathSet[]>;
   readonly assertions: readonly AssertionResult[];
 }
 
@@ -154,15 +154,15 @@ export function* inspectInSteps(
   const deployment = omitIgnoredOptions(omitInconsistentZones(rawDeployment, inconsistent));
   const found = new Map<string, Detection>();
   const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
-    for (const finding of findings) {
-      const problem = toProblem(rawDeployment, check, finding);
-      if (deployment.zones.get(problem.zone)?.kind === "ignored" && check !== registry.zoneNotRegistered)
+    for (const reported of findings) {
+      const finding = toDoctorFinding(rawDeployment, check, reported);
+      if (deployment.zones.get(finding.zone)?.kind === "ignored" && check !== registry.zoneNotRegistered)
         continue;
-      if (finding.verboseOnly === true && !verbose) continue;
-      const pending = canClear ? (finding.pending ?? [problem.id]) : [];
-      const { example, family, faults = [] } = finding;
-      const known = found.get(problem.id) ?? { problem, pending, faults: [], example, family };
-      found.set(problem.id, {
+      if (reported.verboseOnly === true && !verbose) continue;
+      const pending = canClear ? (reported.pending ?? [finding.id]) : [];
+      const { example, family, faults = [] } = reported;
+      const known = found.get(finding.id) ?? { finding, pending, faults: [], example, family };
+      found.set(finding.id, {
         ...known,
         faults: [...new Set([...known.faults, ...faults])],
         family: known.family === family ? family : undefined,
@@ -222,9 +222,9 @@ export function* inspectInSteps(
         ? yield* compareWithBaseline(omitIgnoredOptions(baseline.withOptionalIc()), deployment)
         : undefined;
     for (const check of withoutPaths ? checks : DOCTOR_CHECKS) yield* runCheck(check, comparison);
-    const sorted = [...found.values()].sort((left, right) => compareProblems(left.problem, right.problem));
-    const { detections, groups, pathsByProblem } = withoutPaths
-      ? { detections: sorted, groups: [], pathsByProblem: new Map() }
+    const sorted = [...found.values()].sort((left, right) => compareFindings(left.finding, right.finding));
+    const { detections, groups, pathsByFinding } = withoutPaths
+      ? { detections: sorted, groups: [], pathsByFinding: new Map() }
       : assessPaths(deployment, getCheck, sorted);
     yield;
     const reportsPaths = !withoutPaths && selected.has(registry.brokenPath.code);
@@ -235,16 +235,16 @@ export function* inspectInSteps(
     const skipped = listSkipped();
     const annotate = createNameAnnotator(deployment);
     const report = {
-      problems: detections
-        .filter(({ problem }) => selected.has(problem.code))
-        .map((detection) => completeProblem(deployment, detection, overdue))
-        .map((problem) => referToPeer(problem, peers))
+      findings: detections
+        .filter(({ finding }) => selected.has(finding.code))
+        .map((detection) => completeFinding(deployment, detection, overdue))
+        .map((finding) => referToPeer(finding, peers))
         .map(({ text, paths, ...rest }) => ({
           ...rest,
           text: annotate(text),
           ...(paths && { paths: { ...paths, example: annotate(paths.example) } }),
         }))
-        .sort(compareProblems),
+        .sort(compareFindings),
       checks: [...selected],
       peers,
       ...(icImpact && { icImpact }),
@@ -266,33 +266,33 @@ export function* inspectInSteps(
     const waiting = detections.filter((detection) => detection.pending.length > 0);
     const scheduled = new Map<string, CronJob>();
     for (const detection of waiting) {
-      const job = findAwaitedCronJob(deployment, getCheck(detection.problem.code), detection);
-      if (job !== undefined) scheduled.set(detection.problem.id, job);
+      const job = findAwaitedCronJob(deployment, getCheck(detection.finding.code), detection);
+      if (job !== undefined) scheduled.set(detection.finding.id, job);
     }
-    const pending = new Map(waiting.map((detection) => [detection.problem.id, detection.pending]));
-    return { report, pending, scheduled, reportsPaths, groups, pathsByProblem, assertions };
+    const pending = new Map(waiting.map((detection) => [detection.finding.id, detection.pending]));
+    return { report, pending, scheduled, reportsPaths, groups, pathsByFinding, assertions };
   }
   return yield* withMemoizationInSteps(deployment, inspect());
 }
 
-function completeProblem(
+function completeFinding(
   deployment: DeploymentState,
   detection: Detection,
   overdue: OverdueChanges | undefined,
-): DoctorProblem {
-  const { problem, pending, faults } = detection;
-  const check = getCheck(problem.code);
+): DoctorFinding {
+  const { finding, pending, faults } = detection;
+  const check = getCheck(finding.code);
   const job = findAwaitedCronJob(deployment, check, detection);
   const isExpired = overdue !== undefined && pending.some((key) => overdue.keys.has(key));
   const isOverdue = job === undefined ? isExpired : job.state === "overdue";
   const delay = isExpired ? ` (unchanged after ${Number((overdue.timeout / 1000).toFixed(1))} s)` : "";
   const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
   const assessed = {
-    ...assessProblem(deployment, check, detection, isOverdue),
+    ...assessFinding(deployment, check, detection, isOverdue),
     ...(faults.length > 0 && { faults }),
     text:
-      problem.text + (job === undefined ? delay : cronDelay) + describeLimitsOfFiles(deployment, detection),
-    fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
+      finding.text + (job === undefined ? delay : cronDelay) + describeLimitsOfFiles(deployment, detection),
+    fix: selectSupportedFixes(deployment, finding.fix).map(requireReviewOfPlaceholders),
   };
   const fix = gateFixes(deployment, assessed).map((command) =>
     completeExplainFix(deployment, detection, command),
@@ -301,10 +301,10 @@ function completeProblem(
 }
 
 /** Returns the clauses that qualify a change that has not propagated, if the state comes from database files. */
-function describeLimitsOfFiles(deployment: DeploymentState, { problem, pending }: Detection): string {
-  if (!isReadFromFiles(deployment.zones.get(problem.zone))) return "";
+function describeLimitsOfFiles(deployment: DeploymentState, { finding, pending }: Detection): string {
+  if (!isReadFromFiles(deployment.zones.get(finding.zone))) return "";
   const timing = "; the files may have been copied at different times";
-  if (!deployment.isAvailable("icSb") && getCheck(problem.code).awaits === "controller")
+  if (!deployment.isAvailable("icSb") && getCheck(finding.code).awaits === "controller")
     return `${timing}, and only IC-SB shows which zone is out of date`;
   return pending.length > 0 ? timing : "";
 }
@@ -330,15 +330,15 @@ function countSelectedLosses(
   return countByGrade(losses.filter((loss) => !isOfOtherTenant(loss)));
 }
 
-/** Orders problems by severity. Within one severity, a cause comes before its effects. */
-export function compareProblems(left: DoctorProblem, right: DoctorProblem): number {
+/** Orders findings by severity. Within one severity, a cause comes before its effects. */
+export function compareFindings(left: DoctorFinding, right: DoctorFinding): number {
   const bySeverity = SEVERITIES.indexOf(right.severity) - SEVERITIES.indexOf(left.severity);
   if (bySeverity !== 0) return bySeverity;
   const first = getSortPosition(left.code);
   const second = getSortPosition(right.code);
   if (first.at !== second.at) return first.at < second.at ? -1 : 1;
   if (first.steps !== second.steps) return second.steps - first.steps;
-  const getSortKey = ({ code, zone, text }: DoctorProblem) => `${code} ${zone ?? ""} ${text}`;
+  const getSortKey = ({ code, zone, text }: DoctorFinding) => `${code} ${zone ?? ""} ${text}`;
   return getSortKey(left) < getSortKey(right) ? -1 : 1;
 }
 

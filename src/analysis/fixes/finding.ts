@@ -25,7 +25,7 @@ export type Degradation =
 /** The values of `LossGrade` that have a finding. The others are only counted. */
 export type ReportedGrade = "closed" | "removed" | "narrowed";
 
-/** The paths that one problem breaks. */
+/** The paths that one finding breaks. */
 export interface BrokenPaths {
   readonly count: number;
   /** Whether some of the paths are between two routers that have no working path in that direction. */
@@ -43,11 +43,11 @@ export interface BrokenPaths {
 /** A name or value, a row, or rows in any order. A row stands for its natural key. */
 export type KeyPart = string | RowRef | readonly RowRef[];
 
-/** A problem as a check reports it, without its code. The hints are for write commands; `doctor` has help pages. */
+/** A finding as a check reports it, without its code. The hints are for write commands; `doctor` has help pages. */
 export interface Finding extends Omit<Problem, "code"> {
   /** Overrides the subject of the check. */
   readonly subject?: FindingSubject;
-  /** Why this warning degrades the state, if the check's other warnings are advice. */
+  /** Why this warning degrades the state, if the check's other warnings do not. */
   readonly degrades?: Degradation;
   /** The address family of the paths that can confirm the finding, if its check sets `confirmedBy`. Default: both. */
   readonly family?: 4 | 6 | undefined;
@@ -81,7 +81,7 @@ export interface Finding extends Omit<Problem, "code"> {
    */
   readonly pending?: readonly string[];
   /**
-   * Whether the problem is reported only in verbose mode. This is true for problems that have no effect yet.
+   * Whether the finding is reported only in verbose mode. This is true for findings that have no effect yet.
    */
   readonly verboseOnly?: boolean;
 }

@@ -12,8 +12,8 @@ import { explainRouteFix, inspectionFix, showRowFix, traceFix } from "./fixes.ts
 import type { NbWrite } from "./nb-writes.ts";
 import { isUndoFix } from "./undo.ts";
 
-/** A problem with its final severity. */
-interface AssessedProblem {
+/** A finding with its final severity. */
+interface AssessedFinding {
   readonly severity: Severity;
   readonly fix: readonly Fix[];
   readonly rows?: readonly RowRef[];
@@ -22,12 +22,12 @@ interface AssessedProblem {
 }
 
 /**
- * Returns the commands that may be printed for a problem. No command may widen a filter, and only those for an error
+ * Returns the commands that may be printed for a finding. No command may widen a filter, and only those for an error
  * may change forwarding. The commands of a fix can depend on each other, so either all or none are withheld. The
  * replacements show the row and its effect on traffic.
  */
-export function gateFixes(deployment: DeploymentState, problem: AssessedProblem): readonly Fix[] {
-  const { severity, fix, rows = [] } = problem;
+export function gateFixes(deployment: DeploymentState, finding: AssessedFinding): readonly Fix[] {
+  const { severity, fix, rows = [] } = finding;
   for (const command of fix) {
     // The baseline shows the intent for the traffic that an undo restores.
     if (isUndoFix(command)) continue;
@@ -35,7 +35,7 @@ export function gateFixes(deployment: DeploymentState, problem: AssessedProblem)
       ({ effect }) => effect === "widens-filter" || (effect === "changes-forwarding" && severity !== "error"),
     );
     if (write === undefined) continue;
-    return [...showWrittenRow(command.zone, write, rows), suggestAnalysis(problem, write)];
+    return [...showWrittenRow(command.zone, write, rows), suggestAnalysis(finding, write)];
   }
   return fix;
 }
@@ -47,7 +47,7 @@ function showWrittenRow(zone: string | null, write: NbWrite, [cause]: readonly R
   return [inspectionFix(zone, "ovn-nbctl", "list", ...row)];
 }
 
-function suggestAnalysis({ paths, rows = [] }: AssessedProblem, { key, column }: NbWrite): Fix {
+function suggestAnalysis({ paths, rows = [] }: AssessedFinding, { key, column }: NbWrite): Fix {
   const isAboutRoutes = key.startsWith("ic-route-") || column === "static_routes";
   if (paths !== undefined || !isAboutRoutes) return traceFix(paths?.trace);
   return explainRouteFix(rows.find(({ table }) => table.endsWith("Route"))?.name);

@@ -34,10 +34,10 @@ export interface ChangeFinding extends Omit<Finding, "fix"> {
 /** The effect of a finding on a change. */
 export type ChangeVerdict = "refuse" | "warn" | "ignore";
 
-/** The properties of a diagnosed problem by which a check recognizes an exception. */
-export interface ExcusableProblem {
+/** The properties of a diagnosed finding by which a check recognizes an exception. */
+export interface ExcusableFinding {
   readonly id: string;
   readonly text: string;
-  /** Absent if the problem breaks no path. */
+  /** Absent if the finding breaks no path. */
   readonly paths?: { readonly count: number };
 }

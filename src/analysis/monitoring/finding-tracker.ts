@@ -1,11 +1,11 @@
-import type { DoctorProblem } from "../doctor/index.ts";
-import { compareProblems } from "../doctor/run-checks.ts";
-import type { AttributedProblem } from "../status/attribution.ts";
-import { attributeProblems } from "../status/attribution.ts";
+import type { DoctorFinding } from "../doctor/index.ts";
+import { compareFindings } from "../doctor/run-checks.ts";
+import type { AttributedFinding } from "../status/attribution.ts";
+import { attributeFindings } from "../status/attribution.ts";
 import type { MonitorReport } from "./monitor-report.ts";
 
 /** A finding that has appeared or has a new severity (`added`), or that is no longer reported (`removed`). */
-export interface FindingChange extends Pick<AttributedProblem, "problem" | "transits" | "tenants"> {
+export interface FindingChange extends Pick<AttributedFinding, "finding" | "transits" | "tenants"> {
   readonly change: "added" | "removed";
 }
 
@@ -13,29 +13,29 @@ export interface FindingChange extends Pick<AttributedProblem, "problem" | "tran
 export class FindingTracker {
   /** Keeps the tenants of each finding, because its rows may no longer exist when it clears. */
   readonly #known = new Map<string, FindingChange>();
-  readonly #isFollowed: (problem: DoctorProblem) => boolean;
+  readonly #isFollowed: (finding: DoctorFinding) => boolean;
 
-  constructor(isFollowed: (problem: DoctorProblem) => boolean) {
+  constructor(isFollowed: (finding: DoctorFinding) => boolean) {
     this.#isFollowed = isFollowed;
   }
 
   /** Returns the differences from the previous report, starting with the most severe new finding. */
   takeChanges(report: MonitorReport): FindingChange[] {
     const { deployment, health } = report;
-    const faults = health.problems.filter(this.#isFollowed);
-    const isNew = ({ id, severity }: DoctorProblem) => this.#known.get(id)?.problem.severity !== severity;
-    const added = attributeProblems(
+    const faults = health.findings.filter(this.#isFollowed);
+    const isNew = ({ id, severity }: DoctorFinding) => this.#known.get(id)?.finding.severity !== severity;
+    const added = attributeFindings(
       deployment.withOptionalIc(),
-      faults.filter(isNew).sort(compareProblems),
+      faults.filter(isNew).sort(compareFindings),
     ).map(
-      ({ problem, transits, tenants }): FindingChange => ({ change: "added", problem, transits, tenants }),
+      ({ finding, transits, tenants }): FindingChange => ({ change: "added", finding, transits, tenants }),
     );
     const ids = new Set(faults.map(({ id }) => id));
     const removed = [...this.#known.values()]
-      .filter(({ problem }) => !ids.has(problem.id) && wasChecked(report, problem))
+      .filter(({ finding }) => !ids.has(finding.id) && wasChecked(report, finding))
       .map((finding): FindingChange => ({ ...finding, change: "removed" }));
-    for (const finding of added) this.#known.set(finding.problem.id, finding);
-    for (const { problem } of removed) this.#known.delete(problem.id);
+    for (const entry of added) this.#known.set(entry.finding.id, entry);
+    for (const { finding } of removed) this.#known.delete(finding.id);
     return [...added, ...removed];
   }
 }
@@ -44,13 +44,13 @@ export class FindingTracker {
 export class FindingOnsets {
   /** When the first analysis ended; null until then. */
   startedAt: Date | null = null;
-  readonly #known = new Map<string, DoctorProblem>();
+  readonly #known = new Map<string, DoctorFinding>();
 
   update(report: MonitorReport): void {
     const now = new Date();
     const since = this.startedAt === null ? null : now.toISOString();
     if (!report.isStarting) this.startedAt ??= now;
-    const findings = [...report.health.problems, ...report.health.mutedProblems];
+    const findings = [...report.health.findings, ...report.health.mutedFindings];
     const ids = new Set(findings.map(({ id }) => id));
     for (const [id, finding] of this.#known)
       if (!ids.has(id) && wasChecked(report, finding)) this.#known.delete(id);
@@ -60,22 +60,22 @@ export class FindingOnsets {
 
   /** Sets `since` in the findings of the last report. */
   addTimes(report: MonitorReport): MonitorReport {
-    const problems = report.health.problems.map((finding) => ({
+    const findings = report.health.findings.map((finding) => ({
       ...finding,
       since: this.#known.get(finding.id)?.since ?? null,
     }));
-    return { ...report, health: { ...report.health, problems } };
+    return { ...report, health: { ...report.health, findings } };
   }
 }
 
 /** Checks whether a report covers an earlier finding. A finding is also absent if its databases cannot be read. */
-function wasChecked({ deployment, health, isComplete }: MonitorReport, problem: DoctorProblem): boolean {
-  const zones = [problem.zone ?? [], problem.paths?.zones ?? []].flat();
+function wasChecked({ deployment, health, isComplete }: MonitorReport, finding: DoctorFinding): boolean {
+  const zones = [finding.zone ?? [], finding.paths?.zones ?? []].flat();
   // Only IC-SB lists the peers.
   const hasMissingZone = zones.some((zone) => !deployment.zones.has(zone));
   const isSkipped = health.skipped.some(
     ({ failed, zone, checks }) =>
-      failed && (zone === null ? hasMissingZone || checks.includes(problem.code) : zones.includes(zone)),
+      failed && (zone === null ? hasMissingZone || checks.includes(finding.code) : zones.includes(zone)),
   );
   return isComplete && !isSkipped;
 }

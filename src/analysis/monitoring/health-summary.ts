@@ -7,17 +7,17 @@ import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { createPathMatcher } from "../doctor/finding-confirmer.ts";
 import type { PathLoss } from "../doctor/framework/baseline/comparison.ts";
 import { mergeBrokenPaths } from "../doctor/framework/broken-paths.ts";
-import type { DoctorProblem, DoctorReport, Mute, ProblemTracker } from "../doctor/index.ts";
-import { applyMutes, getProblemState } from "../doctor/index.ts";
-import { createPathMatcher } from "../doctor/problem-tracker.ts";
+import type { DoctorFinding, DoctorReport, FindingConfirmer, Mute } from "../doctor/index.ts";
+import { applyMutes, getFindingState } from "../doctor/index.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
 import type { PathCounts } from "../paths/summary.ts";
 import { countAllPaths, countByVerdict } from "../paths/summary.ts";
 import type { AssertionState } from "../reachability/index.ts";
-import { attributeProblems } from "../status/attribution.ts";
+import { attributeFindings } from "../status/attribution.ts";
 import type { ListedTransitPort } from "../status/gateways.ts";
 import { listGatewaysInSteps } from "../status/gateways.ts";
 import type { FaultOwner, TenantStatus, ZoneStatus } from "../status/status.ts";
@@ -61,8 +61,8 @@ export interface HealthSummary {
   readonly hasUncountedPaths: boolean;
   readonly ports: readonly Pick<ListedTransitPort, "zone" | "name" | "state">[];
   /** The confirmed findings that are not muted. */
-  readonly problems: readonly DoctorProblem[];
-  readonly mutedProblems: readonly DoctorProblem[];
+  readonly findings: readonly DoctorFinding[];
+  readonly mutedFindings: readonly DoctorFinding[];
   readonly mutes: readonly Mute[];
   /** `name` is the transit switch that has the assertion. */
   readonly assertions: readonly {
@@ -80,8 +80,8 @@ export interface HealthSummary {
 }
 
 type Observation = Pick<
-  ReturnType<ProblemTracker["observe"]>,
-  "report" | "reportsPaths" | "groups" | "pathsByProblem" | "assertions" | "overdue"
+  ReturnType<FindingConfirmer["observe"]>,
+  "report" | "reportsPaths" | "groups" | "pathsByFinding" | "assertions" | "overdue"
 >;
 
 /**
@@ -93,20 +93,20 @@ type Observation = Pick<
 export function* summarizeHealth(
   deployment: DeploymentState,
   unscoped: DeploymentState,
-  { report, reportsPaths, groups, pathsByProblem, assertions, overdue }: Observation,
+  { report, reportsPaths, groups, pathsByFinding, assertions, overdue }: Observation,
   mutes: readonly Mute[],
 ): Steps<HealthSummary> {
   const ports = reportsPaths ? (yield* listGatewaysInSteps(deployment)).ports : [];
   yield;
   const { diagnosis } = applyMutes(report, mutes, new Date());
-  const { problems } = diagnosis;
-  const shown = new Set(problems);
+  const { findings } = diagnosis;
+  const shown = new Set(findings);
   const { zones, ic, transits, detachedRouters } = deriveStatus(deployment, diagnosis, unscoped);
-  const faults = problems.filter((problem) => getProblemState(problem) !== "healthy");
+  const faults = findings.filter((finding) => getFindingState(finding) !== "healthy");
   const isReported = createPathMatcher(
     faults
       .filter(({ degrades }) => degrades !== "paths-waiting")
-      .flatMap(({ id }) => pathsByProblem.get(id) ?? []),
+      .flatMap(({ id }) => pathsByFinding.get(id) ?? []),
   );
   const isKnown = ({ code, isAffected }: Pick<ZoneStatus, "code" | "isAffected">) =>
     reportsPaths || code !== undefined || isAffected;
@@ -133,16 +133,16 @@ export function* summarizeHealth(
     })),
     hasUncountedPaths: reportsPaths && report.paths === null,
     ports: ports.map(({ zone, name, state }) => ({ zone, name, state })),
-    problems,
-    mutedProblems: report.problems.filter((problem) => !shown.has(problem)),
+    findings,
+    mutedFindings: report.findings.filter((finding) => !shown.has(finding)),
     mutes,
     assertions: assertions.map(({ transitSwitch: { name }, key, state }) => ({ name, key, state })),
-    owners: attributeProblems(deployment.withOptionalIc(), faults, unscoped.withOptionalIc()).map((fault) =>
+    owners: attributeFindings(deployment.withOptionalIc(), faults, unscoped.withOptionalIc()).map((fault) =>
       getFaultOwner(deployment, fault),
     ),
     skipped: report.skipped,
     lostPaths: [],
-    overdueChanges: problems
+    overdueChanges: findings
       .filter(({ severity }) => severity === "error")
       .flatMap(({ id, zone }) => overdue.get(id)?.map((key) => ({ zone, key })) ?? []),
   };
@@ -150,10 +150,10 @@ export function* summarizeHealth(
 
 /** Omits the findings that report the given faults or their effects. A zone whose state they decided becomes unknown. */
 export function omitFaults(health: HealthSummary, ended: readonly FaultId[]): HealthSummary {
-  const hasEnded = ({ faults = [], causedBy = [] }: DoctorProblem) =>
+  const hasEnded = ({ faults = [], causedBy = [] }: DoctorFinding) =>
     [...faults, ...causedBy].some((id) => ended.includes(id));
   const reason = "a component has recovered, and the analysis is being repeated";
-  const gaps = health.problems
+  const gaps = health.findings
     .filter(hasEnded)
     .filter(({ zone, code }) => health.zones.some((status) => zone === status.zone && code === status.code))
     .map(({ zone, code }) => ({ zone, reason, failed: false, checks: [code] }));
@@ -163,7 +163,7 @@ export function omitFaults(health: HealthSummary, ended: readonly FaultId[]): He
       gaps.some(({ zone }) => zone === status.zone) ? { zone: status.zone, state: "unknown" } : status,
     ),
     skipped: [...health.skipped, ...gaps],
-    problems: health.problems.filter((problem) => !hasEnded(problem)),
+    findings: health.findings.filter((finding) => !hasEnded(finding)),
   };
 }
 
@@ -250,8 +250,8 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
       ({ zone, name }) => joinKey(zone ?? "", name),
       ({ state }) => Number(state === "redundant"),
     ),
-    problems: mergeFindings(parts.flatMap(({ problems }) => problems)),
-    mutedProblems: mergeFindings(parts.flatMap(({ mutedProblems }) => mutedProblems)),
+    findings: mergeFindings(parts.flatMap(({ findings }) => findings)),
+    mutedFindings: mergeFindings(parts.flatMap(({ mutedFindings }) => mutedFindings)),
     mutes: merge(
       ({ mutes }) => mutes,
       ({ code, row }) => joinKey(code, row ?? ""),
@@ -274,9 +274,9 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
 }
 
 /** Returns the most severe finding of each identity, with the paths of all parts, because a gateway serves many domains. */
-function mergeFindings(findings: readonly DoctorProblem[]): DoctorProblem[] {
+function mergeFindings(findings: readonly DoctorFinding[]): DoctorFinding[] {
   const byId = groupByKeys(findings, ({ id }) => [id]);
-  const bySeverity = ({ severity }: DoctorProblem) => -SEVERITIES.indexOf(severity);
+  const bySeverity = ({ severity }: DoctorFinding) => -SEVERITIES.indexOf(severity);
   return selectDistinct(findings, ({ id }) => id, bySeverity).map((worst) => {
     const all = byId.get(worst.id)?.flatMap(({ paths }) => paths ?? []) ?? [];
     const paths =

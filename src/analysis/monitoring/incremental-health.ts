@@ -217,7 +217,7 @@ export class IncrementalHealth {
         ? shard.members.switches.length > seeds.switches.length
         : !isDeepStrictEqual(shard.members, members);
     if (shard !== this.#representative) return;
-    if (isDeepStrictEqual(shard.result?.health.problems, result?.health.problems))
+    if (isDeepStrictEqual(shard.result?.health.findings, result?.health.findings))
       this.#representative = null;
     else this.#invalidateRepresented();
   }
@@ -258,7 +258,7 @@ export class IncrementalHealth {
   #getPauseFactor(unit: EvaluationUnit): number {
     const { result, hasSharedChange, expiresAt } = unit;
     if (!this.#isCounting(unit) || result?.inputs.key !== this.#inputs?.key) return PAUSE_FACTOR;
-    const hasError = this.#remainder?.result?.health.problems.some(({ severity }) => severity === "error");
+    const hasError = this.#remainder?.result?.health.findings.some(({ severity }) => severity === "error");
     const isLikelyChanged = hasSharedChange || hasError || Number.isFinite(expiresAt);
     return COUNTING_PAUSE_FACTORS[isLikelyChanged ? "likelyChanged" : "otherwise"];
   }

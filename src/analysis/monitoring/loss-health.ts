@@ -8,8 +8,8 @@ import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findCutOffZones, pathLost, reportLosses } from "../doctor/checks/routes/path-lost.ts";
 import type { LossCause } from "../doctor/framework/baseline/comparison.ts";
-import { toProblem } from "../doctor/framework/problem.ts";
-import type { DoctorProblem } from "../doctor/index.ts";
+import { toDoctorFinding } from "../doctor/framework/doctor-finding.ts";
+import type { DoctorFinding } from "../doctor/index.ts";
 import { isFaultCause } from "../paths/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
 import { mergeHealth, summarizeHealth } from "./health-summary.ts";
@@ -40,24 +40,24 @@ export class LossHealth {
     }
     const groups = current?.paths.flatMap((domain) => domain.groups);
     const cutOffZones = groups ? findCutOffZones(deployment, lost, groups) : [];
-    const reporters = current?.problems.filter(({ paths }) => paths !== undefined) ?? [];
+    const reporters = current?.findings.filter(({ paths }) => paths !== undefined) ?? [];
     const reported = new Map(
       reporters.flatMap(({ faults = [], severity }) => faults.map((id) => [id, severity] as const)),
     );
     const key = JSON.stringify([[...reported], inputs.key, cutOffZones]);
     if (this.#last?.lost === lost && this.#last.key === key) return this.#last.health;
-    const problems = listLossProblems(deployment, lost, reported, cutOffZones);
-    const report = { problems, checks: [], skipped: [], peers: [], paths: null };
+    const findings = listLossFindings(deployment, lost, reported, cutOffZones);
+    const report = { findings, checks: [], skipped: [], peers: [], paths: null };
     const observation = {
       report,
       reportsPaths: false,
       groups: [],
       assertions: [],
-      pathsByProblem: new Map(),
+      pathsByFinding: new Map(),
       overdue: new Map(),
     };
     const health =
-      problems.length === 0
+      findings.length === 0
         ? mergeHealth([])
         : yield* summarizeHealth(deployment, deployment, observation, inputs.mutes);
     this.#last = { lost, key, health: { ...health, lostPaths: lost } };
@@ -78,20 +78,20 @@ function isShown(cause: LossCause, reported: ReadonlyMap<FaultId, Severity>): bo
   return severity === "warning" || (severity !== undefined && namesChange);
 }
 
-function listLossProblems(
+function listLossFindings(
   deployment: DeploymentState,
   lost: readonly LostPaths[],
   reported: ReadonlyMap<FaultId, Severity>,
   cutOffZones: readonly string[],
-): DoctorProblem[] {
+): DoctorFinding[] {
   const shown = lost.map((loss) => ({
     ...loss,
     causes: loss.causes.filter((cause) => isShown(cause, reported)),
   }));
-  return reportLosses(deployment, shown, { cutOffZones, since: "" }).map((finding) => {
-    const problem = toProblem(deployment, pathLost, finding);
-    const argv = suggestArgv("doctor", "mute", "--for=24h", problem.id);
+  return reportLosses(deployment, shown, { cutOffZones, since: "" }).map((loss) => {
+    const finding = toDoctorFinding(deployment, pathLost, loss);
+    const argv = suggestArgv("doctor", "mute", "--for=24h", finding.id);
     const mute = { zone: null, host: "the host of the monitor", argv, condition: "the loss is intended" };
-    return { ...problem, fix: [...problem.fix, mute] };
+    return { ...finding, fix: [...finding.fix, mute] };
   });
 }

@@ -8,13 +8,13 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones } from "#deployment/state/deployment-state";
 import type { MutedDiagnosis, SkippedChecks } from "../doctor/index.ts";
 import { applyMutes, DOCTOR_CHECKS } from "../doctor/index.ts";
-import { compareProblems } from "../doctor/run-checks.ts";
+import { compareFindings } from "../doctor/run-checks.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
 import { listUnknownLosses, SCOPE_REASON } from "../doctor/skipped-checks.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { countByGrade, countByVerdict } from "../paths/summary.ts";
 import { countAssertions } from "../reachability/index.ts";
-import { attributeProblems, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
+import { attributeFindings, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
 import type { MonitorReport } from "./monitor-report.ts";
 import { listSeeds } from "./shard.ts";
 
@@ -43,12 +43,12 @@ export function buildMonitorDiagnosis(
   const isCounted = (paths: Pick<PathGroup, "sources" | "destinations" | "transits">) =>
     isInScope(paths.transits) && !getTenantSelection(deployment)?.excludesPaths(paths);
 
-  let problems = [...health.problems, ...health.mutedProblems].sort(compareProblems);
+  let findings = [...health.findings, ...health.mutedFindings].sort(compareFindings);
   if (selector !== null)
-    problems = attributeProblems(whole.withOptionalIc(), problems)
+    findings = attributeFindings(whole.withOptionalIc(), findings)
       .filter(({ isTenantFault, transits }) => !isTenantFault || isInScope(transits))
       .filter(({ zone }) => deployment.zones.get(zone)?.kind !== "ignored")
-      .map(({ problem }) => problem);
+      .map(({ finding }) => finding);
   const lost = health.lostPaths.filter(isCounted);
   const skipped = [
     ...uniteSkippedChecks(deployment, health.skipped),
@@ -61,7 +61,7 @@ export function buildMonitorDiagnosis(
   const icImpact = describeIcOutage(deployment);
   const report = {
     // The counts are added afterwards, because `omitOtherTenants` would trace the paths to correct them.
-    ...omitOtherTenants(deployment, { problems, checks: CHECK_CODES, peers, skipped, paths: null }),
+    ...omitOtherTenants(deployment, { findings, checks: CHECK_CODES, peers, skipped, paths: null }),
     paths: groups.length === 0 && (health.hasUncountedPaths || !isComplete) ? null : countByVerdict(groups),
     ...(icImpact && { icImpact }),
     ...(lost.length > 0 && { losses: countByGrade(lost) }),

@@ -16,7 +16,7 @@ export function buildMonitorTopology(report: MonitorReport): Topology {
   const topology = assembleTopology(
     deployment,
     deriveStatus(deployment, diagnosis),
-    diagnosis.problems,
+    diagnosis.findings,
     groups,
   );
   const components = listComponentStates(deployment);
@@ -24,7 +24,7 @@ export function buildMonitorTopology(report: MonitorReport): Topology {
   return {
     ...topology,
     causes: topology.causes.map((cause) => {
-      const paths = cause.problem === undefined ? undefined : topology.problems[cause.problem]?.paths;
+      const paths = cause.finding === undefined ? undefined : topology.findings[cause.finding]?.paths;
       const parts = listSummarizedPaths(paths).flatMap((set) => lost.divide(set));
       const [since] = parts.flatMap(({ match }) => match?.since ?? []).sort();
       return since === undefined ? cause : { ...cause, since };

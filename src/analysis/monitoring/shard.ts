@@ -3,7 +3,7 @@
 import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "../doctor/index.ts";
-import { DOCTOR_CHECKS, ProblemTracker } from "../doctor/index.ts";
+import { DOCTOR_CHECKS, FindingConfirmer } from "../doctor/index.ts";
 import type { EvaluationInput } from "./evaluation-unit.ts";
 import { EvaluationUnit } from "./evaluation-unit.ts";
 import type { HealthSummary } from "./health-summary.ts";
@@ -43,14 +43,14 @@ export class Shard extends EvaluationUnit<ShardResult> {
   /** The seeds that the last evaluation reached. */
   members: DomainSeeds = { switches: [], routers: [] };
   readonly #checks: readonly DoctorCheck[];
-  readonly #tracker: ProblemTracker;
+  readonly #tracker: FindingConfirmer;
 
   /** @param timeout how long a change may be pending */
   constructor(seeds: DomainSeeds | null, timeout: number, checks = DOCTOR_CHECKS) {
     super();
     this.seeds = seeds;
     this.#checks = checks;
-    this.#tracker = new ProblemTracker(timeout, { withoutPaths: checks !== DOCTOR_CHECKS });
+    this.#tracker = new FindingConfirmer(timeout, { withoutPaths: checks !== DOCTOR_CHECKS });
   }
 
   protected override *analyze({ deployment, unscoped, inputs, now }: EvaluationInput): Steps<ShardResult> {

@@ -3,8 +3,8 @@
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import { listCauses } from "../doctor/causes.ts";
-import type { DoctorProblem } from "../doctor/index.ts";
-import { getProblemState } from "../doctor/index.ts";
+import type { DoctorFinding } from "../doctor/index.ts";
+import { getFindingState } from "../doctor/index.ts";
 import type { MonitorReport } from "./monitor-report.ts";
 
 /**
@@ -13,8 +13,8 @@ import type { MonitorReport } from "./monitor-report.ts";
  */
 export function listStateFaults({ deployment, health }: MonitorReport) {
   const owners = groupByKeys(health.owners, ({ id }) => [id]);
-  const problems = health.problems.filter((problem) => getProblemState(problem) !== "healthy");
-  const faults = listCauses(deployment.withOptionalIc(), problems).flatMap(({ cause, reporters }) => {
+  const findings = health.findings.filter((finding) => getFindingState(finding) !== "healthy");
+  const faults = listCauses(deployment.withOptionalIc(), findings).flatMap(({ cause, reporters }) => {
     const isComponent = reporters.filter(({ code }) => code === cause.code).every(isOfComponent);
     return reporters
       .flatMap(({ id }) => owners.get(id) ?? [])
@@ -22,7 +22,7 @@ export function listStateFaults({ deployment, health }: MonitorReport) {
         kind,
         az: kind === "zone" ? name : "",
         tenant: kind === "tenant" ? name : "",
-        state: getProblemState(cause),
+        state: getFindingState(cause),
         code: cause.code,
         check: cause.name,
         check_group: cause.group,
@@ -39,6 +39,6 @@ export function listStateFaults({ deployment, health }: MonitorReport) {
  * Checks whether a finding is about a component, such as a chassis or a database. Components fail one by one,
  * whereas one mistake often changes many ports or routes.
  */
-function isOfComponent({ rows }: DoctorProblem): boolean {
+function isOfComponent({ rows }: DoctorFinding): boolean {
   return rows.every(({ database, table }) => !isDomainTable(database, table));
 }

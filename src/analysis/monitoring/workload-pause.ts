@@ -27,7 +27,7 @@ export class WorkloadPause {
     // A new fault ends the pause. The deferred changes may clear it before its alert fires, and they decide
     // whether a late hypervisor has any VMs.
     const faults = JSON.stringify([
-      incremental.health.problems.flatMap(({ id, severity }) => (severity === "info" ? [] : id)),
+      incremental.health.findings.flatMap(({ id, severity }) => (severity === "note" ? [] : id)),
       liveness?.zones.flatMap(({ lateChassis = [] }) => lateChassis),
     ]);
     if (now < endsAt && faults === this.#faultsAtStart) return false;

@@ -22,8 +22,8 @@ import { listSelectedMembers } from "#deployment/scope/select-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { createCauseFinder } from "../doctor/causes.ts";
-import type { DoctorCheck, DoctorProblem } from "../doctor/index.ts";
-import { getProblemState } from "../doctor/index.ts";
+import type { DoctorCheck, DoctorFinding } from "../doctor/index.ts";
+import { getFindingState } from "../doctor/index.ts";
 import type { DoctorReport, InspectOptions } from "../doctor/run-checks.ts";
 import { runChecks } from "../doctor/run-checks.ts";
 import type { SkippedChecks } from "../doctor/skipped-checks.ts";
@@ -33,8 +33,8 @@ import { countByVerdict } from "../paths/summary.ts";
 import { analyzeReachability, countAssertions, evaluateAssertions } from "../reachability/index.ts";
 
 /** A finding, with the routing domains that its rows belong to. */
-export interface AttributedProblem {
-  readonly problem: DoctorProblem;
+export interface AttributedFinding {
+  readonly finding: DoctorFinding;
   readonly domains: readonly RoutingDomain[];
   /** The transit switches and routers that the finding counts against. */
   readonly transits: readonly string[];
@@ -52,26 +52,26 @@ export interface AttributedProblem {
  *
  * @param unscoped the state from which `deployment` was selected, which has the ports of the other tenants
  */
-export function attributeProblems(
+export function attributeFindings(
   deployment: DeploymentState,
-  problems: readonly DoctorProblem[],
+  findings: readonly DoctorFinding[],
   unscoped = deployment,
-): AttributedProblem[] {
-  if (problems.length === 0) return [];
+): AttributedFinding[] {
+  if (findings.length === 0) return [];
   const hasSeveralTenants = hasTenants(deployment);
-  const findCause = createCauseFinder(unscoped, problems);
-  return problems.map((problem) => {
-    const { root, outage } = findCause(problem);
-    const isOwnShared = isSharedFault(deployment, problem);
-    const isCauseShared = outage !== undefined || (root !== problem && isSharedFault(deployment, root));
-    const transits = listProblemTransits(deployment, problem);
+  const findCause = createCauseFinder(unscoped, findings);
+  return findings.map((finding) => {
+    const { root, outage } = findCause(finding);
+    const isOwnShared = isSharedFault(deployment, finding);
+    const isCauseShared = outage !== undefined || (root !== finding && isSharedFault(deployment, root));
+    const transits = listFindingTransits(deployment, finding);
     return {
-      problem,
-      domains: listProblemDomains(deployment, problem),
+      finding,
+      domains: listFindingDomains(deployment, finding),
       transits,
-      tenants: transits.flatMap((transit) => listProblemTenants(deployment, problem, transit)),
+      tenants: transits.flatMap((transit) => listFindingTenants(deployment, finding, transit)),
       isTenantFault: hasSeveralTenants && !isOwnShared && !isCauseShared,
-      zone: isCauseShared && !isOwnShared ? root.zone : problem.zone,
+      zone: isCauseShared && !isOwnShared ? root.zone : finding.zone,
     };
   });
 }
@@ -79,8 +79,8 @@ export function attributeProblems(
 const SHARED_FAULT_KINDS = ["behind", "gateway-not-working", "cut-off"] as const;
 
 /** Checks whether a controller, ovn-northd, a gateway or a whole zone is at fault, or a row that belongs to no routing domain. */
-function isSharedFault(deployment: DeploymentState, problem: DoctorProblem): boolean {
-  const { faults = [], causedBy = [], rows } = problem;
+function isSharedFault(deployment: DeploymentState, finding: DoctorFinding): boolean {
+  const { faults = [], causedBy = [], rows } = finding;
   return (
     [...faults, ...causedBy.slice(0, 1)].some((id) =>
       SHARED_FAULT_KINDS.some((kind) => isFaultOfKind(id, kind)),
@@ -91,15 +91,15 @@ function isSharedFault(deployment: DeploymentState, problem: DoctorProblem): boo
 }
 
 /**
- * Lists the transit switches and routers that a problem counts against.
+ * Lists the transit switches and routers that a finding counts against.
  *
  * - For a port on the wrong switch, this is only the switch that the port was meant for, because the tenant
  *   of its current switch still works.
- * - Otherwise, the list has those that the problem's paths and rows name.
+ * - Otherwise, the list has those that the finding's paths and rows name.
  * - A row of a router adds the router's own transit switches and routers, unless one of them is already
  *   named.
  */
-function listProblemTransits(deployment: DeploymentState, { zone, rows, paths }: DoctorProblem): string[] {
+function listFindingTransits(deployment: DeploymentState, { zone, rows, paths }: DoctorFinding): string[] {
   const view = deployment.loadedZones.get(zone)?.view;
   const intended = rows.flatMap(({ uuid }) => {
     const port = view?.nb.Logical_Router_Port.get(uuid);
@@ -119,9 +119,9 @@ function listProblemTransits(deployment: DeploymentState, { zone, rows, paths }:
 }
 
 /** Returns an empty list if no row belongs to a tenant of the switch, so that the finding concerns all tenants. */
-function listProblemTenants(
+function listFindingTenants(
   deployment: DeploymentState,
-  { rows }: DoctorProblem,
+  { rows }: DoctorFinding,
   transit: string,
 ): TagTenant[] {
   if (findTagTenants(deployment, transit) === null) return [];
@@ -173,12 +173,12 @@ export function omitOtherTenants(
     const own = tenants.filter((tenant) => tenant.transit === transit);
     return own.length === 0 || own.some((tenant) => !selection?.excludesTenant(tenant));
   };
-  const isShown = ({ isTenantFault, transits, tenants }: AttributedProblem) =>
+  const isShown = ({ isTenantFault, transits, tenants }: AttributedFinding) =>
     !isTenantFault ||
     transits.length === 0 ||
     transits.some((name) => isSelected(name) && isOfSelectedTag(name, tenants));
-  const attributed = attributeProblems(deployment, report.problems);
-  const problems = attributed.filter(isShown).map(({ problem }) => problem);
+  const attributed = attributeFindings(deployment, report.findings);
+  const findings = attributed.filter(isShown).map(({ finding }) => finding);
   const gaps = attributed
     .filter((finding) => !isShown(finding))
     .flatMap((finding) => listUnknownTagGaps(deployment, finding));
@@ -194,7 +194,7 @@ export function omitOtherTenants(
     ...report,
     ...(selection && report.paths && { paths: countByVerdict(listSelectedPaths(deployment)) }),
     ...(own && { assertions: countAssertions(own) }),
-    problems,
+    findings,
     skipped: [...report.skipped, ...selectDistinct(gaps, ({ reason }) => reason)].filter(
       ({ transit, tag }) =>
         transit === undefined ||
@@ -210,10 +210,10 @@ export function omitOtherTenants(
  */
 function listUnknownTagGaps(
   deployment: DeploymentState,
-  { problem, tenants }: AttributedProblem,
+  { finding, tenants }: AttributedFinding,
 ): SkippedChecks[] {
-  if (getProblemState(problem) === "healthy") return [];
-  const { zone, code, rows } = problem;
+  if (getFindingState(finding) === "healthy") return [];
+  const { zone, code, rows } = finding;
   const ports = rows.flatMap((row) => listRowTenantPorts(deployment, row));
   return tenants.flatMap(({ transit, tag }) => {
     if (tag !== null || ports.some((port) => port.transit === transit && port.routerPort)) return [];
@@ -242,10 +242,10 @@ export function listSelectedPaths(deployment: DeploymentState): readonly PathGro
 }
 
 /**
- * Lists the routing domains of a problem's rows. If some of them have a transit datapath, the others are
+ * Lists the routing domains of a finding's rows. If some of them have a transit datapath, the others are
  * omitted.
  */
-function listProblemDomains(deployment: DeploymentState, { rows }: DoctorProblem): RoutingDomain[] {
+function listFindingDomains(deployment: DeploymentState, { rows }: DoctorFinding): RoutingDomain[] {
   const domains = [...new Set(rows.flatMap((row) => listRowDomains(deployment, row)))];
   return domains.some(hasTransit) ? domains.filter(hasTransit) : domains;
 }

@@ -21,14 +21,14 @@ export function toDiagnosis(
   report: DoctorReport,
   unavailable: readonly UnavailableDatabase[],
 ): DeploymentDiagnosis {
-  const highest = SEVERITIES.findLast((level) => report.problems.some(({ severity }) => severity === level));
+  const highest = SEVERITIES.findLast((level) => report.findings.some(({ severity }) => severity === level));
   return { severity: highest ?? null, ...report, unavailable };
 }
 
 /**
  * Runs all checks of `ovn-icctl doctor`. Findings with one cause are combined, and none is muted.
  *
- * @example for (const { code, zone, text } of diagnoseDeployment(deployment).problems) console.log(code, zone, text);
+ * @example for (const { code, zone, text } of diagnoseDeployment(deployment).findings) console.log(code, zone, text);
  */
 export function diagnoseDeployment(
   deployment: DeploymentState,
@@ -36,6 +36,6 @@ export function diagnoseDeployment(
 ): DeploymentDiagnosis {
   requireArguments(arguments, { deployment: DEPLOYMENT, options: BASELINE_OPTIONS });
   const report = checkSelectedTenants(deployment, DOCTOR_CHECKS, options);
-  const problems = groupByCause(deployment, report.problems);
-  return toDiagnosis({ ...report, problems }, listUnavailableDatabases(deployment));
+  const findings = groupByCause(deployment, report.findings);
+  return toDiagnosis({ ...report, findings }, listUnavailableDatabases(deployment));
 }

@@ -85,7 +85,7 @@ export function listRepairSteps(status: DeploymentStatus, maxSteps = MAX_LISTED)
     .filter(hasStep);
   const limit = Math.min(MAX_LISTED, Math.max(maxSteps, new Set(fixable.map(getCheckKey)).size));
   const kept = new Set(putDistinctFirst(fixable, getCheckKey).slice(0, limit));
-  return fixable.filter((problem) => kept.has(problem)).map(toStep);
+  return fixable.filter((finding) => kept.has(finding)).map(toStep);
 }
 
 type NamedHealth = Health & { readonly zone: string };

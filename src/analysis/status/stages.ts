@@ -1,4 +1,4 @@
-/** Assigns each `doctor` check to a `status` stage, and describes the stages that have no problems. */
+/** Assigns each `doctor` check to a `status` stage, and describes the stages that have no findings. */
 
 import { isOffline } from "#core/connection/component-liveness";
 import { findRoutersByStaticRoute, isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
@@ -28,7 +28,7 @@ export function getZoneMode(deployment: DeploymentState, zone: ZoneState): ZoneM
   return ic.icSbIndexes.portByZone.has(row._uuid) ? "active" : "unattached";
 }
 
-/** Describes a stage in which all checks ran and found no problem. */
+/** Describes a stage in which all checks ran and reported nothing. */
 export function describeStage(deployment: DeploymentState, zone: ZoneState, stage: StatusStage): string {
   const { gatewayByZone, portByZone, routeByZone } = deployment.ic.icSbIndexes;
   const uuid = zone.row?._uuid ?? "";

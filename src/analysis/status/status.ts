@@ -33,7 +33,7 @@ import {
 import type {
   BaselineOptions,
   Degradation,
-  DoctorProblem,
+  DoctorFinding,
   DoctorReport,
   Occurrences,
   PeerContact,
@@ -43,7 +43,7 @@ import {
   buildPeerContact,
   DOCTOR_CHECKS,
   getCheck,
-  getProblemState,
+  getFindingState,
   groupByCause,
   listFixesWithTrace,
 } from "../doctor/index.ts";
@@ -51,8 +51,8 @@ import { BASELINE_OPTIONS } from "../doctor/run-checks.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
 import type { LossCounts, PathCounts } from "../paths/summary.ts";
 import type { AssertionCounts } from "../reachability/index.ts";
-import type { AttributedProblem } from "./attribution.ts";
-import { attributeProblems, checkSelectedTenants, selectTransitStatuses } from "./attribution.ts";
+import type { AttributedFinding } from "./attribution.ts";
+import { attributeFindings, checkSelectedTenants, selectTransitStatuses } from "./attribution.ts";
 import type { ZoneMode } from "./stages.ts";
 import { describeStage, getZoneMode, STATUS_STAGES } from "./stages.ts";
 import type { ZoneVersions } from "./versions.ts";
@@ -62,7 +62,7 @@ import { detectVersions } from "./versions.ts";
  * - `failed`: traffic that is configured to flow is lost, or changes cannot propagate.
  * - `unknown`: no failure was found, but some checks could not run, or no path of a routing domain can be evaluated.
  * - `degraded`: see `Degradation`.
- * - `healthy`: none of these. `doctor` may still have advice.
+ * - `healthy`: none of these. `doctor` may still report warnings and notes.
  * - `peer`: the zone is not configured, or only such zones use the tenant, and IC-SB shows no fault.
  */
 export type HealthState = "healthy" | "degraded" | "failed" | "unknown" | "peer";
@@ -72,17 +72,17 @@ export interface Health {
   readonly state: HealthState;
   /** Set if the state is `degraded`. */
   readonly reason?: Degradation;
-  /** Describes the first problem, or summarizes the configuration if there is no problem. */
+  /** Describes the first finding, or summarizes the configuration if there is no finding. */
   readonly text: string;
-  /** The code of the `doctor` check that found the problem. */
+  /** The code of the `doctor` check that reported the finding. */
   readonly code?: string;
-  /** The commands that fix the problem. */
+  /** The commands that fix the finding. */
   readonly fix?: readonly Fix[];
-  /** Present if the problem stands for several findings with one cause. */
+  /** Present if the finding combines several findings with one cause. */
   readonly occurrences?: Occurrences;
   /** The next step if a peer must act. */
   readonly contact?: PeerContact;
-  /** See `DoctorProblem.since`. */
+  /** See `DoctorFinding.since`. */
   readonly since?: string | null;
 }
 
@@ -95,7 +95,7 @@ export interface StageResult extends Health {
 export interface ZoneStatus extends Health {
   readonly zone: string;
   readonly mode: ZoneMode;
-  /** Set if the zone is healthy, but a problem of another zone or of the IC databases breaks its paths. */
+  /** Set if the zone is healthy, but a fault in another zone or in the IC databases breaks its paths. */
   readonly isAffected?: true;
   /** Set if the zone is a peer whose controller did not respond to `--probe`, and is not known to have failed. */
   readonly isSilent?: true;
@@ -124,7 +124,7 @@ export interface TenantStatus extends Health {
   readonly cause: "tenant" | "zone" | null;
 }
 
-/** The problems that belong to no zone, and a summary of the IC databases. */
+/** The findings that belong to no zone, and a summary of the IC databases. */
 export interface IcStatus extends Health {
   readonly transitSwitches: number;
   readonly transitRouters: number;
@@ -220,24 +220,24 @@ export function selectShownStatus(
 export function deriveStatus(
   deployment: DeploymentState,
   {
-    problems,
+    findings,
     skipped,
     paths,
     losses,
     assertions,
-  }: Pick<DoctorReport, "problems" | "skipped" | "paths" | "losses" | "assertions">,
+  }: Pick<DoctorReport, "findings" | "skipped" | "paths" | "losses" | "assertions">,
   unscoped = deployment,
 ): DeploymentStatus {
   const { icNb, icSb } = deployment.ic;
-  const faults = problems.filter((problem) => getProblemState(problem) !== "healthy");
-  const attributed = attributeProblems(deployment.withOptionalIc(), faults, unscoped.withOptionalIc());
-  const breaking = groupByKeys(attributed, ({ problem, isTenantFault }) =>
-    isTenantFault ? [] : (problem.paths?.zones ?? []),
+  const faults = findings.filter((finding) => getFindingState(finding) !== "healthy");
+  const attributed = attributeFindings(deployment.withOptionalIc(), faults, unscoped.withOptionalIc());
+  const breaking = groupByKeys(attributed, ({ finding, isTenantFault }) =>
+    isTenantFault ? [] : (finding.paths?.zones ?? []),
   );
   const byZone = groupByKeys(attributed, ({ zone, isTenantFault }) =>
     isTenantFault ? [] : [zone !== null && deployment.zones.has(zone) ? zone : null],
   );
-  const getFindings = (zone: string | null) => (byZone.get(zone) ?? []).map(({ problem }) => problem);
+  const getFindings = (zone: string | null) => (byZone.get(zone) ?? []).map(({ finding }) => finding);
   const unavailable = listUnavailableDatabases(deployment);
   const selection = getTenantSelection(deployment);
   const counts = {
@@ -336,7 +336,7 @@ export interface FaultOwner {
 /** @internal Returns the owner of a finding. A tenant with several transit switches is named by the first one. */
 export function getFaultOwner(
   { zones }: DeploymentState,
-  { problem: { id }, isTenantFault, zone, tenants, transits, domains }: AttributedProblem,
+  { finding: { id }, isTenantFault, zone, tenants, transits, domains }: AttributedFinding,
 ): FaultOwner {
   if (!isTenantFault)
     return zone !== null && zones.has(zone) ? { id, kind: "zone", name: zone } : { id, kind: "ic", name: "" };
@@ -354,15 +354,15 @@ export function getFaultOwner(
  */
 function listUndecidedOutages(
   { scope }: DeploymentState,
-  attributed: readonly AttributedProblem[],
+  attributed: readonly AttributedFinding[],
 ): DoctorReport["skipped"] {
   if (scope === null) return [];
   const reason = "a port has no working gateway, and the ports of the other routing domains were not read";
   const isOfGateway = (id: FaultId) =>
     isFaultOfKind(id, "gateway-not-bound") || isFaultOfKind(id, "gateway-not-interconn");
   return attributed
-    .filter(({ isTenantFault, problem }) => isTenantFault && problem.causedBy?.some(isOfGateway))
-    .map(({ zone, problem }) => ({ zone, reason, failed: false, checks: [problem.code] }));
+    .filter(({ isTenantFault, finding }) => isTenantFault && finding.causedBy?.some(isOfGateway))
+    .map(({ zone, finding }) => ({ zone, reason, failed: false, checks: [finding.code] }));
 }
 
 /**
@@ -381,7 +381,7 @@ const MODE_TEXTS: Readonly<Record<ZoneMode, string | null>> = {
 function deriveZoneStatus(
   deployment: DeploymentState,
   zone: ZoneState,
-  findings: readonly DoctorProblem[],
+  findings: readonly DoctorFinding[],
   skipped: DoctorReport["skipped"],
 ): ZoneStatus {
   const gaps = skipped.filter((gap) => gap.zone === zone.name || (gap.zone === null && gap.failed));
@@ -492,7 +492,7 @@ function listTenants(domain: RoutingDomain): Pick<TenantStatus, "kind" | "name">
 
 function deriveTenantHealth(
   deployment: DeploymentState,
-  findings: readonly AttributedProblem[],
+  findings: readonly AttributedFinding[],
   gaps: DoctorReport["skipped"],
   { zones, ic, used }: SharedStatus,
 ): Omit<TenantStatus, "kind" | "name"> {
@@ -509,17 +509,17 @@ function deriveTenantHealth(
   const own = findWorst([
     ...assessCauses(
       deployment,
-      findings.filter(({ isTenantFault }) => isTenantFault).map(({ problem }) => problem),
+      findings.filter(({ isTenantFault }) => isTenantFault).map(({ finding }) => finding),
     ),
     ...ownGaps.map(({ reason }) => unknown(reason)),
   ]);
   const inherited = findWorst([
-    ...findings.filter(({ isTenantFault }) => !isTenantFault).map(({ problem }) => toHealth(problem)),
+    ...findings.filter(({ isTenantFault }) => !isTenantFault).map(({ finding }) => toHealth(finding)),
     ...doubts.map(unknown),
   ]);
   let health: Omit<TenantStatus, "kind" | "name"> = {
     state: "healthy",
-    text: "no problems found",
+    text: "no errors or warnings",
     cause: null,
   };
   const isOfPeer = (name: string) => zones.some(({ zone, mode }) => zone === name && mode === "peer");
@@ -539,7 +539,7 @@ function findWorst(results: readonly Health[]): Health | undefined {
   const [worst] = HEALTH_STATES.flatMap((state) => results.find((result) => result.state === state) ?? []);
   const others = results.filter((result) => result !== worst && result.code !== undefined).length;
   if (worst === undefined || others === 0) return worst;
-  return { ...worst, text: `${worst.text} (and ${formatCountedNoun(others, "more problem")})` };
+  return { ...worst, text: `${worst.text} (and ${formatCountedNoun(others, "more finding")})` };
 }
 
 /** `HEALTH_STATES` with `affected`, worst first. */
@@ -553,26 +553,26 @@ export function getShownState({
   return state === "healthy" && isAffected ? "affected" : state;
 }
 
-function markIfAffected(status: ZoneStatus, faults: readonly AttributedProblem[]): ZoneStatus {
+function markIfAffected(status: ZoneStatus, faults: readonly AttributedFinding[]): ZoneStatus {
   if (status.state !== "healthy" || faults.length === 0) return status;
   const owners = new Set(faults.map(({ zone }) => zone ?? "the IC databases"));
   const names = [...owners].sort(compareNatural).join(", ");
-  return { ...status, isAffected: true, text: `paths are broken by a problem in ${names}` };
+  return { ...status, isAffected: true, text: `paths are broken by a fault in ${names}` };
 }
 
-function assessCauses(deployment: DeploymentState, problems: readonly DoctorProblem[]): Health[] {
-  return groupByCause(deployment, problems).map(toHealth);
+function assessCauses(deployment: DeploymentState, findings: readonly DoctorFinding[]): Health[] {
+  return groupByCause(deployment, findings).map(toHealth);
 }
 
-function toHealth(problem: DoctorProblem): Health {
-  const { degrades: reason, text, code, fix, occurrences, contact, since } = problem;
+function toHealth(finding: DoctorFinding): Health {
+  const { degrades: reason, text, code, fix, occurrences, contact, since } = finding;
   return {
-    state: getProblemState(problem),
+    state: getFindingState(finding),
     ...(reason && { reason }),
     text,
     code,
     // A warning gets no command that changes forwarding, so the operator continues with `trace`.
-    fix: problem.severity === "warning" ? listFixesWithTrace(problem) : fix,
+    fix: finding.severity === "warning" ? listFixesWithTrace(finding) : fix,
     ...(occurrences && { occurrences }),
     ...(contact && { contact }),
     ...(since !== undefined && { since }),

@@ -11,7 +11,7 @@ import {
   iterateDumps,
   listUnavailableDatabases,
 } from "#deployment/state/deployment-state";
-import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
+import type { DoctorFinding, DoctorReport } from "../doctor/index.ts";
 import { groupByCause } from "../doctor/index.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
@@ -21,6 +21,7 @@ import { deriveStatus, getShownState, HEALTH_STATES, selectShownStatus } from ".
 import { listTenantFaults, summarizeStatus } from "../status/verdict.ts";
 import { listCauses, listViolatedAssertions } from "./causes.ts";
 import { buildDestinations } from "./destinations.ts";
+import { FindingIndex } from "./finding-index.ts";
 import { orderMatrix } from "./matrix-order.ts";
 import type {
   Topology,
@@ -30,7 +31,6 @@ import type {
   TransitDatapath,
   TransitRoute,
 } from "./model.ts";
-import { ProblemIndex } from "./problem-index.ts";
 import { buildTransitRoutes } from "./routes.ts";
 import { buildTenants } from "./tenants.ts";
 import { buildTransits } from "./transits.ts";
@@ -41,29 +41,29 @@ export function buildTopology(deployment: DeploymentState, report: DoctorReport)
   const shown = isNarrowed ? omitOtherTenants(deployment, report) : report;
   const status = deriveStatus(deployment, shown);
   const transits = isNarrowed ? selectTransitStatuses(deployment, status.transits) : status.transits;
-  return assembleTopology(deployment, { ...status, transits }, shown.problems, listSelectedPaths(deployment));
+  return assembleTopology(deployment, { ...status, transits }, shown.findings, listSelectedPaths(deployment));
 }
 
 /** @internal Builds a topology from the results of an analysis. It decides no state, severity or path verdict. */
 export function assembleTopology(
   deployment: DeploymentState,
   status: DeploymentStatus,
-  findings: readonly DoctorProblem[],
+  ungrouped: readonly DoctorFinding[],
   paths: readonly PathGroup[],
 ): Topology {
-  const problems = groupByCause(deployment, findings);
-  const problemIndex = new ProblemIndex(problems);
+  const findings = groupByCause(deployment, ungrouped);
+  const findingIndex = new FindingIndex(findings);
   const faults = new Map(
     listTenantFaults(status).map(({ kind, name, state, text }) => [`${kind} ${name}`, { state, text }]),
   );
-  const transits = buildTransits(deployment, problemIndex).map((transit) => {
+  const transits = buildTransits(deployment, findingIndex).map((transit) => {
     const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
     return fault === undefined ? transit : { ...transit, fault };
   });
   const judged = { ...status, zones: selectShownStatus(deployment, status).zones };
-  const causes = listCauses(judged, problems, paths);
+  const causes = listCauses(judged, findings, paths);
   const zones = status.zones.map((zone) => ({
-    ...buildZone(deployment, zone, problemIndex),
+    ...buildZone(deployment, zone, findingIndex),
     ...summarizeZone(status, zone, transits, causes),
   }));
   const { routes, ruleChains } = buildTransitRoutes(deployment, transits);
@@ -72,7 +72,7 @@ export function assembleTopology(
     timestamp: timestamps.at(-1) ?? null,
     verdict: summarizeStatus(judged),
     causes,
-    violatedAssertions: listViolatedAssertions(findings),
+    violatedAssertions: listViolatedAssertions(ungrouped),
     ...(status.ic.impact && { impact: status.ic.impact }),
     nextSteps: listNextSteps(judged),
     ...arrangeTopology(zones, transits),
@@ -80,7 +80,7 @@ export function assembleTopology(
     ruleChains,
     routes: routes.toSorted(byPrefix),
     destinations: buildDestinations(paths),
-    problems,
+    findings,
     unavailable: listUnavailableDatabases(deployment),
   };
 }
@@ -111,7 +111,7 @@ function summarizeZone(
 function buildZone(
   deployment: DeploymentState,
   { zone: name, steps, ...health }: ZoneStatus,
-  problemIndex: ProblemIndex,
+  findingIndex: FindingIndex,
 ): Omit<TopologyZone, "verdict" | "nextSteps"> {
   const { icSb, icSbIndexes } = deployment.ic;
   const zone = deployment.zones.get(name);
@@ -136,7 +136,7 @@ function buildZone(
     steps,
     components: zone === undefined ? [] : listZoneComponents(zone),
     gateways: gateways.sort((left, right) => byName(left, right)),
-    problems: problemIndex.forZone(name, row?._uuid, ...rows.map(({ _uuid }) => _uuid)),
+    findings: findingIndex.forZone(name, row?._uuid, ...rows.map(({ _uuid }) => _uuid)),
   };
 }
 

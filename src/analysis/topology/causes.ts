@@ -1,7 +1,7 @@
 import { groupByKeys } from "#core/util/group-by";
 import { describeUnreachable } from "#deployment/state/database-dump";
-import type { DoctorProblem } from "../doctor/index.ts";
-import { getAssertionKind, getCheck, getProblemState } from "../doctor/index.ts";
+import type { DoctorFinding } from "../doctor/index.ts";
+import { getAssertionKind, getCheck, getFindingState } from "../doctor/index.ts";
 import { describeCause } from "../paths/descriptions.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
@@ -10,24 +10,24 @@ import { HEALTH_STATES, listUnavailableIc } from "../status/status.ts";
 import { listTenantFaults, listVerdictSubjects } from "../status/verdict.ts";
 import type { TopologyCause, ViolatedAssertion } from "./model.ts";
 
-const isViolation = ({ code }: DoctorProblem) => getAssertionKind(getCheck(code)) !== undefined;
+const isViolation = ({ code }: DoctorFinding) => getAssertionKind(getCheck(code)) !== undefined;
 
 /**
  * Lists the reasons for the states that are not healthy, worst first.
  *
- * @param problems the findings from which `status` was derived, after `groupByCause`
+ * @param findings the findings from which `status` was derived, after `groupByCause`
  */
 export function listCauses(
   status: DeploymentStatus,
-  problems: readonly DoctorProblem[],
+  findings: readonly DoctorFinding[],
   paths: readonly PathGroup[],
 ): TopologyCause[] {
-  const faults = problems.flatMap((problem, index): TopologyCause[] => {
-    const { zone, text, paths } = problem;
-    const state = getProblemState(problem);
-    if (state === "healthy" || isViolation(problem)) return [];
+  const faults = findings.flatMap((finding, index): TopologyCause[] => {
+    const { zone, text, paths } = finding;
+    const state = getFindingState(finding);
+    if (state === "healthy" || isViolation(finding)) return [];
     const zones = zone === null ? [] : [zone];
-    return [{ state, text, zones, affectedZones: paths?.zones ?? [], problem: index }];
+    return [{ state, text, zones, affectedZones: paths?.zones ?? [], finding: index }];
   });
   const unchecked = [...status.zones, ...listTenantFaults(status)].filter(
     ({ state, code }) => state === "unknown" && code === undefined,
@@ -44,7 +44,7 @@ export function listCauses(
   // The text of a tenant is that of a single finding, which `groupByCause` may have combined with others.
   const findCause = ({ state, text, code }: Health) =>
     sorted.find((cause) => text.startsWith(cause.text)) ??
-    sorted.find(({ problem }) => problem !== undefined && problems[problem]?.code === code) ??
+    sorted.find(({ finding }) => finding !== undefined && findings[finding]?.code === code) ??
     sorted.find((cause) => cause.state === state);
   const named = new Set([
     ...listVerdictSubjects(status).map(findCause),
@@ -71,6 +71,6 @@ function listPathCauses(causes: readonly TopologyCause[], paths: readonly PathGr
 }
 
 /** @param findings the findings before `groupByCause`, which combines the violations that have one cause */
-export function listViolatedAssertions(findings: readonly DoctorProblem[]): ViolatedAssertion[] {
+export function listViolatedAssertions(findings: readonly DoctorFinding[]): ViolatedAssertion[] {
   return findings.filter(isViolation).map(({ rows, text }) => ({ transitSwitch: rows[0]?.name ?? "", text }));
 }

@@ -1,7 +1,7 @@
 /** The interconnection topology as self-contained JSON data, which can be rendered without a database. */
 
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
-import type { DoctorProblem } from "../doctor/index.ts";
+import type { DoctorFinding } from "../doctor/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
 import type { PathNetwork, PathVerdict } from "../paths/paths.ts";
 import type { NextStep } from "../status/next-steps.ts";
@@ -10,8 +10,8 @@ import type { DeploymentVerdict } from "../status/verdict.ts";
 
 /** The members that all elements of a `Topology` have. */
 export interface TopologyElement {
-  /** Indexes into `Topology.problems`. */
-  readonly problems: readonly number[];
+  /** Indexes into `Topology.findings`. */
+  readonly findings: readonly number[];
 }
 
 /** An interconnection gateway of a zone. */
@@ -169,8 +169,8 @@ export interface TopologyCause {
   readonly zones: readonly string[];
   /** The zones at the ends of the paths that the cause breaks. */
   readonly affectedZones: readonly string[];
-  /** Index into `Topology.problems`. Absent if no finding reports the cause. */
-  readonly problem?: number;
+  /** Index into `Topology.findings`. Absent if no finding reports the cause. */
+  readonly finding?: number;
   /** Set for the first cause of each fault that the verdict names. */
   readonly isMain?: true;
   /** When `monitor` first saw the loss of the paths, in ISO 8601 format. Absent unless it has seen them working. */
@@ -193,7 +193,7 @@ export interface Topology {
   readonly verdict: DeploymentVerdict;
   /** The reasons for the verdict, worst first, except for violated assertions. */
   readonly causes: readonly TopologyCause[];
-  /** Lists each violation, whereas `problems` combines those that have one cause. */
+  /** Lists each violation, whereas `findings` combines those that have one cause. */
   readonly violatedAssertions: readonly ViolatedAssertion[];
   /** The effect on traffic, as a sentence. Set if an IC database is unreachable or not working. */
   readonly impact?: string;
@@ -207,12 +207,12 @@ export interface Topology {
   readonly ruleChains: readonly RuleChain[];
   /** The result of `analyzeReachability`. */
   readonly destinations: readonly TopologyDestination[];
-  readonly problems: readonly DoctorProblem[];
+  readonly findings: readonly DoctorFinding[];
   /** The databases that are missing from the topology. */
   readonly unavailable: readonly { readonly zone: string | null; readonly reason: string }[];
 }
 
-export type { DoctorProblem, HealthState, NextStep, PathVerdict, RouteState, RuleResult, StageResult };
+export type { DoctorFinding, HealthState, NextStep, PathVerdict, RouteState, RuleResult, StageResult };
 
 /** An entry of the event log. */
 export interface ActivityEntry {

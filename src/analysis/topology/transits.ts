@@ -8,21 +8,21 @@ import { resolveRegisteredPort } from "#deployment/ports/resolved-ports";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView } from "#deployment/state/deployment-state";
+import type { FindingIndex } from "./finding-index.ts";
 import type { PortGateway, TopologyPort, TransitDatapath } from "./model.ts";
-import type { ProblemIndex } from "./problem-index.ts";
 
 /**
  * Builds the transit switches, the transit routers and their ports. Objects that exist only in IC-SB are
  * included.
  */
-export function buildTransits(deployment: DeploymentState, problemIndex: ProblemIndex): TransitDatapath[] {
+export function buildTransits(deployment: DeploymentState, findingIndex: FindingIndex): TransitDatapath[] {
   const { icNb, icSb, icNbIndexes, icSbIndexes } = deployment.ic;
   const ports = new Map<string, TopologyPort[]>();
   for (const binding of icSb.Port_Binding) {
     const resolved = resolveRegisteredPort(deployment, binding);
     if (getTenantSelection(deployment)?.excludesPort(resolved.zone?.name ?? null, resolved.name)) continue;
     const key = transitKey(resolved.kind === "Transit_Router_Port" ? "router" : "switch", resolved.transit);
-    getOrCreate(ports, key, () => []).push(buildPort(resolved, binding, problemIndex));
+    getOrCreate(ports, key, () => []).push(buildPort(resolved, binding, findingIndex));
   }
   const views = [...deployment.loadedZones.values()].map(({ view }) => view);
   const make = (kind: TransitDatapath["kind"], name: string): TransitDatapath => {
@@ -39,7 +39,7 @@ export function buildTransits(deployment: DeploymentState, problemIndex: Problem
       name,
       key: datapath === undefined ? null : Number(datapath.tunnel_key),
       ports: ports.get(transitKey(kind, name)) ?? [],
-      problems: problemIndex.forRows(row?._uuid, datapath?._uuid, ...own),
+      findings: findingIndex.forRows(row?._uuid, datapath?._uuid, ...own),
     };
   };
   const keys = new Set([
@@ -73,7 +73,7 @@ function findLocalDatapathUuids(
 function buildPort(
   port: ResolvedTransitPort,
   binding: PortBinding,
-  problemIndex: ProblemIndex,
+  findingIndex: FindingIndex,
 ): TopologyPort {
   const { name, zone, mac, addresses, published, active } = port;
   const view = findView(zone);
@@ -102,7 +102,7 @@ function buildPort(
       view === undefined
         ? null
         : others.map(({ chassis }) => describe(chassis, view.icSbIndexes.gatewayByName.has(chassis))),
-    problems: problemIndex.forRows(
+    findings: findingIndex.forRows(
       binding._uuid,
       port.declaration?._uuid,
       view?.nbIndexes.switchPortByName.get(name)?._uuid,

@@ -26,7 +26,7 @@ export const EXIT_STATUS = {
 export const EXIT_STATUS_HELP: readonly (readonly [status: string, meaning: string])[] = [
   ["0", "Success"],
   ["1", "Error, or an incomplete result because a database could not be read"],
-  ["2", "Problems, differences or unapplied changes were found"],
+  ["2", "Findings, differences or unapplied changes were reported"],
   ["3", "Another controller is active for the zone (sync)"],
   ["4", "Timed out waiting for the result"],
   ["5", "The awaited condition cannot be met (wait, attach --wait)"],
@@ -37,9 +37,12 @@ export const EXIT_STATUS_HELP: readonly (readonly [status: string, meaning: stri
 export type FailOnSeverity = Severity | "never";
 
 export function failOnOption(): Option {
-  return new Option("--fail-on <SEVERITY>", "Exit 2 on findings of this severity or higher")
+  const option = new Option("--fail-on <SEVERITY>", "Exit 2 on findings of this severity or higher")
     .choices([...SEVERITIES, "never"])
     .default("error");
+  const parseChoice = option.parseArg;
+  // `info` is the name of a note in Prometheus and in most linters.
+  return option.argParser((text, previous) => parseChoice?.(text === "info" ? "note" : text, previous));
 }
 
 /** Returns the exit status for findings with these severities. A known failure outranks an incomplete result. */

@@ -1,5 +1,5 @@
 /** Severities in ascending order, from informational to traffic loss. */
-export const SEVERITIES = ["info", "warning", "error"] as const;
+export const SEVERITIES = ["note", "warning", "error"] as const;
 
 /** The severity of a problem. */
 export type Severity = (typeof SEVERITIES)[number];

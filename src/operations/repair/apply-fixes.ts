@@ -1,6 +1,6 @@
 // Applies the automatic fixes of the doctor checks through the change pipeline.
 
-import type { DoctorCheck, DoctorProblem, Mute } from "#analysis/doctor/index";
+import type { DoctorCheck, DoctorFinding, Mute } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { omitOtherTenants } from "#analysis/status/attribution";
@@ -28,13 +28,13 @@ export interface RepairSpec {
 /** The options of `applyFixes`. */
 export interface RepairOptions extends ChangeOptions {
   /** Called before each plan is made, with the findings that the plan fixes. */
-  readonly onFindings?: ((findings: readonly DoctorProblem[]) => void) | undefined;
+  readonly onFindings?: ((findings: readonly DoctorFinding[]) => void) | undefined;
 }
 
 /** The outcome of `applyFixes`. */
 export interface RepairResult extends ChangeResult {
   /** The findings whose fixes failed validation. The warnings of the plan have the reasons. */
-  readonly skipped: readonly DoctorProblem[];
+  readonly skipped: readonly DoctorFinding[];
 }
 
 /**
@@ -52,7 +52,7 @@ export async function applyFixes(
   // The server checks need database schemas and probe results, which a session does not read. None of them has
   // an automatic fix, and neither has a broken path.
   const rowChecks = checks.filter((check) => check.group !== "servers");
-  let skipped: readonly DoctorProblem[] = [];
+  let skipped: readonly DoctorFinding[] = [];
   const buildRequest = async (): Promise<ChangeRequest> => {
     await session.refresh({ routers: domains?.routers });
     const deployment = domains === null ? session.deployment() : selectDomains(session.deployment(), domains);
@@ -62,9 +62,9 @@ export async function applyFixes(
       mutes,
       new Date(),
     );
-    const fixable = diagnosis.problems.filter(({ fix }) => listFixEdits(fix).length > 0);
+    const fixable = diagnosis.findings.filter(({ fix }) => listFixEdits(fix).length > 0);
     const refusals = await findRefusals(session, fixable, options);
-    const accepted = fixable.filter((problem) => !refusals.has(problem));
+    const accepted = fixable.filter((finding) => !refusals.has(finding));
     skipped = [...refusals.keys()];
     options.onFindings?.(accepted);
     return {
@@ -77,17 +77,17 @@ export async function applyFixes(
   return { ...result, skipped };
 }
 
-function listEdits(problems: readonly DoctorProblem[]): DatabaseEdit[] {
-  return problems.flatMap(({ fix }) => listFixEdits(fix));
+function listEdits(findings: readonly DoctorFinding[]): DatabaseEdit[] {
+  return findings.flatMap(({ fix }) => listFixEdits(fix));
 }
 
 /**
- * Returns the problems whose fixes would be refused by the change pipeline. Each entry includes the reason
+ * Returns the findings whose fixes would be refused by the change pipeline. Each entry includes the reason
  * for the refusal.
  */
 async function findRefusals(
   session: ChangeSession,
-  problems: readonly DoctorProblem[],
+  findings: readonly DoctorFinding[],
   { force, allow = [] }: RepairOptions,
 ) {
   const validate = async (edits: DatabaseEdit[]): Promise<readonly Problem[]> => {
@@ -102,25 +102,25 @@ async function findRefusals(
       return [{ zone: null, text: error.message, hints: error.hints }];
     }
   };
-  const refusals = new Map<DoctorProblem, readonly Problem[]>();
+  const refusals = new Map<DoctorFinding, readonly Problem[]>();
   // Each validation simulates all zones. Therefore, validate the fixes one by one only if the combined fixes
   // fail validation.
-  if ((await validate(listEdits(problems))).length === 0) return refusals;
-  for (const problem of problems) {
-    const reasons = await validate(listEdits([problem]));
-    if (reasons.length > 0) refusals.set(problem, reasons);
+  if ((await validate(listEdits(findings))).length === 0) return refusals;
+  for (const finding of findings) {
+    const reasons = await validate(listEdits([finding]));
+    if (reasons.length > 0) refusals.set(finding, reasons);
   }
   return refusals;
 }
 
-function describeRefusal([problem, reasons]: [DoctorProblem, readonly Problem[]]): Problem[] {
+function describeRefusal([finding, reasons]: [DoctorFinding, readonly Problem[]]): Problem[] {
   return reasons.map((reason) => {
-    const location = reason.zone === null || reason.zone === problem.zone ? "" : `in ${reason.zone}, `;
-    const text = `not fixing ${problem.code} (${problem.text}): ${location}${reason.text}`;
+    const location = reason.zone === null || reason.zone === finding.zone ? "" : `in ${reason.zone}, `;
+    const text = `not fixing ${finding.code} (${finding.text}): ${location}${reason.text}`;
     const override: Hint[] =
       reason.waiver === undefined
         ? []
         : [{ parts: ["to fix it anyway, add ", { option: "allow", values: [reason.waiver] }] }];
-    return { ...reason, zone: problem.zone, text, hints: [...(reason.hints ?? []), ...override] };
+    return { ...reason, zone: finding.zone, text, hints: [...(reason.hints ?? []), ...override] };
   });
 }

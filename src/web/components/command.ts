@@ -1,9 +1,9 @@
-import type { DoctorProblem } from "#analysis/topology/model";
+import type { DoctorFinding } from "#analysis/topology/model";
 import { formatCommandLine } from "#core/util/printable";
 import { h } from "../util/dom.ts";
 
 /** Renders the message for the operator of a peer. Returns null if no peer must act. */
-export function renderContact(contact: DoctorProblem["contact"]): HTMLElement | null {
+export function renderContact(contact: DoctorFinding["contact"]): HTMLElement | null {
   if (contact === undefined) return null;
   return h(
     "p",
@@ -17,7 +17,7 @@ export function renderContact(contact: DoctorProblem["contact"]): HTMLElement | 
  * Renders a suggested command. The zone, host and condition come first, so that the user reads them before
  * the command.
  */
-export function renderCommand(fix: DoctorProblem["fix"][number]): HTMLElement {
+export function renderCommand(fix: DoctorFinding["fix"][number]): HTMLElement {
   const { zone, host, condition, isInspection } = fix;
   const context = [
     ...(zone === null ? [] : [`in zone ${zone}`]),

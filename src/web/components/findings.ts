@@ -1,5 +1,5 @@
 /** Renders doctor findings with their suggested fixes and help pages. */
-import type { DoctorProblem } from "#analysis/topology/model";
+import type { DoctorFinding } from "#analysis/topology/model";
 import { groupByKeys } from "#core/util/group-by";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
@@ -11,18 +11,18 @@ const MAX_VISIBLE_FINDINGS = 10;
 
 /** Renders a list of findings, grouped by severity and check. Returns null if there are no findings. */
 export function renderFindings(
-  problems: readonly DoctorProblem[],
+  findings: readonly DoctorFinding[],
   title: string,
   open = false,
 ): HTMLElement | null {
-  if (problems.length === 0) return null;
-  const groups = groupByKeys(problems, ({ severity, code }) => [`${severity} ${code}`]);
+  if (findings.length === 0) return null;
+  const groups = groupByKeys(findings, ({ severity, code }) => [`${severity} ${code}`]);
   const kinds = [...groups.values()].map((group) => renderFindingGroup(group, open));
   return h("section", { class: "findings" }, h("h2", {}, title), ...kinds);
 }
 
 /** Renders the count and the examples of a finding that stands for several. Returns null for any other finding. */
-export function renderOccurrences({ occurrences }: DoctorProblem): HTMLElement | null {
+export function renderOccurrences({ occurrences }: DoctorFinding): HTMLElement | null {
   if (occurrences === undefined) return null;
   const { count, examples } = occurrences;
   const label = `${formatQuantity(count, "finding")} have this cause`;
@@ -34,18 +34,18 @@ export function renderOccurrences({ occurrences }: DoctorProblem): HTMLElement |
   );
 }
 
-function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): HTMLElement | null {
-  const [first] = problems;
+function renderFindingGroup(findings: readonly DoctorFinding[], open: boolean): HTMLElement | null {
+  const [first] = findings;
   if (first === undefined) return null;
   const { code, name, severity } = first;
-  const items = problems.map((problem) =>
+  const items = findings.map((finding) =>
     h(
       "li",
       {},
-      h("p", {}, problem.text),
-      renderOccurrences(problem),
-      renderContact(problem.contact),
-      ...problem.fix.map(renderCommand),
+      h("p", {}, finding.text),
+      renderOccurrences(finding),
+      renderContact(finding.contact),
+      ...finding.fix.map(renderCommand),
     ),
   );
   const more = items.splice(MAX_VISIBLE_FINDINGS);
@@ -55,7 +55,7 @@ function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): 
     h(
       "h3",
       {},
-      icon(severity === "info" ? "off" : "warning", severity),
+      icon(severity === "note" ? "off" : "warning", severity),
       h("span", {}, name.replaceAll("-", " ")),
       h("small", {}, code),
     ),

@@ -13,7 +13,7 @@ export function renderLink(target: ViewLocation, text: string): HTMLElement {
 /** Renders the number of errors and warnings, colored by the highest severity. */
 export function renderFindingsBadge(
   index: TopologyIndex,
-  resource: Pick<TopologyElement, "problems">,
+  resource: Pick<TopologyElement, "findings">,
 ): HTMLElement | null {
   const found = index.getErrorsAndWarnings(resource);
   const [worst] = found;

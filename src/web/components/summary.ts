@@ -61,13 +61,13 @@ function renderList(noun: string, items: readonly HTMLElement[], limit: number):
 
 function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLElement {
   const { state, text, zones, since } = cause;
-  const problem = cause.problem === undefined ? undefined : topology.problems[cause.problem];
+  const finding = cause.finding === undefined ? undefined : topology.findings[cause.finding];
   const details = [
     ...zones.map((zone) => renderLink({ view: "zone", zone }, zone)),
     // The paths of a loss may be blocked or no longer exist, so they are not necessarily broken.
-    problem?.paths && formatQuantity(problem.paths.count, "affected path"),
+    finding?.paths && formatQuantity(finding.paths.count, "affected path"),
     since && h("time", { datetime: since }, `since ${formatUtcDate(since)}`),
-    problem && renderLink({ view: "findings", code: problem.code }, problem.code),
+    finding && renderLink({ view: "findings", code: finding.code }, finding.code),
   ];
   // An unreadable database gets its own style: the state is only unknown, but it is as urgent as a failure.
   const isUnreadable =
@@ -78,7 +78,7 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
     icon(HEALTH_ICONS[state], state),
     h("p", {}, text),
     h("small", {}, ...details.flatMap((detail) => (detail ? h("span", {}, detail) : []))),
-    problem === undefined ? null : renderOccurrences(problem),
+    finding === undefined ? null : renderOccurrences(finding),
   );
 }
 

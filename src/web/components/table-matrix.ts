@@ -115,7 +115,7 @@ function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palet
         ? formatQuantity(ports.length, "port")
         : formatRouterName({ port: single, transit }),
       h("small", {}, ` ${formatQuantity(routes, "route")}`),
-      renderFindingsBadge(index, { problems: ports.flatMap(({ problems }) => problems) }),
+      renderFindingsBadge(index, { findings: ports.flatMap(({ findings }) => findings) }),
     ),
     ...renderLines(single?.addresses ?? []),
     ...gateways,

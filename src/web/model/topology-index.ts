@@ -1,7 +1,7 @@
 /** Builds the lookup tables that the views use to query a topology. */
 
 import type {
-  DoctorProblem,
+  DoctorFinding,
   Topology,
   TopologyElement,
   TopologyPort,
@@ -98,16 +98,16 @@ export class TopologyIndex {
   /**
    * Returns the findings for the given resources, without duplicates. The most severe findings come first.
    */
-  getFindings(...resources: readonly Pick<TopologyElement, "problems">[]): DoctorProblem[] {
-    const indexes = new Set(resources.flatMap(({ problems }) => problems));
+  getFindings(...resources: readonly Pick<TopologyElement, "findings">[]): DoctorFinding[] {
+    const indexes = new Set(resources.flatMap(({ findings }) => findings));
     return [...indexes]
       .sort((a, b) => a - b)
-      .flatMap((problemIndex) => this.topology.problems[problemIndex] ?? []);
+      .flatMap((findingIndex) => this.topology.findings[findingIndex] ?? []);
   }
 
-  /** Like `getFindings`, but omits findings of severity `info`. */
-  getErrorsAndWarnings(...resources: readonly Pick<TopologyElement, "problems">[]): DoctorProblem[] {
-    return this.getFindings(...resources).filter(({ severity }) => severity !== "info");
+  /** Like `getFindings`, but omits the notes. */
+  getErrorsAndWarnings(...resources: readonly Pick<TopologyElement, "findings">[]): DoctorFinding[] {
+    return this.getFindings(...resources).filter(({ severity }) => severity !== "note");
   }
 
   /** Returns the routes that originate at a port, including filtered ones. */

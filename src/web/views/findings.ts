@@ -9,10 +9,10 @@ import type { WebView } from "./view.ts";
  * @param code a check code to filter the findings by, or null to show all findings
  */
 export function buildFindingsView({ topology }: TopologyIndex, code: string | null): WebView {
-  const all = topology.problems.filter((problem) => code === null || problem.code === code);
+  const all = topology.findings.filter((finding) => code === null || finding.code === code);
   return {
     kind: "Doctor",
-    title: all.length === 0 ? "No problems found" : formatQuantity(all.length, "finding"),
+    title: all.length === 0 ? "No findings" : formatQuantity(all.length, "finding"),
     facts: code === null ? [] : [code],
     diagram: null,
     sections: [renderFindings(all, "By check", code !== null)],

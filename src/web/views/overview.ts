@@ -36,10 +36,10 @@ function createMatrixDiagram(index: TopologyIndex): Diagram {
 }
 
 export function buildOverview(index: TopologyIndex): WebView {
-  const { timestamp, verdict, zones, transits, routes, problems, unavailable } = index.topology;
+  const { timestamp, verdict, zones, transits, routes, findings, unavailable } = index.topology;
   const switches = transits.filter((transit) => transit.kind === "switch").length;
   const routers = transits.filter((transit) => transit.kind === "router").length;
-  const findings = problems.filter(({ severity }) => severity !== "info").length;
+  const count = findings.filter(({ severity }) => severity !== "note").length;
   const unreadZones = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
   const peers = zones.filter(({ name, peer }) => peer && !unreadZones.includes(name)).length;
   const diagram = transits.length === 0 ? null : createMatrixDiagram(index);
@@ -55,9 +55,9 @@ export function buildOverview(index: TopologyIndex): WebView {
       ...(routers === 0 ? [] : [formatQuantity(routers, "transit router")]),
       formatQuantity(index.ports.size, "port"),
       formatQuantity(routes.filter(isAdvertised).length, "advertised route"),
-      ...(findings === 0
+      ...(count === 0
         ? []
-        : [renderLink({ view: "findings", code: null }, formatQuantity(findings, "finding"))]),
+        : [renderLink({ view: "findings", code: null }, formatQuantity(count, "finding"))]),
     ],
     summary: renderSummary(index, index.topology),
     diagram,

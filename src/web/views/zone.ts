@@ -66,13 +66,13 @@ function renderZoneSummary(
   const transits = index.getPorts(name).map(({ transit }) => transit);
   const withFault = transits.filter(({ fault }) => fault !== undefined);
   const ofTenants = new Set(
-    withFault.flatMap((transit) => [transit, ...transit.ports]).flatMap(({ problems }) => problems),
+    withFault.flatMap((transit) => [transit, ...transit.ports]).flatMap(({ findings }) => findings),
   );
   const causes = index.topology.causes.filter(
-    ({ zones, affectedZones, problem }) =>
+    ({ zones, affectedZones, finding }) =>
       zones.includes(name) ||
       affectedZones.includes(name) ||
-      (problem !== undefined && ofTenants.has(problem)) ||
+      (finding !== undefined && ofTenants.has(finding)) ||
       (zones.length === 0 && verdict.state !== "healthy"),
   );
   const violatedAssertions = index.topology.violatedAssertions.filter(({ transitSwitch }) =>

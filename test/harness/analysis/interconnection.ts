@@ -59,9 +59,9 @@ function copyRows<D extends DatabaseName>(database: D, source: AnyRowSource) {
 
 /** Describes all findings with their fixes, the skipped checks, and all paths. */
 export function describeDiagnosis(deployment: DeploymentState) {
-  const { problems, skipped } = runChecks(deployment, DOCTOR_CHECKS, { verbose: true });
+  const { findings, skipped } = runChecks(deployment, DOCTOR_CHECKS, { verbose: true });
   return {
-    findings: problems.map(({ code, zone, severity, text, fix }) =>
+    findings: findings.map(({ code, zone, severity, text, fix }) =>
       [`${code} ${zone} ${severity} ${text}`, ...fix.map(({ argv }) => argv.join(" "))].join("; "),
     ),
     skipped,

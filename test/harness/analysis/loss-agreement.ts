@@ -26,10 +26,10 @@ export function listLossDisagreements(before: DeploymentState, after: Deployment
     grade ? { ...change, grade } : [],
   );
   const read = restrictToDomains(after, { ...selectCompared(before), isInterconnection: true });
-  const { problems, losses } = runChecks(read, DOCTOR_CHECKS, { baseline: before });
+  const { findings, losses } = runChecks(read, DOCTOR_CHECKS, { baseline: before });
   // Without an IC database, `--baseline` and the monitor evaluate no path.
   if (!losses) return [];
-  const reported = problems.flatMap(({ grade, paths }) =>
+  const reported = findings.flatMap(({ grade, paths }) =>
     grade ? listSummarizedPaths(paths).map((set) => ({ ...set, grade })) : [],
   );
   const counts = countByGrade(diff);

@@ -42,8 +42,8 @@ function listSourceZones(deployment: DeploymentState, verdict: string): Set<stri
 function listAlarms(deployment: DeploymentState): { key: string; text: string }[] {
   const report = runChecks(deployment, DOCTOR_CHECKS);
   return [
-    ...report.problems
-      .filter(({ severity }) => severity !== "info")
+    ...report.findings
+      .filter(({ severity }) => severity !== "note")
       .map(({ zone, severity, code, text }) => ({ key: `${zone} ${severity} ${code}`, text })),
     ...deriveStatus(deployment, report)
       .zones.filter(({ state }) => state !== "healthy" && state !== "peer")

@@ -45,7 +45,7 @@ export async function waitForControllers(sandbox: string, config: string): Promi
       icSb: await read("icSb", icSb),
       zones,
     });
-    return runChecks(deployment, PENDING_WORK_CHECKS).problems.map(({ text }) => text);
+    return runChecks(deployment, PENDING_WORK_CHECKS).findings.map(({ text }) => text);
   };
   const databases = new DatabaseClients(new Map(azs.map(({ name, nb }) => [`${name}.nb`, nb])));
   try {

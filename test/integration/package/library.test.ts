@@ -50,7 +50,7 @@ test("one session detaches a router, attaches it from a reviewed plan and analys
 
   const deployment = await session.read();
   expect(
-    library.diagnoseDeployment(deployment).problems.filter(({ severity }) => severity === "error"),
+    library.diagnoseDeployment(deployment).findings.filter(({ severity }) => severity === "error"),
   ).toEqual([]);
   expect(library.listGateways(deployment).ports.map(({ active }) => active)).toEqual(["gw1", "gw2"]);
   expect(library.traceTraffic(deployment, { source: "10.0.1.1", target: "10.0.2.1" }).verdict).toBe(

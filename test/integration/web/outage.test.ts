@@ -47,7 +47,7 @@ async function openPage(sandbox: Sandbox, verdict: RegExp): Promise<{ page: Page
   await waitUntil(async () => {
     expect(await runOvnIc(sandbox, "snapshot", "save", "--overwrite", snapshot)).toMatchObject({ status: 0 });
     status = (await runOvnIc(sandbox, "status", `--from=${snapshot}`)).stdout;
-    return verdict.test(status) && !status.includes("Advice:");
+    return verdict.test(status) && !status.includes("Other findings:");
   }, `status matches ${verdict}`);
   writeFileSync(file, (await runOvnIc(sandbox, "topology", "--format=html", `--from=${snapshot}`)).stdout);
   const browser = await startBrowser();

@@ -91,16 +91,16 @@ test("no order upgrades OVN's controller from 23.03 to 25.03.0, unless one zone 
 test("25.03.0 ignores the routes of 23.03, and this controller in the older zone restores them", async () => {
   const zones = await startZones("25.03.0", "23.03.1", "upstream");
   const { run, diagnose, listRoutes } = zones;
-  const note = finding("az2", "info", "--wait=sb times out");
+  const note = finding("az2", "note", "--wait=sb times out");
   // A point update of Debian 13 may bring the fix.
-  if (isAtLeast("25.03.0", "25.03.2")) return expect(await diagnose()).toMatchObject({ problems: [note] });
+  if (isAtLeast("25.03.0", "25.03.2")) return expect(await diagnose()).toMatchObject({ findings: [note] });
   const newer = `zone az1 (OVN's ovn-ic ${detectVersion("25.03.0")}) ignores the routes of zone az2`;
   expect(await listRoutes(1)).not.toContain("10.0.2.0/24");
   expect(await diagnose()).toMatchObject({
-    problems: [finding("az1", "error", `${newer} (OVN's ovn-ic 23.03.1)`), note],
+    findings: [finding("az1", "error", `${newer} (OVN's ovn-ic 23.03.1)`), note],
   });
   expect(await diagnose(zones.runInAz1)).toMatchObject({
-    problems: [finding("az1", "error", `${newer} (OVN's ovn-ic before 23.09)`), note],
+    findings: [finding("az1", "error", `${newer} (OVN's ovn-ic before 23.09)`), note],
   });
   expect((await run("route explain 10.0.2.0/24")).stdout).toContain("router-id-missing");
 
@@ -121,17 +121,17 @@ test("25.03.0 ignores the routes of 23.03, and this controller in the older zone
 
   await zones.useOvnControllerIn("az1");
   expect(await listRoutes(1)).toContain("10.0.2.0/24");
-  expect(await diagnose()).toMatchObject({ problems: [] });
+  expect(await diagnose()).toMatchObject({ findings: [] });
 });
 
 test("OVN's controller from sid on an IC-SB of 25.03 is a warning, and an error once a change is not published", async () => {
   const { run, change, diagnose, holdZoneLockInAz2 } = await startZones("25.03.0", "sid", "ovn-ic-tools");
   await change(...routerCommands("az1", 3), ...routerCommands("az2", 4));
-  expect(await diagnose()).toMatchObject({ problems: [] });
+  expect(await diagnose()).toMatchObject({ findings: [] });
 
   await holdZoneLockInAz2();
   const cause = "IC-SB schema 1.3.0 (OVN 25.03) has no column nb_ic_uuid";
-  expect(await diagnose()).toMatchObject({ problems: [finding("az2", "warning", cause)] });
+  expect(await diagnose()).toMatchObject({ findings: [finding("az2", "warning", cause)] });
   expect(await run("attach az2/lr4 ts1 --dry-run")).toMatchObject({
     status: 1,
     stderr: expect.stringContaining(cause),
@@ -140,11 +140,11 @@ test("OVN's controller from sid on an IC-SB of 25.03 is a warning, and an error 
 
   await change("az2 lr-route-add lr2 172.16.0.0/16 10.0.2.9");
   expect(await diagnose()).toMatchObject({
-    problems: [finding("az2", isAtLeast("sid", "26.09") ? "warning" : "error", cause)],
+    findings: [finding("az2", isAtLeast("sid", "26.09") ? "warning" : "error", cause)],
   });
 
   await change(...attachCommands("az2", 4));
-  expect(await diagnose()).toMatchObject({ problems: [finding("az2", "error", cause)] });
+  expect(await diagnose()).toMatchObject({ findings: [finding("az2", "error", cause)] });
 });
 
 test("a controller that does not acknowledge nb_ic_cfg in an IC-SB of 25.03 confirms the conflict", async () => {
@@ -168,7 +168,7 @@ test("25.03 keeps its load balancer routes under this controller if ic-route-lea
   expect(await listRoutes(2)).toContain("198.51.100.1");
   const fix = ["set", "NB_Global", ".", "options:ic-route-learn-lb=true"];
   expect(await diagnose()).toMatchObject({
-    problems: [
+    findings: [
       { ...finding("az2", "warning", "1 load balancer route"), fix: [{ argv: ["ovn-nbctl", ...fix] }] },
     ],
   });
@@ -176,7 +176,7 @@ test("25.03 keeps its load balancer routes under this controller if ic-route-lea
 
   await change(`az2 ${fix.join(" ")}`);
   expect((await run("doctor --check IC0220,IC0511 --upgrade-to 26.03.1")).stdout).toMatch(
-    /is safe in this order:\n\n1. Upgrade zone az2.\n\n.*No problems found/s,
+    /is safe in this order:\n\n1. Upgrade zone az2.\n\n.*No errors or warnings/s,
   );
   await useOvnControllerIn("az1");
   expect(await listRoutes(2)).toContain("198.51.100.1");
@@ -186,13 +186,13 @@ test("25.03 deletes the datapath of a transit router, and this controller in tha
   const { lab, change, diagnose } = await startZones("sid", "25.03.0", "ovn-ic-tools");
   await change("ic tr-add tr1");
   expect(await lab.query("ic.sb list Datapath_Binding")).toContain("transit-router");
-  expect(await diagnose()).toMatchObject({ problems: [] });
+  expect(await diagnose()).toMatchObject({ findings: [] });
 
   await lab.stopControllers();
   await lab.startControllers((zone) => (zone === "az2" ? "upstream" : null));
   await lab.settle();
   expect(await lab.query("ic.sb list Datapath_Binding")).not.toContain("transit-router");
   expect(await diagnose()).toMatchObject({
-    problems: [finding("az2", "error", "deletes the IC-SB datapath of each transit router (tr1)")],
+    findings: [finding("az2", "error", "deletes the IC-SB datapath of each transit router (tr1)")],
   });
 });

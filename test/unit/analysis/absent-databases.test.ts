@@ -1,7 +1,7 @@
 // A set of database files can lack any database. That must limit the findings, and never add one.
 
 import { expect, test } from "vitest";
-import type { DoctorProblem, DoctorReport } from "#analysis/doctor/index";
+import type { DoctorFinding, DoctorReport } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, getCheck, runChecks } from "#analysis/doctor/index";
 import { createAbsentDatabase } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -24,31 +24,31 @@ function listPartialSets(dumps: DeploymentDumps): Record<string, DeploymentDumps
 }
 
 const countBroken = ({ paths }: DoctorReport) => (paths ? paths.broken + paths["partly-broken"] : 0);
-const hasError = ({ problems }: DoctorReport) => problems.some(({ severity }) => severity === "error");
+const hasError = ({ findings }: DoctorReport) => findings.some(({ severity }) => severity === "error");
 
 /** Requires that a partial report has no new finding, and that the check `code` either has its findings or is skipped. */
 function compareFindings(name: string, code: string, partial: DoctorReport, complete: DoctorReport): void {
   // An outdated IC-SB has other routes than those that follow from the zones' NB.
-  const isOutdated = complete.problems.some((problem) => ["IC0206", "IC0703"].includes(problem.code));
-  const listMissing = ({ problems }: DoctorReport, other: DoctorReport) =>
-    problems
-      .filter(({ id }) => !other.problems.some((problem) => problem.id === id))
-      .filter((problem) => !other.skipped.some(({ checks }) => checks.includes(problem.code)))
-      .filter((problem) => !isOutdated || getCheck(problem.code).requires !== "inferred-ic");
-  const describe = ({ id, text }: DoctorProblem) => `${id}: ${text}`;
+  const isOutdated = complete.findings.some((finding) => ["IC0206", "IC0703"].includes(finding.code));
+  const listMissing = ({ findings }: DoctorReport, other: DoctorReport) =>
+    findings
+      .filter(({ id }) => !other.findings.some((finding) => finding.id === id))
+      .filter((finding) => !other.skipped.some(({ checks }) => checks.includes(finding.code)))
+      .filter((finding) => !isOutdated || getCheck(finding.code).requires !== "inferred-ic");
+  const describe = ({ id, text }: DoctorFinding) => `${id}: ${text}`;
   // If the check for its cause is skipped, a broken path is reported at its obstacle.
   const added = listMissing(partial, complete).filter(
     ({ paths }) => !paths || countBroken(partial) > countBroken(complete),
   );
   expect.soft(added.map(describe), `added ${name}`).toEqual([]);
-  const lowered = complete.problems.filter(
+  const lowered = complete.findings.filter(
     ({ id, severity }) =>
-      severity !== "info" && partial.problems.some((other) => other.id === id && other.severity === "info"),
+      severity !== "note" && partial.findings.some((other) => other.id === id && other.severity === "note"),
   );
   if (complete.paths?.blocked) expect.soft(lowered.map(describe), `only a note ${name}`).toEqual([]);
   // Without IC-SB, a port without gateway chassis works for as long as the other zones have a chassis for it.
   if (code === "IC0403" && isOutdated) return;
-  const hidden = listMissing(complete, partial).filter((problem) => problem.code === code);
+  const hidden = listMissing(complete, partial).filter((finding) => finding.code === code);
   expect.soft(hidden.map(describe), `hidden ${name}`).toEqual([]);
 }
 
@@ -71,7 +71,7 @@ test.each(CASES)("absent IC databases add no finding and no loss to $code (case 
     ] as const;
     if (dumps.zones.length === complete.dumps.zones.length) compareFindings(name, code, reports[0], expected);
     const added = reports
-      .flatMap(({ problems }) => problems)
+      .flatMap(({ findings }) => findings)
       .filter(({ severity, grade }) => !isFailed && (severity === "error" || grade !== undefined));
     expect
       .soft(

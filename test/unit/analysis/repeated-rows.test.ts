@@ -89,8 +89,8 @@ test.each([
   const { forward } = runTrace(dumps);
   expect(summarizeVerdict(forward)).toBe("reachable -");
   expect(forward.paths[0]?.steps[1]).toMatchObject({ route: { tie: null } });
-  const { problems } = runChecks(new DeploymentState(dumps), DOCTOR_CHECKS);
-  expect(problems.filter(({ code }) => code.startsWith("IC06"))).toMatchObject([
+  const { findings } = runChecks(new DeploymentState(dumps), DOCTOR_CHECKS);
+  expect(findings.filter(({ code }) => code.startsWith("IC06"))).toMatchObject([
     {
       code: "IC0657",
       severity: "warning",

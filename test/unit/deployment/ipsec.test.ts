@@ -14,7 +14,7 @@ function enableIpsec(...zones: readonly ("az1" | "az2")[]): DeploymentFixture {
 }
 
 function listFindings(dumps: DeploymentDumps) {
-  return runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).problems.filter(
+  return runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).findings.filter(
     ({ code }) => code === "IC0109",
   );
 }
@@ -39,7 +39,7 @@ test("the setting of a zone that was not read is unknown, and causes only a note
   const { zones, ...ic } = enableIpsec("az1").dumps;
   const dumps = { ...ic, zones: zones.slice(0, 1) };
   expect(listFindings(dumps)).toMatchObject([
-    { severity: "info", text: expect.stringContaining("unknown in az2") },
+    { severity: "note", text: expect.stringContaining("unknown in az2") },
   ]);
   expect(listGateways(new DeploymentState(dumps))).toMatchObject({
     gateways: [{ ipsec: true }, { ipsec: null }],

@@ -30,9 +30,9 @@ function load(...mutations: Mutation[]) {
   return { fixture, deployment, zone };
 }
 
-const listProblems = (deployment: DeploymentState) => runChecks(deployment, DOCTOR_CHECKS).problems;
+const listFindings = (deployment: DeploymentState) => runChecks(deployment, DOCTOR_CHECKS).findings;
 const listErrors = (deployment: DeploymentState) =>
-  listProblems(deployment).flatMap(({ code, severity }) => (severity === "error" ? code : []));
+  listFindings(deployment).flatMap(({ code, severity }) => (severity === "error" ? code : []));
 
 const requestInAz2 =
   (chassis: string): Mutation =>
@@ -68,7 +68,7 @@ test("a port that another zone pins has no failover, and its move causes an erro
 
 test("after the failover of a declared port, doctor blames the declaration, and a drain can move the port back", () => {
   const { deployment, zone } = load(declarePort("gw1"), bind("gw3"));
-  expect(listProblems(deployment).filter(({ code }) => code === "IC0416")).toMatchObject([
+  expect(listFindings(deployment).filter(({ code }) => code === "IC0416")).toMatchObject([
     {
       text: "port ts1-az1 is on gateway gw3, but its Transit_Switch_Port in IC-NB has chassis gw1",
       paths: { count: 2 },
@@ -111,7 +111,7 @@ test.each<[string, string, Mutation[]]>([
   const { gateways, ports } = listGateways(deployment);
   expect(ports.filter(({ active }) => active === "gw1")).toMatchObject([{ name }]);
   expect(gateways[0]?.drain).toBe("still-active");
-  expect(listProblems(deployment).find(({ code }) => code === "IC0108")).toMatchObject({
+  expect(listFindings(deployment).find(({ code }) => code === "IC0108")).toMatchObject({
     severity: "error",
     text: expect.stringMatching(`active gateway of port ${name}$`),
   });

@@ -2,7 +2,7 @@ import type { Degradation, Finding, FindingSubject } from "#analysis/fixes/findi
 import type {
   ChangeFinding,
   ChangeVerdict,
-  ExcusableProblem,
+  ExcusableFinding,
   SimulatedChange,
 } from "#analysis/fixes/simulated-change";
 import type { Assertion } from "#core/model/transit/assertions";
@@ -59,7 +59,7 @@ export interface CheckMetadata {
   readonly name: string;
   /** Decides which evidence an error needs. A finding can set another subject. */
   readonly subject: FindingSubject;
-  /** The severity of a finding that breaks no path; a finding can set a lower one. See `assessProblem`. */
+  /** The severity of a finding that breaks no path; the check can report a lower one. See `assessFinding`. */
   readonly severity: Severity;
   /**
    * The kind of the findings. By default, a check reports one kind of fault.
@@ -69,7 +69,7 @@ export interface CheckMetadata {
    * - `required-paths`, `forbidden-paths`: violated assertions. An assertion states the intent, so it is proof enough.
    */
   readonly reports?: "unrelated-faults" | "losses" | "required-paths" | "forbidden-paths";
-  /** Why the check's warnings degrade the state. Without a reason they are advice, and leave it healthy. */
+  /** Why the check's warnings degrade the state. Without a reason, they leave it healthy. */
   readonly degrades?: Degradation;
   /**
    * Set if the check reports a missing route, address family or published gateway, which matters only if a
@@ -79,19 +79,19 @@ export interface CheckMetadata {
    * (see `isUnconfirmed`).
    */
   readonly confirmedBy?: "broken" | "blocked" | "not-connected";
-  /** One-line description of the problem. */
+  /** One-line description of the finding. */
   readonly title: string;
   /** The stage under which `status` shows the findings. By default, it follows from the group. */
   readonly stage?: StatusStage;
   /** How write commands use the check. By default, they refuse a change that adds an error. */
   readonly inChange?: ChangeRules;
   /**
-   * The code of a check that reports a possible symptom of this problem. If there are several such checks,
+   * The code of a check that reports a possible symptom of this fault. If there are several such checks,
    * use the lowest code. The report uses this field to list a cause before its symptom.
    */
   readonly leadsTo?: CheckCode;
   /**
-   * The component of a zone that clears the findings when it applies a pending change. `ProblemTracker` waits for
+   * The component of a zone that clears the findings when it applies a pending change. `FindingConfirmer` waits for
    * it, and raises a finding to an error if it remains. A port that the gateways do not move still works, so such a
    * finding keeps its severity. Only a `ZoneCheck` may set this field.
    */
@@ -135,7 +135,7 @@ interface ChangeRules {
    * finding that breaks a working path cannot be excused, unless the change only reconnects its zone.
    */
   readonly excuse?: (
-    problem: ExcusableProblem,
+    finding: ExcusableFinding,
     change: SimulatedChange,
   ) => Exclude<ChangeVerdict, "refuse"> | null;
   /** Whether the check evaluates paths itself. The verification of a change omits it, because it runs repeatedly. */

@@ -4,7 +4,7 @@ import { listRowMembers } from "#deployment/domains/row-domains";
 import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
 import { hasTenants, listNearestTransits, preferPrivate } from "#deployment/domains/tenant-transits";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { Detection } from "./problem.ts";
+import type { Detection } from "./doctor-finding.ts";
 
 /**
  * Completes a `route explain` command with the prefix of the finding's example. Tenants reuse prefixes, so the command
@@ -26,20 +26,20 @@ export function completeExplainFix(deployment: DeploymentState, detection: Detec
 /** Returns a router of the finding as `ZONE/ROUTER`, if tags define tenants on the switch. */
 function findTaggedRouter(
   deployment: DeploymentState,
-  { problem }: Detection,
+  { finding }: Detection,
   transit: string,
 ): string | undefined {
-  const port = problem.rows
+  const port = finding.rows
     .flatMap((row) => listRowTenantPorts(deployment, row))
     .find((candidate) => candidate.transit === transit);
   const router = port && deployment.loadedZones.get(port.zone)?.view.nb.Logical_Router.get(port.router);
   return port && router && `${port.zone}/${router.name || router._uuid}`;
 }
 
-function findTransit(deployment: DeploymentState, { problem, example }: Detection): string | undefined {
-  const ofRows = [example?.subject ?? [], problem.rows]
+function findTransit(deployment: DeploymentState, { finding, example }: Detection): string | undefined {
+  const ofRows = [example?.subject ?? [], finding.rows]
     .flat()
     .flatMap((row) => listRowMembers(deployment, row))
     .flatMap((member) => (member.kind === "router" ? listNearestTransits(deployment, member) : member.name));
-  return preferPrivate(deployment, [...ofRows, ...(problem.paths?.transits ?? [])])[0];
+  return preferPrivate(deployment, [...ofRows, ...(finding.paths?.transits ?? [])])[0];
 }

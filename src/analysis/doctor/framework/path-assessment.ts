@@ -12,24 +12,24 @@ import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { summarizeBrokenPaths } from "./broken-paths.ts";
 import type { DoctorCheck } from "./check.ts";
+import type { Detection } from "./doctor-finding.ts";
+import { toDoctorFinding } from "./doctor-finding.ts";
 import { isUnconfirmed } from "./path-confirmation.ts";
-import type { Detection } from "./problem.ts";
-import { toProblem } from "./problem.ts";
 import { toFinding } from "./report-port-faults.ts";
 
 interface PathAssessment {
   /** The given detections with their paths, followed by the faults that no check has reported. */
   readonly detections: readonly Detection[];
   readonly groups: readonly PathGroup[];
-  readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
+  readonly pathsByFinding: ReadonlyMap<string, readonly PathSet[]>;
 }
 
 /**
- * Assigns each broken path to the problem that reports the fault at which the path stops. If there is none,
- * the path goes to a problem that reports a cause of that fault. If there is none either, the fault becomes a
- * new problem.
+ * Assigns each broken path to the finding that reports the fault at which the path stops. If there is none,
+ * the path goes to a finding that reports a cause of that fault. If there is none either, the fault becomes a
+ * new finding.
  *
- * @param found the problems that the checks have reported. If several report one fault, the first gets the
+ * @param found the findings that the checks have reported. If several report one fault, the first gets the
  * paths.
  */
 export function assessPaths(
@@ -40,18 +40,18 @@ export function assessPaths(
   const { groups } = analyzeReachability(deployment);
   const reported = groupByKeys(found, ({ faults }) => faults);
   const added = new Map<FaultId, Detection>();
-  const detectionById = new Map(found.map((detection) => [detection.problem.id, detection]));
+  const detectionById = new Map(found.map((detection) => [detection.finding.id, detection]));
   const findDetection = (fault: Fault & Pick<PathCause, "fix">) => {
     const id = getFaultId(fault);
     const reporters = [id, ...(fault.causedBy ?? [])].flatMap((faultId) => reported.get(faultId) ?? []);
     const known = reporters[0] ?? added.get(id);
     if (known !== undefined) return known;
     const check = getCheck(getFaultCode(fault.cause));
-    const finding = { ...toFinding(deployment, fault), ...(fault.fix && { fix: [fault.fix] }) };
-    const problem = toProblem(deployment, check, finding);
+    const ofFault = { ...toFinding(deployment, fault), ...(fault.fix && { fix: [fault.fix] }) };
+    const finding = toDoctorFinding(deployment, check, ofFault);
     // Rows with equal columns are one fault.
-    const detection = detectionById.get(problem.id) ?? { problem, faults: [id], pending: [] };
-    detectionById.set(problem.id, detection);
+    const detection = detectionById.get(finding.id) ?? { finding, faults: [id], pending: [] };
+    detectionById.set(finding.id, detection);
     added.set(id, detection);
     return detection;
   };
@@ -64,32 +64,32 @@ export function assessPaths(
   for (const cause of groups.flatMap(({ causes }) => causes).filter(isDroppedReply)) findDetection(cause);
   const stopsByDetection = groupByKeys(stops, ({ detection }) => [detection]);
   const isTotalLoss = createTotalLossTest(stops.length === 0 ? [] : groups);
-  const pathsByProblem = new Map<string, PathGroup[]>();
+  const pathsByFinding = new Map<string, PathGroup[]>();
   // A finding that causes an error must not be lowered to a note, because `groupByCause` shows it in place of
   // that error.
   const errorCauses = new Set(
     found
       .filter(
-        ({ problem }) => problem.severity === "error" && getCheck(problem.code).confirmedBy === undefined,
+        ({ finding }) => finding.severity === "error" && getCheck(finding.code).confirmedBy === undefined,
       )
-      .flatMap(({ problem }) => problem.causedBy ?? []),
+      .flatMap(({ finding }) => finding.causedBy ?? []),
   );
   const detections = [...detectionById.values()].map((detection) => {
     const own = stopsByDetection.get(detection) ?? [];
     if (own[0] === undefined)
       return !detection.faults.some((id) => errorCauses.has(id)) &&
-        isUnconfirmed(deployment, getCheck(detection.problem.code), detection)
+        isUnconfirmed(deployment, getCheck(detection.finding.code), detection)
         ? { ...detection, isUnconfirmed: true as const }
         : detection;
     const sets = [...new Set(own.map(({ group }) => group))];
-    pathsByProblem.set(detection.problem.id, sets);
+    pathsByFinding.set(detection.finding.id, sets);
     const paths = summarizeBrokenPaths(sets, {
       isTotalLoss: sets.some(isTotalLoss),
       trace: own[0].trace ?? [],
     });
-    return { ...detection, problem: { ...detection.problem, paths } };
+    return { ...detection, finding: { ...detection.finding, paths } };
   });
-  return { detections, groups, pathsByProblem };
+  return { detections, groups, pathsByFinding };
 }
 
 function isFault(cause: PathCause): cause is PathCause & Fault {

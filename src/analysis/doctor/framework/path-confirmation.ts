@@ -12,7 +12,7 @@ import { listConnectedZones } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "./check.ts";
-import type { Detection } from "./problem.ts";
+import type { Detection } from "./doctor-finding.ts";
 
 /**
  * Checks whether a finding reports a missing route, address family or gateway that no path needs. This
@@ -24,7 +24,7 @@ import type { Detection } from "./problem.ts";
 export function isUnconfirmed(
   deployment: DeploymentState,
   { confirmedBy }: DoctorCheck,
-  { problem: { zone, rows }, family }: Detection,
+  { finding: { zone, rows }, family }: Detection,
 ): boolean {
   if (confirmedBy === undefined || zone === null || !deployment.loadedZones.has(zone)) return false;
   const others = listConnectedZones(deployment, zone);

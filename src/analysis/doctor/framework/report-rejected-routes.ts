@@ -50,7 +50,7 @@ export function reportRejectedRoutes({
       yield {
         zone: zone.name,
         text: `${example.text}${more}: ${because(rejection, zone)}${impact ? `, so ${impact}` : ""}`,
-        ...(impact === null && { severity: "info" }),
+        ...(impact === null && { severity: "note" }),
         rows: [row],
         example,
         causedBy: [createFaultId(reason, zone.name, `${row.uuid} ${decidedBy?.option}`)],

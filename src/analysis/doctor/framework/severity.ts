@@ -1,4 +1,4 @@
-/** Decides the severity and the state of a problem. No other code changes the severity that a check has declared. */
+/** Decides the severity and the state of a finding. No other code changes the severity that a check has declared. */
 
 import type { CronJob } from "#core/model/liveness/cron-job";
 import type { Severity } from "#core/util/severity";
@@ -6,48 +6,48 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isReadFromFiles } from "../shared/zone-liveness.ts";
 import type { DoctorCheck } from "./check.ts";
 import { getAssertionKind } from "./check.ts";
-import type { Detection, DoctorProblem } from "./problem.ts";
+import type { Detection, DoctorFinding } from "./doctor-finding.ts";
 
-/** Returns a problem with its final severity and, for a warning that is more than advice, why it degrades the state. */
-export function assessProblem(
+/** Returns a finding with its final severity and, for a warning that degrades the state, the reason. */
+export function assessFinding(
   deployment: DeploymentState,
   check: DoctorCheck,
   detection: Detection,
   isOverdue: boolean,
-): DoctorProblem {
-  if (detection.problem.grade !== undefined) return detection.problem;
-  const { degrades: declared = check.degrades, ...problem } = detection.problem;
+): DoctorFinding {
+  if (detection.finding.grade !== undefined) return detection.finding;
+  const { degrades: declared = check.degrades, ...finding } = detection.finding;
   // An invalid value is a mistake even if no path needs it, and write commands must refuse it.
   if (detection.isUnconfirmed)
-    return { ...problem, severity: check.inChange?.validation === "invalid-input" ? "warning" : "info" };
+    return { ...finding, severity: check.inChange?.validation === "invalid-input" ? "warning" : "note" };
   const severity =
     !isOverdue && findAwaitedCronJob(deployment, check, detection) !== undefined
       ? "warning"
       : decideSeverity(deployment, check, detection, isOverdue);
   const ofPaths = detection.pending.length > 0 ? "paths-waiting" : "paths-broken";
-  const degrades = problem.paths === undefined ? declared : ofPaths;
-  return { ...problem, severity, ...(severity === "warning" && degrades !== undefined && { degrades }) };
+  const degrades = finding.paths === undefined ? declared : ofPaths;
+  return { ...finding, severity, ...(severity === "warning" && degrades !== undefined && { degrades }) };
 }
 
-/** Returns the state that an assessed problem gives to the zone or tenant that can repair it. */
-export function getProblemState({ severity, degrades }: DoctorProblem): "failed" | "degraded" | "healthy" {
+/** Returns the state that an assessed finding gives to the zone or tenant that can repair it. */
+export function getFindingState({ severity, degrades }: DoctorFinding): "failed" | "degraded" | "healthy" {
   if (severity === "error") return "failed";
   return degrades === undefined ? "healthy" : "degraded";
 }
 
-/** Returns the cron job whose next run clears a problem, if there is one. */
+/** Returns the cron job whose next run clears a finding, if there is one. */
 export function findAwaitedCronJob(
   { zones }: DeploymentState,
   { awaits }: DoctorCheck,
-  { problem, pending }: Detection,
+  { finding, pending }: Detection,
 ): CronJob | undefined {
   return awaits === "controller" && pending.length > 0
-    ? zones.get(problem.zone)?.liveness.cronJob
+    ? zones.get(finding.zone)?.liveness.cronJob
     : undefined;
 }
 
 /**
- * Returns the severity of a detected problem.
+ * Returns the severity of a finding.
  *
  * - A change that is on its way keeps its declared severity, even if paths wait for it, until it is overdue.
  *   In database files, it can be an error only if it breaks a path.
@@ -57,12 +57,12 @@ export function findAwaitedCronJob(
 function decideSeverity(
   { zones }: DeploymentState,
   check: DoctorCheck,
-  { problem, pending }: Detection,
+  { finding, pending }: Detection,
   isOverdue: boolean,
 ): Severity {
-  const { subject, severity, paths } = problem;
+  const { subject, severity, paths } = finding;
   const belowError = severity === "error" ? "warning" : severity;
-  if (pending.length > 0 && paths === undefined && isReadFromFiles(zones.get(problem.zone)))
+  if (pending.length > 0 && paths === undefined && isReadFromFiles(zones.get(finding.zone)))
     return belowError;
   if (pending.length > 0) return isOverdue && check.awaits !== "gateways" ? "error" : severity;
   if (subject === "interconnection" || getAssertionKind(check) !== undefined)

@@ -1,6 +1,6 @@
 import type { Finding } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
-import type { ChangeFinding, ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
+import type { ChangeFinding, ExcusableFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { AssertionResult } from "#analysis/reachability/index";
 import {
   describeAssertionResult,
@@ -96,7 +96,7 @@ export function findLostProofs(change: SimulatedChange): ChangeFinding[] {
 }
 
 /** Omits an unknown assertion that `findLostProofs` reports. */
-export function excuseLostProof({ text }: ExcusableProblem, change: SimulatedChange): "ignore" | null {
+export function excuseLostProof({ text }: ExcusableFinding, change: SimulatedChange): "ignore" | null {
   return listLostProofs(change).some((result) => describeAssertionResult(result) === text) ? "ignore" : null;
 }
 
@@ -106,7 +106,7 @@ function findResult(deployment: DeploymentState, text: string): AssertionResult 
 
 /** Excuses a new assertion about a peer: the first zone that applies a shared manifest cannot reach the others yet. */
 export function excuseAwaitedPeer(
-  { text }: ExcusableProblem,
+  { text }: ExcusableFinding,
   { unchanged, after }: SimulatedChange,
 ): "warn" | null {
   const result = findResult(after, text);

@@ -161,12 +161,12 @@ async function fix(options: Options): Promise<FixResult> {
 }
 
 function exitStatus(
-  { problems, skipped }: DoctorReport,
+  { findings, skipped }: DoctorReport,
   failOn: FailOnSeverity,
   upgrade?: UpgradePlan,
 ): number {
   if (upgrade?.verdict === "unsafe") return EXIT_STATUS.findings;
-  const severities = problems.map(({ severity }) => severity);
+  const severities = findings.map(({ severity }) => severity);
   const isIncomplete = upgrade?.verdict === "unknown" || skipped.some(({ failed }) => failed);
   return decideExitStatus(severities, isIncomplete, failOn);
 }

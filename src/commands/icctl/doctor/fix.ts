@@ -1,6 +1,6 @@
 // `doctor --fix`: shows the automatic fixes and their result.
 
-import type { DoctorProblem } from "#analysis/doctor/index";
+import type { DoctorFinding } from "#analysis/doctor/index";
 import { shortenLines } from "#commands/shared/format/shorten";
 import { formatError } from "#commands/shared/hints";
 import { writeEscaped } from "#commands/shared/index";
@@ -32,7 +32,7 @@ export function runFixes(spec: RepairSpec, options: WriteOptions): Promise<FixRe
   return withChangeSession(options, async (session) => {
     let change: object | undefined;
     let shown = "";
-    const onFindings = (findings: readonly DoctorProblem[]) => {
+    const onFindings = (findings: readonly DoctorFinding[]) => {
       const lines = findings.map(({ code, text }) => `${code} ${toPrintable(text)}`);
       const list = shortenLines(lines, {
         verbose: options.verbose,

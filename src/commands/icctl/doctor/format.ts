@@ -1,8 +1,8 @@
 import { portGroupChanged } from "#analysis/doctor/checks/routes/port-group-changed";
-import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
+import type { DoctorFinding, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
 import {
   findIdentityCode,
-  getProblemState,
+  getFindingState,
   isLossCode,
   isObsoleteMute,
   listFixesWithTrace,
@@ -49,12 +49,12 @@ import { describeSelection, hasSelection } from "../shared/format/selection.ts";
 import { formatContactLines, formatFixLines } from "../shared/format/shell-command.ts";
 import type { MonitorTimes } from "../shared/results.ts";
 
-/** If no layout fits on a screen, a report with at most this many problems shows all of them. */
-const MAX_PROBLEMS = 10;
+/** If no layout fits on a screen, a report with at most this many findings shows all of them. */
+const MAX_FINDINGS = 10;
 /**
- * The total number of lines for the problems of a report that exceeds `MAX_PROBLEMS` and fits on no screen.
+ * The total number of lines for the findings of a report that exceeds `MAX_FINDINGS` and fits on no screen.
  */
-const MAX_PROBLEM_LINES = 38;
+const MAX_FINDING_LINES = 38;
 /** The number of commands of a fix that are shown in any layout. */
 const MIN_COMMANDS = 3;
 
@@ -82,11 +82,11 @@ interface Layout {
   /** The number of lines after which the remaining checks are only counted. Default: no limit. */
   readonly maxLines?: number;
   /** Only counts the notes, and the warnings that change no state. */
-  readonly omitsAdvice?: boolean;
+  readonly omitsMinorFindings?: boolean;
 }
 
 /**
- * Formats the `doctor` report: the verdict, the problems (grouped by severity and check), the skipped checks and the
+ * Formats the `doctor` report: the verdict, the findings (grouped by severity and check), the skipped checks and the
  * suggested next step.
  */
 export function formatDiagnosis(
@@ -95,33 +95,33 @@ export function formatDiagnosis(
   palette: TerminalPalette,
 ): string {
   const { verbose, maxRows = SCREEN_ROWS } = options;
-  const { problems } = diagnosis;
+  const { findings } = diagnosis;
   const format = (layout: Layout) => formatWithLayout(diagnosis, options, layout, palette);
   if (verbose === true) return format({ maxItems: Number.POSITIVE_INFINITY });
   const layouts: Layout[] = ITEM_LIMITS.map((maxItems) => ({ maxItems }));
   // If only one check has found a fault, omit the less important findings where that makes the report fit on
   // the screen. With several faults, a longer report is more useful.
-  const faultCodes = new Set(problems.filter((problem) => !isAdvice(problem)).map(({ code }) => code));
-  if (faultCodes.size === 1) layouts.push({ maxItems: 1, omitsAdvice: true });
+  const faultCodes = new Set(findings.filter((finding) => !isMinor(finding)).map(({ code }) => code));
+  if (faultCodes.size === 1) layouts.push({ maxItems: 1, omitsMinorFindings: true });
   return (
     formatFitting(layouts, format, maxRows, palette) ??
     format(
-      problems.length <= MAX_PROBLEMS
-        ? { maxItems: MAX_PROBLEMS }
-        : { maxItems: 1, maxLines: MAX_PROBLEM_LINES },
+      findings.length <= MAX_FINDINGS
+        ? { maxItems: MAX_FINDINGS }
+        : { maxItems: 1, maxLines: MAX_FINDING_LINES },
     )
   );
 }
 
-const isAdvice = (problem: DoctorProblem) =>
-  getProblemState(problem) === "healthy" && !isSinceBaseline(problem);
-const isSinceBaseline = ({ code }: DoctorProblem) => isLossCode(code) || code === portGroupChanged.code;
+const isMinor = (finding: DoctorFinding) =>
+  getFindingState(finding) === "healthy" && !isSinceBaseline(finding);
+const isSinceBaseline = ({ code }: DoctorFinding) => isLossCode(code) || code === portGroupChanged.code;
 
 /** Checks whether traffic may have been lost since the baseline. Retired paths and muted findings do not count. */
-function mayHaveLostTraffic({ problems, losses, checks }: DoctorReport): boolean {
+function mayHaveLostTraffic({ findings, losses, checks }: DoctorReport): boolean {
   if (!losses) return false;
   const unreported = checks.some(isLossCode) ? 0 : losses.closed + losses.removed + losses.narrowed;
-  return losses.unknown + unreported > 0 || problems.some(isSinceBaseline);
+  return losses.unknown + unreported > 0 || findings.some(isSinceBaseline);
 }
 
 function formatWithLayout(
@@ -140,7 +140,7 @@ function formatWithLayout(
       ...(diagnosis.icImpact === undefined ? [] : [toPrintable(diagnosis.icImpact)]),
       ...describeSelection(selection),
     ]),
-    ...formatSections(diagnosis.problems, layout, palette),
+    ...formatSections(diagnosis.findings, layout, palette),
     formatCheckSummary(diagnosis, verbose, maxItems, palette),
     wrapLines(shortenLines(mutes.map(formatMute), { verbose, maxItems, noun: "mutes" })),
     [
@@ -160,45 +160,39 @@ function formatWithLayout(
 
 /** Returns a paragraph for each check and severity, and one that counts the omitted findings. */
 function formatSections(
-  problems: readonly DoctorProblem[],
-  { maxItems, maxLines = Number.POSITIVE_INFINITY, omitsAdvice }: Layout,
+  findings: readonly DoctorFinding[],
+  { maxItems, maxLines = Number.POSITIVE_INFINITY, omitsMinorFindings }: Layout,
   palette: TerminalPalette,
 ): string[] {
-  const wanted = omitsAdvice === true ? problems.filter((problem) => !isAdvice(problem)) : problems;
+  const wanted = omitsMinorFindings === true ? findings.filter((finding) => !isMinor(finding)) : findings;
   const sections = [...groupByKeys(wanted, ({ severity, code }) => [`${severity} ${code}`]).values()].map(
-    (group) => ({ group, text: formatProblems(group, maxItems, palette).join("\n") }),
+    (group) => ({ group, text: formatFindings(group, maxItems, palette).join("\n") }),
   );
   const shown = takeFitting(sections, maxLines, ({ text }) => text.split("\n").length);
   const covered = new Set(shown.flatMap(({ group }) => group));
-  const omitted = problems.filter((problem) => !covered.has(problem));
+  const omitted = findings.filter((finding) => !covered.has(finding));
   const codes = formatNameList([...new Set(omitted.map(({ code }) => code))]);
   const rest = `... and ${formatCountedNoun(omitted.length, "more finding")} of ${codes} (use -v)`;
   return [...shown.map(({ text }) => text), ...(omitted.length === 0 ? [] : [palette.wrap(rest)])];
 }
 
 /** Formats the number of findings that `--fix` cannot fix; returns an empty string if there are none. */
-export function formatManualCount({ problems }: DoctorReport): string {
-  const count = problems.filter(({ fix }) => listFixEdits(fix).length === 0).length;
+export function formatManualCount({ findings }: DoctorReport): string {
+  const count = findings.filter(({ fix }) => listFixEdits(fix).length === 0).length;
   return count === 0 ? "" : `\n--fix left ${formatCountedNoun(count, "finding")} for manual action.\n`;
 }
 
-export const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
-  error: "error",
-  warning: "warning",
-  info: "note",
-};
-
 function getSeverityStyle(severity: Severity, palette: TerminalPalette): TextStyle {
-  return { error: palette.failed, warning: palette.warning, info: palette.dim }[severity];
+  return { error: palette.failed, warning: palette.warning, note: palette.dim }[severity];
 }
 
 const hasUnreachableDatabase = ({ skipped }: DoctorReport): boolean => skipped.some(({ failed }) => failed);
 
 /** @param faults the result of `summarizeFaults` */
 function formatHeadline(diagnosis: DoctorReport, faults: string, palette: TerminalPalette): string {
-  const severity = diagnosis.problems[0]?.severity ?? "info";
+  const severity = diagnosis.findings[0]?.severity ?? "note";
   const isHealthy =
-    severity === "info" &&
+    severity === "note" &&
     faults === "" &&
     !hasUnreachableDatabase(diagnosis) &&
     !mayHaveLostTraffic(diagnosis);
@@ -207,48 +201,49 @@ function formatHeadline(diagnosis: DoctorReport, faults: string, palette: Termin
 }
 
 function countFindings(diagnosis: DoctorReport): string {
-  const { problems, skipped } = diagnosis;
+  const { findings, skipped } = diagnosis;
   const counts = [...SEVERITIES].reverse().flatMap((severity) => {
-    const count = problems.filter((problem) => problem.severity === severity).length;
-    return count === 0 ? [] : [formatCountedNoun(count, SEVERITY_LABELS[severity])];
+    const count = findings.filter((finding) => finding.severity === severity).length;
+    return count === 0 ? [] : [formatCountedNoun(count, severity)];
   });
   if (hasUnreachableDatabase(diagnosis))
-    return `Results are incomplete: the checks that ran found ${counts.join(", ") || "no problems"}`;
-  if (hasProblems(diagnosis)) return counts.join(", ");
+    return `Results are incomplete: the checks that ran found ${counts.join(", ") || "no errors or warnings"}`;
+  if (hasErrorsOrWarnings(diagnosis)) return counts.join(", ");
   if (skipped.length > 0) counts.push(`${formatCountedNoun(countChecks(skipped), "check")} skipped`);
   const verdict = mayHaveLostTraffic(diagnosis)
     ? "Traffic may have been lost since the baseline"
-    : "No problems found";
+    : "No errors or warnings";
   return `${verdict}${counts.length === 0 ? "" : ` (${counts.join(", ")})`}`;
 }
 
-const hasProblems = ({ problems }: DoctorReport) => problems.some(({ severity }) => severity !== "info");
+const hasErrorsOrWarnings = ({ findings }: DoctorReport) =>
+  findings.some(({ severity }) => severity !== "note");
 const countChecks = (skipped: readonly SkippedChecks[]) =>
   new Set(skipped.flatMap(({ checks }) => checks)).size;
 
-function formatProblems(
-  problems: readonly DoctorProblem[],
+function formatFindings(
+  findings: readonly DoctorFinding[],
   maxItems: number,
   palette: TerminalPalette,
 ): string[] {
-  const [first] = problems;
+  const [first] = findings;
   if (first === undefined) return [];
-  const label = getSeverityStyle(first.severity, palette)(SEVERITY_LABELS[first.severity]);
+  const label = getSeverityStyle(first.severity, palette)(first.severity);
   const shorten = Number.isFinite(maxItems) ? shortenText : (text: string) => text;
-  const lines = problems
+  const lines = findings
     .slice(0, maxItems)
-    .flatMap((problem) => [
-      palette.wrap(shorten(formatProblemText(problem)), 2),
-      ...describeOccurrences(problem, maxItems).map((line) => palette.wrap(shorten(line), 2)),
-      ...(problem.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(problem.paths, problem), 2)]),
-      ...(problem.since === undefined ? [] : [describeOnset(problem.since)]),
-      ...(Number.isFinite(maxItems) ? [] : [palette.dim(`identity: ${escapeControlChars(problem.id)}`)]),
+    .flatMap((finding) => [
+      palette.wrap(shorten(formatFindingText(finding)), 2),
+      ...describeOccurrences(finding, maxItems).map((line) => palette.wrap(shorten(line), 2)),
+      ...(finding.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(finding.paths, finding), 2)]),
+      ...(finding.since === undefined ? [] : [describeOnset(finding.since)]),
+      ...(Number.isFinite(maxItems) ? [] : [palette.dim(`identity: ${escapeControlChars(finding.id)}`)]),
       ...[
-        ...(problem.contact === undefined ? [] : formatContactLines(problem.contact, palette)),
-        ...formatCommands(listFixesWithTrace(problem), maxItems, palette),
+        ...(finding.contact === undefined ? [] : formatContactLines(finding.contact, palette)),
+        ...formatCommands(listFixesWithTrace(finding), maxItems, palette),
       ].map((line) => `  ${line}`),
     ]);
-  if (problems.length > maxItems) lines.push(`and ${problems.length - maxItems} more (use -v)`);
+  if (findings.length > maxItems) lines.push(`and ${findings.length - maxItems} more (use -v)`);
   return [
     `${label} ${palette.heading(`${first.code} ${toPrintable(first.name)}`)}`,
     ...lines.map((line) => `  ${line}`),
@@ -266,19 +261,19 @@ function formatCommands(commands: readonly Fix[], maxItems: number, palette: Ter
   return [...shown.flatMap(format), ...rest.map((line) => palette.dim(`# ${line}`))];
 }
 
-function describeOccurrences({ occurrences }: DoctorProblem, maxItems: number): string[] {
+function describeOccurrences({ occurrences }: DoctorFinding, maxItems: number): string[] {
   if (occurrences === undefined) return [];
   const examples = occurrences.examples.slice(0, maxItems).map((text) => `- ${toPrintable(text)}`);
   return [`${occurrences.count} findings have this cause (use -v for all), such as:`, ...examples];
 }
 
-function describeBrokenPaths({ count, example }: BrokenPaths, { grade }: DoctorProblem): string {
+function describeBrokenPaths({ count, example }: BrokenPaths, { grade }: DoctorFinding): string {
   const verb = grade === "narrowed" ? "affects" : "breaks";
   return toPrintable(`${verb} ${count === 1 ? "the path" : `${count} paths, such as`} ${example}`);
 }
 
-/** Returns a problem's text prefixed with the zone name, unless the text already contains that name. */
-function formatProblemText({ zone, text }: DoctorProblem): string {
+/** Returns a finding's text prefixed with the zone name, unless the text already contains that name. */
+function formatFindingText({ zone, text }: DoctorFinding): string {
   const isNamed = zone === null || text.split(/[\s,:;()]+/).includes(zone);
   return toPrintable(isNamed ? text : `${nameZone(zone)}: ${text}`);
 }
@@ -312,7 +307,7 @@ function formatSkippedChecks({ zone, reason, checks }: SkippedChecks, total: num
   return toPrintable(`${codes}${zone === null ? "" : ` in ${zone}`}: ${reason}`);
 }
 
-function formatMute({ mute, problems }: MuteState): string {
+function formatMute({ mute, findings }: MuteState): string {
   const { code, row, until } = mute;
   const isIdentity = row !== null && findIdentityCode(row) === code;
   const name = toPrintable(row === null ? code : isIdentity ? row : `${code} for ${row}`);
@@ -320,16 +315,16 @@ function formatMute({ mute, problems }: MuteState): string {
   const suggest = (verb: string) => shellQuote(suggestArgv("doctor", verb, target));
   if (isObsoleteMute(mute))
     return `${name} is no longer muted, because the mute has an old format. Renew it with ${suggest("mute")}, or remove it with ${suggest("unmute")}`;
-  if (problems === 0 && isLossCode(code)) return `${name} is muted for --baseline and the monitor.`;
-  if (problems === 0) return `${name} is muted but no longer occurs. Remove the mute: ${suggest("unmute")}`;
-  return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${toPrintable(until)}`}.`;
+  if (findings === 0 && isLossCode(code)) return `${name} is muted for --baseline and the monitor.`;
+  if (findings === 0) return `${name} is muted but no longer occurs. Remove the mute: ${suggest("unmute")}`;
+  return `${name}: ${formatCountedNoun(findings, "finding")} muted${until === null ? "" : ` until ${toPrintable(until)}`}.`;
 }
 
 /** Returns the lines about the parts that were verified, and those that were not tested. */
 function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection }: FormatOptions): string[] {
   const { assertions, paths, peers, skipped } = diagnosis;
   // Untested components matter only if they could contradict the verdict.
-  const isClean = !hasProblems(diagnosis) && !hasUnreachableDatabase(diagnosis);
+  const isClean = !hasErrorsOrWarnings(diagnosis) && !hasUnreachableDatabase(diagnosis);
   const zones = isClean ? status.zones : [];
   // Also show the path counts if an IC database is unreachable, because little else can be verified then.
   const showsPaths = paths !== null && (isClean || listUnavailableIc(status).length > 0);
@@ -353,14 +348,14 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
 }
 
 /**
- * Selects the problem to repair first. Only the problems with the highest severity are considered, in this
+ * Selects the finding to repair first. Only the findings with the highest severity are considered, in this
  * order of preference:
- * 1. The cause of the first problem that breaks paths.
- * 2. The first problem that breaks paths.
- * 3. The first problem.
+ * 1. The cause of the first finding that breaks paths.
+ * 2. The first finding that breaks paths.
+ * 3. The first finding.
  */
-function selectMostUrgent(problems: readonly DoctorProblem[]): DoctorProblem | undefined {
-  const worst = problems.filter(({ severity }) => severity === problems[0]?.severity);
+function selectMostUrgent(findings: readonly DoctorFinding[]): DoctorFinding | undefined {
+  const worst = findings.filter(({ severity }) => severity === findings[0]?.severity);
   const harmful = worst.find(({ paths }) => paths !== undefined);
   const cause = worst.find(({ faults }) => faults?.some((id) => harmful?.causedBy?.includes(id)));
   return cause ?? harmful ?? worst[0];
@@ -370,12 +365,12 @@ function formatNextStep(diagnosis: DoctorReport, next: string, palette: Terminal
   // An IC database that is down must be repaired before the faults in the zones.
   const isIcDown =
     findServerHint(diagnosis.skipped.filter(({ zone, failed }) => failed && zone === null)) !== undefined;
-  const worst = selectMostUrgent(diagnosis.problems.filter(({ zone }) => !isIcDown || zone === null));
-  if (worst?.contact !== undefined && worst.severity !== "info")
+  const worst = selectMostUrgent(diagnosis.findings.filter(({ zone }) => !isIcDown || zone === null));
+  if (worst?.contact !== undefined && worst.severity !== "note")
     return palette.heading(
       `${next}: send the message above to the operator of ${toPrintable(worst.contact.zone)}`,
     );
-  if (worst !== undefined && worst.severity !== "info")
+  if (worst !== undefined && worst.severity !== "note")
     return palette.heading(`${next}: ${suggestCommand("doctor", "--explain", worst.code)}`);
   // No server is at fault if a zone is missing only from the baseline.
   const affectsOnlyComparison = ({ zone, checks }: SkippedChecks) =>

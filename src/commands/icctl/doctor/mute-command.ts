@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from "commander";
-import type { DoctorCheck, DoctorProblem } from "#analysis/doctor/index";
+import type { DoctorCheck, DoctorFinding } from "#analysis/doctor/index";
 import {
   DOCTOR_CHECKS,
   findIdentityCode,
@@ -46,23 +46,23 @@ export function muteCommands(): readonly Command[] {
   // --config, Commander stores the value on the parent.
   return [
     addDeploymentOptions(mute).action((target: MuteTarget) =>
-      runSubcommand("doctor mute", () => muteProblem(target, mute.optsWithGlobals<MuteOptions>())),
+      runSubcommand("doctor mute", () => muteFinding(target, mute.optsWithGlobals<MuteOptions>())),
     ),
     unmute.action((target: MuteTarget) =>
-      runSubcommand("doctor unmute", async () => unmuteProblem(target, unmute.optsWithGlobals())),
+      runSubcommand("doctor unmute", async () => unmuteFinding(target, unmute.optsWithGlobals())),
     ),
   ];
 }
 
-async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Promise<number> {
+async function muteFinding({ check, row }: MuteTarget, options: MuteOptions): Promise<number> {
   const file = getMuteFilePath(options.config, process.env);
   const others = readMutes(file).filter((mute) => mute.code !== check.code || mute.row !== row);
   const { deployment, baseline } = await readWithBaseline(options);
-  const { problems } = runChecks(deployment, DOCTOR_CHECKS, { baseline });
-  const isSelected = ({ id, code, rows }: DoctorProblem) =>
+  const { findings } = runChecks(deployment, DOCTOR_CHECKS, { baseline });
+  const isSelected = ({ id, code, rows }: DoctorFinding) =>
     code === check.code &&
     (row === null || row === id || rows.some(({ uuid, name }) => uuid === row || name === row));
-  const ids = selectWithEffects(deployment, problems, isSelected).map(({ id }) => id);
+  const ids = selectWithEffects(deployment, findings, isSelected).map(({ id }) => id);
   // Accept the identity of a lost path even if no finding matches here. A running monitor also reports the
   // loss of paths that it has seen working, and this command cannot reproduce those findings.
   if (ids.length === 0 && row !== null && isLossCode(findIdentityCode(row) ?? "")) ids.push(row);
@@ -71,11 +71,11 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
   const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();
   writeMuteFile(file, [...others, { code: check.code, row, until, ids }]);
   const end = until === null ? "" : ` until ${until}`;
-  writeEscaped(1, `${check.code} ${check.name}: ${formatCountedNoun(ids.length, "problem")} muted${end}\n`);
+  writeEscaped(1, `${check.code} ${check.name}: ${formatCountedNoun(ids.length, "finding")} muted${end}\n`);
   return EXIT_STATUS.ok;
 }
 
-function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<DeploymentOptions, "config">): number {
+function unmuteFinding({ check, row }: MuteTarget, { config }: Pick<DeploymentOptions, "config">): number {
   // Fail if the config path is misspelled. Otherwise the mute file in another directory could be used.
   loadConfig(config, process.env);
   const file = getMuteFilePath(config, process.env);

@@ -6,7 +6,6 @@ import type { TerminalPalette } from "#commands/shared/colors";
 import { formatHintLines } from "#commands/shared/hints";
 import { toPrintable } from "#core/util/printable";
 import { formatFixLines } from "../shared/format/shell-command.ts";
-import { SEVERITY_LABELS } from "./format.ts";
 
 /** Parses an OVN version. A release without a patch number stands for its first version, which has the fewest fixes. */
 export function parseOvnVersion(text: string): string {
@@ -28,11 +27,11 @@ export function formatUpgradePlan(plan: UpgradePlan, palette: TerminalPalette): 
     isUnsafe
       ? blocked.flatMap((step) => [
           `After an upgrade of ${describePart(step)}:`,
-          ...formatProblems(step, palette),
+          ...formatFindings(step, palette),
         ])
       : steps.flatMap((step, i) => [
           `${i + 1}. Upgrade ${describePart(step)}.`,
-          ...formatProblems(step, palette),
+          ...formatFindings(step, palette),
         ]),
     precautions.map((text) => palette.wrap(`Required: ${text}.`)),
     unknown.map((reason) => palette.wrap(`Not evaluated: ${toPrintable(reason)}.`)),
@@ -59,9 +58,9 @@ function describePart({ zone }: UpgradeStep): string {
   return zone === null ? "the IC databases" : `zone ${toPrintable(zone)}`;
 }
 
-function formatProblems({ problems }: UpgradeStep, palette: TerminalPalette): string[] {
-  return problems.flatMap(({ severity, text, hints, fix }) => [
-    ...[`${SEVERITY_LABELS[severity]}: ${text}`, ...(severity === "info" ? [] : formatHintLines(hints))].map(
+function formatFindings({ findings }: UpgradeStep, palette: TerminalPalette): string[] {
+  return findings.flatMap(({ severity, text, hints, fix }) => [
+    ...[`${severity}: ${text}`, ...(severity === "note" ? [] : formatHintLines(hints))].map(
       (line) => `   ${palette.wrap(toPrintable(line), 3)}`,
     ),
     ...fix.flatMap((suggestion) => formatFixLines(suggestion, palette)).map((line) => `     ${line}`),

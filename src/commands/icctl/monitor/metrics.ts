@@ -173,7 +173,7 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
     ),
   );
   const countReportedLosses = (wanted: LossGrade) => {
-    const losses = read().health.problems.filter(({ grade }) => grade === wanted);
+    const losses = read().health.findings.filter(({ grade }) => grade === wanted);
     const sets = losses.flatMap(({ paths }) => listSummarizedPaths(paths));
     return [...groupByKeys(new Set(sets), ({ transits }) => transits.slice(0, 1))].map(
       ([transit, own]) => [{ transit_switch: transit }, countAllPaths(own)] as const,
@@ -205,11 +205,11 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
     ),
   );
   series.gauge("ovn_ic_doctor_findings", ["az", "code", "check", "severity"], () => {
-    const labels = read().health.problems.map(({ zone, code, name, severity }) => ({
+    const labels = read().health.findings.map(({ zone, code, name, severity }) => ({
       az: zone ?? "",
       code,
       check: name,
-      severity,
+      severity: severity === "note" ? "info" : severity,
     }));
     return countByLabels(labels);
   });

@@ -30,7 +30,7 @@ export function createTransitionLog(log: (line: string) => void): (report: Monit
       ...findings
         .takeChanges(report)
         .map(
-          ({ change, problem: { severity, code, zone, text } }) =>
+          ({ change, finding: { severity, code, zone, text } }) =>
             `${change === "added" ? severity : "no longer reported"}: ${code} ${locate(zone, text)}`,
         ),
     ];

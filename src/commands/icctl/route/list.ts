@@ -113,8 +113,8 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     writeEscaped(2, `ovn-icctl route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
   }
   if (!deployment.hasIc) return EXIT_STATUS.unknown;
-  // A filtered route has only "info" severity, because most routes are filtered on purpose.
-  return firstFiltered !== undefined && meetsFailThreshold("info", options.failOn)
+  // A filtered route has only "note" severity, because most routes are filtered on purpose.
+  return firstFiltered !== undefined && meetsFailThreshold("note", options.failOn)
     ? EXIT_STATUS.findings
     : listUnreadableZoneDatabases(deployment.dumps).length > 0
       ? EXIT_STATUS.unknown

@@ -1,7 +1,7 @@
 // Reads the databases and runs the checks, for `status` and `doctor`.
 
 import type { DoctorCheck, DoctorReport, Mute, MutedDiagnosis } from "#analysis/doctor/index";
-import { applyMutes, confirmProblems } from "#analysis/doctor/index";
+import { applyMutes, confirmFindings } from "#analysis/doctor/index";
 import { checkSelectedTenants, omitOtherTenants } from "#analysis/status/attribution";
 import { getCommandClock } from "#commands/shared/command-clock";
 import { toTimeoutMs } from "#commands/shared/seconds";
@@ -30,14 +30,14 @@ export async function readAndDiagnose(
   const { deployment: first, baseline, readAgain } = await readWithBaseline(options);
   if (options.from !== undefined)
     return { deployment: first, ...hideMuted(checkSelectedTenants(first, checks, { verbose, baseline })) };
-  const { deployment, report } = await confirmProblems(first, {
+  const { deployment, report } = await confirmFindings(first, {
     checks,
     verbose,
     timeout: getResponseTimeout(toTimeoutMs(options.timeout)),
     clock: getCommandClock(),
     baseline,
     readAgain,
-    selectShown: (unfiltered) => hideMuted(unfiltered).diagnosis.problems,
+    selectShown: (unfiltered) => hideMuted(unfiltered).diagnosis.findings,
   });
   return { deployment, ...hideMuted(omitOtherTenants(deployment, report, baseline)) };
 }

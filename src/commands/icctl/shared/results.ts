@@ -1,7 +1,7 @@
 // The results of `status` and `doctor`. Printing them needs no rows, so the monitor can serve them.
 
 import type { DoctorReport, MutedDiagnosis, MuteState } from "#analysis/doctor/index";
-import { getProblemState, groupByCause } from "#analysis/doctor/index";
+import { getFindingState, groupByCause } from "#analysis/doctor/index";
 import type { DeploymentDiagnosis } from "#analysis/status/diagnose-deployment";
 import { toDiagnosis } from "#analysis/status/diagnose-deployment";
 import type { StatusReport } from "#analysis/status/status";
@@ -26,7 +26,7 @@ export interface StatusResults {
     readonly isIncomplete: boolean;
     readonly readErrors: readonly string[];
     readonly muted: number;
-    readonly advice: number;
+    readonly otherWarnings: number;
     readonly otherZonesAtFault: readonly string[];
   };
 }
@@ -46,14 +46,14 @@ function selectZones(
   if (names.length === 0) return { report, status: selectShownStatus(deployment, all) };
   const isShown = (zone: string | null) => zone === null || names.includes(zone);
   // A zone loses its traffic regardless of which end of a path is at fault.
-  const problems = report.problems.filter(({ zone, paths }) => isShown(zone) || paths?.zones.some(isShown));
-  const { transits, detachedRouters } = deriveStatus(deployment, { ...report, problems });
+  const findings = report.findings.filter(({ zone, paths }) => isShown(zone) || paths?.zones.some(isShown));
+  const { transits, detachedRouters } = deriveStatus(deployment, { ...report, findings });
   const ignored = names
     .filter((zone) => deployment.zones.get(zone)?.kind === "ignored")
     .map((zone) => ({ zone, reason: "the zone was not read", failed: true, checks: report.checks }));
   const skipped = [...report.skipped.filter(({ zone }) => isShown(zone)), ...ignored];
   return {
-    report: { ...report, problems, skipped },
+    report: { ...report, findings, skipped },
     status: selectShownStatus(deployment, { ...all, transits, detachedRouters }, names),
   };
 }
@@ -66,22 +66,22 @@ function selectZones(
 export function buildStatusResults(diagnosed: MutedDiagnosis, names: readonly string[]): StatusResults {
   const { deployment, mutes } = diagnosed;
   const { report, status } = selectZones(diagnosed, names);
-  const { problems } = report;
+  const { findings } = report;
   // `doctor` does not list a warning separately if another finding is its cause.
-  const advice = groupByCause(deployment, problems).filter(
-    (problem) => problem.severity === "warning" && getProblemState(problem) === "healthy",
+  const otherWarnings = groupByCause(deployment, findings).filter(
+    (finding) => finding.severity === "warning" && getFindingState(finding) === "healthy",
   );
-  const zonesAtFault = new Set(problems.flatMap(({ zone }) => zone ?? []));
+  const zonesAtFault = new Set(findings.flatMap(({ zone }) => zone ?? []));
   return {
     status,
     findings: {
-      severities: [...new Set(problems.map(({ severity }) => severity))],
+      severities: [...new Set(findings.map(({ severity }) => severity))],
       isIncomplete: report.skipped.some(({ failed }) => failed),
       readErrors: listUnreadableMessages(
         selectZoneDumps(deployment.dumps, names.length > 0 ? names : undefined),
       ),
-      muted: mutes.reduce((sum, mute) => sum + mute.problems, 0),
-      advice: advice.length,
+      muted: mutes.reduce((sum, mute) => sum + mute.findings, 0),
+      otherWarnings: otherWarnings.length,
       otherZonesAtFault: [...zonesAtFault].filter((zone) => names.length > 0 && !names.includes(zone)),
     },
   };
@@ -95,6 +95,6 @@ export function buildDoctorResults(
 ): DoctorResults {
   const { deployment, mutes } = diagnosed;
   const { report, status } = selectZones(diagnosed, names);
-  const problems = verbose ? report.problems : groupByCause(deployment, report.problems);
-  return { status, doctor: { ...toDiagnosis({ ...report, problems }, status.unavailable), mutes } };
+  const findings = verbose ? report.findings : groupByCause(deployment, report.findings);
+  return { status, doctor: { ...toDiagnosis({ ...report, findings }, status.unavailable), mutes } };
 }

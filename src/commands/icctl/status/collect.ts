@@ -58,7 +58,7 @@ export async function presentStatus(
   options: StatusCommandOptions,
   deployment?: DeploymentState,
 ): Promise<Omit<StatusOutput, "dumps" | "report">> {
-  const { isIncomplete, muted, advice, otherZonesAtFault } = findings;
+  const { isIncomplete, muted, otherWarnings, otherZonesAtFault } = findings;
   const severities = [...findings.severities];
   if (!isIncomplete && summarizeStatus(status).state === "unknown") severities.push("warning");
   const palette = await selectPalette(process.stdout, process.env);
@@ -78,7 +78,7 @@ export async function presentStatus(
         }),
         monitor,
         muted,
-        advice,
+        otherWarnings,
         otherZonesAtFault,
       },
       palette,

@@ -64,7 +64,7 @@ interface FormatOptions {
   /** The number of findings that are hidden by `doctor mute`. */
   readonly muted: number;
   /** The number of warnings that do not change a state. Default: 0. */
-  readonly advice?: number;
+  readonly otherWarnings?: number;
   /** The zones that are not shown, but whose faults break paths of the zones that are. Default: none. */
   readonly otherZonesAtFault?: readonly string[];
 }
@@ -96,7 +96,7 @@ function formatWithLimit(
   maxItems: number,
   palette: TerminalPalette,
 ): string {
-  const { verbose, selection = {}, muted, advice = 0, otherZonesAtFault = [] } = options;
+  const { verbose, selection = {}, muted, otherWarnings = 0, otherZonesAtFault = [] } = options;
   const { zones, ic, paths } = status;
   const unreadIc = listUnavailableIc(status);
   const isSelected = hasSelection(selection);
@@ -129,7 +129,7 @@ function formatWithLimit(
     ...(paths?.blocked && !hasBaseline ? [BLOCKED_PATHS_HINT] : []),
     ...describeUnknownPeers(status),
     ...describeLossCounts(status.losses),
-    ...(atFault === "" ? [] : [`Paths are broken by a problem in ${atFault}; see ${doctor}.`]),
+    ...(atFault === "" ? [] : [`Paths are broken by a fault in ${atFault}; see ${doctor}.`]),
     ...describeAssertionCounts(status.assertions),
     ...(verbose
       ? [
@@ -138,7 +138,9 @@ function formatWithLimit(
           summarizeUntested({ peers: [], zones: [], withTunnels }),
         ].flat()
       : summarizeUntested({ peers, zones: probed, withTunnels })),
-    ...(advice === 0 ? [] : [`Advice: ${formatCountedNoun(advice, "warning")}; see ${doctor}.`]),
+    ...(otherWarnings === 0
+      ? []
+      : [`Other findings: ${formatCountedNoun(otherWarnings, "warning")}; see ${doctor}.`]),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ${doctor}.`]),
     ...describeMonitorTimes(options.monitor),
   ];

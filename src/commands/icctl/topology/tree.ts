@@ -23,12 +23,12 @@ export function renderTree(
   palette: TerminalPalette,
   { verbose = false, ...selection }: SelectionOptions & { readonly verbose?: boolean } = {},
 ): string {
-  const { zones, problems } = topology;
+  const { zones, findings } = topology;
   const transits = verbose ? topology.transits : selectTransits(topology);
   const omitted = topology.transits.length - transits.length;
   const routes = countRoutesByPort(topology);
   const rows = transits.map(({ ports }) =>
-    ports.map((port) => formatPortCells(port, routes.get(port.name) ?? 0, problems)),
+    ports.map((port) => formatPortCells(port, routes.get(port.name) ?? 0, findings)),
   );
   const widths = measureColumns(rows.flat(), palette);
   const trees = transits.map((transit, i) => {
@@ -53,7 +53,7 @@ export function renderTree(
     ...(omitted === 0 ? [] : [`... and ${omitted} more (use -v, or select them with --switch)`]),
     ...(alone.length === 0 ? [] : [palette.wrap(`Zones without ports: ${toPrintable(alone.join(", "))}`)]),
     ...describePeers(zones.flatMap(({ name, peer }) => (peer ? name : []))),
-    ...(problems.some(({ severity }) => severity !== "info")
+    ...(findings.some(({ severity }) => severity !== "note")
       ? [palette.heading(`Next: ${formatFollowUp(["doctor"], selection)}`)]
       : []),
   ];
@@ -61,10 +61,10 @@ export function renderTree(
 }
 
 /** Selects the trees that fit on a screen. Those with a fault of their own come first, then those with findings. */
-function selectTransits({ transits, problems }: Topology): readonly TransitDatapath[] {
+function selectTransits({ transits, findings }: Topology): readonly TransitDatapath[] {
   if (transits.length <= MAX_TREES) return transits;
-  const hasFindings = (element: Pick<TransitDatapath, "problems">) =>
-    element.problems.some((index) => problems[index]?.severity !== "info");
+  const hasFindings = (element: Pick<TransitDatapath, "findings">) =>
+    element.findings.some((index) => findings[index]?.severity !== "note");
   const getRank = (transit: TransitDatapath) => {
     if (transit.fault !== undefined) return 0;
     return [transit, ...transit.ports].some(hasFindings) ? 1 : 2;
@@ -105,9 +105,9 @@ function countRoutesByPort({ routes }: Topology): Map<string, number> {
   return counts;
 }
 
-function formatPortCells(port: TopologyPort, routes: number, problems: Topology["problems"]): string[] {
+function formatPortCells(port: TopologyPort, routes: number, findings: Topology["findings"]): string[] {
   const { zone, addresses } = port;
-  const codes = new Set(port.problems.flatMap((index) => problems[index]?.code ?? []));
+  const codes = new Set(port.findings.flatMap((index) => findings[index]?.code ?? []));
   return [
     zone,
     describePortRouter(port),

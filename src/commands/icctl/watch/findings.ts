@@ -1,4 +1,4 @@
-import { getProblemState } from "#analysis/doctor/index";
+import { getFindingState } from "#analysis/doctor/index";
 import type { ChangeEvent, ExplainedChange } from "#analysis/events/index";
 import type { FindingChange } from "#analysis/monitoring/finding-tracker";
 import { FindingTracker } from "#analysis/monitoring/finding-tracker";
@@ -28,7 +28,7 @@ export async function followFindings(
       writeEscaped(2, `ovn-icctl watch: warning: ${toPrintable(line)}\n`),
     ),
   });
-  const tracker = new FindingTracker((problem) => getProblemState(problem) !== "healthy");
+  const tracker = new FindingTracker((finding) => getFindingState(finding) !== "healthy");
   await monitor
     .run(signal, (report) => {
       const changes = tracker.takeChanges(report);
@@ -39,21 +39,21 @@ export async function followFindings(
 
 /** Builds separate events for each check, so that the summary of a burst hides no other fault. */
 function buildFindingEvents(changes: readonly FindingChange[], at: string): ChangeEvent[] {
-  const groups = groupByKeys(changes, ({ change, problem }) => [`${change} ${problem.code} ${problem.zone}`]);
+  const groups = groupByKeys(changes, ({ change, finding }) => [`${change} ${finding.code} ${finding.zone}`]);
   return [...groups.values()].flatMap((group): ChangeEvent[] => {
     const [first] = group;
     if (first === undefined) return [];
-    const { change, problem } = first;
-    return [{ at, kind: "finding", zone: problem.zone, change, resources: group.map(toResource) }];
+    const { change, finding } = first;
+    return [{ at, kind: "finding", zone: finding.zone, change, resources: group.map(toResource) }];
   });
 }
 
-function toResource({ change, problem, transits, tenants }: FindingChange): ExplainedChange {
+function toResource({ change, finding, transits, tenants }: FindingChange): ExplainedChange {
   const undivided = transits.filter((name) => !tenants.some(({ transit }) => transit === name));
   return {
-    name: problem.id,
-    ...(change === "added" ? { new: problem.severity } : { old: problem.severity }),
+    name: finding.id,
+    ...(change === "added" ? { new: finding.severity } : { old: finding.severity }),
     tenants: [...undivided.map((transit) => ({ transit, tag: null })), ...tenants],
-    cause: { reason: problem.text },
+    cause: { reason: finding.text },
   };
 }

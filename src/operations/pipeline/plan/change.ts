@@ -1,6 +1,6 @@
 /** The input and output types of the planner. All write commands use the same planner. */
 
-import type { DoctorProblem } from "#analysis/doctor/index";
+import type { DoctorFinding } from "#analysis/doctor/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
@@ -174,7 +174,7 @@ export interface PredictedOutcome {
    * Returns the problems that existed before the change or that the plan reported. Null if nothing is written, so that
    * no problem can result from the change.
    */
-  readonly listKnownProblems: (() => readonly DoctorProblem[]) | null;
+  readonly listKnownProblems: (() => readonly DoctorFinding[]) | null;
   /**
    * If the plan is empty, the UUIDs of the ports that the request configures. Verification reports every
    * error of these ports, because an earlier run of the same request may have caused it.

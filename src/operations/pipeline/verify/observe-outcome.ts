@@ -1,7 +1,7 @@
 /** Compares the live databases with the predicted result of a change. */
 
-import type { DoctorProblem } from "#analysis/doctor/index";
-import { findRowProblems, subtractProblems, toChangeProblem, ZoneDryRuns } from "#analysis/doctor/index";
+import type { DoctorFinding } from "#analysis/doctor/index";
+import { checkRows, subtractFindings, toChangeProblem, ZoneDryRuns } from "#analysis/doctor/index";
 import { isFaultOfKind } from "#core/model/diagnostics/faults";
 import { findBoundChassis, findRedirectChassis } from "#core/model/gateways/chassis";
 import { groupByKeys, joinKey } from "#core/model/index";
@@ -87,7 +87,7 @@ export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome)
         return (view && findConnectedRouterPort(view, name)?._uuid) ?? [];
       }),
   );
-  const isHarmless = ({ faults = [], rows }: DoctorProblem) =>
+  const isHarmless = ({ faults = [], rows }: DoctorFinding) =>
     faults.some((id) => isFaultOfKind(id, "gateway-not-bound")) &&
     rows.some((row) => harmlessPorts.has(row.uuid));
   const lost = new Map(
@@ -132,13 +132,13 @@ function findOwnErrors(
   { listKnownProblems, configuredRows }: PredictedOutcome,
   footprint: ChangeFootprint,
   dryRuns: ZoneDryRuns,
-): DoctorProblem[] {
+): DoctorFinding[] {
   if (listKnownProblems === null && configuredRows.size === 0) return [];
-  const errors = findRowProblems(deployment, dryRuns).filter(({ severity }) => severity === "error");
+  const errors = checkRows(deployment, dryRuns).filter(({ severity }) => severity === "error");
   if (errors.length === 0) return [];
   return listKnownProblems === null
     ? errors.filter(({ rows }) => rows.some(({ uuid }) => configuredRows.has(uuid)))
-    : subtractProblems(errors, listKnownProblems()).filter((problem) => footprint.includesProblem(problem));
+    : subtractFindings(errors, listKnownProblems()).filter((problem) => footprint.includesProblem(problem));
 }
 
 /**

@@ -3,7 +3,7 @@
  * the writer lock, and platforms never take it, so the databases can change in any way meanwhile.
  */
 
-import type { DoctorProblem } from "#analysis/doctor/index";
+import type { DoctorFinding } from "#analysis/doctor/index";
 import { findInconsistentZones } from "#analysis/doctor/index";
 import { joinKey } from "#core/model/index";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
@@ -41,7 +41,7 @@ export class ChangeFootprint {
   }
 
   /** Checks whether a problem is about a row that the change has written, or a port that it has changed. */
-  includesProblem({ zone, rows }: DoctorProblem): boolean {
+  includesProblem({ zone, rows }: DoctorFinding): boolean {
     return rows.some(
       ({ database, table, name }) =>
         this.#ports.has(name) ||

@@ -16,10 +16,10 @@ interface Message {
 /** What one run of a command reported. */
 export interface CommandReport {
   readonly exitStatus: number | null;
-  /** The subjects of the problems, sorted. A problem that is not about a component is given as its text. */
+  /** The subjects of the findings, sorted. A finding that is not about a component is given as its text. */
   readonly blamed: readonly string[];
-  /** The texts of the problems, one per line. */
-  readonly problems: string;
+  /** The texts of the findings, one per line. */
+  readonly findings: string;
   /** The components that are reported as unknown or warned about, sorted. */
   readonly unknown: readonly string[];
   /** For a command that writes: the result of the verification, or else the status of the change. */
@@ -29,7 +29,7 @@ export interface CommandReport {
 }
 
 interface Findings {
-  readonly problems: readonly Message[];
+  readonly findings: readonly Message[];
   readonly unknown?: readonly string[];
   readonly result?: string;
 }
@@ -62,12 +62,12 @@ async function runJsonCommand<T>(
   const { status, stdout, stderr } = await testbed.runCommand(...args, "--json");
   const errors = parseStderr(stderr);
   const findings: Findings =
-    "error" in JSON.parse(stdout) ? { problems: errors } : read(parseJsonOutput(stdout) as T, errors);
+    "error" in JSON.parse(stdout) ? { findings: errors } : read(parseJsonOutput(stdout) as T, errors);
   return {
     ...findings,
     exitStatus: status,
-    blamed: listSubjects(findings.problems),
-    problems: findings.problems.map(({ text }) => text).join("\n"),
+    blamed: listSubjects(findings.findings),
+    findings: findings.findings.map(({ text }) => text).join("\n"),
     unknown: findings.unknown?.toSorted() ?? [],
     transcript: `ovn-icctl ${args.join(" ")}: exit status ${status}\n${stdout.replaceAll(/\s+/g, " ")}\n${stderr}`,
   };
@@ -88,7 +88,7 @@ interface StatusOutput {
   readonly unavailable: readonly UnavailableDatabase[];
 }
 
-/** Runs `status`. Its problems are the stages that are failed or degraded. An unknown component must affect its zone. */
+/** Runs `status`. Its findings are the stages that are failed or degraded. An unknown component must affect its zone. */
 export function runStatus(testbed: LivenessTestbed, ...args: string[]): Promise<CommandReport> {
   return runJsonCommand<StatusOutput>(testbed, ["status", ...args], ({ zones, ic, unavailable }) => {
     const stages = [ic, ...zones.flatMap(({ zone, steps }) => steps.map((step) => ({ ...step, zone })))];
@@ -102,7 +102,7 @@ export function runStatus(testbed: LivenessTestbed, ...args: string[]): Promise<
       ]),
     ]);
     return {
-      problems: [
+      findings: [
         ...stages.filter(({ state }) => state === "failed" || state === "degraded"),
         ...listUnavailableIc({ unavailable }).map(({ database, reason }) => ({
           text: `${database === "icSb" ? "IC-SB" : "IC-NB"}: ${reason}`,
@@ -114,13 +114,13 @@ export function runStatus(testbed: LivenessTestbed, ...args: string[]): Promise<
 }
 
 interface DoctorOutput {
-  readonly problems: readonly (Message & { readonly severity: string })[];
+  readonly findings: readonly (Message & { readonly severity: string })[];
 }
 
-/** Runs `doctor`. Its problems are the errors and warnings, except that the testbed has only two chassis per zone. */
+/** Runs `doctor`. Its findings are the errors and warnings, except that the testbed has only two chassis per zone. */
 export function runDoctor(testbed: LivenessTestbed, ...args: string[]): Promise<CommandReport> {
-  return runJsonCommand<DoctorOutput>(testbed, ["doctor", "--skip=IC0426", ...args], ({ problems }) => ({
-    problems: problems.filter(({ severity }) => severity !== "info"),
+  return runJsonCommand<DoctorOutput>(testbed, ["doctor", "--skip=IC0426", ...args], ({ findings }) => ({
+    findings: findings.filter(({ severity }) => severity !== "note"),
   }));
 }
 
@@ -128,10 +128,10 @@ interface WaitOutput {
   readonly goals: readonly Health[];
 }
 
-/** Runs `wait --all`. Its problems are the conditions that were not met. */
+/** Runs `wait --all`. Its findings are the conditions that were not met. */
 export function runWait(testbed: LivenessTestbed, ...args: string[]): Promise<CommandReport> {
   return runJsonCommand<WaitOutput>(testbed, ["wait", "--all", ...args], ({ goals }, stderr) => ({
-    problems: goals.filter(({ state }) => state !== "reached"),
+    findings: goals.filter(({ state }) => state !== "reached"),
     unknown: listSubjects(stderr.filter(({ text }) => text.startsWith("warning"))),
   }));
 }
@@ -143,10 +143,10 @@ interface ChangeOutput {
   readonly verification?: { readonly result: string };
 }
 
-/** Runs a command that writes. Its problems are the reasons for a refusal. */
+/** Runs a command that writes. Its findings are the reasons for a refusal. */
 export function runChange(testbed: LivenessTestbed, ...args: string[]): Promise<CommandReport> {
   return runJsonCommand<ChangeOutput>(testbed, [...args, "--yes"], (output) => ({
-    problems: output.errors,
+    findings: output.errors,
     unknown: listSubjects(output.warnings),
     result: output.verification?.result ?? output.status,
   }));

@@ -31,7 +31,7 @@ function getKnownCause(fault: ComponentFault, { setup }: LivenessTestbed): RegEx
 
 /** Checks whether a report names the faulty component, no other component, and the cause if it is known. */
 export function namesFault(report: CommandReport, fault: ComponentFault, testbed: LivenessTestbed): boolean {
-  const statesCause = getKnownCause(fault, testbed)?.test(report.problems) ?? true;
+  const statesCause = getKnownCause(fault, testbed)?.test(report.findings) ?? true;
   return report.blamed.join() === fault.component && statesCause;
 }
 

@@ -168,7 +168,7 @@ export class LivenessTestbed {
 
   /**
    * Waits until packets pass through the active gateway, and no trace of an earlier fault remains: all
-   * sequence numbers are acknowledged, and no controller publishes a problem.
+   * sequence numbers are acknowledged, and no controller publishes a finding.
    */
   async waitUntilHealthy(): Promise<void> {
     await waitUntil(() => this.#areControllersUpToDate(), "the controllers are up to date");

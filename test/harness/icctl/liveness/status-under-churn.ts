@@ -25,7 +25,7 @@ export interface ChurnOptions {
 }
 
 export interface ChurnResult {
-  /** The output of each run that reported a problem or did not exit with 0. */
+  /** The output of each run that reported a finding or did not exit with 0. */
   readonly falseAlarms: string[];
   /** The output of each other run that could not check everything. */
   readonly unknown: string[];
@@ -86,7 +86,7 @@ export async function runStatusUnderChurn({
         cluster && transferLeadership(cluster),
       ]);
       const states = [shown.ic, ...shown.zones].map(({ state }) => state);
-      const output = [text, ...report.problems.map((problem) => `${problem.code} ${problem.text}`)].join(
+      const output = [text, ...report.findings.map((finding) => `${finding.code} ${finding.text}`)].join(
         "\n",
       );
       if (states.includes("failed") || states.includes("degraded")) outputs.falseAlarms.push(output);

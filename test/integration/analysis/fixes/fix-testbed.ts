@@ -116,7 +116,7 @@ export class FixTestbed {
     const diagnose = async (source: DeploymentSource) => {
       const deployment = await readDeployment(source, needInterconnection());
       // The text of a finding names the first of its rows, and the order of the rows depends on the request.
-      const findings = runChecks(deployment, DOCTOR_CHECKS, { verbose: true }).problems.map(
+      const findings = runChecks(deployment, DOCTOR_CHECKS, { verbose: true }).findings.map(
         ({ id, severity }) => `${id} ${severity}`,
       );
       const paths = analyzeReachability(deployment).groups.flatMap(({ sources, destinations, verdict }) =>

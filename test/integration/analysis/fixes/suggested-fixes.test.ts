@@ -100,7 +100,7 @@ test.each(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES)))(
   async ({ title, code, mutate }) => {
     const checks = DOCTOR_CHECKS.filter((check) => check.code === code);
     const diagnose = (deployment: DeploymentState) =>
-      runChecks(deployment, checks, { verbose: true }).problems;
+      runChecks(deployment, checks, { verbose: true }).findings;
     await testbed.load(buildFixture(title, mutate).dumps);
     // A running controller would clear these findings without the fix.
     const isPending = checks[0]?.awaits === "controller" || UNCONVERGED_CASES.includes(title);

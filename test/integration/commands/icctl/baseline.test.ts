@@ -57,7 +57,7 @@ test("a new filter is an error in every mode until it is muted", async () => {
 
   const id = "IC0655:az1/lr1/ic-route-deny-learn=10.0.2.0/24";
   expect.soft(parseJsonOutput((await compare("doctor --check path-lost --json")).stdout)).toMatchObject({
-    problems: [{ id, zone: "az1", severity: "error", paths: { count: 2, transits: ["ts1"] } }],
+    findings: [{ id, zone: "az1", severity: "error", paths: { count: 2, transits: ["ts1"] } }],
   });
   expect(await compare(`doctor mute ${id}`)).toMatchObject({ status: 0 });
   for (const line of ["status", "doctor --switch ts1"])
@@ -96,7 +96,7 @@ test("a policy for one port is a note that doctor shows by default, and that bot
   for (const result of [status, doctor])
     expect(result).toMatchObject({ status: 0, stdout: expect.stringContaining(counts) });
   expect(doctor.stdout).toMatch(/^Traffic may have been lost.*tcp.dst == 23" was added/s);
-  expect((await compare("doctor --skip path-lost")).stdout).not.toContain("No problems found");
+  expect((await compare("doctor --skip path-lost")).stdout).not.toContain("No errors or warnings");
   expect(parseJsonOutput((await compare("status --json")).stdout)).toMatchObject({ losses: { narrowed: 2 } });
 });
 

@@ -18,7 +18,7 @@ test("status, doctor and wait report a killed ovn-ic, and a snapshot records it"
   const check = ["doctor", "--check=IC0215"];
   expect(await runOvnIc(sandbox, ...check)).toMatchObject({
     status: 0,
-    stdout: "No problems found.\n\nNot tested: 2 components, the underlay (use -v).\n",
+    stdout: "No errors or warnings.\n\nNot tested: 2 components, the underlay (use -v).\n",
   });
   expect(await runOvnIc(sandbox, "wait", "--all")).toMatchObject({
     status: 0,
@@ -175,5 +175,5 @@ test("the record of a job is ignored once OVN's controller has replaced it", asy
   const diagnose = async () => (await runOvnIc(sandbox, "doctor", "--check=IC0221")).stdout;
   expect(await diagnose()).toContain("warning IC0221");
   await sandbox.startController("az1", "c");
-  await waitUntil(async () => (await diagnose()).startsWith("No problems found."), "the finding ends");
+  await waitUntil(async () => (await diagnose()).startsWith("No errors or warnings."), "the finding ends");
 });

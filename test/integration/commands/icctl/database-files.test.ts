@@ -88,7 +88,7 @@ test("an NB that was copied later shows a pending change, and the finding names 
   await nbctl("az1", "lr-route-del", "lr1", "10.99.0.0/16", "--", "ls-add", "new");
   copyFileSync(join(await backUp(sandbox, ["az1/nb"]), "az1/nb"), join(backups, "az1/nb"));
   expect(parseJsonOutput((await run(`doctor --json --from ${backups}`)).stdout)).toMatchObject({
-    problems: [{ code: "IC0209", severity: "warning" }],
+    findings: [{ code: "IC0209", severity: "warning" }],
   });
 });
 
@@ -113,7 +113,7 @@ test("files without the IC databases show paths and port faults, and no outage o
   await settled();
   for (const names of [ZONE_FILES, ["az1/nb", "az1/sb"]]) {
     const { stdout } = await run(`doctor --json --from ${await backUp(sandbox, names)}`);
-    expect(parseJsonOutput(stdout)).toMatchObject({ problems: [{ code: "IC0412", zone: "az1" }] });
+    expect(parseJsonOutput(stdout)).toMatchObject({ findings: [{ code: "IC0412", zone: "az1" }] });
   }
 });
 

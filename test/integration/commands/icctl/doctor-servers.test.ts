@@ -25,10 +25,10 @@ async function listServerFindings(...args: string[]): Promise<string[]> {
   const { stdout, stderr } = await runProgram(command, { PATH: process.env["PATH"], HOME: "/nonexistent" });
   expect(stderr).toBe("");
   const output = parseJsonOutput(stdout);
-  if (typeof output !== "object" || output === null || !("problems" in output)) throw new Error(stdout);
-  const { problems } = output;
-  if (!Array.isArray(problems)) throw new Error(stdout);
-  return problems.map(({ code, text }: { code: string; text: string }) => `${code} ${text}`);
+  if (typeof output !== "object" || output === null || !("findings" in output)) throw new Error(stdout);
+  const { findings } = output;
+  if (!Array.isArray(findings)) throw new Error(stdout);
+  return findings.map(({ code, text }: { code: string; text: string }) => `${code} ${text}`);
 }
 
 test("doctor reports lost cluster members and expiring certificates", async () => {

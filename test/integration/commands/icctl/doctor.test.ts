@@ -55,7 +55,7 @@ async function muteStoppedControllers(sandbox: Sandbox): Promise<void> {
   expect(await doctor(sandbox, "mute", "controller-not-running")).toMatchObject({ status: 0 });
 }
 
-/** Applies fixes until none remain, because one problem can hide another. */
+/** Applies fixes until none remain, because one finding can hide another. */
 async function applyFixes(sandbox: Sandbox): Promise<string> {
   for (let round = 1; ; round++) {
     const { stdout } = await doctor(sandbox);
@@ -112,7 +112,7 @@ test("doctor finds eight injected faults, and its fixes repair all but the filte
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
   await syncAndClaimPorts(sandbox);
   await muteStoppedControllers(sandbox);
-  expect(await applyFixes(sandbox)).toMatch(/^No problems found\.\n/);
+  expect(await applyFixes(sandbox)).toMatch(/^No errors or warnings\.\n/);
 
   await misconfigure(sandbox, MISCONFIGURATIONS);
   await syncAndClaimPorts(sandbox);
@@ -129,7 +129,7 @@ test("doctor finds eight injected faults, and its fixes repair all but the filte
 
   expect((await applyFixes(sandbox)).match(/^\w+ IC\d+/gm)).toEqual(["warning IC0505", "note IC0504"]);
   await sandbox.run("ovn-nbctl", ["remove", "NB_Global", ".", "options", "ic-route-blacklist"], "az1");
-  expect(await applyFixes(sandbox)).toMatch(/^No problems found/);
+  expect(await applyFixes(sandbox)).toMatch(/^No errors or warnings/);
 });
 
 test("doctor reports an unreachable zone first and does not report success", async () => {
@@ -194,17 +194,17 @@ test("--fix requires confirmation, and muted findings are hidden", async () => {
     "az1",
   );
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:max_tunid=1023"], "az1");
-  const problems = async (...args: string[]) => {
+  const findings = async (...args: string[]) => {
     const output = parseJsonOutput((await doctor(sandbox, "--json", "--skip=northd-behind", ...args)).stdout);
-    if (typeof output !== "object" || output === null || !("problems" in output))
+    if (typeof output !== "object" || output === null || !("findings" in output))
       throw new Error("no output");
-    return JSON.stringify(output.problems).match(/IC0\d+(?=","name")/g) ?? [];
+    return JSON.stringify(output.findings).match(/IC0\d+(?=","name")/g) ?? [];
   };
-  expect(await problems()).toEqual(["IC0204", "IC0303"]);
+  expect(await findings()).toEqual(["IC0204", "IC0303"]);
 
   const unasked = await doctor(sandbox, "--fix", "-v", "--check=IC0801");
   expect(unasked).toMatchObject({ status: 1, stderr: expect.stringContaining("use --yes") });
-  expect(await problems("-v")).toContain("IC0801");
+  expect(await findings("-v")).toContain("IC0801");
   const fixed = await doctor(sandbox, "--fix", "--yes", "-v", "--check=IC0801");
   expect(fixed).toMatchObject({
     stderr: expect.stringContaining(
@@ -212,22 +212,22 @@ test("--fix requires confirmation, and muted findings are hidden", async () => {
     ),
     status: 0,
   });
-  expect(fixed.stdout).toContain("No problems found.");
+  expect(fixed.stdout).toContain("No errors or warnings.");
 
   const mute = (...args: string[]) =>
     runProgram([...OVN_IC_COMMAND, "doctor", ...args], { ...process.env, ...sandbox.env });
   expect(await mute("mute", "switch-unused=ts1", "--for=2h")).toMatchObject({ status: 0, stderr: "" });
-  expect(await problems()).toEqual(["IC0204"]);
+  expect(await findings()).toEqual(["IC0204"]);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-  expect(await problems()).toEqual(["IC0204", "IC0303"]);
+  expect(await findings()).toEqual(["IC0204", "IC0303"]);
   expect(await mute("unmute", "IC0303=ts1")).toMatchObject({
     status: 0,
     stdout: "IC0303=ts1 is no longer muted.\n",
     stderr: "",
   });
-  expect(await problems()).toEqual(["IC0204", "IC0303", "IC0303"]);
+  expect(await findings()).toEqual(["IC0204", "IC0303", "IC0303"]);
   expect(await mute("mute", "IC0303:ts2")).toMatchObject({ status: 0, stderr: "" });
-  expect(await problems()).toEqual(["IC0204", "IC0303"]);
+  expect(await findings()).toEqual(["IC0204", "IC0303"]);
   expect(await mute("unmute", "IC0303:ts2")).toMatchObject({ status: 0, stderr: "" });
   expect((await mute("unmute", "IC0303:ts2")).stderr).toContain("no matching mute for IC0303:ts2 in");
   expect(await mute("mute", "IC0655:az1/lr1")).toMatchObject({ status: 0, stderr: "" });
@@ -276,7 +276,7 @@ test("--fix skips a mislabelled zone, fixes the other zone, and prints one JSON 
   expect(partial.stderr).toMatch(/az1: not fixing IC0702 .*zone east is configured at/s);
   expect(parseJsonOutput(partial.stdout)).toMatchObject({
     change: { status: "applied", steps: [{ zone: "az2", written: true }] },
-    problems: [{ code: "IC0301" }, { code: "IC0702", zone: "az1" }],
+    findings: [{ code: "IC0301" }, { code: "IC0702", zone: "az1" }],
   });
   expect(await listStale()).toEqual(["old", ""]);
 
@@ -300,7 +300,7 @@ test("--fix assigns a gateway and deletes unused rows", async () => {
   const checks = `--check=IC0403,${unused.map(([code]) => code).join()}`;
   const { stdout } = await doctor(sandbox, "--fix", "--yes", "--json");
   expect(parseJsonOutput(stdout)).toMatchObject({ change: { status: "applied" } });
-  expect(parseJsonOutput((await doctor(sandbox, checks, "--json")).stdout)).toMatchObject({ problems: [] });
+  expect(parseJsonOutput((await doctor(sandbox, checks, "--json")).stdout)).toMatchObject({ findings: [] });
   expect(await sandbox.run("ovn-nbctl", ["lrp-get-gateway-chassis", "lr1-ts1"], "az2")).toMatch(
     /^lr1-ts1-gw2 +0/,
   );

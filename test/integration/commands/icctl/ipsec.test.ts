@@ -28,7 +28,7 @@ test("IPsec in only some connected zones is an error, and attach refuses to conn
     stdout: expect.stringMatching(/^az1 has failed; az2 could not be fully checked/),
   });
   expect(parseJsonOutput((await run("doctor --switch=ts1 --json")).stdout)).toMatchObject({
-    problems: expect.arrayContaining([
+    findings: expect.arrayContaining([
       expect.objectContaining({ code: "IC0109", zone: "az1", severity: "error", text }),
     ]),
   });

@@ -101,7 +101,7 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
     expect(text).toContain("run: ovn-icctl doctor --switch=ts-t42\n");
     expect(status).toBe(2);
     expect((await run("doctor --router=az1/vpc-t1")).text).toMatch(
-      /^No problems found.*\nChecked only the tenant of az1\/vpc-t1\.\n/,
+      /^No errors or warnings.*\nChecked only the tenant of az1\/vpc-t1\.\n/,
     );
   });
 

@@ -97,7 +97,7 @@ test("status and doctor with --zone fail for a fault of another zone only if it 
   const { status, stdout } = await runOvnIc(sandbox, "status", "--zone=az1");
   expect(stdout).toMatch(/^2 paths are broken; zone az1 is affected\.\n/);
   expect(status).toBe(2);
-  expect(stdout).toContain("Paths are broken by a problem in az2; see ovn-icctl doctor.\n");
+  expect(stdout).toContain("Paths are broken by a fault in az2; see ovn-icctl doctor.\n");
 });
 
 test("status does not count the pending changes of a stopped controller as advice", async () => {
@@ -108,7 +108,7 @@ test("status does not count the pending changes of a stopped controller as advic
   await nbctl("az2", "--wait=sb", "add", "Logical_Router_Port", "lr1-ts1", "networks", '"fd00::2/64"');
   expect((await runOvnIc(sandbox, "doctor", "-v")).stdout).toMatch(/^warning /m);
   expect((await runOvnIc(sandbox, "doctor")).stdout).not.toMatch(/^warning /m);
-  expect((await runOvnIc(sandbox, "status")).stdout).not.toContain("Advice:");
+  expect((await runOvnIc(sandbox, "status")).stdout).not.toContain("Other findings:");
 });
 
 /** Runs `ovn-icctl` commands in a new example sandbox, and returns their output. Each command must succeed. */
@@ -123,7 +123,7 @@ test("a fresh deployment gets no note and no next step", async () => {
   const stdout = await runInExample("status", "route list", "doctor");
   expect(stdout).toMatch(/^Both zones are healthy\.$/m);
   expect(stdout).toMatch(
-    /\nNo problems found\.\n\nPaths between zones: 2 reachable\.\nNot tested: 4 components, the underlay \(use -v\)\.\n$/,
+    /\nNo errors or warnings\.\n\nPaths between zones: 2 reachable\.\nNot tested: 4 components, the underlay \(use -v\)\.\n$/,
   );
   expect(stdout).not.toContain("Next");
 });
@@ -139,7 +139,7 @@ test.each(["kube-ovn", "incus", "neutron"] as const)(
 test("status and doctor accept a zone without transit ports", async () => {
   const stdout = await runInExample("detach --yes az2/lr2 ts1", "status", "doctor");
   expect(stdout).toMatch(
-    /^1 zone is healthy; az2 is not attached to a transit switch\.$[\s\S]*^No problems found/m,
+    /^1 zone is healthy; az2 is not attached to a transit switch\.$[\s\S]*^No errors or warnings/m,
   );
 });
 
@@ -184,7 +184,7 @@ test.each<[what: string, args: string[], said: RegExp]>([
     /nonexistent\.toml: could not be read/,
   ],
   ["an unknown option", ["status", "--nix"], /unknown option '--nix'/],
-  ["an unknown severity", ["status", "--fail-on=nix"], /Allowed choices are info, warning, error, never/],
+  ["an unknown severity", ["status", "--fail-on=nix"], /Allowed choices are note, warning, error, never/],
 ])("%s: exits 1 with an error", async (_, args, output) => {
   const sandbox = await getEmptyZone();
   const result = await runOvnIc(sandbox, ...args);
@@ -197,7 +197,7 @@ test.each<[what: string, text: string, said: string]>([
   ["an unknown key", '[ic]\nnorth = "tcp:1"\n', 'unknown key "north" in [ic]; expected one of nb, sb, tls'],
   ["a number instead of a string", "[zones.az1]\nnb = 3\n", "zones.az1.nb must be a non-empty string"],
   ["a string instead of a table", 'zones = "az1"\n', "zones must be a table"],
-])("a config with %s: reports the file and the problem", async (_, text, output) => {
+])("a config with %s: reports the file and the finding", async (_, text, output) => {
   const file = join(createTempDirectory(), "config.toml");
   writeFileSync(file, text);
   const result = await runProgram([...OVN_IC_COMMAND, "status", "--config", file], {

@@ -138,7 +138,7 @@ test.each([
   expect(await readJson("reachability", ...options)).toMatchObject({
     counts: { [verdict]: 6, broken: 0, unknown: 0, blocked: 0, "not-connected": 0 },
   });
-  expect((await icctl("doctor", ...options)).stdout).toMatch(/^No problems found/);
+  expect((await icctl("doctor", ...options)).stdout).toMatch(/^No errors or warnings/);
   expect((await icctl("trace", "t2-az1-vm1", "10.2.0.11", ...options)).stdout).toContain(
     "to lsp-shared-az2-vpc-t2",
   );

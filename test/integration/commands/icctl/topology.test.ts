@@ -36,7 +36,7 @@ describe("six zones on five transit switches", () => {
     expect(parseJsonOutput(stdout)).toMatchObject({ command: "topology", unavailable: [] });
   });
 
-  it("the tree lists each port once with its problems", async () => {
+  it("the tree lists each port once with its findings", async () => {
     const { stdout } = await runTopologyFromSnapshot();
     expect(stdout).toMatch(/^6 zones, 5 transit switches, 16 ports, 64 advertised routes\.$/m);
     expect(stdout).toMatch(

@@ -1,5 +1,5 @@
 /** Compares the findings for a pair of mutations with the findings for each mutation alone. */
-import type { DoctorProblem } from "#analysis/doctor/index";
+import type { DoctorFinding } from "#analysis/doctor/index";
 import { applyMutes } from "#analysis/doctor/mutes";
 import { DOCTOR_CHECKS, inspectDeployment } from "#analysis/doctor/run-checks";
 import { deriveStatus } from "#analysis/status/status";
@@ -51,39 +51,39 @@ function* findNamingMisses(together: DeploymentState, own: PairMember, other: Pa
 function* findMutingMisses(together: DeploymentState, own: PairMember, other: PairMember): Generator<string> {
   const { report } = inspect(together);
   const causes = listOwnCauses(together, own);
-  const mute = (problems: readonly DoctorProblem[]) => {
-    const mutes = problems.map(({ code, id }) => ({ code, row: null, until: null, ids: [id] }));
+  const mute = (findings: readonly DoctorFinding[]) => {
+    const mutes = findings.map(({ code, id }) => ({ code, row: null, until: null, ids: [id] }));
     return applyMutes(report, mutes, new Date()).diagnosis;
   };
-  const left = mute(listOwnCauses(together, other)).problems;
+  const left = mute(listOwnCauses(together, other)).findings;
   for (const cause of causes)
     if (!left.some(({ id, paths }) => id === cause.id && paths?.count === cause.paths?.count))
       yield `muting the other fault hides ${formatSubject(cause)}`;
   // A generated deployment can have errors of its own, which would keep the state failed.
-  const status = deriveStatus(together, mute(report.problems.filter((problem) => !causes.includes(problem))));
+  const status = deriveStatus(together, mute(report.findings.filter((finding) => !causes.includes(finding))));
   const expected = causes.some(({ severity }) => severity === "error") ? "failed" : "degraded";
   if (!listStates(status).includes(expected))
-    yield `the state is not ${expected} once all other problems are muted`;
+    yield `the state is not ${expected} once all other findings are muted`;
 }
 
 /** Lists the findings of a pair that a mutation also causes alone. */
-function listOwnCauses(together: DeploymentState, { alone, ownPaths }: PairMember): DoctorProblem[] {
+function listOwnCauses(together: DeploymentState, { alone, ownPaths }: PairMember): DoctorFinding[] {
   const subjects = listCauses(alone, ownPaths).map(formatSubject);
   return listCauses(together, ownPaths).filter((cause) => subjects.includes(formatSubject(cause)));
 }
 
 /** Lists the findings that break at least one of the paths. */
-function listCauses(deployment: DeploymentState, paths: readonly string[]): DoctorProblem[] {
-  const { report, pathsByProblem } = inspect(deployment);
-  return report.problems.filter(({ id }) =>
-    pathsByProblem
+function listCauses(deployment: DeploymentState, paths: readonly string[]): DoctorFinding[] {
+  const { report, pathsByFinding } = inspect(deployment);
+  return report.findings.filter(({ id }) =>
+    pathsByFinding
       .get(id)
       ?.flatMap(formatPaths)
       .some((path) => paths.includes(path)),
   );
 }
 
-/** Identifies a problem across states, in which an inserted row has different UUIDs. Its rows can be mere examples. */
-function formatSubject({ id, zone }: DoctorProblem): string {
+/** Identifies a finding across states, in which an inserted row has different UUIDs. Its rows can be mere examples. */
+function formatSubject({ id, zone }: DoctorFinding): string {
   return `${zone} ${id.replace(UUID_PATTERN, "")}`;
 }

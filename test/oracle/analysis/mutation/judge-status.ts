@@ -1,6 +1,6 @@
 /** Compares the state and the exit status of `status` with the packets, with and without a baseline. */
-import type { DoctorProblem } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, getProblemState, groupByCause } from "#analysis/doctor/index";
+import type { DoctorFinding } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, getFindingState, groupByCause } from "#analysis/doctor/index";
 import { inspectDeployment } from "#analysis/doctor/run-checks";
 import type { PathSet } from "#analysis/paths/paths";
 import type { HealthState } from "#analysis/status/status";
@@ -54,7 +54,7 @@ interface StatusRun {
   /** Whether a finding of any severity reports a loss since the baseline. */
   readonly listsLoss: boolean;
   /** The causes that lower the state. */
-  readonly faults: readonly DoctorProblem[];
+  readonly faults: readonly DoctorFinding[];
 }
 
 type Runs = Readonly<Record<RunName, StatusRun>>;
@@ -208,25 +208,25 @@ function judgeRemoval(
   lost: readonly WorkingFlow[],
 ): StatusJudgement {
   const known = new Set(withoutBaseline.faults.map(({ id }) => id));
-  const isExpected = ({ grade, severity }: DoctorProblem) =>
+  const isExpected = ({ grade, severity }: DoctorFinding) =>
     lost
       .filter((flow) => getRequiredGrade(recording, flow) === grade)
       .some((flow) => grade === "closed" || severity === "warning" || !areZonesConnected(recording, flow));
   return reportFalseFaults(withBaseline.faults.filter((fault) => !known.has(fault.id) && !isExpected(fault)));
 }
 
-function reportFalseFaults(faults: readonly DoctorProblem[]): StatusJudgement {
-  const texts = new Set(faults.map((fault) => `${getProblemState(fault)} by ${fault.name}: ${fault.text}`));
+function reportFalseFaults(faults: readonly DoctorFinding[]): StatusJudgement {
+  const texts = new Set(faults.map((fault) => `${getFindingState(fault)} by ${fault.name}: ${fault.text}`));
   const misses = texts.size === 0 ? [] : [{ name: "false-fault", detail: [...texts].join("; ") } as const];
   return { misses, accepted: [] };
 }
 
 const inspectBaseline = memoizeByIdentity((before: DeploymentState) => {
-  const { report, pathsByProblem } = inspectDeployment(before, DOCTOR_CHECKS, {});
-  const errors = report.problems.filter(({ severity }) => severity === "error");
-  const failed = errors.flatMap(({ id }) => pathsByProblem.get(id) ?? []).flatMap(listPathEnds);
+  const { report, pathsByFinding } = inspectDeployment(before, DOCTOR_CHECKS, {});
+  const errors = report.findings.filter(({ severity }) => severity === "error");
+  const failed = errors.flatMap(({ id }) => pathsByFinding.get(id) ?? []).flatMap(listPathEnds);
   return {
-    problems: new Map(report.problems.map((problem) => [problem.id, problem])),
+    findings: new Map(report.findings.map((finding) => [finding.id, finding])),
     failedPaths: new Set(failed.map(formatPath)),
   };
 });
@@ -242,44 +242,44 @@ function hadError(before: DeploymentState, paths: PathSet): boolean {
  */
 function runStatus(recording: MutationRecording, lost: readonly WorkingFlow[], run: RunName): StatusRun {
   const { before, after } = recording;
-  const { report, pathsByProblem } = inspectMutation(recording)[run];
-  const problems = report.problems.filter((problem) => {
-    const broken = pathsByProblem.get(problem.id);
+  const { report, pathsByFinding } = inspectMutation(recording)[run];
+  const findings = report.findings.filter((finding) => {
+    const broken = pathsByFinding.get(finding.id);
     if (broken !== undefined && hasAffectedPath(before, broken, lost)) return true;
     // A warning counts only with its paths. A renamed row changes its ID, and a path can change its cause.
-    if (broken !== undefined && problem.severity !== "error") return false;
+    if (broken !== undefined && finding.severity !== "error") return false;
     // Only the first fault of each path is reported, so a new error can replace another without lowering the state.
     if (broken?.length && broken.every((paths) => hadError(before, paths))) return false;
-    return isWorse(problem, findEarlierProblem(before, problem));
+    return isWorse(finding, findEarlierFinding(before, finding));
   });
-  const { state } = summarizeStatus(deriveStatus(after, { ...report, problems }));
+  const { state } = summarizeStatus(deriveStatus(after, { ...report, findings }));
   const isIncomplete = report.skipped.some(({ failed }) => failed);
-  const severities = problems.map(({ severity }) => severity);
+  const severities = findings.map(({ severity }) => severity);
   const faults = groupByCause(
     after,
-    problems.filter((problem) => getProblemState(problem) !== "healthy"),
+    findings.filter((finding) => getFindingState(finding) !== "healthy"),
   );
   return {
     state,
     exitStatus: decideExitStatus(severities, isIncomplete, "error"),
     countsLoss: Object.values(report.losses ?? {}).some((count) => count > 0),
-    listsLoss: problems.some(({ grade }) => grade !== undefined),
+    listsLoss: findings.some(({ grade }) => grade !== undefined),
     faults,
   };
 }
 
 /** Finds the same finding before a mutation. Its ID changes if one of its rows is renamed. */
-function findEarlierProblem(before: DeploymentState, { id, code, rows }: DoctorProblem) {
-  const { problems } = inspectBaseline(before);
-  const isRenamed = (old: DoctorProblem) =>
+function findEarlierFinding(before: DeploymentState, { id, code, rows }: DoctorFinding) {
+  const { findings } = inspectBaseline(before);
+  const isRenamed = (old: DoctorFinding) =>
     old.code === code &&
     old.rows.length === rows.length &&
     old.rows.every(({ uuid }, i) => uuid === rows[i]?.uuid) &&
     old.rows.some(({ name }, i) => name !== rows[i]?.name);
-  return problems.get(id) ?? [...problems.values()].find(isRenamed);
+  return findings.get(id) ?? [...findings.values()].find(isRenamed);
 }
 
-function isWorse(problem: DoctorProblem, old: DoctorProblem | undefined): boolean {
+function isWorse(finding: DoctorFinding, old: DoctorFinding | undefined): boolean {
   if (old === undefined) return true;
-  return getProblemState(problem) !== getProblemState(old) && getProblemState(old) !== "failed";
+  return getFindingState(finding) !== getFindingState(old) && getFindingState(old) !== "failed";
 }

@@ -185,7 +185,7 @@ function overlaps(first: readonly PathNetwork[], second: readonly PathNetwork[])
 }
 
 function listErrors(deployment: DeploymentState) {
-  return runChecks(deployment, DOCTOR_CHECKS).problems.filter(({ severity }) => severity === "error");
+  return runChecks(deployment, DOCTOR_CHECKS).findings.filter(({ severity }) => severity === "error");
 }
 
 function getZone({ dumps }: DeploymentState): string | null | undefined {

@@ -57,8 +57,8 @@ export function isReportedByStatus(
   after: DeploymentState,
   lost: readonly WorkingFlow[],
 ): boolean {
-  const { report, pathsByProblem } = inspectDeployment(after, DOCTOR_CHECKS, {});
-  const broken = report.problems.flatMap(({ id }) => pathsByProblem.get(id) ?? []);
+  const { report, pathsByFinding } = inspectDeployment(after, DOCTOR_CHECKS, {});
+  const broken = report.findings.flatMap(({ id }) => pathsByFinding.get(id) ?? []);
   if (hasAffectedPath(before, broken, lost))
     return listStates(deriveStatus(after, report)).some(
       (state) => state === "failed" || state === "degraded",
@@ -169,7 +169,7 @@ function listErrors(deployment: DeploymentState): string[] {
   const report = runChecks(deployment, DOCTOR_CHECKS);
   const failed = deriveStatus(deployment, report).zones.filter(({ state }) => state === "failed");
   return [
-    ...report.problems.filter(({ severity }) => severity === "error").map(({ id }) => id),
+    ...report.findings.filter(({ severity }) => severity === "error").map(({ id }) => id),
     ...failed.map(({ zone }) => zone),
   ];
 }

@@ -32,7 +32,7 @@ test("no routine change lowers the state or pages, with a baseline or in the mon
       alerts: evaluateAlerts([await scrapeMonitor(followChange(before, after), after)]).flat(),
       disagreements: listLossDisagreements(before, after),
     };
-    expect.soft(actual, [title, ...report.problems.map(({ text }) => text)].join("\n")).toEqual({
+    expect.soft(actual, [title, ...report.findings.map(({ text }) => text)].join("\n")).toEqual({
       works: true,
       withoutBaseline: "healthy",
       withBaseline: "healthy",

@@ -7,7 +7,7 @@ import type { MutationInstance } from "./mutation.ts";
 
 /** Returns the suggested undo commands as mutations, so that the testbed can apply them. */
 export function listSuggestedUndos(baseline: DeploymentState, now: DeploymentState): MutationInstance[] {
-  return runChecks(now, DOCTOR_CHECKS, { baseline }).problems.flatMap(({ text, fix }) =>
+  return runChecks(now, DOCTOR_CHECKS, { baseline }).findings.flatMap(({ text, fix }) =>
     fix.filter(isUndoFix).map(({ zone, argv }) => ({
       kind: "deliberate",
       description: text,

@@ -11,7 +11,7 @@ export interface LayoutFault {
   readonly severity: "warning" | "error";
   /** Whether the warning leaves the zone healthy, because it affects no path between zones. */
   readonly isAdvice?: true;
-  /** The zone for which the problem is reported. The default is az1. */
+  /** The zone for which the finding is reported. The default is az1. */
   readonly reportedZone?: string;
   /** A pattern for the first suggested command. */
   readonly fix?: RegExp;

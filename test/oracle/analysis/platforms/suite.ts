@@ -1,7 +1,7 @@
 /**
  * Runs the diagnostic commands on each platform's layout, with OVN's controller and with this project's
- * controller. The commands must report no problems for a healthy layout. After a fault is injected, `doctor`
- * must report the root cause first, and `status` must report the same problem.
+ * controller. The commands must report no findings for a healthy layout. After a fault is injected, `doctor`
+ * must report the root cause first, and `status` must report the same finding.
  */
 import { writeFileSync } from "node:fs";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -35,10 +35,10 @@ const EXTERNAL_ADDRESS = "198.18.0.1";
 const ALARM = /\b(warning|error|unknown|degraded|failed|skipped|pending|unreachable|cannot)\b/i;
 
 interface DoctorReport {
-  readonly problems: readonly { code: string; name: string; severity: string; fix: { argv: string[] }[] }[];
+  readonly findings: readonly { code: string; name: string; severity: string; fix: { argv: string[] }[] }[];
 }
 
-/** Runs a command that must succeed without reporting a problem, and returns the command's output. */
+/** Runs a command that must succeed without reporting a finding, and returns the command's output. */
 async function runWithoutAlarm(...args: string[]): Promise<string> {
   const { status, stdout, stderr } = await runIcctl(args);
   const errors = stderr
@@ -163,8 +163,8 @@ export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
         await deployment.settle();
         // Every layout has a default route, which no longer applies to the unused addresses.
         // In the Kube-OVN layout, the aggregate also contains the other zone's subnet.
-        const { problems }: DoctorReport = JSON.parse((await runIcctl(["doctor", "--json"])).stdout);
-        const alarms = problems.filter(({ severity }) => severity !== "info");
+        const { findings }: DoctorReport = JSON.parse((await runIcctl(["doctor", "--json"])).stdout);
+        const alarms = findings.filter(({ severity }) => severity !== "note");
         expect
           .soft([...new Set(alarms.map(({ severity, code }) => `${severity} ${code}`))])
           .toEqual(["warning IC0634", ...(platform === "kube-ovn" ? ["warning IC0635"] : [])]);
@@ -223,7 +223,7 @@ export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
           await inject(deployment, ...(await buildLayout(platform, controller)));
           await deployment.settle();
           const doctor = await runIcctl(["doctor", "--json"]);
-          const [first] = (parseJsonOutput(doctor.stdout) as DoctorReport).problems;
+          const [first] = (parseJsonOutput(doctor.stdout) as DoctorReport).findings;
           expect.soft(first, doctor.stdout).toMatchObject({ name: check, severity, zone });
           if (fix !== undefined) expect.soft(first?.fix[0]?.argv.join(" ")).toMatch(fix);
           const status = await runIcctl(["status", "--json"]);

@@ -67,11 +67,11 @@ export async function expectAgreement(
   }
 }
 
-/** Lists the errors and warnings of `doctor` in the oracle's current deployment, or all problems with a code. */
-export async function listProblems(oracle: PacketOracle, selected?: string): Promise<string[]> {
+/** Lists the errors and warnings of `doctor` in the oracle's current deployment, or all findings with a code. */
+export async function listFindings(oracle: PacketOracle, selected?: string): Promise<string[]> {
   return runChecks(await readLabState(oracle.lab), DOCTOR_CHECKS)
-    .problems.filter(({ code, severity }) =>
-      selected === undefined ? severity !== "info" : code === selected,
+    .findings.filter(({ code, severity }) =>
+      selected === undefined ? severity !== "note" : code === selected,
     )
     .map(({ code, severity, zone }) => `${code} ${severity} in ${zone}`);
 }

@@ -3,7 +3,7 @@ import { beforeAll, expect, it } from "vitest";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { createHost } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
-import { listProblems } from "./compare-packets.ts";
+import { listFindings } from "./compare-packets.ts";
 
 let oracle: PacketOracle;
 beforeAll(async () => {
@@ -16,7 +16,7 @@ it.each([
   ["a hypervisor", "az2-gw2", 2, ["IC0413 error in az2"]],
   ["a misspelled name", "az2-gw9", 1, ["IC0413 error in null"]],
   ["two gateways", "az2-gw1,az1-gw2", 1, ["IC0413 error in null"]],
-] as const)("a port on %s is reported only if it loses packets", async (_, chassis, host, problems) => {
+] as const)("a port on %s is reported only if it loses packets", async (_, chassis, host, findings) => {
   const hosts = [createHost(1, 1, 1), createHost(2, 1, host)].map((vm, i) => ({
     ...vm,
     addresses: [`10.1.1.${i + 1}0`],
@@ -31,5 +31,5 @@ it.each([
     hosts,
   });
   const { works } = await oracle.send({ from: "vm1-1", to: "10.1.1.20", protocol: "icmp" });
-  expect([works, await listProblems(oracle, "IC0413")]).toEqual([problems.length === 0, problems]);
+  expect([works, await listFindings(oracle, "IC0413")]).toEqual([findings.length === 0, findings]);
 });

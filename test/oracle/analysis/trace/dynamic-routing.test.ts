@@ -38,7 +38,7 @@ const learnFromBgp = (n: number) =>
   dynamicRouteCommands(`az${n}`, n, `ip_prefix=${PREFIX} nexthop=10.0.${n}.9`);
 const explain = async () => explainRoute(await readLabState(lab), { text: PREFIX, from: null, to: null });
 const diagnose = async () =>
-  runChecks(await readLabState(lab), ROUTE_CHECKS).problems.map(
+  runChecks(await readLabState(lab), ROUTE_CHECKS).findings.map(
     ({ severity, code, text }) => `${severity} ${code} ${text}`,
   );
 

@@ -5,7 +5,7 @@ import { createHost, twoZoneDeployment } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
 import { testIf } from "#test/harness/test-if";
-import { compareFlows, expectAgreement, listProblems } from "./compare-packets.ts";
+import { compareFlows, expectAgreement, listFindings } from "./compare-packets.ts";
 
 describe.each(selectReleases("25.03.0"))("OVN %s", (release) => {
   let oracle: PacketOracle;
@@ -57,7 +57,7 @@ describe.each(selectReleases("25.03.0"))("OVN %s", (release) => {
       const isFixed = isAtLeast(release, "26.03");
       const expected = isFixed ? [true, "agreement"] : [false, "unknown"];
       expect(comparisons.map(({ packets, result }) => [packets.works, result])).toEqual([expected, expected]);
-      expect(await listProblems(oracle, "IC0912")).toEqual(isFixed ? [] : ["IC0912 warning in az1"]);
+      expect(await listFindings(oracle, "IC0912")).toEqual(isFixed ? [] : ["IC0912 warning in az1"]);
     },
   );
 });

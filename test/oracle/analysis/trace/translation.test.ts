@@ -498,7 +498,7 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     const whole = await readLabState(oracle.lab);
     const results = [whole, ...listZoneViews(whole).slice(0, 1)].map((deployment) => [
       traceTraffic(deployment, { source: flow.from, target: flow.to }).verdict,
-      ...runChecks(deployment, [nexthopUnreachable]).problems.map(({ severity }) => severity),
+      ...runChecks(deployment, [nexthopUnreachable]).findings.map(({ severity }) => severity),
     ]);
     expect(results).toEqual([["reachable"], ["unknown", "warning"]]);
   });

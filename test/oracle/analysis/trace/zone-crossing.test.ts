@@ -7,7 +7,7 @@ import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { createHost, transitCommands, twoZoneDeployment } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
-import { compareDeployedFlows, formatComparison, listProblems } from "./compare-packets.ts";
+import { compareDeployedFlows, formatComparison, listFindings } from "./compare-packets.ts";
 
 let oracle: PacketOracle;
 beforeAll(async () => {
@@ -74,7 +74,7 @@ it("loses a request if the receiver's SB has another address for the sender", as
 it.each(["127.0.0.1", "0.0.0.0"])("loses a request to tunnel address %s, and blames its zone", async (ip) => {
   await oracle.deploy({ ...twoZoneDeployment(), chassisSettings: { "az2-gw1": { "ovn-encap-ip": ip } } });
   await expectFlow("vm1-1", "10.2.1.10", ["request", "no-tunnel"]);
-  expect(await listProblems(oracle)).toEqual(["IC0102 error in az2", "IC0650 error in az2"]);
+  expect(await listFindings(oracle)).toEqual(["IC0102 error in az2", "IC0650 error in az2"]);
 });
 
 /** Returns the VM `vmN-K` on gateway K of zone N, with the address 10.SUBNET.1.NK. */
@@ -113,7 +113,7 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
     expect
       .soft(await oracle.send({ from: "vm1-1", to: "10.2.1.22", protocol: "icmp" }))
       .toMatchObject({ works: false });
-    expect.soft(await listProblems(oracle)).toEqual(["IC0413 error in az2", "IC0650 error in az2"]);
+    expect.soft(await listFindings(oracle)).toEqual(["IC0413 error in az2", "IC0650 error in az2"]);
   });
   await oracle.change(["az2 lsp-del vm2-1"]);
   await expectFlow("vm1-1", "10.2.1.22", ["request", "datapath-not-local"]);
@@ -213,7 +213,7 @@ it("crosses a spine switch only from an interconnection gateway to a registered 
   await expectFlow("vm2-1", "10.1.1.23");
   await expectFlow("vm1-2", "10.1.1.23", ["request", "no-neighbor"]);
   await expectFlow("direct", "10.1.1.12", ["reply", "no-neighbor"]);
-  expect.soft(await listProblems(oracle, "IC0421")).toEqual(["IC0421 warning in az2"]);
+  expect.soft(await listFindings(oracle, "IC0421")).toEqual(["IC0421 warning in az2"]);
   await withoutInterconnection("az1-gw2", async () => {
     await expectFlow("vm1-2", "10.1.1.22", ["request", "no-tunnel"]);
     await expectFlow("vm2-2", "10.1.1.12", ["reply", "no-tunnel"]);

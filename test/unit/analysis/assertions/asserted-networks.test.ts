@@ -331,11 +331,11 @@ const routeToVm: Change = (layout) => layout.route(LR1, "10.0.2.0/25", "10.0.1.1
 const block: Change = (layout) => layout.policy(LR2, "drop", "ip4");
 
 test("an unknown assertion is a warning that names the row", () => {
-  const { problems } = runChecks(
+  const { findings } = runChecks(
     build((layout) => routeToVm(block(layout)), { expect: "unreachable" }),
     DOCTOR_CHECKS,
   );
-  expect(problems.filter(({ code }) => code === "IC0654")).toMatchObject([
+  expect(findings.filter(({ code }) => code === "IC0654")).toMatchObject([
     { severity: "warning", zone: "az1", rows: [{ name: "ts1" }, { name: "vm1" }] },
   ]);
 });

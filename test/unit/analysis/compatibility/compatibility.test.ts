@@ -16,8 +16,8 @@ const runOvn = (az1: string, az2: string) =>
 
 /** Lists the warnings and errors. */
 function diagnose(dumps: DeploymentDumps): string[] {
-  const { problems } = runChecks(new DeploymentState(dumps), [datapathKeysLimited, releaseIncompatible]);
-  return problems.flatMap(({ severity, id }) => (severity === "info" ? [] : `${severity} ${id}`));
+  const { findings } = runChecks(new DeploymentState(dumps), [datapathKeysLimited, releaseIncompatible]);
+  return findings.flatMap(({ severity, id }) => (severity === "note" ? [] : `${severity} ${id}`));
 }
 
 const plan = ({ dumps }: DeploymentFixture, target: string) =>
@@ -90,7 +90,7 @@ test.each([
     const isAboutKey = ({ text }: { text: string }) =>
       text.includes("ic-vxlan_mode on each new transit switch");
     const { steps } = plan(createZones("24.03.9"), "26.03.1");
-    expect(steps.flatMap(({ problems }) => problems).filter(isAboutKey)).toHaveLength(count);
+    expect(steps.flatMap(({ findings }) => findings).filter(isAboutKey)).toHaveLength(count);
 
     const { dumps } = createZones("26.03.1");
     const edit: DatabaseEdit<"icNb"> = {

@@ -1,6 +1,6 @@
 // Tests how the verdicts of the reachability analysis become findings, and how they change other findings.
 import { expect, test } from "vitest";
-import { findRowProblems } from "#analysis/doctor/diagnose-change";
+import { checkRows } from "#analysis/doctor/diagnose-change";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { FAULT_CATALOG } from "#analysis/faults/catalog";
 import { computeStatus } from "#analysis/status/status";
@@ -71,7 +71,7 @@ test.each<[string, string[], Mutation]>([
     (fixture) => stopGateway(addDeadRoute(fixture)),
   ],
 ])("%s is reported as %j", (_, expected, mutate) => {
-  expect(diagnose(mutate).problems.map(({ severity, name }) => `${severity} ${name}`)).toEqual(expected);
+  expect(diagnose(mutate).findings.map(({ severity, name }) => `${severity} ${name}`)).toEqual(expected);
 });
 
 test("a broken path that no check explains fails the zone, with the obstacle and the trace command", () => {
@@ -79,20 +79,20 @@ test("a broken path that no check explains fails the zone, with the obstacle and
   expect(paths).toMatchObject({ broken: 2, reachable: 0 });
   expect(zones.map(({ state }) => state)).toEqual(["failed", "healthy"]);
   expect(zones[0]?.text).toMatch(/^router lr1 ignores its route .*BFD/);
-  const [problem] = diagnose(takeBfdDown).problems;
-  expect(problem?.paths).toMatchObject({ count: 2, zones: ["az1", "az2"], transits: ["ts1"] });
-  expect(problem?.paths?.trace.join(" ")).toMatch(/^az1\/10\.0\.1\.\d+%lr1 az2\//);
+  const [finding] = diagnose(takeBfdDown).findings;
+  expect(finding?.paths).toMatchObject({ count: 2, zones: ["az1", "az2"], transits: ["ts1"] });
+  expect(finding?.paths?.trace.join(" ")).toMatch(/^az1\/10\.0\.1\.\d+%lr1 az2\//);
 });
 
 test("a transit switch port that has lost the type router disconnects its router", () => {
-  const { problems } = diagnose((fixture) =>
+  const { findings } = diagnose((fixture) =>
     fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { type: "" }),
   );
-  expect(problems).toContainEqual(expect.objectContaining({ name: "zone-without-port", severity: "error" }));
+  expect(findings).toContainEqual(expect.objectContaining({ name: "zone-without-port", severity: "error" }));
 });
 
 test("a gateway with another address family is the subject of the tunnel fault in both directions", () => {
-  expect(diagnose(useIpv6Tunnel).problems).toMatchObject([
+  expect(diagnose(useIpv6Tunnel).findings).toMatchObject([
     { zone: "az2", rows: [{ name: "gw2" }], paths: { count: 2 } },
   ]);
 });
@@ -101,27 +101,27 @@ test.each([
   ["a disabled port", disableTransitPort],
   ["a missing next hop that no path uses", addDeadRoute],
 ])("selecting a check does not change the finding for %s", (_, mutate) => {
-  const { problems } = diagnose(mutate);
+  const { findings } = diagnose(mutate);
   const select = (isOwn: boolean) =>
-    DOCTOR_CHECKS.filter(({ code }) => (code === problems[0]?.code) === isOwn);
-  expect(runChecks(buildDeployment(mutate), select(true)).problems).toEqual(problems);
-  expect(runChecks(buildDeployment(mutate), select(false)).problems).toEqual([]);
+    DOCTOR_CHECKS.filter(({ code }) => (code === findings[0]?.code) === isOwn);
+  expect(runChecks(buildDeployment(mutate), select(true)).findings).toEqual(findings);
+  expect(runChecks(buildDeployment(mutate), select(false)).findings).toEqual([]);
 });
 
 test("a port on a chassis that is no longer a gateway has the paths of both directions", () => {
-  const { problems } = diagnose((fixture) =>
+  const { findings } = diagnose((fixture) =>
     fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } }),
   );
-  expect(problems.filter(({ paths }) => paths)).toMatchObject([{ code: "IC0405", paths: { count: 2 } }]);
+  expect(findings.filter(({ paths }) => paths)).toMatchObject([{ code: "IC0405", paths: { count: 2 } }]);
 });
 
 test("a port with an empty route table has the paths that lack a route", () => {
-  const { problems } = diagnose((fixture) =>
+  const { findings } = diagnose((fixture) =>
     setRoutes(fixture, "drop", { ip_prefix: "10.0.2.0/24", nexthop: "169.254.100.2" })
       .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { options: { route_table: "blue" } })
       .set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: "23.03.1-20.27.0-70.6" } }),
   );
-  expect(problems.filter(({ paths }) => paths)).toMatchObject([{ code: "IC0617", paths: { count: 2 } }]);
+  expect(findings.filter(({ paths }) => paths)).toMatchObject([{ code: "IC0617", paths: { count: 2 } }]);
 });
 
 test("a mute for the row of a broken path hides the finding, but not the count", () => {
@@ -129,15 +129,15 @@ test("a mute for the row of a broken path hides the finding, but not the count",
     code: "IC0650",
     row: LEARNED_ROUTE,
     until: null,
-    ids: diagnose(takeBfdDown).problems.map(({ id }) => id),
+    ids: diagnose(takeBfdDown).findings.map(({ id }) => id),
   };
   const { diagnosis } = applyMutes(diagnose(takeBfdDown), [mute], new Date());
-  expect(diagnosis).toMatchObject({ problems: [], paths: { broken: 2 } });
+  expect(diagnosis).toMatchObject({ findings: [], paths: { broken: 2 } });
 });
 
 test("unknown paths are counted, but are not a finding", () => {
-  const { problems, paths } = diagnose(stopGateway);
-  expect(problems.map(({ name }) => name)).toEqual(["gateway-not-responding"]);
+  const { findings, paths } = diagnose(stopGateway);
+  expect(findings.map(({ name }) => name)).toEqual(["gateway-not-responding"]);
   expect(paths).toMatchObject({ unknown: 2, reachable: 0 });
 });
 
@@ -152,7 +152,7 @@ test("the paths between the zones are evaluated while IC-SB is unreachable", () 
 });
 
 test("the checks that verify a change do not report paths", () => {
-  expect(findRowProblems(buildDeployment(takeBfdDown))).toEqual([]);
+  expect(checkRows(buildDeployment(takeBfdDown))).toEqual([]);
 });
 
 test("every code in the fault catalog belongs to a check", () => {

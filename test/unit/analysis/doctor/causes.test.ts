@@ -89,7 +89,7 @@ function build(mutations: Mutation[], zones = ["az1", "az2"]): DeploymentState {
 }
 
 const listFaults = (deployment: DeploymentState) =>
-  diagnoseDeployment(deployment).problems.filter(({ severity }) => severity !== "info");
+  diagnoseDeployment(deployment).findings.filter(({ severity }) => severity !== "note");
 
 test.each<[string, Mutation[], string[], string]>([
   ["no fault", [], [], "healthy"],
@@ -221,28 +221,28 @@ test("a peer whose ports name an unregistered gateway has failed", () => {
 });
 
 test("a combined finding has the rows and the paths of all its findings", () => {
-  const [problem] = listFaults(build([release(ALL)]));
-  expect(problem?.rows).toHaveLength(6);
-  expect(problem?.paths).toMatchObject({ count: 12, transits: ALL.map((tenant) => `ts${tenant}`) });
-  expect(problem?.occurrences?.examples).toHaveLength(3);
+  const [finding] = listFaults(build([release(ALL)]));
+  expect(finding?.rows).toHaveLength(6);
+  expect(finding?.paths).toMatchObject({ count: 12, transits: ALL.map((tenant) => `ts${tenant}`) });
+  expect(finding?.occurrences?.examples).toHaveLength(3);
 });
 
 test("a mute of the cause leaves its effects visible", () => {
   const deployment = build([release(ON_GW3), stopGateways("gw3")]);
   const ids = listFaults(deployment).map(({ id }) => id);
   const mutes = [{ code: "IC0108", row: null, until: null, ids }];
-  const { problems } = applyMutes(runChecks(deployment, DOCTOR_CHECKS), mutes, new Date()).diagnosis;
-  expect(groupByCause(deployment, problems)[0]).toMatchObject({ code: "IC0404", occurrences: { count: 2 } });
+  const { findings } = applyMutes(runChecks(deployment, DOCTOR_CHECKS), mutes, new Date()).diagnosis;
+  expect(groupByCause(deployment, findings)[0]).toMatchObject({ code: "IC0404", occurrences: { count: 2 } });
 });
 
 test("a mute of a combined finding hides its effects and no other finding, until the cause is gone", () => {
   const faults = [release([1, ...ON_GW3])];
   const deployment = build([...faults, stopGateways("gw3")]);
-  const { problems } = runChecks(deployment, DOCTOR_CHECKS);
-  const ids = selectWithEffects(deployment, problems, ({ code }) => code === "IC0108").map(({ id }) => id);
+  const { findings } = runChecks(deployment, DOCTOR_CHECKS);
+  const ids = selectWithEffects(deployment, findings, ({ code }) => code === "IC0108").map(({ id }) => id);
   const listShown = (state: DeploymentState) =>
     applyMutes(runChecks(state, DOCTOR_CHECKS), [{ code: "IC0108", row: null, until: null, ids }], new Date())
-      .diagnosis.problems.filter(({ severity }) => severity !== "info")
+      .diagnosis.findings.filter(({ severity }) => severity !== "note")
       .map(({ code, paths }) => `${code} ${paths?.transits}`);
   expect(listShown(deployment)).toEqual(["IC0404 ts1"]);
   expect(listShown(build(faults))).toEqual(["IC0404 ts1", "IC0404 ts5", "IC0404 ts6"]);
@@ -250,16 +250,16 @@ test("a mute of a combined finding hides its effects and no other finding, until
 
 test("selecting a stopped controller does not select the changes that wait for it", () => {
   const deployment = build([changeMacs, stopController]);
-  const { problems } = runChecks(deployment, DOCTOR_CHECKS);
-  const selected = selectWithEffects(deployment, problems, ({ code }) => code === "IC0215");
+  const { findings } = runChecks(deployment, DOCTOR_CHECKS);
+  const selected = selectWithEffects(deployment, findings, ({ code }) => code === "IC0215");
   expect(selected.map(({ code }) => code)).toEqual(["IC0215"]);
 });
 
 test("selecting one port of a combined finding selects no other port", () => {
   const deployment = build([release(ALL)]);
-  const { problems } = runChecks(deployment, DOCTOR_CHECKS);
-  expect(selectWithEffects(deployment, problems, (problem) => problem === problems[0])).toEqual([
-    problems[0],
+  const { findings } = runChecks(deployment, DOCTOR_CHECKS);
+  expect(selectWithEffects(deployment, findings, (finding) => finding === findings[0])).toEqual([
+    findings[0],
   ]);
 });
 
@@ -269,8 +269,8 @@ test("the route explain command for a tenant's filter has the rejected prefix an
       options: { "ic-route-filter-learn": "10.0.0.0/88" },
     }),
   );
-  const { problems } = runChecks(build([breakFilter]), DOCTOR_CHECKS);
-  const { fix = [] } = problems.find(({ code }) => code === "IC0501") ?? {};
+  const { findings } = runChecks(build([breakFilter]), DOCTOR_CHECKS);
+  const { fix = [] } = findings.find(({ code }) => code === "IC0501") ?? {};
   expect(fix.at(-1)).toEqual({
     zone: null,
     argv: ["ovn-icctl", "route", "explain", "10.0.2.0/24", "--switch=ts3"],
@@ -288,7 +288,7 @@ test("a missing return route between zones with static routes is reported for it
     })
     .drop("az2.nb", "Logical_Router_Static_Route")
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
-  expect(runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS).problems).toMatchObject([
+  expect(runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS).findings).toMatchObject([
     {
       code: "IC0601",
       zone: "az2",
@@ -301,9 +301,9 @@ test("a missing return route between zones with static routes is reported for it
 
 test("a path that several findings of one cause break is counted once", () => {
   const deployment = build([disable([1])]);
-  const [problem] = runChecks(deployment, DOCTOR_CHECKS).problems;
+  const [finding] = runChecks(deployment, DOCTOR_CHECKS).findings;
   const branches = ["a", "b"].flatMap((id) =>
-    problem ? { ...problem, id, causedBy: ["gateway-not-bound az1 gw1" as const] } : [],
+    finding ? { ...finding, id, causedBy: ["gateway-not-bound az1 gw1" as const] } : [],
   );
   expect(groupByCause(deployment, branches)).toMatchObject([
     { occurrences: { count: 2 }, paths: { count: 2 } },
@@ -326,6 +326,6 @@ test.each<[string, ComponentLiveness[], string[]]>([
         .add("az1.nb", "Gateway_Chassis", { name: "standby", chassis_name: "gw3", priority: 0 })
         .set("az1.nb", "Logical_Router_Port", port, { gateway_chassis: [port, "standby"] });
   };
-  const problem = listFaults(build([release([1]), assignGateways])).find(({ code }) => code === "IC0404");
-  expect(problem?.fix.map(({ argv }) => argv[1])).toEqual(commands);
+  const finding = listFaults(build([release([1]), assignGateways])).find(({ code }) => code === "IC0404");
+  expect(finding?.fix.map(({ argv }) => argv[1])).toEqual(commands);
 });

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { DoctorProblem } from "#analysis/doctor/index";
+import type { DoctorFinding } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { deriveStatus } from "#analysis/status/status";
@@ -24,15 +24,15 @@ import { addProbeRoutes, changesForwarding, listAdmittedRoutes } from "./fix-jud
 interface Diagnosis {
   readonly dumps: DeploymentDumps;
   readonly deployment: DeploymentState;
-  readonly problems: readonly DoctorProblem[];
+  readonly findings: readonly DoctorFinding[];
 }
 
 function diagnose(dumps: DeploymentDumps): Diagnosis {
   const deployment = new DeploymentState(dumps);
-  return { dumps, deployment, problems: runChecks(deployment, DOCTOR_CHECKS, { verbose: true }).problems };
+  return { dumps, deployment, findings: runChecks(deployment, DOCTOR_CHECKS, { verbose: true }).findings };
 }
 
-const findProblems = ({ dumps }: DeploymentFixture) => diagnose(dumps).problems;
+const collectFindings = ({ dumps }: DeploymentFixture) => diagnose(dumps).findings;
 
 function buildFixture(mutate: FixtureMutation): DeploymentFixture {
   const fixture = new DeploymentFixture();
@@ -49,50 +49,50 @@ function diagnoseCase(mutate: FixtureMutation): Diagnosis {
   return diagnosis;
 }
 
-const getCaseProblems = (mutate: FixtureMutation) => diagnoseCase(mutate).problems;
+const getCaseFindings = (mutate: FixtureMutation) => diagnoseCase(mutate).findings;
 
 /** Formats a fix as `az1: ovn-nbctl ...`. Appends `?` if the fix has a placeholder or condition. */
 function formatFix({ zone, argv, placeholders, condition }: Fix): string {
   return `${zone ?? "ic"}: ${argv.join(" ")}${placeholders === undefined && condition === undefined ? "" : " ?"}`;
 }
 
-test("finds no problems in two healthy zones", () => {
-  expect(findProblems(new DeploymentFixture())).toEqual([]);
+test("finds no findings in two healthy zones", () => {
+  expect(collectFindings(new DeploymentFixture())).toEqual([]);
 });
 
 test("a remote port that a recreated IC-SB lacks is held, and is neither stale nor a broken path", () => {
   const fixture = new DeploymentFixture()
     .drop("ic.sb", "Port_Binding", "ts1-az2")
     .set("az1.nb", "NB_Global", "az1", { external_ids: { "interconn-sb": "another" } });
-  const problems = findProblems(fixture).filter(({ zone }) => zone === "az1");
-  expect(problems.map(({ code }) => code)).toEqual(["IC0222"]);
+  const findings = collectFindings(fixture).filter(({ zone }) => zone === "az1");
+  expect(findings.map(({ code }) => code)).toEqual(["IC0222"]);
 });
 
 test.each(CASES)(
   "$code reports its fault and suggests the fix (case %$)",
-  ({ code, mutate, findings, fix }) => {
-    const problems = getCaseProblems(mutate);
-    expect(listFindings(problems)).toEqual(findings);
-    expect(problems.find((problem) => problem.code === code)?.fix.map(formatFix)).toEqual(fix);
+  ({ code, mutate, findings: expected, fix }) => {
+    const findings = getCaseFindings(mutate);
+    expect(listFindings(findings)).toEqual(expected);
+    expect(findings.find((finding) => finding.code === code)?.fix.map(formatFix)).toEqual(fix);
   },
 );
 
 test.each(CASES)(
   "$code accepts a similar deployment (case %$)",
   ({ code, nearMiss, nearMissFindings = [] }) => {
-    const problems = getCaseProblems(nearMiss);
-    expect(problems.filter((problem) => problem.code === code)).toEqual([]);
-    expect(listFindings(problems)).toEqual(nearMissFindings);
+    const findings = getCaseFindings(nearMiss);
+    expect(findings.filter((finding) => finding.code === code)).toEqual([]);
+    expect(listFindings(findings)).toEqual(nearMissFindings);
   },
 );
 
-test("the problems of every case match the JSON Schema of doctor", () => {
-  for (const problem of CASES.flatMap(({ mutate }) => getCaseProblems(mutate)))
-    expectJsonDefinition("doctor.json#/$defs/problem", problem);
+test("the findings of every case match the JSON Schema of doctor", () => {
+  for (const finding of CASES.flatMap(({ mutate }) => getCaseFindings(mutate)))
+    expectJsonDefinition("doctor.json#/$defs/finding", finding);
 });
 
 test("every upper-case word in a command is a placeholder, and such a command has no --yes and no edit", () => {
-  const fixes = CASES.flatMap(({ mutate }) => getCaseProblems(mutate).flatMap(({ fix }) => fix));
+  const fixes = CASES.flatMap(({ mutate }) => getCaseFindings(mutate).flatMap(({ fix }) => fix));
   for (const fix of fixes) {
     const { argv, placeholders = [] } = fix;
     const words = argv.flatMap((word) => word.match(/(?<![\w-])[A-Z][A-Z_]+(?![\w-])/g) ?? []);
@@ -107,7 +107,7 @@ test.each(CASES)("status is not healthier than doctor for $code (case %$)", ({ m
   const { deployment } = diagnoseCase(mutate);
   const report = runChecks(deployment, DOCTOR_CHECKS);
   const { zones, ic } = deriveStatus(deployment, report);
-  for (const { zone, severity, code } of report.problems) {
+  for (const { zone, severity, code } of report.findings) {
     const { state } = zones.find((zoneStatus) => zoneStatus.zone === zone) ?? ic;
     if (severity === "error") expect(state, code).toBe("failed");
     const degrades = DOCTOR_CHECKS.find((check) => check.code === code)?.degrades;
@@ -129,9 +129,9 @@ const DUPLICATE_NAME_CODES = ["IC0301", "IC0302"];
 test.each(CASES)(
   "the identities of $code survive the recreation of all rows (case %$)",
   ({ code, mutate }) => {
-    const { dumps, problems } = diagnoseCase(mutate);
-    const identities = problems.map(({ id }) => id).sort();
-    const recreated = diagnose(JSON.parse(invertUuids(JSON.stringify(dumps)))).problems;
+    const { dumps, findings } = diagnoseCase(mutate);
+    const identities = findings.map(({ id }) => id).sort();
+    const recreated = diagnose(JSON.parse(invertUuids(JSON.stringify(dumps)))).findings;
     expect(recreated.map(({ id }) => invertUuids(id)).sort()).toEqual(identities);
     if (!DUPLICATE_NAME_CODES.includes(code)) expect(identities.join(" ")).not.toMatch(UUID);
     expect(shellQuote(identities)).toBe(identities.join(" "));
@@ -143,9 +143,9 @@ test.each(CASES)(
   "no command for $code admits a route, or changes forwarding for a warning (case %$)",
   ({ mutate }) => {
     const fixture = buildFixture(mutate);
-    const { deployment, problems } = diagnoseCase(mutate);
+    const { deployment, findings } = diagnoseCase(mutate);
     const { dumps } = fixture.has("ic.sb", "Availability_Zone", "az2") ? addProbeRoutes(fixture) : fixture;
-    for (const { severity, fix: commands } of problems)
+    for (const { severity, fix: commands } of findings)
       for (const fix of commands) {
         expect(listAdmittedRoutes(dumps, fix), fix.argv.join(" ")).toEqual([]);
         if (severity !== "error") expect(changesForwarding(deployment, fix), fix.argv.join(" ")).toBe(false);
@@ -155,24 +155,24 @@ test.each(CASES)(
 
 const AUTOMATIC_CASES = CASES.filter(({ isAutomatic }) => isAutomatic);
 
-const hasEdits = ({ fix }: DoctorProblem) => listFixEdits(fix).length > 0;
+const hasEdits = ({ fix }: DoctorFinding) => listFixEdits(fix).length > 0;
 
 test("only the automatic cases have edits, and exactly the fixable checks have edits", () => {
   const withEdits = CASES.filter(({ code, mutate }) =>
-    getCaseProblems(mutate).some((problem) => problem.code === code && hasEdits(problem)),
+    getCaseFindings(mutate).some((finding) => finding.code === code && hasEdits(finding)),
   );
   expect(withEdits).toEqual(AUTOMATIC_CASES);
-  const problems = CASES.flatMap(({ mutate }) => getCaseProblems(mutate)).filter(hasEdits);
+  const findings = CASES.flatMap(({ mutate }) => getCaseFindings(mutate)).filter(hasEdits);
   const fixable = new Set(["IC0403", "IC0409", "IC0701", "IC0702", "IC0704", "IC0801"]);
-  expect(new Set(problems.map(({ code }) => code))).toEqual(fixable);
+  expect(new Set(findings.map(({ code }) => code))).toEqual(fixable);
   expect(new Set(AUTOMATIC_CASES.map(({ code }) => code))).toEqual(fixable);
 });
 
 test.each(AUTOMATIC_CASES)(
   "the edits of $code pass validation and stay out of JSON (case %$)",
   async ({ code, mutate }) => {
-    for (const { fix } of getCaseProblems(mutate).filter(
-      (problem) => problem.code === code && hasEdits(problem),
+    for (const { fix } of getCaseFindings(mutate).filter(
+      (finding) => finding.code === code && hasEdits(finding),
     )) {
       const edits = listFixEdits(fix);
       const { steps, errors } = await planChange(new DeploymentState(buildFixture(mutate).dumps), { edits });
@@ -192,8 +192,8 @@ test.each([
     options: { "ic-strict": "true" },
     external_ids: { [key]: address },
   });
-  const problems = findProblems(fixture).filter(({ code }) => code === "IC0106");
-  expect(problems.map(({ text }) => text)).toEqual([
+  const findings = collectFindings(fixture).filter(({ code }) => code === "IC0106");
+  expect(findings.map(({ text }) => text)).toEqual([
     expect.stringMatching(`^Gateway gw2 of zone az2: .* ovn-nbctl remove NB_Global . external_ids ${key}`),
   ]);
 });
@@ -205,18 +205,18 @@ test("blames an unread zone for its unregistered gateway", () => {
     .drop("az1.sb", "Chassis", "gw2")
     .drop("az1.sb", "Encap", "gw2")
     .set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null });
-  const { problems } = runChecks(
+  const { findings } = runChecks(
     new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) }),
     DOCTOR_CHECKS,
   );
-  expect(problems.filter(({ paths }) => paths !== undefined)).toMatchObject([
+  expect(findings.filter(({ paths }) => paths !== undefined)).toMatchObject([
     { code: "IC0405", zone: "az2" },
   ]);
 });
 
 test("reports an encapsulation mismatch in the zone that must change", () => {
   const fixture = new DeploymentFixture().set("ic.sb", "Encap", "gw2", { type: "vxlan" });
-  expect(findProblems(fixture).filter(({ code }) => code === "IC0105")).toMatchObject([{ zone: "az2" }]);
+  expect(collectFindings(fixture).filter(({ code }) => code === "IC0105")).toMatchObject([{ zone: "az2" }]);
 });
 
 test("reports only one of two ports in different subnets", () => {
@@ -224,19 +224,19 @@ test("reports only one of two ports in different subnets", () => {
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] });
   fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:01 169.254.101.1/24" });
   fixture.set("ic.sb", "Route", "az1", { nexthop: "169.254.101.1" });
-  const problems = findProblems(fixture).filter(({ code }) => code === "IC0410");
-  expect(problems.map(({ fix }) => fix.map(formatFix))).toEqual([
+  const findings = collectFindings(fixture).filter(({ code }) => code === "IC0410");
+  expect(findings.map(({ fix }) => fix.map(formatFix))).toEqual([
     [
       "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24 ?",
     ],
   ]);
-  expect(problems).toMatchObject([{ zone: "az1" }]);
+  expect(findings).toMatchObject([{ zone: "az1" }]);
 });
 
 test("reports an IC-SB route with a link-local next hop as invalid, not as stale", () => {
   const fixture = new DeploymentFixture();
   fixture.set("ic.sb", "Route", "az1", { ip_prefix: "fd00:1::1/64", nexthop: "fe80::ff:fe00:1" });
-  const codes = findProblems(fixture).map(({ code }) => code);
+  const codes = collectFindings(fixture).map(({ code }) => code);
   expect(codes).toContain("IC0607");
   expect(codes).not.toContain("IC0703");
 });
@@ -246,7 +246,7 @@ test("reports a disabled router as disabled, not as missing a gateway", () => {
   fixture.set("az1.nb", "Logical_Router", "lr1", { enabled: false });
   fixture.drop("az1.sb", "Port_Binding", "lr1-ts1", "cr-lr1-ts1");
   fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
-  const ofPorts = findProblems(fixture).filter(({ group }) => group === "ports");
+  const ofPorts = collectFindings(fixture).filter(({ group }) => group === "ports");
   expect(ofPorts.map(({ code }) => code)).toEqual(["IC0412"]);
 });
 
@@ -254,8 +254,8 @@ test("reports the zero-length entry of a deny list", () => {
   const fixture = new DeploymentFixture();
   fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "172.16.0.0/12, 0.0.0.0/0" } });
   fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-deny-learn": "::/0" } });
-  const problems = findProblems(fixture).filter(({ code }) => code === "IC0507");
-  expect(problems.map(({ text }) => text)).toEqual([
+  const findings = collectFindings(fixture).filter(({ code }) => code === "IC0507");
+  expect(findings.map(({ text }) => text)).toEqual([
     expect.stringContaining(": 0.0.0.0/0 blocks all IPv4 routes"),
     expect.stringContaining(": ::/0 blocks all IPv6 routes"),
   ]);
@@ -266,7 +266,7 @@ test("describes an invalid prefix, a port without an address and a switch with o
   fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "10.0.3.0/33" } });
   fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { addresses: [] });
   fixture.drop("ic.sb", "Port_Binding", "ts1-az2");
-  expect(findProblems(fixture).map(({ text }) => text)).toEqual(
+  expect(collectFindings(fixture).map(({ text }) => text)).toEqual(
     expect.arrayContaining([
       expect.stringMatching(/: "10.0.3.0\/33" is not a valid prefix$/),
       expect.stringContaining("switch port ts1-az1 has no address, but"),
@@ -284,8 +284,8 @@ test("recognizes every route option in the manual page", () => {
     options: Object.fromEntries(options.map((option) => [option, ""])),
   });
   // The test sets all options in one row, so doctor reports that some options belong in another table.
-  const problems = findProblems(fixture).filter(({ code }) => code === "IC0506");
-  expect(problems.filter(({ text }) => !/which applies only to|invalid prefix length ""/.test(text))).toEqual(
+  const findings = collectFindings(fixture).filter(({ code }) => code === "IC0506");
+  expect(findings.filter(({ text }) => !/which applies only to|invalid prefix length ""/.test(text))).toEqual(
     [],
   );
 });

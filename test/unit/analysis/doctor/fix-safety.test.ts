@@ -20,7 +20,7 @@ import { DeploymentFixture } from "./deployment-fixture.ts";
 import { addProbeRoutes, listAdmittedRoutes } from "./fix-judges.ts";
 
 const diagnose = ({ dumps }: DeploymentFixture) =>
-  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS, { verbose: true }).problems;
+  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS, { verbose: true }).findings;
 
 const toCommand = (...writes: NbWrite[]) => formatNbctlArgv(writes);
 const setDenyList = (value: string) =>
@@ -136,7 +136,7 @@ test("a learned route with override-connected has only the note about its duplic
     .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "wall"] });
   expect(diagnose(fixture).filter(({ code }) => code === "IC0610")).toEqual([]);
   expect(diagnose(fixture).filter(({ code }) => code === "IC0608")).toMatchObject([
-    { severity: "info", text: expect.stringMatching(/zone az2 sets override-connected$/) },
+    { severity: "note", text: expect.stringMatching(/zone az2 sets override-connected$/) },
   ]);
   fixture.set("ic.sb", "Route", "wall", { origin: "connected" });
   expect(diagnose(fixture).find(({ code }) => code === "IC0608")?.severity).toBe("warning");

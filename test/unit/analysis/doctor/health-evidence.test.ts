@@ -1,6 +1,6 @@
 // Tests that the state of a zone follows from its paths and its ports, and not from a guess about the intent.
 import { expect, test } from "vitest";
-import { DOCTOR_CHECKS, getCheck, ProblemTracker, runChecks } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, FindingConfirmer, getCheck, runChecks } from "#analysis/doctor/index";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { followChange } from "#test/harness/analysis/loss-agreement";
@@ -19,7 +19,7 @@ function build(mutations: readonly FixtureMutation[], fixture = buildTenantFixtu
 }
 
 const listSeverities = (deployment: DeploymentState, code: string) =>
-  runChecks(deployment, [getCheck(code)]).problems.flatMap(({ zone, severity }) =>
+  runChecks(deployment, [getCheck(code)]).findings.flatMap(({ zone, severity }) =>
     zone === "az1" ? severity : [],
   );
 
@@ -75,19 +75,19 @@ const addSnat: FixtureMutation = (fixture) =>
     .set("az1.nb", "Logical_Router", "lr1", { nat: ["snat"] });
 
 test.each<[string, string, string[], FixtureMutation[]]>([
-  ["IPv6 in one zone", "IC0605", ["info"], [addIpv6Network(1)]],
+  ["IPv6 in one zone", "IC0605", ["note"], [addIpv6Network(1)]],
   [
     "IPv6 in both zones, but not on the transit switch",
     "IC0605",
     ["warning"],
     [addIpv6Network(1), addIpv6Network(2)],
   ],
-  ["an IPv6 route to an IPv4-only zone", "IC0410", ["info"], [addIpv6Network(2), advertiseIpv6]],
+  ["an IPv6 route to an IPv4-only zone", "IC0410", ["note"], [addIpv6Network(2), advertiseIpv6]],
   ["a port in the wrong subnet", "IC0410", ["error"], [moveSubnet, forgetRoutes]],
   [
     "an IPv4 allow list in an IPv4-only zone",
     "IC0503",
-    ["info"],
+    ["note"],
     [addIpv6Network(2), advertiseIpv6, learnOnlyIpv4],
   ],
   ["an attached zone without a gateway", "IC0101", ["error"], [unsetGateway]],
@@ -148,9 +148,9 @@ test.each([
 
 test("a port on a gateway with a lower priority degrades the zone only after the timeout", () => {
   const deployment = build([addChassis("gw3", "registered"), assign("gw3", "gw1")], new DeploymentFixture());
-  const tracker = new ProblemTracker(1000);
-  expect(tracker.observe(deployment, DOCTOR_CHECKS, 0).report.problems).toEqual([]);
-  expect(tracker.observe(deployment, DOCTOR_CHECKS, 1000).report.problems).toMatchObject([
+  const tracker = new FindingConfirmer(1000);
+  expect(tracker.observe(deployment, DOCTOR_CHECKS, 0).report.findings).toEqual([]);
+  expect(tracker.observe(deployment, DOCTOR_CHECKS, 1000).report.findings).toMatchObject([
     { code: "IC0420", severity: "warning", degrades: "redundancy-lost" },
   ]);
 });
@@ -170,7 +170,7 @@ test("the paths of a port that stays on a bypassed gateway are unknown, also in 
 
 test("a hypervisor that does not respond is the reason for the degraded state", () => {
   const mutations = ZONE_CASES.filter(({ code }) => code === "IC0110").map(({ mutate }) => mutate);
-  expect(runChecks(build(mutations, new DeploymentFixture()), DOCTOR_CHECKS).problems).toMatchObject([
+  expect(runChecks(build(mutations, new DeploymentFixture()), DOCTOR_CHECKS).findings).toMatchObject([
     { code: "IC0110", degrades: "hypervisor-not-responding" },
   ]);
 });

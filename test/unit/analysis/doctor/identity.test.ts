@@ -12,8 +12,8 @@ function buildDumps(mutate: FixtureMutation): DeploymentDumps {
 }
 
 function listIdentities(dumps: DeploymentDumps): string[] {
-  const { problems } = runChecks(new DeploymentState(dumps), DOCTOR_CHECKS, { verbose: true });
-  return problems.map(({ id }) => id).sort();
+  const { findings } = runChecks(new DeploymentState(dumps), DOCTOR_CHECKS, { verbose: true });
+  return findings.map(({ id }) => id).sort();
 }
 
 const setRouterOption =

@@ -10,7 +10,7 @@ import type { DeploymentFixture } from "./deployment-fixture.ts";
 const SUBNET = "10.0.1.0/25";
 const advertise = (...prefixes: string[]) => addRoutedNetworks(createDeploymentWithVms(), prefixes);
 const listFindings = ({ dumps }: DeploymentFixture) =>
-  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).problems.filter(({ code }) => code === "IC0610");
+  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).findings.filter(({ code }) => code === "IC0610");
 
 test.each([
   ["configured", 2],

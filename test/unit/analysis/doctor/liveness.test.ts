@@ -12,7 +12,7 @@ const UNKNOWN = { state: "unknown", text: "was not tested", hint: "retry" } as c
 const PASSIVE = { ...WORKING, evidence: "passive" } as const;
 
 const diagnose = ({ dumps }: DeploymentFixture) =>
-  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).problems;
+  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).findings;
 const getStatus = ({ dumps }: DeploymentFixture) => computeStatus(new DeploymentState(dumps));
 
 const withPendingRoute = () =>
@@ -32,8 +32,8 @@ test.each([
   ["ovn-ic-tools", ["ovn-appctl --timeout=5 -t ovn-ic status"]],
   ["cron", ["ovn-icctl sync --once --zone az1"]],
 ] as const)("the fix for a pending change with the controller %s is %j", (activeController, commands) => {
-  const [problem] = diagnose(withPendingRoute().setLiveness("az1", { activeController }));
-  expect(problem?.fix.map(({ argv }) => argv.join(" "))).toEqual(commands);
+  const [finding] = diagnose(withPendingRoute().setLiveness("az1", { activeController }));
+  expect(finding?.fix.map(({ argv }) => argv.join(" "))).toEqual(commands);
 });
 
 test("a configuration error that suspends the controller is listed before the controller", () => {

@@ -25,7 +25,7 @@ function buildViews(mutate: FixtureMutation): Record<"both" | "az1", DeploymentS
   };
 }
 
-const diagnose = (deployment: DeploymentState) => runChecks(deployment, DOCTOR_CHECKS).problems;
+const diagnose = (deployment: DeploymentState) => runChecks(deployment, DOCTOR_CHECKS).findings;
 
 /** Gives lr1 static routes instead of the learned route, which az2 no longer advertises. */
 const routeStatically =
@@ -202,6 +202,6 @@ test.each<[string, string, FixtureMutation]>([
     (fixture) => addRoute({ ip_prefix: "10.0.2.128/25", nexthop: "10.0.1.99" })(secureVmPorts(fixture)),
   ],
 ])("the missing next hop of %s breaks paths as a fault of the %s", (_, subject, mutate) => {
-  const problems = diagnose(buildViews(mutate).both);
-  expect(problems.filter(({ paths }) => paths !== undefined)).toMatchObject([{ subject }]);
+  const findings = diagnose(buildViews(mutate).both);
+  expect(findings.filter(({ paths }) => paths !== undefined)).toMatchObject([{ subject }]);
 });

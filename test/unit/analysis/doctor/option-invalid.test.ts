@@ -25,8 +25,8 @@ describe.each([
   function diagnose(options: readonly { name: string }[], value: string): string {
     const fixture = new DeploymentFixture();
     setOptions(Object.fromEntries(options.map(({ name }) => [name, value])))(fixture);
-    const { problems } = runChecks(new DeploymentState(fixture.dumps), [optionInvalid]);
-    return problems.map(({ text }) => text).join("\n");
+    const { findings } = runChecks(new DeploymentState(fixture.dumps), [optionInvalid]);
+    return findings.map(({ text }) => text).join("\n");
   }
 
   test("reports each Boolean option that yes does not enable, or that no does not disable", () => {

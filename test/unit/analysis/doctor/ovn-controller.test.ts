@@ -16,7 +16,7 @@ import { DeploymentFixture } from "./deployment-fixture.ts";
 const buildOvnDeployment = (release: string) =>
   new DeploymentFixture().runOvnController("az1", release).runOvnController("az2", release);
 const diagnose = ({ dumps }: DeploymentFixture) =>
-  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).problems;
+  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).findings;
 const listCodes = (fixture: DeploymentFixture) => diagnose(fixture).map(({ code }) => code);
 const explain = ({ dumps }: DeploymentFixture, text = "10.0.2.0/24") =>
   formatRouteVerdict(explainRoute(new DeploymentState(dumps), { text, from: null, to: null }));
@@ -42,7 +42,7 @@ test("detects the controller from its marker, and prefers a route that only OVN 
 /** The IC databases of the fixture have `nb_ic_cfg`, so each zone on 23.03 gets a note about `--wait=sb`. */
 const WAIT_NOTES = ["IC0220", "IC0220"];
 
-test.each(["23.03.1", "26.03.1"])("healthy zones of OVN %s have no problems and learn routes", (release) => {
+test.each(["23.03.1", "26.03.1"])("healthy zones of OVN %s have no findings and learn routes", (release) => {
   expect(listCodes(buildOvnDeployment(release))).toEqual(release === "23.03.1" ? WAIT_NOTES : []);
   expect(explain(buildOvnDeployment(release))).toBe(LEARNED);
 });
@@ -245,6 +245,6 @@ test("OVN 23.03 is not expected to learn its own route whose lr-id names no rout
     .runOvnController("az1", "23.03.1")
     .runOvnController("az2", "23.03.1")
     .set("ic.sb", "Route", "az2", { external_ids: { "lr-id": "00000000-0000-4000-8000-000000000001" } });
-  expect(diagnose(fixture).filter(({ severity }) => severity !== "info")).toEqual([]);
+  expect(diagnose(fixture).filter(({ severity }) => severity !== "note")).toEqual([]);
   expect(explain(fixture)).toBe(LEARNED);
 });

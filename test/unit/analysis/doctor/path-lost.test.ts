@@ -21,7 +21,7 @@ function findLosses(now: DeploymentFixture, before = createDeploymentWithVms()) 
   return runChecks(toState(now), checks, { baseline: toState(before) });
 }
 
-const NO_LOSS = { problems: [], skipped: [] };
+const NO_LOSS = { findings: [], skipped: [] };
 const dropTraffic = () =>
   addPolicy(createDeploymentWithVms(), { match: "ip4.dst == 10.0.2.0/24", action: "drop" });
 const withoutSwitchPort = () =>
@@ -56,14 +56,14 @@ test.each([
     "Transit_Switch ts1 was removed",
   ],
 ])("%s is one error that names the row", (_, now, zone, text) => {
-  expect(findLosses(now).problems).toMatchObject([
+  expect(findLosses(now).findings).toMatchObject([
     { severity: "error", zone, text: expect.stringContaining(text) },
   ]);
 });
 
 test("a deleted static route is named, although the obstacle is its router", () => {
   const before = withStaticRoutes({ ip_prefix: "10.0.2.0/24", nexthop: "169.254.100.2" });
-  expect(findLosses(withStaticRoutes(), before).problems).toMatchObject([
+  expect(findLosses(withStaticRoutes(), before).findings).toMatchObject([
     { id: "IC0655:az1/lr1/10.0.2.0/24/169.254.100.2", paths: { count: 2 } },
   ]);
 });
@@ -73,7 +73,7 @@ test("a path that was already blocked in the baseline is not lost", () => {
 });
 
 test("the removal of the route that defines a network is a warning", () => {
-  expect(findLosses(createDeploymentWithVms(), withRoutedNetwork()).problems).toMatchObject([
+  expect(findLosses(createDeploymentWithVms(), withRoutedNetwork()).findings).toMatchObject([
     { zone: "az2", severity: "warning", grade: "removed", text: expect.stringContaining("172.16.1.0/24") },
   ]);
 });
@@ -85,7 +85,7 @@ const setNexthop = (nexthop: string) =>
 test.each(["169.254.100.77", "192.0.2.1"])(
   "a route whose next hop becomes %s loses its network",
   (nexthop) => {
-    expect(findLosses(setNexthop(nexthop), withRoutedNetwork()).problems).toMatchObject([
+    expect(findLosses(setNexthop(nexthop), withRoutedNetwork()).findings).toMatchObject([
       { zone: "az2", text: expect.stringMatching(/Static_Route 172.16.1.0\/24.* was changed/) },
     ]);
   },
@@ -96,14 +96,14 @@ test.each([
   ["an ACL for one port", () => addAcl(withRoutedNetwork(), "tcp.dst == 23")],
 ])("a route whose next-hop VM has stopped is removed, on a switch with %s", (_, build) => {
   const now = build().set("az2.sb", "Port_Binding", "vm2", { chassis: null });
-  expect(findLosses(now, build()).problems).toMatchObject([
+  expect(findLosses(now, build()).findings).toMatchObject([
     { zone: "az2", severity: "warning", grade: "removed", text: expect.stringContaining("vm2 is not bound") },
   ]);
 });
 
 test("a route whose next-hop VM has a disabled port is closed", () => {
   const now = withRoutedNetwork().set("az2.nb", "Logical_Switch_Port", "vm2", { enabled: false });
-  expect(findLosses(now, withRoutedNetwork()).problems).toMatchObject([{ grade: "closed" }]);
+  expect(findLosses(now, withRoutedNetwork()).findings).toMatchObject([{ grade: "closed" }]);
 });
 
 test("a route that follows its network to another zone is not a loss", () => {
@@ -119,7 +119,7 @@ test("a DNAT rule that becomes an SNAT rule removes its address, and is not a lo
     withStaticRoutes({ ip_prefix: "10.0.0.0/16", nexthop: "169.254.100.2" })
       .add("az2.nb", "NAT", { _uuid: "nat", type, external_ip: "10.0.8.1", logical_ip: "10.0.2.10" })
       .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"] });
-  const texts = findLosses(withNat("snat"), withNat("dnat")).problems.map(({ text }) => text);
+  const texts = findLosses(withNat("snat"), withNat("dnat")).findings.map(({ text }) => text);
   expect(texts).toEqual([]);
 });
 
@@ -134,7 +134,7 @@ test.each([
   ["changed", readdress(), 'removed from networks: "10.0.2.1/24", added to networks: "10.0.77.1/24"'],
   ["removed", withoutGateway(), 'networks "10.0.2.1/24", mac "aa:aa:aa:aa:02:01"'],
 ])("a router port that was %s while its VMs remain is a loss", (change, now, values) => {
-  expect(findLosses(now).problems).toMatchObject([
+  expect(findLosses(now).findings).toMatchObject([
     {
       zone: "az2",
       text: `no path of az2 works; 2 paths lost since the baseline (closed): Logical_Router_Port lr2-ls1 was ${change} (${values})`,
@@ -155,7 +155,7 @@ const withoutInterface = () =>
     .set("az2.nb", "Logical_Switch", "ls2", { ports: ["vm2"] });
 
 test("the paths of a deleted router interface are removed, and retired once the VM or the switch is deleted", () => {
-  expect(findLosses(withoutInterface()).problems).toMatchObject([{ id: "IC0655:az2/lr2/lr2-ls1/removed" }]);
+  expect(findLosses(withoutInterface()).findings).toMatchObject([{ id: "IC0655:az2/lr2/lr2-ls1/removed" }]);
   const withoutVm = () => withoutInterface().drop("az2.nb", "Logical_Switch_Port", "vm2");
   for (const now of [
     withoutVm().set("az2.nb", "Logical_Switch", "ls2", { ports: [] }),
@@ -167,8 +167,8 @@ test("the paths of a deleted router interface are removed, and retired once the 
 test("a selected switch shows a removed router interface, but not whether the zone is cut off", () => {
   const pair = { before: toState(createDeploymentWithVms()), now: toState(withoutInterface()) };
   const { before, now } = selectDomainsInBoth(pair, { switches: ["ts1"] });
-  const { problems } = runChecks(now, DOCTOR_CHECKS, { baseline: before });
-  expect(problems.filter(({ grade }) => grade)).toMatchObject([{ grade: "removed", severity: "warning" }]);
+  const { findings } = runChecks(now, DOCTOR_CHECKS, { baseline: before });
+  expect(findings.filter(({ grade }) => grade)).toMatchObject([{ grade: "removed", severity: "warning" }]);
 });
 
 test("the removal of a zone's last attachment is an error", () => {
@@ -176,7 +176,7 @@ test("the removal of a zone's last attachment is an error", () => {
     .drop("az1.nb", "Logical_Router_Port", "lr1-ts1")
     .drop("az1.nb", "Gateway_Chassis")
     .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1"] });
-  expect(findLosses(detached).problems).toMatchObject([{ zone: "az1", severity: "error", grade: "removed" }]);
+  expect(findLosses(detached).findings).toMatchObject([{ zone: "az1", severity: "error", grade: "removed" }]);
 });
 
 test("a drain is not a loss in either direction", () => {
@@ -184,7 +184,7 @@ test("a drain is not a loss in either direction", () => {
     setRoutes(createDeploymentWithVms(), "drop").set("az2.nb", "NB_Global", "az2", {
       options: { "ic-route-adv": "false", ...options },
     });
-  expect(findLosses(withdrawn({})).problems).toHaveLength(1);
+  expect(findLosses(withdrawn({})).findings).toHaveLength(1);
   expect(findLosses(withdrawn({ "ovn-ic-drained": "true" }))).toMatchObject(NO_LOSS);
 });
 
@@ -194,13 +194,13 @@ test("a decommissioned zone is not a loss", () => {
     fixture.drop("ic.sb", table);
   const { dumps } = fixture.add("ic.sb", "Availability_Zone", { name: "az1" });
   const now = new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) });
-  const { problems } = runChecks(now, DOCTOR_CHECKS, { baseline: toState(createDeploymentWithVms()) });
-  expect(problems.map(({ name }) => name)).not.toContain("path-lost");
+  const { findings } = runChecks(now, DOCTOR_CHECKS, { baseline: toState(createDeploymentWithVms()) });
+  expect(findings.map(({ name }) => name)).not.toContain("path-lost");
 });
 
 test("a path that can no longer be evaluated is unknown", () => {
   const now = addPolicy(createDeploymentWithVms(), { match: "ip4", action: "jump" });
-  expect(findLosses(now)).toMatchObject({ problems: [], skipped: [{ zone: "az1" }, { zone: "az2" }] });
+  expect(findLosses(now)).toMatchObject({ findings: [], skipped: [{ zone: "az1" }, { zone: "az2" }] });
 });
 
 test("a path that was blocked for one port and can no longer be evaluated is unknown", () => {
@@ -225,7 +225,7 @@ test("a warning that explains a loss becomes one error, and its paths count once
       nexthops: ["10.0.1.99"],
     }),
   );
-  const listFaults = (options = {}) => diagnoseDeployment(now, options).problems.filter(({ paths }) => paths);
+  const listFaults = (options = {}) => diagnoseDeployment(now, options).findings.filter(({ paths }) => paths);
   const [warning] = listFaults();
   expect(warning).toMatchObject({ severity: "warning" });
   expect(listFaults({ baseline })).toMatchObject([
@@ -257,7 +257,7 @@ test("a zone whose tenants have all lost their paths has one error, and the othe
     { state: "healthy", isAffected: true },
   ]);
   expect(
-    diagnoseDeployment(now, options).problems.filter(({ severity }) => severity === "error"),
+    diagnoseDeployment(now, options).findings.filter(({ severity }) => severity === "error"),
   ).toMatchObject([{ zone: "az1", paths: { count: 4 } }]);
 });
 
@@ -290,10 +290,10 @@ test.each([
   ["ip4.dst == 10.0.2.10 && udp", "closed"],
   ["ip4.src == 10.0.1.10", "closed"],
 ])("a path with a new drop for %s is %s", (match, grade) => {
-  expect(findLosses(withAcls([["drop", match]])).problems).toMatchObject([
+  expect(findLosses(withAcls([["drop", match]])).findings).toMatchObject([
     {
       grade,
-      severity: grade === "closed" ? "error" : "info",
+      severity: grade === "closed" ? "error" : "note",
       text: expect.stringContaining(`"${match}" was added`),
     },
   ]);
@@ -306,11 +306,11 @@ test.each(["tcp.dst == 443", "icmp4"])(
       ["allow-related", match],
       ["drop", "ip4"],
     ]);
-    const { problems } = findLosses(withAcls([["drop", "ip4"]], "recreated"), before);
-    expect(problems).toMatchObject([
+    const { findings } = findLosses(withAcls([["drop", "ip4"]], "recreated"), before);
+    expect(findings).toMatchObject([
       { grade: "closed", text: expect.stringContaining(`"${match}" was removed`) },
     ]);
-    expect(problems.flatMap(({ rows }) => rows.map(({ table }) => table))).not.toContain("ACL");
+    expect(findings.flatMap(({ rows }) => rows.map(({ table }) => table))).not.toContain("ACL");
   },
 );
 
@@ -322,7 +322,7 @@ test("an address set that a drop refers to is blamed instead of the unchanged AC
         name: "banned",
         addresses: [address],
       });
-  expect(findLosses(withSet("10.0.1.10"), withSet("192.0.2.1")).problems).toMatchObject([
+  expect(findLosses(withSet("10.0.1.10"), withSet("192.0.2.1")).findings).toMatchObject([
     { text: expect.stringContaining("Address_Set banned was changed") },
   ]);
 });
@@ -337,7 +337,7 @@ test("two new drops for different networks of one router each get their own grad
       ...matches.map((match) => ({ _uuid: match, priority: 1, match, action: "drop" })),
     )
     .set("az1.nb", "Logical_Router", "lr1", { policies: matches });
-  expect(findLosses(now, build()).problems).toMatchObject(
+  expect(findLosses(now, build()).findings).toMatchObject(
     ["closed", "narrowed"].map((grade, i) => ({
       grade,
       text: expect.stringContaining(`"${matches[i]}" was added`),
@@ -385,7 +385,7 @@ test("a VIP whose only backend fails its health check is closed", () => {
         logical_port: "vm2",
         status,
       });
-  expect(findLosses(withBackend("offline"), withBackend("online")).problems).toMatchObject([
+  expect(findLosses(withBackend("offline"), withBackend("online")).findings).toMatchObject([
     { grade: "closed", severity: "error" },
   ]);
 });
@@ -403,9 +403,9 @@ test.each([
   ["changed", withGroup([ALLOW, DENY]), withGroup([DENY])],
   ["deleted", withGroup([ALLOW]), createDeploymentWithVms()],
 ])("a port group with ACLs that was %s is named in a note with a trace to its VM", (change, before, now) => {
-  expect(findLosses(now, before).problems).toMatchObject([
+  expect(findLosses(now, before).findings).toMatchObject([
     {
-      severity: "info",
+      severity: "note",
       text: expect.stringContaining(`az2/sg (${change})`),
       fix: [
         {
@@ -432,13 +432,13 @@ test.each([
     { before: toState(earlier), now: toState(later) },
     { switches: ["ts1"] },
   );
-  const { problems } = runChecks(now, DOCTOR_CHECKS, { baseline: before });
-  expect(problems.map(({ name }) => name)).not.toContain("port-group-changed");
+  const { findings } = runChecks(now, DOCTOR_CHECKS, { baseline: before });
+  expect(findings.map(({ name }) => name)).not.toContain("port-group-changed");
 });
 
 test("a new switch ACL for one VM port is named in the note", () => {
-  expect(findLosses(withAcls([["drop", 'outport == "vm2" && ip']])).problems).toMatchObject([
-    { severity: "info", text: expect.stringContaining("switch az2/ls2 (changed)") },
+  expect(findLosses(withAcls([["drop", 'outport == "vm2" && ip']])).findings).toMatchObject([
+    { severity: "note", text: expect.stringContaining("switch az2/ls2 (changed)") },
   ]);
 });
 
@@ -450,7 +450,7 @@ test.each([
     withGroup([["allow", "outport == @sg && ip4.src == $clients"]])
       .add("az2.nb", "Address_Set", { name: "clients", addresses })
       .add("az2.sb", "Address_Set", { name: "clients", addresses });
-  expect(findLosses(build(), build(address)).problems).toHaveLength(count);
+  expect(findLosses(build(), build(address)).findings).toHaveLength(count);
 });
 
 test("a drop for Telnet is not blamed for a path that another new drop closes", () => {
@@ -460,7 +460,7 @@ test("a drop for Telnet is not blamed for a path that another new drop closes", 
         ["drop", "tcp.dst == 23"],
         ["drop", "udp"],
       ]),
-    ).problems,
+    ).findings,
   ).toMatchObject([{ grade: "closed", text: expect.stringContaining('ACL "udp" was added') }]);
 });
 
@@ -472,9 +472,9 @@ test.each([
   ["10.0.1.128/25", []],
 ])(
   "a new route for %s closes the paths only if it takes the address of another zone's VM",
-  (prefix, problems) => {
-    expect(findLosses(addRoutedNetworks(createDeploymentWithVms(), [prefix])).problems).toMatchObject(
-      problems,
+  (prefix, findings) => {
+    expect(findLosses(addRoutedNetworks(createDeploymentWithVms(), [prefix])).findings).toMatchObject(
+      findings,
     );
   },
 );
@@ -500,12 +500,12 @@ test("a default route that was deleted in another zone is not blamed for a chang
     ip_prefix: "0.0.0.0/0",
     nexthop: "10.0.1.10",
   });
-  expect(findLosses(readdress(), before).problems).toMatchObject([{ zone: "az2" }]);
+  expect(findLosses(readdress(), before).findings).toMatchObject([{ zone: "az2" }]);
 });
 
 test("a harmless change to a transit port is not blamed for a router port that another zone has deleted", () => {
   const now = withoutGateway().set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: true });
-  expect(findLosses(now).problems).toMatchObject([
+  expect(findLosses(now).findings).toMatchObject([
     { zone: "az2", text: expect.stringContaining("was removed") },
   ]);
 });
@@ -548,22 +548,22 @@ test.each([
   [{ hasLink: false }, "removed"],
   [{ hasRoute: false }, "closed"],
 ])("with two routers in series, %j is blamed on their zone as %s", (change, grade) => {
-  expect(findLosses(withInnerRouter(change), withInnerRouter()).problems).toMatchObject([
+  expect(findLosses(withInnerRouter(change), withInnerRouter()).findings).toMatchObject([
     { zone: "az2", grade },
   ]);
 });
 
 /** Lists the undo commands without their UUIDs, and checks that the monitor shows the same losses and commands. */
 function listUndos(now: DeploymentFixture, before = createDeploymentWithVms()): string[] {
-  const { problems } = findLosses(now, before);
-  const monitored = followChange(toState(before), toState(now)).health.problems.filter(({ grade }) => grade);
+  const { findings } = findLosses(now, before);
+  const monitored = followChange(toState(before), toState(now)).health.findings.filter(({ grade }) => grade);
   expect(monitored).toMatchObject(
-    problems.map(({ text, fix }) => ({
+    findings.map(({ text, fix }) => ({
       text: text.replace(" since the baseline", ""),
       fix: expect.arrayContaining([...fix]),
     })),
   );
-  const commands = problems.flatMap(({ fix }) => fix.filter(isUndoFix));
+  const commands = findings.flatMap(({ fix }) => fix.filter(isUndoFix));
   expect(listFixEdits(commands)).toEqual([]);
   return commands.map(({ argv }) =>
     argv
@@ -599,9 +599,9 @@ test.each([
     }),
   ],
 ])("%s has no undo command", (_, now) => {
-  const { problems } = findLosses(now);
-  expect(problems).not.toEqual([]);
-  expect(problems.flatMap(({ fix }) => fix.filter(isUndoFix))).toEqual([]);
+  const { findings } = findLosses(now);
+  expect(findings).not.toEqual([]);
+  expect(findings.flatMap(({ fix }) => fix.filter(isUndoFix))).toEqual([]);
 });
 
 test("the undo for a detached load balancer returns it to its router", () => {

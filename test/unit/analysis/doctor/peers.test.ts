@@ -17,7 +17,7 @@ function viewFromAz1({ dumps }: DeploymentFixture): DeploymentState {
   return new DeploymentState({ ...dumps, liveness, zones: dumps.zones.filter(({ name }) => name === "az1") });
 }
 
-const diagnose = (fixture: DeploymentFixture) => runChecks(viewFromAz1(fixture), DOCTOR_CHECKS).problems;
+const diagnose = (fixture: DeploymentFixture) => runChecks(viewFromAz1(fixture), DOCTOR_CHECKS).findings;
 
 const withoutPeerRoutes = (...own: { ip_prefix: string; nexthop: string }[]) =>
   setRoutes(new DeploymentFixture(), "drop", ...own).drop("ic.sb", "Route", "az2");
@@ -25,7 +25,7 @@ const withoutPeerRoutes = (...own: { ip_prefix: string; nexthop: string }[]) =>
 test("a peer with a port but no routes gets a note", () => {
   expect(diagnose(new DeploymentFixture())).toEqual([]);
   expect(diagnose(withoutPeerRoutes())).toMatchObject([
-    { code: "IC0601", severity: "info", zone: "az2", fix: [], contact: { zone: "az2" } },
+    { code: "IC0601", severity: "note", zone: "az2", fix: [], contact: { zone: "az2" } },
   ]);
 });
 
@@ -44,19 +44,19 @@ test.each([
   ["an unbound port", withUnboundPort],
   ["a silent controller", withSilentController],
 ])("%s of a peer has a message instead of commands in the peer", (_, create) => {
-  const [problem] = diagnose(create());
-  expect(problem?.contact).toEqual({ zone: "az2", message: expect.stringContaining(problem?.text ?? "") });
-  expect(problem?.fix.filter(({ zone }) => zone === "az2")).toEqual([]);
+  const [finding] = diagnose(create());
+  expect(finding?.contact).toEqual({ zone: "az2", message: expect.stringContaining(finding?.text ?? "") });
+  expect(finding?.fix.filter(({ zone }) => zone === "az2")).toEqual([]);
   expect(computeStatus(viewFromAz1(create())).zones[1]).toMatchObject({
     state: "failed",
-    contact: problem?.contact,
+    contact: finding?.contact,
   });
 });
 
 test("a fault of a configured zone has commands and no message", () => {
-  const [problem] = runChecks(new DeploymentState(withSilentController().dumps), DOCTOR_CHECKS).problems;
-  expect(problem).toMatchObject({ fix: [{ zone: "az2" }] });
-  expect(problem?.contact).toBeUndefined();
+  const [finding] = runChecks(new DeploymentState(withSilentController().dumps), DOCTOR_CHECKS).findings;
+  expect(finding).toMatchObject({ fix: [{ zone: "az2" }] });
+  expect(finding?.contact).toBeUndefined();
 });
 
 test.each([

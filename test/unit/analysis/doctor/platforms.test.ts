@@ -139,15 +139,15 @@ function listReportedCodes(
   const fixture = new PlatformFixture(platform);
   mutate(fixture);
   const checks = DOCTOR_CHECKS.filter(({ code }) => codes.includes(code));
-  const { problems } = runChecks(new DeploymentState(fixture.dumps), checks, { verbose: true });
-  return [...new Set(problems.map(({ code }) => code))];
+  const { findings } = runChecks(new DeploymentState(fixture.dumps), checks, { verbose: true });
+  return [...new Set(findings.map(({ code }) => code))];
 }
 
 describe.each(PLATFORMS)("%s", (platform) => {
-  test("runs every check and finds no problems in the unmodified layout", () => {
+  test("runs every check and finds no findings in the unmodified layout", () => {
     const deployment = new DeploymentState(new PlatformFixture(platform).dumps);
-    const { problems, skipped } = runChecks(deployment, DOCTOR_CHECKS, { verbose: true });
-    expect({ problems, skipped }).toEqual({ problems: [], skipped: [] });
+    const { findings, skipped } = runChecks(deployment, DOCTOR_CHECKS, { verbose: true });
+    expect({ findings, skipped }).toEqual({ findings: [], skipped: [] });
   });
 
   for (const { id, code, mutate } of NUMBERED_CASES) {
@@ -173,7 +173,7 @@ test.each(PLATFORM_CASES)(
     const fixture = new PlatformFixture(platform);
     wrong(fixture);
     const checks = DOCTOR_CHECKS.filter(({ code }) => code === "IC0616");
-    expect(runChecks(new DeploymentState(fixture.dumps), checks).problems[0]?.severity).toBe("warning");
+    expect(runChecks(new DeploymentState(fixture.dumps), checks).findings[0]?.severity).toBe("warning");
   },
 );
 

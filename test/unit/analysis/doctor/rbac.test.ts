@@ -1,6 +1,6 @@
 // Tests doctor, status and the route commands on deployments with RBAC.
 import { expect, test } from "vitest";
-import { findRowProblems } from "#analysis/doctor/diagnose-change";
+import { checkRows } from "#analysis/doctor/diagnose-change";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listRoutes } from "#analysis/explain/index";
 import { computeStatus } from "#analysis/status/status";
@@ -11,11 +11,11 @@ import { addOwnedRoute } from "./cases/rbac.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
 
 const diagnose = ({ dumps }: { readonly dumps: DeploymentDumps }) =>
-  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).problems.map(
+  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).findings.map(
     ({ severity, code, zone }) => `${severity} ${code} ${zone ?? "ic"}`,
   );
 
-test("finds no problems with one restricted and one unrestricted controller", () => {
+test("finds no findings with one restricted and one unrestricted controller", () => {
   expect(diagnose(new DeploymentFixture().enableRbac("az2"))).toEqual([]);
 });
 
@@ -32,7 +32,7 @@ test.each([
     code: "IC0913",
     text: `${name}: RBAC was enabled, but the RBAC tables are missing: zones are not isolated`,
   });
-  expect(findRowProblems(deployment)).toEqual([]);
+  expect(checkRows(deployment)).toEqual([]);
 });
 
 test("reports RBAC tables without the zone role in a stored dump", () => {
@@ -58,8 +58,8 @@ test("warns when the only unrestricted controller has stopped", () => {
 test("skips the search for an unrestricted controller if a controller's state is unknown", () => {
   const fixture = new DeploymentFixture().enableRbac("az2");
   fixture.liveness.delete("az1");
-  const { problems, skipped } = runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS);
-  expect(problems).toEqual([]);
+  const { findings, skipped } = runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS);
+  expect(findings).toEqual([]);
   expect(skipped.flatMap(({ checks }) => checks)).toContain("IC0217");
 });
 

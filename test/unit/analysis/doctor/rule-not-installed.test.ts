@@ -28,7 +28,7 @@ const DELETE_SETS: DatabaseEdit<"nb"> = {
 };
 
 const listCodes = (deployment: DeploymentState) =>
-  runChecks(deployment, DOCTOR_CHECKS).problems.map(({ code }) => code);
+  runChecks(deployment, DOCTOR_CHECKS).findings.map(({ code }) => code);
 
 test.each([
   ["reachable", "satisfied"],

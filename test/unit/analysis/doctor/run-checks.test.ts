@@ -10,18 +10,18 @@ import { DeploymentFixture } from "./deployment-fixture.ts";
 
 const diagnose = (dumps: DeploymentDumps): DoctorReport =>
   runChecks(new DeploymentState(dumps), DOCTOR_CHECKS);
-const codes = ({ problems }: DoctorReport) => problems.map(({ code }) => code);
+const codes = ({ findings }: DoctorReport) => findings.map(({ code }) => code);
 
 describe("missing or inconsistent data", () => {
   test("lists an unconfigured zone as a peer, and skips the zone checks if no zone is configured", () => {
     const { zones, ...ic } = new DeploymentFixture().dumps;
     expect(diagnose({ ...ic, zones: zones.slice(0, 1) })).toMatchObject({
-      problems: [],
+      findings: [],
       skipped: [],
       peers: ["az2"],
     });
-    const { problems, skipped } = diagnose({ ...ic, zones: [] });
-    expect(problems).toEqual([]);
+    const { findings, skipped } = diagnose({ ...ic, zones: [] });
+    expect(findings).toEqual([]);
     const inZones = DOCTOR_CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
     expect(skipped).toContainEqual({
       zone: "az2",
@@ -40,10 +40,10 @@ describe("missing or inconsistent data", () => {
       .drop("ic.sb", "Encap", "gw2")
       .drop("ic.sb", "Availability_Zone", "az2");
     const deployment = new DeploymentState(fixture.dumps);
-    const { problems, skipped } = runChecks(deployment, DOCTOR_CHECKS);
+    const { findings, skipped } = runChecks(deployment, DOCTOR_CHECKS);
     const inZones = DOCTOR_CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
-    expect(problems.map(({ code }) => code)).toContain("IC0202");
-    expect(problems.filter(({ code }) => inZones.includes(code))).toEqual([]);
+    expect(findings.map(({ code }) => code)).toContain("IC0202");
+    expect(findings.filter(({ code }) => inZones.includes(code))).toEqual([]);
     expect(skipped.map(({ zone, failed }) => [zone, failed])).toEqual([
       ["az1", true],
       ["az2", true],
@@ -56,8 +56,8 @@ describe("missing or inconsistent data", () => {
     }).dumps;
     const [az1, az2] = zones;
     if (az1 === undefined || az2 === undefined) throw new Error("two zones are expected");
-    const { problems, skipped } = diagnose({ ...ic, zones: [{ ...az1, sb: az2.sb }, az2] });
-    expect(problems.filter(({ zone }) => zone === "az1").map(({ code, text }) => [code, text])).toEqual([
+    const { findings, skipped } = diagnose({ ...ic, zones: [{ ...az1, sb: az2.sb }, az2] });
+    expect(findings.filter(({ zone }) => zone === "az1").map(({ code, text }) => [code, text])).toEqual([
       [
         "IC0210",
         "the SB configured for zone az1 (unix:sb.sock) does not match its NB: the SB belongs to zone az2",
@@ -73,8 +73,8 @@ describe("missing or inconsistent data", () => {
         .runOvnController("az2", "26.03.1")
         .drop("ic.nb", "Transit_Switch").dumps,
     );
-    const { problems } = runChecks(deployment, DOCTOR_CHECKS);
-    expect(problems.map(({ code, zone }) => [code, zone])).toEqual([
+    const { findings } = runChecks(deployment, DOCTOR_CHECKS);
+    expect(findings.map(({ code, zone }) => [code, zone])).toEqual([
       ["IC0211", "az1"],
       ["IC0211", "az2"],
     ]);
@@ -82,8 +82,8 @@ describe("missing or inconsistent data", () => {
 
   test("skips only the checks that require an unreachable IC database", () => {
     const dumps = { ...new DeploymentFixture().dumps, icSb: buildUnreachable("icSb", "Connection refused") };
-    const { problems, skipped } = diagnose(dumps);
-    expect(problems).toEqual([]);
+    const { findings, skipped } = diagnose(dumps);
+    expect(findings).toEqual([]);
     const without = DOCTOR_CHECKS.filter(
       ({ requires }) => requires === "inferred-ic" || requires?.includes("icSb") === false,
     ).map(({ code }) => code);
@@ -98,17 +98,17 @@ describe("missing or inconsistent data", () => {
   });
 });
 
-test("sorts by severity and reports a problem visible from both zones once", () => {
+test("sorts by severity and reports a finding visible from both zones once", () => {
   const fixture = new DeploymentFixture()
     .set("ic.sb", "Encap", "gw2", { ip: "10.255.0.1", type: "vxlan" })
     .set("ic.sb", "Encap", "gw1", { ip: "10.255.0.2", type: "vxlan" })
     .add("ic.nb", "Transit_Switch", { name: "ts2" });
-  const { problems } = diagnose(fixture.dumps);
-  const order = ["error", "warning", "info"];
-  const severities = problems.map(({ severity }) => order.indexOf(severity));
+  const { findings } = diagnose(fixture.dumps);
+  const order = ["error", "warning", "note"];
+  const severities = findings.map(({ severity }) => order.indexOf(severity));
   expect(severities).toEqual([...severities].sort());
-  expect(new Set(problems.map(({ id }) => id)).size).toBe(problems.length);
-  expect(problems.filter(({ code }) => code === "IC0103")).toHaveLength(1);
+  expect(new Set(findings.map(({ id }) => id)).size).toBe(findings.length);
+  expect(findings.filter(({ code }) => code === "IC0103")).toHaveLength(1);
 });
 
 test("lists a cause before its effects", () => {
@@ -138,25 +138,25 @@ test("lists a cause before its effects", () => {
     .add("az1.nb", "Logical_Router", { name: "lr9" })
     .set("az1.nb", "NB_Global", "az1", { options: { max_tunid: "2" } });
   const expected = ["IC0802", "IC0209", "IC0620", "IC0610"];
-  const codes = diagnose(fixture.dumps).problems.map(({ code }) => code);
+  const codes = diagnose(fixture.dumps).findings.map(({ code }) => code);
   expect(codes.filter((code) => expected.includes(code))).toEqual(expected);
 });
 
-describe("suppression of known problems", () => {
+describe("suppression of known findings", () => {
   const fixture = new DeploymentFixture().add("ic.nb", "Transit_Switch", { name: "ts2" }, { name: "ts3" });
   const report = diagnose(fixture.dumps);
   const now = new Date("2026-12-18T00:00:00Z");
-  const ids = report.problems.filter(({ code }) => code === "IC0303").map(({ id }) => id);
+  const ids = report.findings.filter(({ code }) => code === "IC0303").map(({ id }) => id);
   const mute = { code: "IC0303", row: null, until: null, ids };
   const state = (change: object) => {
     const { diagnosis: told, mutes } = applyMutes(report, [{ ...mute, ...change }], now);
-    return [mutes[0]?.problems, codes(told).filter((code) => code === mute.code).length];
+    return [mutes[0]?.findings, codes(told).filter((code) => code === mute.code).length];
   };
 
   test.each([
-    ["the problems are unchanged", {}, [2, 0]],
-    ["another problem has appeared", { ids: ids.slice(1) }, [1, 1]],
-    ["other problems have replaced the muted ones", { ids: ["IC0303 a", "IC0303 b"] }, [0, 2]],
+    ["the findings are unchanged", {}, [2, 0]],
+    ["another finding has appeared", { ids: ids.slice(1) }, [1, 1]],
+    ["other findings have replaced the muted ones", { ids: ["IC0303 a", "IC0303 b"] }, [0, 2]],
     ["has expired", { until: "2026-12-17T23:59:59Z" }, [undefined, 2]],
     ["has not expired", { until: "2026-12-18T00:00:01Z" }, [2, 0]],
   ])("mute: %s", (_, change, expected) => {
@@ -172,7 +172,7 @@ describe("ovn-northd stopped before processing a port's gateway chassis", () => 
     .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
 
   test("the port is not reported as missing a gateway chassis", () => {
-    const errors = diagnose(fixture.dumps).problems.filter(({ severity }) => severity === "error");
+    const errors = diagnose(fixture.dumps).findings.filter(({ severity }) => severity === "error");
     const found = errors.map(({ code, text }) => [code, text]);
     expect(found).toEqual([
       [
@@ -189,7 +189,7 @@ test("sets a host on chassis fixes in a zone without chassis", () => {
     .drop("ic.sb", "Encap", "gw1")
     .drop("az1.sb", "Chassis", "gw1")
     .drop("az1.sb", "Encap", "gw1");
-  const remedies = diagnose(fixture.dumps).problems.flatMap(({ fix }) => fix);
+  const remedies = diagnose(fixture.dumps).findings.flatMap(({ fix }) => fix);
   const onChassis = remedies.filter(({ argv }) => argv[0] === "ovs-vsctl");
   expect(onChassis.map(({ zone, host }) => [zone, host])).toContainEqual(["az1", "the gateway"]);
 });

@@ -1,7 +1,7 @@
 // Tests the server, certificate and schema checks by varying the IC-SB servers.
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect, test } from "vitest";
-import type { DoctorProblem } from "#analysis/doctor/index";
+import type { DoctorFinding } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -14,10 +14,10 @@ const { icSb, ...others } = new DeploymentFixture().dumps;
 if (!isDatabaseDump(icSb) || icSb.probe === undefined) throw new Error("not captured");
 const { probe } = icSb;
 
-const findProblems = (change: object): readonly DoctorProblem[] =>
+const collectFindings = (change: object): readonly DoctorFinding[] =>
   runChecks(new DeploymentState({ ...others, icSb: { ...icSb, ...change } }), DOCTOR_CHECKS, {
     verbose: true,
-  }).problems;
+  }).findings;
 
 const STATE = {
   model: "clustered",
@@ -85,7 +85,7 @@ const CASES: readonly ServerCase[] = [
   {
     code: "IC0901",
     change: { schema: { ...oldSchema, version: "2.4.0" }, probe: undefined, server: null },
-    findings: ["IC0901 info"],
+    findings: ["IC0901 note"],
     text: "address sets are disabled: OVN_IC_Southbound 2.4.0 has no Address_Set",
     nearMiss: {},
   },
@@ -193,19 +193,19 @@ const CASES: readonly ServerCase[] = [
 ];
 
 test.each(CASES)("$code reports its fault and accepts a similar server (case %$)", (serverCase) => {
-  const { code, change, findings, text, nearMiss } = serverCase;
-  const problems = findProblems(change);
-  expect(listFindings(problems)).toEqual(findings);
-  const own = problems.filter((problem) => problem.code === code);
-  expect(own.map((problem) => problem.text.replace("OVN_IC_Southbound: ", ""))).toEqual([text]);
-  expect(findProblems(nearMiss).filter((problem) => problem.code === code)).toEqual([]);
+  const { code, change, findings: expected, text, nearMiss } = serverCase;
+  const findings = collectFindings(change);
+  expect(listFindings(findings)).toEqual(expected);
+  const own = findings.filter((finding) => finding.code === code);
+  expect(own.map((finding) => finding.text.replace("OVN_IC_Southbound: ", ""))).toEqual([text]);
+  expect(collectFindings(nearMiss).filter((finding) => finding.code === code)).toEqual([]);
 });
 
 test.each([
   ["with", cluster(server(a), server(b), unreachableServer(c))],
   ["without", cluster(server(a, { connected: false }), unreachableServer(b), unreachableServer(c))],
 ])("suggests only cluster/status for an unreachable member of a cluster %s a quorum", (_, change) => {
-  const fixes = findProblems(change).flatMap(({ code, fix }) => (code === "IC0907" ? fix : []));
+  const fixes = collectFindings(change).flatMap(({ code, fix }) => (code === "IC0907" ? fix : []));
   const command = "ovn-appctl --timeout=5 -t CONTROL_SOCKET cluster/status OVN_IC_Southbound";
   expect(fixes.map(({ argv }) => argv.join(" "))).toEqual([command, command]);
 });
@@ -223,10 +223,10 @@ test("skips the server checks for a snapshot without server information", () => 
   expect(skipped.map(({ reason }) => reason)).toContain("no server information was collected");
 });
 
-test("a certificate that has expired is another problem than the warning about its expiry", () => {
+test("a certificate that has expired is another finding than the warning about its expiry", () => {
   const { probe: own } = withCertificate("2026-01-01T00:00:00.000Z", "2026-12-20T00:00:00.000Z");
   const [warning, error] = [DUMP_TIME, "2026-12-21T00:00:00.000Z"].map((timestamp) =>
-    findProblems({ timestamp, probe: { ...own, timestamp } }).find(({ code }) => code === "IC0904"),
+    collectFindings({ timestamp, probe: { ...own, timestamp } }).find(({ code }) => code === "IC0904"),
   );
   expect([warning?.severity, error?.severity]).toEqual(["warning", "error"]);
   expect(error?.id).not.toBe(warning?.id);

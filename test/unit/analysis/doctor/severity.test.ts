@@ -1,7 +1,7 @@
 // Tests that a finding's severity reflects the effect on traffic.
 
 import { expect, test } from "vitest";
-import { findRowProblems, subtractProblems } from "#analysis/doctor/diagnose-change";
+import { checkRows, subtractFindings } from "#analysis/doctor/diagnose-change";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
@@ -19,7 +19,7 @@ function buildDeployment(...mutations: readonly FixtureMutation[]): DeploymentSt
 }
 
 const diagnose = (...mutations: readonly FixtureMutation[]) =>
-  runChecks(buildDeployment(...mutations), DOCTOR_CHECKS).problems;
+  runChecks(buildDeployment(...mutations), DOCTOR_CHECKS).findings;
 
 const unbind: FixtureMutation = (fixture) =>
   fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: null });
@@ -153,8 +153,8 @@ test.each<[string, string, string[], FixtureMutation[]]>([
   ],
   ["a key for every datapath but none to spare", "IC0802", ["warning"], [setZoneOptions({ max_tunid: "2" })]],
 ])("%s: %s reports %j", (_, code, severities, mutations) => {
-  const problems = diagnose(...mutations).filter((problem) => problem.code === code);
-  expect(problems.map(({ severity }) => severity)).toEqual(severities);
+  const findings = diagnose(...mutations).filter((finding) => finding.code === code);
+  expect(findings.map(({ severity }) => severity)).toEqual(severities);
 });
 
 test("a failover that IC-SB does not show is an error that names both gateways", () => {
@@ -168,8 +168,8 @@ test.each([
   ["10.0.0.0/88", "no-routes"],
   ["10.0.0.0/8,11.0.0.0/88", undefined],
 ])("the allow list %s degrades its zone with the reason %s", (list, degrades) => {
-  const problems = diagnose(setPortOptions({ "ic-route-filter-learn": list }), forgetRoutes);
-  expect(problems.filter(({ code }) => code === "IC0501").map((problem) => problem.degrades)).toEqual([
+  const findings = diagnose(setPortOptions({ "ic-route-filter-learn": list }), forgetRoutes);
+  expect(findings.filter(({ code }) => code === "IC0501").map((finding) => finding.degrades)).toEqual([
     degrades,
   ]);
 });
@@ -182,19 +182,19 @@ test("a nonexistent gateway comes before the unclaimed port", () => {
 });
 
 test("a recreated transit switch is suggested for reattaching, not for deletion", () => {
-  const problems = diagnose(deleteTransitSwitch, (fixture) =>
+  const findings = diagnose(deleteTransitSwitch, (fixture) =>
     fixture.add("ic.nb", "Transit_Switch", { name: "ts1" }),
   );
-  const commands = problems.flatMap(({ fix }) => fix.map(({ argv }) => argv.join(" ")));
+  const commands = findings.flatMap(({ fix }) => fix.map(({ argv }) => argv.join(" ")));
   expect(commands[0]).toBe("ovn-icctl attach --yes --router-port lr1-ts1 az1/lr1 ts1");
   expect(commands.join("\n")).not.toContain("ts-del");
 });
 
-test("a change that turns a warning into an error causes a new problem, but the reverse change does not", () => {
-  const warned = findRowProblems(buildDeployment(setGateways("lr1-ts1", "gw1", "gw9")));
-  const failed = findRowProblems(buildDeployment(setGateways("lr1-ts1", "gw9")));
-  expect(subtractProblems(failed, warned).map(({ code }) => code)).toEqual(["IC0415"]);
-  expect(subtractProblems(warned, failed)).toEqual([]);
+test("a change that turns a warning into an error causes a new finding, but the reverse change does not", () => {
+  const warned = checkRows(buildDeployment(setGateways("lr1-ts1", "gw1", "gw9")));
+  const failed = checkRows(buildDeployment(setGateways("lr1-ts1", "gw9")));
+  expect(subtractFindings(failed, warned).map(({ code }) => code)).toEqual(["IC0415"]);
+  expect(subtractFindings(warned, failed)).toEqual([]);
 });
 
 test("a policy that kube-ovn has yet to add is reported, but does not block a change", async () => {

@@ -7,7 +7,7 @@ import {
   removeSwitchKeyFix,
   requireReviewOfPlaceholders,
 } from "#analysis/fixes/automatic-fixes";
-import { attributeProblems } from "#analysis/status/attribution";
+import { attributeFindings } from "#analysis/status/attribution";
 import { formatGatewayDrainOption } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { FixtureMutation } from "./cases/mutations.ts";
@@ -17,10 +17,10 @@ import { DeploymentFixture } from "./deployment-fixture.ts";
 /** Returns the commands that a check suggests, and asserts that `doctor --fix` would not apply them. */
 function listManualCommands(fixture: DeploymentFixture, code: string): string[] {
   const checks = DOCTOR_CHECKS.filter((check) => check.code === code);
-  const { problems } = runChecks(new DeploymentState(fixture.dumps), checks);
-  expect(problems).not.toEqual([]);
-  expect(problems.flatMap(({ fix }) => listFixEdits(fix))).toEqual([]);
-  return problems.flatMap(({ fix }) => fix.map(({ argv }) => argv.slice(1).join(" ")));
+  const { findings } = runChecks(new DeploymentState(fixture.dumps), checks);
+  expect(findings).not.toEqual([]);
+  expect(findings.flatMap(({ fix }) => listFixEdits(fix))).toEqual([]);
+  return findings.flatMap(({ fix }) => fix.map(({ argv }) => argv.slice(1).join(" ")));
 }
 
 const buildUnclaimedPort = () =>
@@ -71,7 +71,7 @@ test("suggests a placeholder for a zone that has neither a name nor a label", ()
     ...dumps,
     zones: dumps.zones.map((zone) => ({ ...zone, name: null })),
   });
-  expect(runChecks(deployment, DOCTOR_CHECKS).problems.find(({ code }) => code === "IC0201")?.fix).toEqual([
+  expect(runChecks(deployment, DOCTOR_CHECKS).findings.find(({ code }) => code === "IC0201")?.fix).toEqual([
     { zone: "(no name)", argv: ["ovn-nbctl", "set", "NB_Global", ".", "name=NAME"], placeholders: ["NAME"] },
   ]);
 });
@@ -243,12 +243,12 @@ test("a port in the subnet of another switch is moved there, and counts against 
     .set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:01 169.254.101.1/24" })
     .set("ic.sb", "Route", "az1", { nexthop: "169.254.101.1" });
   const deployment = new DeploymentState(dumps);
-  const problems = runChecks(deployment, DOCTOR_CHECKS).problems.filter(({ code }) => code === "IC0410");
+  const findings = runChecks(deployment, DOCTOR_CHECKS).findings.filter(({ code }) => code === "IC0410");
   const condition = "router lr1 belongs on ts2";
-  expect(attributeProblems(deployment, problems)).toMatchObject([
+  expect(attributeFindings(deployment, findings)).toMatchObject([
     {
       transits: ["ts2"],
-      problem: {
+      finding: {
         text: expect.stringMatching(/its subnet belongs to ts2$/),
         fix: [
           { argv: ["ovn-nbctl", "lsp-del", "ts1-az1"], condition },

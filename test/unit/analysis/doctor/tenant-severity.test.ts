@@ -15,7 +15,7 @@ const buildDeployment = (mutate: Mutation) => new DeploymentState(mutate(createD
 /** Lists the findings that break paths. */
 function listCauses(deployment: DeploymentState): string[] {
   return runChecks(deployment, DOCTOR_CHECKS)
-    .problems.filter(({ paths }) => paths !== undefined)
+    .findings.filter(({ paths }) => paths !== undefined)
     .map(({ severity, subject, name }) => `${severity} ${subject} ${name}`);
 }
 

@@ -12,8 +12,8 @@ test.each([
   const mayBeValid = (version: string) => {
     const fixture = new DeploymentFixture();
     mutate(setZoneOptions({ northd_internal_version: `${version}-21.13.0-90.0` })(fixture));
-    const { problems } = runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS);
-    return problems.find((problem) => problem.code === code)?.text.includes("may support it");
+    const { findings } = runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS);
+    return findings.find((finding) => finding.code === code)?.text.includes("may support it");
   };
   expect(["26.09.0", "40.03.0"].map(mayBeValid)).toEqual([false, true]);
 });

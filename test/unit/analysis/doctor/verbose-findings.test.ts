@@ -5,12 +5,12 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "./deployment-fixture.ts";
 
 /**
- * Returns two booleans: whether a check reports a problem without `verbose`, and whether the check reports a
- * problem with `verbose`.
+ * Returns two booleans: whether a check reports a finding without `verbose`, and whether the check reports a
+ * finding with `verbose`.
  */
 function isReported(deployment: DeploymentState, code: string): boolean[] {
   return [false, true].map((verbose) =>
-    runChecks(deployment, DOCTOR_CHECKS, { verbose }).problems.some((problem) => problem.code === code),
+    runChecks(deployment, DOCTOR_CHECKS, { verbose }).findings.some((finding) => finding.code === code),
   );
 }
 

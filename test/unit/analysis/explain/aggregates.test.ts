@@ -13,7 +13,7 @@ const build = (prefix?: string) => aggregateInAz2(new DeploymentFixture(), prefi
 const explain = ({ dumps }: DeploymentFixture, text: string) =>
   explainRoute(new DeploymentState(dumps), { text, from: null, to: null });
 const diagnose = ({ dumps }: DeploymentFixture, verbose = false) =>
-  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS, { verbose }).problems.map(
+  runChecks(new DeploymentState(dumps), DOCTOR_CHECKS, { verbose }).findings.map(
     ({ severity, code, text }) => `${severity} ${code} ${text}`,
   );
 
@@ -111,11 +111,11 @@ test.each([
   ["169.254.100.2", "learned", []],
 ])(
   "a route via %s that is more specific than the aggregate gives the verdict %s",
-  (nexthop, verdict, findings) => {
+  (nexthop, verdict, expected) => {
     const fixture = addLocalRoute(build("10.0.0.0/16"), 1, "10.0.2.0/23", nexthop);
     expect(explain(fixture, "10.0.2.0/24").verdict).toBe(verdict);
     expect(diagnose(fixture).filter((line) => line.includes("IC0636") || line.startsWith("error"))).toEqual(
-      findings,
+      expected,
     );
   },
 );
@@ -261,14 +261,14 @@ test("a learned route that ties with a connected network is not reported as a sr
 });
 
 test("a VIP in the unused part of a learned aggregate is not reported", () => {
-  const findVipProblems = (vip: string) =>
+  const findVipFindings = (vip: string) =>
     diagnose(
       build()
         .add("az1.nb", "Load_Balancer", { name: "lb", vips: { [vip]: "10.0.1.5" } })
         .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["lb"] }),
     ).filter((line) => line.includes("IC0622"));
-  expect(findVipProblems("10.0.3.7")).toEqual([]);
-  expect(findVipProblems("10.0.2.7")).toHaveLength(1);
+  expect(findVipFindings("10.0.3.7")).toEqual([]);
+  expect(findVipFindings("10.0.2.7")).toHaveLength(1);
 });
 
 test("detects a takeover by OVN's controller from its advertisement of the discard route", () => {

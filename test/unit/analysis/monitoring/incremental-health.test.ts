@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Mute, MutedDiagnosis } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, FindingConfirmer, runChecks } from "#analysis/doctor/index";
 import { FindingOnsets, FindingTracker } from "#analysis/monitoring/finding-tracker";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import { listZoneStates } from "#analysis/monitoring/infrastructure";
@@ -83,7 +83,7 @@ class Follower {
   }
 
   get codes(): string[] {
-    return listCodes(this.incremental.health.problems);
+    return listCodes(this.incremental.health.findings);
   }
 
   get losses(): string[] {
@@ -91,10 +91,10 @@ class Follower {
   }
 }
 
-function listCodes(problems: readonly { code: string; zone: string | null; severity: string }[]): string[] {
+function listCodes(findings: readonly { code: string; zone: string | null; severity: string }[]): string[] {
   return [
     ...new Set(
-      problems.flatMap(({ code, zone, severity }) => (severity === "info" ? [] : `${code} ${zone}`)),
+      findings.flatMap(({ code, zone, severity }) => (severity === "note" ? [] : `${code} ${zone}`)),
     ),
   ].sort();
 }
@@ -108,9 +108,9 @@ test.each(CASES)(
     const follower = new Follower();
     const healthy = follower.incremental.health;
     const faulty = buildDeployment(mutate);
-    const { problems, paths } = runChecks(faulty, DOCTOR_CHECKS);
+    const { findings, paths } = runChecks(faulty, DOCTOR_CHECKS);
     expect(follower.change(faulty).advance(TIMEOUT_MS).codes).toEqual(
-      listCodes(problems.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text))),
+      listCodes(findings.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text))),
     );
     const broken = follower.incremental.health.paths.reduce((sum, { counts }) => sum + counts.broken, 0);
     expect(broken).toBe(paths?.broken ?? 0);
@@ -125,7 +125,7 @@ function summarizeResults(diagnosed: MutedDiagnosis) {
   const parts = [ic, ...zones, ...zones.flatMap(({ steps }) => steps), ...transits, ...detachedRouters];
   return {
     states: parts.map((part) => `${getShownState(part)} ${part.code}`),
-    identities: diagnosed.diagnosis.problems
+    identities: diagnosed.diagnosis.findings
       .map((own) => `${own.id} ${own.severity} ${own.paths?.count}`)
       .sort(),
     findings,
@@ -136,12 +136,12 @@ function summarizeResults(diagnosed: MutedDiagnosis) {
 
 /** Diagnoses a state like a direct read, which waits for the pending changes. */
 function diagnoseDirectly(deployment: DeploymentState): MutedDiagnosis {
-  const tracker = new ProblemTracker(TIMEOUT_MS);
+  const tracker = new FindingConfirmer(TIMEOUT_MS);
   const first = tracker.observe(deployment, DOCTOR_CHECKS, 0);
   const { report } =
     first.awaited.size === 0 ? first : tracker.observe(deployment, DOCTOR_CHECKS, TIMEOUT_MS);
-  const problems = report.problems.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text));
-  return { deployment, diagnosis: omitOtherTenants(deployment, { ...report, problems }), mutes: [] };
+  const findings = report.findings.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text));
+  return { deployment, diagnosis: omitOtherTenants(deployment, { ...report, findings }), mutes: [] };
 }
 
 test.each(CASES)(
@@ -187,10 +187,10 @@ test("a finding of the first analysis has no time, also after a mute, until it c
   const observe = () => {
     const { report } = follower.advance(TIMEOUT_MS);
     onsets.update(report);
-    return onsets.addTimes(report).health.problems.find(({ code }) => code === "IC0412")?.since;
+    return onsets.addTimes(report).health.findings.find(({ code }) => code === "IC0412")?.since;
   };
   expect(observe()).toBeNull();
-  const ids = follower.report.health.problems.map(({ id }) => id);
+  const ids = follower.report.health.findings.map(({ id }) => id);
   follower.mutes = [{ code: "IC0412", row: null, until: null, ids }];
   expect(observe()).toBeUndefined();
   follower.mutes = [];
@@ -226,15 +226,15 @@ test("a change that is pending at the start prolongs the start, and its finding 
   const { report } = follower.change(buildDeployment(addRouter("a"), addRouter("b"))).advance(1);
   onsets.update(report);
   expect(report.isStarting).toBe(false);
-  expect(onsets.addTimes(report).health.problems.find(({ code }) => code === "IC0209")?.since).toBeNull();
+  expect(onsets.addTimes(report).health.findings.find(({ code }) => code === "IC0209")?.since).toBeNull();
 });
 
 test("the topology shows a pending change only when it is overdue", () => {
   const follower = new Follower().change(buildDeployment(addRouter("a")));
   const pending = buildMonitorTopology(follower.report);
-  expect([pending.verdict.state, listCodes(pending.problems)]).toEqual(["healthy", []]);
+  expect([pending.verdict.state, listCodes(pending.findings)]).toEqual(["healthy", []]);
   const overdue = buildMonitorTopology(follower.advance(TIMEOUT_MS).report);
-  expect([overdue.verdict.state, listCodes(overdue.problems)]).toEqual(["failed", ["IC0209 az1"]]);
+  expect([overdue.verdict.state, listCodes(overdue.findings)]).toEqual(["failed", ["IC0209 az1"]]);
 });
 
 test("a fault of az2 makes az1 affected in the metrics and the topology", () => {
@@ -274,7 +274,7 @@ test("the last port of a zone decides whether the unclaimed ports of all shards 
     expect(health.zones.map(({ state }) => state)).toEqual(zones.map(({ state }) => state));
     expect(listFaults(follower)).toHaveLength(released === count ? 1 : released);
     expect(describe(health.tenants)).toEqual(describe(transits));
-    expect(buildMonitorTopology(follower.report).problems).toMatchObject([
+    expect(buildMonitorTopology(follower.report).findings).toMatchObject([
       { occurrences: { count: released } },
     ]);
   }
@@ -293,8 +293,8 @@ test("a fault next to a pending change is reported without waiting for that chan
 
 test("a suspension of the process during an evaluation does not postpone the next one", () => {
   const hourMs = 3_600_000;
-  const observe = vi.spyOn(ProblemTracker.prototype, "observeInSteps");
-  observe.mockImplementationOnce(function (this: ProblemTracker, ...args) {
+  const observe = vi.spyOn(FindingConfirmer.prototype, "observeInSteps");
+  observe.mockImplementationOnce(function (this: FindingConfirmer, ...args) {
     observe.mockRestore();
     vi.advanceTimersByTime(24 * hourMs);
     return this.observeInSteps(...args);
@@ -304,7 +304,7 @@ test("a suspension of the process during an evaluation does not postpone the nex
 
 test("a mute hides a finding but no other finding of its check", () => {
   const follower = new Follower();
-  const ids = runChecks(buildDeployment(disablePort), DOCTOR_CHECKS).problems.map(({ id }) => id);
+  const ids = runChecks(buildDeployment(disablePort), DOCTOR_CHECKS).findings.map(({ id }) => id);
   follower.mutes = [{ code: "IC0412", row: null, until: null, ids }];
   expect(follower.change(buildDeployment(disablePort)).codes).not.toContain("IC0412 az2");
   const disableOther: FixtureMutation = (fixture) =>
@@ -559,7 +559,7 @@ describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
       fixture.set("az1.sb", "Port_Binding", `cr-${getTenantNames(1, 1).port}`, { chassis: "gw3" });
     const moved = buildOutage(addChassis("gw3", "registered"), failOver);
     const { health } = followLoss().change(buildOutage()).change(moved).advance(TIMEOUT_MS).report;
-    expect(health.problems).toContainEqual(expect.objectContaining({ code: "IC0416", severity: "error" }));
+    expect(health.findings).toContainEqual(expect.objectContaining({ code: "IC0416", severity: "error" }));
     expect(health.paths.map(({ counts }) => counts.broken)).toEqual([2, 0]);
     expect(health.tenants.map(({ state }) => state)).toEqual(["failed", "unknown"]);
   });
@@ -584,7 +584,7 @@ test("the loss of all paths cuts off the zone that has changed, and a mute accep
   const follower = followLoss(dropTraffic(1), dropTraffic(2));
   const { health } = follower.report;
   expect(listFaults(follower)).toEqual(["az1 failed IC0655"]);
-  follower.mutes = [{ code: "IC0655", row: null, until: null, ids: health.problems.map(({ id }) => id) }];
+  follower.mutes = [{ code: "IC0655", row: null, until: null, ids: health.findings.map(({ id }) => id) }];
   expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);
   expect(listFaults(follower)).toEqual([]);
 });
@@ -608,7 +608,7 @@ test("a path that breaks keeps its own finding, with the time of the loss", () =
 
 test("a mute of the finding of a broken path also hides its loss", () => {
   const follower = followLoss(disablePort);
-  const ids = follower.report.health.problems.map(({ id }) => id).filter((id) => id.startsWith("IC0412"));
+  const ids = follower.report.health.findings.map(({ id }) => id).filter((id) => id.startsWith("IC0412"));
   follower.mutes = [{ code: "IC0412", row: null, until: null, ids }];
   expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);
 });
@@ -643,7 +643,7 @@ test("a deleted transit switch is one loss that names the switch", () => {
     }
     return fixture.drop("ic.nb", "Transit_Switch", "ts2");
   });
-  expect(follower.report.health.problems.filter(({ code }) => code === "IC0655")).toMatchObject([
+  expect(follower.report.health.findings.filter(({ code }) => code === "IC0655")).toMatchObject([
     { id: "IC0655:ts2", text: "2 paths lost (closed): Transit_Switch ts2 was removed" },
   ]);
 });

@@ -176,10 +176,10 @@ test.each([
   ["up1", { peer: "missing" }],
   ["up1", { type: "" }],
   ["down1", { type: "" }],
-])("setting %s to %j is one problem of its own zone, for both directions", (port, columns) => {
+])("setting %s to %j is one finding of its own zone, for both directions", (port, columns) => {
   const { dumps } = createStretchedDeployment().set("az1.nb", "Logical_Switch_Port", port, columns);
-  const { problems } = runChecks(new DeploymentState(dumps), DOCTOR_CHECKS);
-  expect(problems.filter(({ paths }) => paths)).toMatchObject([
+  const { findings } = runChecks(new DeploymentState(dumps), DOCTOR_CHECKS);
+  expect(findings.filter(({ paths }) => paths)).toMatchObject([
     { code: "IC0419", zone: "az1", rows: [{ name: "down1" }], paths: { count: 2 } },
   ]);
 });

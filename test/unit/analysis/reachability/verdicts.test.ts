@@ -410,8 +410,8 @@ test("doctor reports a next hop that no router of a peer has", () => {
     ip_prefix: "10.8.0.0/24",
     nexthop: "169.254.100.77",
   });
-  const { problems } = runChecks(new DeploymentState(viewFrom("az1", fixture).dumps), DOCTOR_CHECKS);
-  expect(problems.map(({ code }) => code)).toContain("IC0620");
+  const { findings } = runChecks(new DeploymentState(viewFrom("az1", fixture).dumps), DOCTOR_CHECKS);
+  expect(findings.map(({ code }) => code)).toContain("IC0620");
 });
 
 test("a peer's port without a gateway is reported as the peer's fault", () => {
@@ -484,8 +484,8 @@ test.each([
     .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "10.9.0.1/24"] })
     .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-learn": "false" } });
   expect(summarize(fixture)[FORWARD]).toBe("broken no-route");
-  const { problems } = runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS);
-  expect(problems.filter(({ text }) => /route/.test(text) && text.includes(address))).toMatchObject([
+  const { findings } = runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS);
+  expect(findings.filter(({ text }) => /route/.test(text) && text.includes(address))).toMatchObject([
     { code: "IC0627", zone: "az1", paths: { count: 1 } },
   ]);
 });
@@ -506,8 +506,8 @@ test("a stateless drop of an allowed request's reply is a warning, and only the 
   expect(causes.find(({ cause }) => cause === "stateless-acl")?.fix?.argv.join(" ")).toBe(
     "ovn-nbctl set Logical_Switch_Port ts1-az2 options:enable_router_port_acl=true",
   );
-  const problem = runChecks(deployment, DOCTOR_CHECKS).problems.find(({ code }) => code === "IC0306");
-  expect([problem?.severity, problem?.fix.map(({ argv }) => argv[1])]).toEqual([
+  const finding = runChecks(deployment, DOCTOR_CHECKS).findings.find(({ code }) => code === "IC0306");
+  expect([finding?.severity, finding?.fix.map(({ argv }) => argv[1])]).toEqual([
     "warning",
     ["list", "trace"],
   ]);

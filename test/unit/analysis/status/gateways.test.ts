@@ -247,7 +247,7 @@ test.each<[string, string, Mutation[]]>([
   const deployment = new DeploymentState(fixture.dumps);
   const [port] = listGateways(deployment).ports;
   expect(`${port?.state}: ${port?.text}`).toContain(expected);
-  const warnings = runChecks(deployment, [failoverNeedsThirdChassis]).problems.filter(
+  const warnings = runChecks(deployment, [failoverNeedsThirdChassis]).findings.filter(
     ({ code }) => code === "IC0426",
   );
   expect(warnings).toHaveLength(port?.state === "no-failover" ? 1 : 0);
@@ -265,7 +265,7 @@ test.each([
   const warns = ({ text }: { text: string }) => text.includes("a third chassis");
   expect({
     list: listGateways(deployment).ports.some(warns),
-    doctor: runChecks(deployment, [failoverNeedsThirdChassis]).problems.some(warns),
+    doctor: runChecks(deployment, [failoverNeedsThirdChassis]).findings.some(warns),
     drain: zone && findMoveWarnings(zone, "gw1", true).some(warns),
   }).toEqual({ list: isIsolated, doctor: isIsolated, drain: isIsolated });
 });
@@ -281,7 +281,7 @@ test("reports a failed controller and ovn-northd although no port has a standby"
 
 test("lists a drained gateway that has left SB and IC-SB", () => {
   expect(listGateways(buildDeployment(drain("gw9"))).gateways).toContainEqual(
-    expect.objectContaining({ name: "gw9", drain: "drained", problem: "does not exist in the zone's SB" }),
+    expect.objectContaining({ name: "gw9", drain: "drained", finding: "does not exist in the zone's SB" }),
   );
 });
 

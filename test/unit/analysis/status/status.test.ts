@@ -2,7 +2,7 @@
 // with `doctor` for every check.
 
 import { expect, test } from "vitest";
-import { applyMutes, DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, FindingConfirmer, runChecks } from "#analysis/doctor/index";
 import { summarizeHealth } from "#analysis/monitoring/health-summary";
 import { countStaticTransitRoutes } from "#analysis/status/stages";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
@@ -62,7 +62,7 @@ test("other zones at fault are listed in natural order", async () => {
   const palette = await selectPalette({ isTTY: false }, {});
   const options = { verbose: true, live: true, muted: 0, otherZonesAtFault: ["az10", "az9", "az3"] };
   expect(formatStatus(getStatus(new DeploymentFixture().dumps), options, palette)).toContain(
-    "Paths are broken by a problem in az3, az9, az10;",
+    "Paths are broken by a fault in az3, az9, az10;",
   );
 });
 
@@ -94,7 +94,7 @@ test("a muted finding does not affect the state", () => {
   fixture.stopController("az1").stopController("az2");
   const deployment = new DeploymentState(fixture.dumps);
   const report = runChecks(deployment, DOCTOR_CHECKS);
-  const ids = report.problems.filter(({ zone }) => zone === "az1").map(({ id }) => id);
+  const ids = report.findings.filter(({ zone }) => zone === "az1").map(({ id }) => id);
   const mute = { code: "IC0215", row: "az1", until: null, ids };
   const { zones } = deriveStatus(deployment, applyMutes(report, [mute], new Date()).diagnosis);
   expect(zones.map(({ state }) => state)).toEqual(["healthy", "failed"]);
@@ -217,7 +217,7 @@ test("a warning that affects no traffic leaves the zone healthy", () => {
   const { dumps } = new DeploymentFixture().set("az1.nb", "Logical_Switch_Port", "ts1-az1", {
     addresses: [],
   });
-  expect(runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).problems).toMatchObject([
+  expect(runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).findings).toMatchObject([
     { severity: "warning" },
   ]);
   expect(getStates(dumps)).toEqual(["healthy", "healthy"]);
@@ -252,7 +252,7 @@ test.each([
     const fixture = createDeploymentWithVms().runFromCron("az1", job);
     const deployment = new DeploymentState((isPending ? setRoutes(fixture, "drop") : fixture).dumps);
     expect(deriveStatus(deployment, runChecks(deployment, DOCTOR_CHECKS)).zones[0]).toMatchObject(health);
-    const tracker = new ProblemTracker(1000);
+    const tracker = new FindingConfirmer(1000);
     for (const now of [0, 1_000_000]) {
       const observation = tracker.observe(deployment, DOCTOR_CHECKS, now);
       expect(observation.awaited).toEqual(new Set());
@@ -275,13 +275,13 @@ test("the monitor counts neither a muted fault nor its paths", () => {
     enabled: false,
   });
   const deployment = new DeploymentState(dumps);
-  const observation = new ProblemTracker(1000).observe(deployment, DOCTOR_CHECKS, 0);
+  const observation = new FindingConfirmer(1000).observe(deployment, DOCTOR_CHECKS, 0);
   const summarize = (ids: string[]) =>
     runSteps(
       summarizeHealth(deployment, deployment, observation, [{ code: "IC0412", row: null, until: null, ids }]),
     );
   expect(summarize([]).paths).toMatchObject([{ counts: { broken: 2 } }]);
-  expect(summarize(observation.report.problems.map(({ id }) => id))).toMatchObject({
+  expect(summarize(observation.report.findings.map(({ id }) => id))).toMatchObject({
     zones: [{ state: "healthy" }, { state: "healthy" }],
     paths: [{ counts: { broken: 0, reachable: 0 } }],
   });
@@ -291,12 +291,12 @@ test("an unbound port of a zone that was not read is one finding", () => {
   const { dumps } = createDeploymentWithVms()
     .set("ic.sb", "Port_Binding", "ts1-az2", { gateway: "" })
     .set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null });
-  const { problems } = runChecks(
+  const { findings } = runChecks(
     new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) }),
     DOCTOR_CHECKS,
   );
   expect(
-    problems.filter(({ severity }) => severity === "error").map(({ code, zone }) => `${code} ${zone}`),
+    findings.filter(({ severity }) => severity === "error").map(({ code, zone }) => `${code} ${zone}`),
   ).toEqual(["IC0404 az2"]);
 });
 
@@ -305,7 +305,7 @@ test("broken paths open the first line even if their finding is muted", () => {
     enabled: false,
   });
   const deployment = new DeploymentState(dumps);
-  const status = deriveStatus(deployment, { ...runChecks(deployment, DOCTOR_CHECKS), problems: [] });
+  const status = deriveStatus(deployment, { ...runChecks(deployment, DOCTOR_CHECKS), findings: [] });
   expect(summarizeStatus(status).text).toBe("2 paths are broken");
 });
 

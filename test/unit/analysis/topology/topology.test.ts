@@ -24,7 +24,7 @@ describe("two healthy zones", () => {
   const topology = buildDeploymentTopology(deployment);
 
   it("each have a port and a router on the transit switch", () => {
-    expect(topology.problems).toEqual([]);
+    expect(topology.findings).toEqual([]);
     expect(topology.transits).toMatchObject([
       {
         kind: "switch",
@@ -85,11 +85,11 @@ test("links a filtered route to the rule chain that rejects it", () => {
 test("attaches findings to the port that they refer to", () => {
   const options = { "router-port": "lr1-ts9" };
   const fixture = new DeploymentFixture().set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options });
-  const { transits, problems } = buildFixtureTopology(fixture);
+  const { transits, findings } = buildFixtureTopology(fixture);
   const [port] = transits[0]?.ports ?? [];
-  expect(port?.problems.length).toBeGreaterThan(0);
-  for (const place of port?.problems ?? [])
-    expect(problems[place]?.rows.map(({ name }) => name).join()).toMatch(/az1|lr1/);
+  expect(port?.findings.length).toBeGreaterThan(0);
+  for (const place of port?.findings ?? [])
+    expect(findings[place]?.rows.map(({ name }) => name).join()).toMatch(/az1|lr1/);
 });
 
 test("lists unavailable databases and omits the results that depend on them", () => {

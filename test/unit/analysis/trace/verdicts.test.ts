@@ -536,7 +536,7 @@ test("reports a loop when two zones route a prefix to each other", () => {
   expect(summarizeVerdict(runTrace(fixture.dumps, "vm1", "10.9.0.1").forward)).toBe("unreachable loop");
 });
 
-test("names an unsupported option, and treats later problems as uncertain", () => {
+test("names an unsupported option, and treats later findings as uncertain", () => {
   const fixture = createDeploymentWithVms()
     .set("az1.nb", "Logical_Switch_Port", "vm1", { options: { "is-nf": "true" } })
     .set("az2.nb", "Logical_Switch_Port", "vm2", { enabled: false });

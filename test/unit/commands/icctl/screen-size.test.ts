@@ -1,6 +1,6 @@
 // Tests that `status` and `doctor` fit on a screen if one cause affects many tenants, zones or gateways.
 import { expect, test } from "vitest";
-import type { DoctorProblem, DoctorReport } from "#analysis/doctor/index";
+import type { DoctorFinding, DoctorReport } from "#analysis/doctor/index";
 import type { DeploymentStatus, Health, TenantStatus, ZoneStatus } from "#analysis/status/status";
 import { computeStatus } from "#analysis/status/status";
 import { formatDiagnosis } from "#commands/icctl/doctor/format";
@@ -27,7 +27,7 @@ const PATHS = {
 const repeat = <T>(count: number, create: (n: number) => T) =>
   Array.from({ length: count }, (_, i) => create(i + 1));
 
-function createProblem(n: number): DoctorProblem {
+function createFinding(n: number): DoctorFinding {
   const port = `lrp-vpc-t${n}-ts-t${n}`;
   return {
     id: `${n}`,
@@ -51,7 +51,7 @@ function createProblem(n: number): DoctorProblem {
   };
 }
 
-const toFailure = ({ code, text, fix }: DoctorProblem): Health => ({ state: "failed", code, text, fix });
+const toFailure = ({ code, text, fix }: DoctorFinding): Health => ({ state: "failed", code, text, fix });
 
 function createZones(override: (n: number) => Partial<ZoneStatus>): ZoneStatus[] {
   return HEALTHY.zones
@@ -68,13 +68,13 @@ function createTenants(getHealth: (n: number) => Health): TenantStatus[] {
   }));
 }
 
-const LONG_PROBLEM: DoctorProblem = {
-  ...createProblem(1),
-  occurrences: { count: TENANTS, examples: repeat(3, (n) => createProblem(n).text) },
+const LONG_FINDING: DoctorFinding = {
+  ...createFinding(1),
+  occurrences: { count: TENANTS, examples: repeat(3, (n) => createFinding(n).text) },
   text: `no gateway chassis for ${repeat(TENANTS, (n) => `lrp-t${n}`).join(", ")}`,
   fix: [
     { zone: "az1", argv: ["ovn-nbctl", ...repeat(TENANTS, (n) => ["--", "lrp-del", `lrp-t${n}`]).flat()] },
-    ...repeat(TENANTS, (n) => createProblem(n).fix).flat(),
+    ...repeat(TENANTS, (n) => createFinding(n).fix).flat(),
   ],
 };
 
@@ -86,34 +86,34 @@ interface Outage {
 
 const OUTAGES: Readonly<Record<string, Outage>> = {
   "the same finding in each tenant": {
-    status: { zones: createZones(() => ({})), transits: createTenants((n) => toFailure(createProblem(n))) },
-    report: { problems: repeat(TENANTS, createProblem) },
+    status: { zones: createZones(() => ({})), transits: createTenants((n) => toFailure(createFinding(n))) },
+    report: { findings: repeat(TENANTS, createFinding) },
     firstWords:
       "1000 of 1000 transit switches have failed: ts-t1, ts-t2, ts-t3 and 997 more; 2000 paths are broken",
   },
   "the same finding in each zone": {
-    status: { zones: createZones((n) => toFailure(createProblem(n))) },
-    report: { problems: repeat(ZONES, createProblem) },
+    status: { zones: createZones((n) => toFailure(createFinding(n))) },
+    report: { findings: repeat(ZONES, createFinding) },
     firstWords: "All 50 zones have failed; 2000 paths are broken",
   },
   "one finding that names each tenant, in the last zone": {
-    status: { zones: createZones((n) => (n === ZONES ? toFailure(LONG_PROBLEM) : { isAffected: true })) },
-    report: { problems: [LONG_PROBLEM] },
+    status: { zones: createZones((n) => (n === ZONES ? toFailure(LONG_FINDING) : { isAffected: true })) },
+    report: { findings: [LONG_FINDING] },
     firstWords: "az50 has failed; 2000 paths are broken",
   },
   "a failure next to drained gateways and advice": {
     status: {
       zones: createZones((n) => ({
-        ...(n === 1 && toFailure(createProblem(1))),
+        ...(n === 1 && toFailure(createFinding(1))),
         drainedGateways: [{ name: `gw${n}`, state: "drained", ports: [] }],
       })),
     },
     report: {
-      problems: [
-        createProblem(1),
+      findings: [
+        createFinding(1),
         ...repeat(
           8,
-          (n): DoctorProblem => ({ ...createProblem(n), code: `IC0${600 + n}`, severity: "info" }),
+          (n): DoctorFinding => ({ ...createFinding(n), code: `IC0${600 + n}`, severity: "note" }),
         ),
       ],
     },
@@ -140,7 +140,7 @@ const OUTAGES: Readonly<Record<string, Outage>> = {
 async function formatBoth(outage: Outage, verbose: boolean): Promise<string[]> {
   const palette = await selectPalette({ isTTY: !verbose, columns: COLUMNS }, { NO_COLOR: "1" });
   const status = { ...HEALTHY, paths: PATHS, ...outage.status };
-  const report = { problems: [], checks: [], skipped: [], peers: [], paths: status.paths, ...outage.report };
+  const report = { findings: [], checks: [], skipped: [], peers: [], paths: status.paths, ...outage.report };
   return [
     formatStatus(status, { verbose, isComplete: verbose, live: true, muted: 0 }, palette),
     formatDiagnosis(report, { status, verbose }, palette),
@@ -168,7 +168,7 @@ test.each(Object.entries(OUTAGES))("%s: -v omits nothing", async (_, outage) => 
 
 test("a zone with another cause keeps its row in a shortened table", async () => {
   const zones = createZones((n) =>
-    toFailure({ ...createProblem(n), code: n === ZONES ? "IC0215" : "IC0403" }),
+    toFailure({ ...createFinding(n), code: n === ZONES ? "IC0215" : "IC0403" }),
   );
   const [text] = await formatBoth({ status: { zones }, report: {}, firstWords: "" }, false);
   expect(text).toMatch(/^az50 +FAILED /m);

@@ -11,8 +11,8 @@ import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture
 const SCOPED_CHECKS = DOCTOR_CHECKS.filter(({ needsAllDomains }) => needsAllDomains !== true);
 
 function listFindings(deployment: DeploymentState): string[] {
-  const { problems } = runChecks(deployment, SCOPED_CHECKS, { verbose: true });
-  return problems.map(({ code, zone, severity, text }) => `${code} ${zone} ${severity} ${text}`);
+  const { findings } = runChecks(deployment, SCOPED_CHECKS, { verbose: true });
+  return findings.map(({ code, zone, severity, text }) => `${code} ${zone} ${severity} ${text}`);
 }
 
 /** Returns one selector for each transit switch, transit router and logical router, including stale ones. */

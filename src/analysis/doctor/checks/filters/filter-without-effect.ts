@@ -18,7 +18,7 @@ export const filterWithoutEffect = defineCheck({
   code: "IC0504",
   name: "filter-without-effect",
   subject: "tenant",
-  severity: "info",
+  severity: "note",
   title: "a deny list matches no routes",
   needsAllDomains: true,
   *findIn({ name, view }, { rejections }, deployment) {

@@ -19,7 +19,7 @@ export const gatewayFiltered = defineCheck({
         ({ gateway, logical_port: port }) =>
           gateway === subject.name && view.nbIndexes.switchPortByName.has(port),
       );
-      return isUsed && !view.sbIndexes.chassisByName.has(subject.name) ? "warning" : "info";
+      return isUsed && !view.sbIndexes.chassisByName.has(subject.name) ? "warning" : "note";
     },
     fix: ({ decidedBy }, { name }) =>
       decidedBy?.option === undefined ? [] : [showRowFix(name, decidedBy), traceFix()],

@@ -35,7 +35,7 @@ export const ipsecMismatch = defineCheck({
     if (ipsec && unread.length > 0)
       yield {
         zone: name,
-        severity: "info",
+        severity: "note",
         text: `zone ${name} uses IPsec, and the setting is unknown in ${formatNameList(unread)}: NB or SB was not read`,
         rows: [nbGlobalRef(view)],
         fix: [],

@@ -31,7 +31,7 @@ export const datapathKeysLimited = defineCheck({
       zone: name,
       // The severity is low because few zones reach the limit on datapath tunnel keys, although the limit applies
       // to every zone on OVN 25.03. Check IC0802 reports an error when the keys run out.
-      severity: "info",
+      severity: "note",
       text:
         `ovn-northd in zone ${name} is limited to ${keys} datapath tunnel keys (${used} in use) because transit switches have ` +
         `other_config:${VXLAN_MODE_KEY.name} set (any value triggers the limit)`,

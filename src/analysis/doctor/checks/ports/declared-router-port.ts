@@ -5,7 +5,7 @@ export const declaredRouterPort = defineCheck({
   code: "IC0425",
   name: "declared-router-port",
   subject: "tenant",
-  severity: "info",
+  severity: "note",
   title: "a router port that is declared in IC-NB exchanges no routes and cannot fail over",
   *find(deployment) {
     // Each zone has its own copy of a port without a chassis, so no route to another zone can use it.

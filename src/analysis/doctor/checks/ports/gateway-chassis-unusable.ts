@@ -25,7 +25,7 @@ export const gatewayChassisUnusable = defineCheck({
       for (const port of listInterconnectionPorts(view, router)) {
         const gateways = listAssignedGateways(view, port);
         const unusable = gateways.flatMap(({ chassis }) => {
-          const reason = describeUnreportedProblem(view, port, chassis);
+          const reason = describeUnreportedFault(view, port, chassis);
           return reason === null ? [] : { chassis, reason };
         });
         const hasUsable = unusable.length < gateways.length;
@@ -52,7 +52,7 @@ export const gatewayChassisUnusable = defineCheck({
  * Returns the reason why a chassis cannot serve a transit port. Returns null if the chassis is usable or if
  * check IC0405 already reports the chassis.
  */
-function describeUnreportedProblem(view: ZoneView, port: LogicalRouterPort, name: string): string | null {
+function describeUnreportedFault(view: ZoneView, port: LogicalRouterPort, name: string): string | null {
   const isReported =
     port.peer === null && isLocalChassis(view, name) && findActiveGateway(view, port)?.name === name;
   return isReported ? null : describeUnusableChassis(view, name);

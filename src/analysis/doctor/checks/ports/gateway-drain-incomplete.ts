@@ -24,13 +24,13 @@ export const gatewayDrainIncomplete = defineCheck({
         condition,
       });
       const more = ports.length > 1 ? ` and ${ports.length - 1} more` : "";
-      const problem =
+      const finding =
         state === "reverted"
           ? `drain reverted: gateway ${name} has the highest priority again`
           : `drain incomplete: gateway ${name} is still active`;
       yield {
         zone: zone.name,
-        text: `${problem} on port ${ports[0]}${more}; do not shut down ${name}`,
+        text: `${finding} on port ${ports[0]}${more}; do not shut down ${name}`,
         rows: [nbGlobalRef(zone.view)],
         key: [name],
         fix: [fix("drain", `${name} should stay drained`), fix("undrain", `${name} is back in service`)],

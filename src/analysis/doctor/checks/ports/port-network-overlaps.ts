@@ -8,7 +8,7 @@ export const portNetworkOverlaps = defineCheck({
   code: "IC0423",
   name: "port-network-overlaps",
   subject: "interconnection",
-  severity: "info",
+  severity: "note",
   title: "the network of a transit port overlaps another network of its router",
   requires: [],
   inChange: { validation: "address-conflict" },

@@ -8,7 +8,7 @@ export const vmPortNotExchanged = defineCheck({
   code: "IC0421",
   name: "vm-port-not-exchanged",
   subject: "tenant",
-  severity: "info",
+  severity: "note",
   title: "a VM port on a transit switch exists only in its own zone",
   requires: "inferred-ic",
   *findIn({ name: zone, view }) {

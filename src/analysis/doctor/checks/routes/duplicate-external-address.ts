@@ -27,7 +27,7 @@ export const duplicateExternalAddress = defineCheck({
   code: "IC0621",
   name: "duplicate-external-address",
   subject: "tenant",
-  severity: "info",
+  severity: "note",
   title: "two zones use the same NAT address or load balancer VIP",
   requires: [],
   find: (deployment) => listTransitDomainRows(deployment).flatMap((domain) => [...findConflicts(domain)]),

@@ -64,7 +64,7 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
         : `zone ${getZoneName(deployment, overriding)} sets ${OVERRIDE_CONNECTED_OPTION.name}`;
     yield {
       zone: null,
-      ...(overriding && { severity: "info" }),
+      ...(overriding && { severity: "note" }),
       text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${formatRouteTenants(deployment, [first, ...others])}: ${effect}`,
       rows: [first, ...others].map(icRouteRef),
       key: [

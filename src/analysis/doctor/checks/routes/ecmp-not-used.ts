@@ -9,7 +9,7 @@ export const ecmpNotUsed = defineCheck({
   code: "IC0611",
   name: "ecmp-not-used",
   subject: "tenant",
-  severity: "info",
+  severity: "note",
   title: "a prefix is learned over multiple transit switches, but only one path is used",
   requires: [],
   *findIn({ name, view }) {

@@ -6,7 +6,7 @@ export const localRoutePreferred = defineCheck({
   code: "IC0606",
   name: "local-route-preferred",
   subject: "tenant",
-  severity: "info",
+  severity: "note",
   title: "a route is not learned because a local route takes precedence",
   requires: "inferred-ic",
   findIn: reportRejectedRoutes({

@@ -8,7 +8,7 @@ export const originUnknown = defineCheck({
   code: "IC0615",
   name: "origin-unknown",
   subject: "interconnection",
-  severity: "info",
+  severity: "note",
   title: "ovn-northd treats learned routes with an unsupported origin as static",
   requires: [],
   *findIn({ name, view }) {

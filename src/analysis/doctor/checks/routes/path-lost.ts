@@ -71,7 +71,7 @@ export function isStopped({ grade }: Pick<PathLoss, "grade">): boolean {
 const SEVERITY_BY_GRADE: Readonly<Record<ReportedGrade, Severity>> = {
   closed: "error",
   removed: "warning",
-  narrowed: "info",
+  narrowed: "note",
 };
 
 interface ReportOptions {

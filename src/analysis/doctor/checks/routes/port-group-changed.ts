@@ -11,7 +11,7 @@ export const portGroupChanged = defineCheck({
   code: "IC0659",
   name: "port-group-changed",
   subject: "tenant",
-  severity: "info",
+  severity: "note",
   title: "the ACLs of a port group, or those for single ports, differ from the baseline",
   requires: [],
   inChange: { needsPaths: true },

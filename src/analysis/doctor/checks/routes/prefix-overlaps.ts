@@ -19,7 +19,7 @@ export const prefixOverlaps = defineCheck({
   code: "IC0609",
   name: "prefix-overlaps",
   subject: "tenant",
-  severity: "info",
+  severity: "note",
   title: "a zone advertises a subnet of another zone's prefix",
   requires: ["icSb"],
   find: (deployment) =>

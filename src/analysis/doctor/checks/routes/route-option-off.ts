@@ -40,7 +40,7 @@ export const routeOptionOff = defineCheck({
     yield {
       zone: zone.name,
       text: `peer ${zone.name} has a port on ${port.transit_switch}, but advertises no routes there; ${ADVERTISE_OPTION.name} may be disabled`,
-      severity: "info",
+      severity: "note",
       rows: listZoneRows(zone),
       fix: [],
     };

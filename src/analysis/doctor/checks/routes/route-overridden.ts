@@ -3,7 +3,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { nbCommand } from "#analysis/fixes/nb-writes";
-import type { ExcusableProblem } from "#analysis/fixes/simulated-change";
+import type { ExcusableFinding } from "#analysis/fixes/simulated-change";
 import type { Diversion } from "#analysis/routing/diversions";
 import { describeDiversion, findDiversions } from "#analysis/routing/diversions";
 import { isKubeOvnGatewayPolicy } from "#analysis/routing/kube-ovn-policies";
@@ -26,7 +26,7 @@ export const routeOverridden: DoctorCheck = defineCheck({
   severity: "warning",
   title: "a router policy or src-ip route overrides a route to another zone",
   requires: [],
-  inChange: { excuse: (problem) => (isAwaitingKubeOvn(problem) ? "ignore" : null) },
+  inChange: { excuse: (finding) => (isAwaitingKubeOvn(finding) ? "ignore" : null) },
   *findIn(zone) {
     for (const router of zone.view.nb.Logical_Router) {
       const diversions = findDiversions(zone.view, router, listTransitRoutes(zone.view, router));
@@ -46,8 +46,8 @@ export const routeOverridden: DoctorCheck = defineCheck({
 
 const KUBE_OVN_KEY = "kube-ovn";
 
-/** Checks whether a problem ends when kube-ovn adds its allow policy, a few seconds after a route is learned. */
-function isAwaitingKubeOvn({ id }: ExcusableProblem): boolean {
+/** Checks whether a finding ends when kube-ovn adds its allow policy, a few seconds after a route is learned. */
+function isAwaitingKubeOvn({ id }: ExcusableFinding): boolean {
   return id.startsWith(`${routeOverridden.code}:${KUBE_OVN_KEY}/`);
 }
 

@@ -18,8 +18,8 @@ export const certificateInvalid = defineCheck({
   skipReason: skipUnlessProbed,
   *find(deployment) {
     for (const observed of listCertificates(deployment)) {
-      const problem = checkValidity(observed);
-      if (problem === null) continue;
+      const finding = checkValidity(observed);
+      if (finding === null) continue;
       const { zone, certificate, source, role } = observed;
       const isController = role === "controller";
       const subject = isController
@@ -27,17 +27,17 @@ export const certificateInvalid = defineCheck({
         : `${source}: ${role} certificate ${certificate.subject}`;
       // IC0205 reports a controller that its invalid certificate has disconnected. Both findings are one fault.
       const controller = isController ? deployment.zones.get(zone)?.liveness.controller : undefined;
-      const isDisconnected = problem.severity !== "warning" && controller?.state === "not-working";
+      const isDisconnected = finding.severity !== "warning" && controller?.state === "not-working";
       yield {
-        ...problem,
+        ...finding,
         zone,
-        text: `${subject} ${problem.text}`,
+        text: `${subject} ${finding.text}`,
         rows: [],
         // A certificate that several servers use is reported once. A mute of the warning must not hide the expiry.
         key: [
           isController ? (zone ?? "") : certificate.subject,
           certificate.until,
-          problem.severity ?? "error",
+          finding.severity ?? "error",
         ],
         isShared: true,
         ...(isDisconnected && zone !== null && { causedBy: [createLagId(zone)] }),

@@ -20,7 +20,7 @@ export const schemaOld = defineCheck({
   code: "IC0901",
   name: "schema-old",
   subject: "interconnection",
-  severity: "info",
+  severity: "note",
   title: "an old database schema disables some features",
   *findIn({ name, dumps, view }, _planned, deployment) {
     const lacking = findMissingFeatures(view.schemas, RECONCILERS);

@@ -11,7 +11,7 @@ export const addressReserved = defineCheck({
   code: "IC0308",
   name: "address-reserved",
   subject: "interconnection",
-  severity: "info",
+  severity: "note",
   title: "a transit port has an address that is reserved for another owner",
   inChange: {
     validation: "address-conflict",

@@ -60,7 +60,7 @@ function explainNoMatch(
     return "the switch selects the outport only after the from-lport rules";
   const mayMatchAt = ({ name }: Pick<LogicalSwitchPort, "name">) =>
     mayMatch(direction === "to-lport" ? { outport: name } : { inport: name, outport: "" });
-  // If a rule can match at any port, the rule is not the problem. The zone is simply not attached yet.
+  // If a rule can match at any port, the rule is not the cause. The zone is simply not attached yet.
   if (mayMatchAt({ name: "" })) return null;
   const matching = ports.filter(mayMatchAt);
   const [first] = matching;

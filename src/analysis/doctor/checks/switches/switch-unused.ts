@@ -5,7 +5,7 @@ export const switchUnused = defineCheck({
   code: "IC0303",
   name: "switch-unused",
   subject: "interconnection",
-  severity: "info",
+  severity: "note",
   title: "a transit switch connects fewer than two zones",
   *find({ ic }, rawDeployment) {
     // If a zone appears to use a different IC-SB (check IC0211), its ports are probably registered there, and

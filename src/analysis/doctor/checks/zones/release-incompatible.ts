@@ -21,7 +21,7 @@ const SEVERITY_BY_HARM = {
   confirmed: "error",
   expected: "warning",
   possible: "warning",
-  none: "info",
+  none: "note",
 } as const;
 
 export const releaseIncompatible = defineCheck({

@@ -18,10 +18,10 @@ export const rowOwnerMismatch = defineCheck({
       const { owner = "", zone = "" } = group[0] ?? {};
       const all = group.map(({ table, row }) => ownedRowRef(table, row));
       const rows = all.slice(0, MAX_OWNER_FINDING_ROWS);
-      const problem = describeMisownership(owner, zone);
+      const finding = describeMisownership(owner, zone);
       yield {
         zone: null,
-        text: `${owner} has published ${summarizeRows(all)} ${problem}: ovn-ic-tools ignores such rows`,
+        text: `${owner} has published ${summarizeRows(all)} ${finding}: ovn-ic-tools ignores such rows`,
         rows,
         key: [owner, zone],
         fix: rows.map(({ table, uuid }) => icSbctlFix("--if-exists", "destroy", table, uuid)),

@@ -8,7 +8,7 @@ export const zoneLabelMismatch = defineCheck({
   severity: "warning",
   title: "a zone is configured under a name that differs from its NB_Global.name",
   stage: "databases",
-  // `az rename` reports this problem itself, with the line of the config file.
+  // `az rename` reports this mismatch itself, with the line of the config file.
   inChange: { validation: "skip" },
   requires: [],
   *find({ zones }) {

@@ -23,7 +23,7 @@ export const zoneOutOfDate = defineCheck({
   *findIn(zone, { changes, diagnostics }, deployment) {
     const { name, row } = zone;
     const { controller } = zone.liveness;
-    // Skip problems that are reported by other checks: stale rows, failed components, and changes that
+    // Skip findings that are reported by other checks: stale rows, failed components, and changes that
     // the server rejects because of a duplicate encap IP (IC0103).
     const isTaken = diagnostics.some(({ reason }) => reason === "encap-ip-taken");
     const isRefused = ({ table }: PlannedRowChange) => isTaken && (table === "Encap" || table === "Gateway");

@@ -12,7 +12,7 @@ export function describeMonitorTimes(times: MonitorTimes | undefined): string[] 
   return [period, `Not yet analyzed: changes of VMs and pods in the last ${deferredSeconds} s.`];
 }
 
-/** Formats `DoctorProblem.since`, to the second. */
+/** Formats `DoctorFinding.since`, to the second. */
 export function describeOnset(since: string | null): string {
   return since === null
     ? "since before the monitor started"

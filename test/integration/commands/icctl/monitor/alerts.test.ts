@@ -44,7 +44,7 @@ test("each doctor case raises the alerts that its states imply, and no others", 
     mutate(fixture);
     const deployment = new DeploymentState(fixture.dumps);
     const monitor = followChange(deployment, deployment);
-    const status = deriveStatus(deployment, { problems: monitor.health.problems, skipped: [], paths: null });
+    const status = deriveStatus(deployment, { findings: monitor.health.findings, skipped: [], paths: null });
     results.push({
       code,
       implied: getImpliedSeverities(status, monitor.health.tenants),

@@ -91,7 +91,7 @@ test("a change during an analysis affects only the next one, during which scrape
   analyses.allowed = 1;
   await waitUntil(() => analyses.started === 2, "the change has started another analysis");
   expect(countReachable(reports[0])).toBe(2 * TENANTS);
-  expect(reports[0]?.health.problems.filter(({ severity }) => severity === "error")).toEqual([]);
+  expect(reports[0]?.health.findings.filter(({ severity }) => severity === "error")).toEqual([]);
   const metrics = await (await get("/metrics")).text();
   expect(metrics).toContain(`ovn_ic_paths{verdict="reachable"} ${2 * TENANTS}\n`);
   expect(metrics).toMatch(/^ovn_ic_analysis_age_seconds \d/m);

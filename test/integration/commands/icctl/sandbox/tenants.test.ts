@@ -10,7 +10,7 @@ test("sandbox --example=tenants creates three healthy tenants", async () => {
   const sandbox = [...OVN_ICCTL_COMMAND, "sandbox", "--example=tenants"];
   const { stdout, status } = await runProgram([...sandbox, "--", "sh", "-c", script]);
   expect(stdout).toMatch(/^Both zones are healthy\.$/m);
-  expect(stdout).toContain("\nNo problems found.\n\nPaths between zones: 6 reachable.\n");
+  expect(stdout).toContain("\nNo errors or warnings.\n\nPaths between zones: 6 reachable.\n");
   expect(status).toBe(0);
 });
 

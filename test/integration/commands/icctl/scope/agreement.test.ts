@@ -68,7 +68,7 @@ async function readSettledDeployment(sandbox: Sandbox): Promise<DeploymentState>
     const before = listRows(await read()).sort();
     for (const zone of ZONES) await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
     const after = await read();
-    const isPending = runChecks(after, progress).problems.some(({ code }) => /IC020[69]|IC07/.test(code));
+    const isPending = runChecks(after, progress).findings.some(({ code }) => /IC020[69]|IC07/.test(code));
     return !isPending && listRows(after).sort().join() === before.join();
   }, "the deployment is stable");
   return read();
@@ -90,10 +90,10 @@ function listPaths(deployment: DeploymentState, routers: ReadonlySet<string>): s
 /** Returns the findings about the rows in `rows`. Findings about several tenants are split by row. */
 function listFindings(deployment: DeploymentState, rows: ReadonlySet<string>): string[] {
   const checks = DOCTOR_CHECKS.filter(({ needsAllDomains }) => needsAllDomains !== true);
-  const findings = runChecks(deployment, checks, { verbose: true }).problems.flatMap((problem) =>
-    problem.rows
+  const findings = runChecks(deployment, checks, { verbose: true }).findings.flatMap((finding) =>
+    finding.rows
       .filter(({ database, table, uuid }) => rows.has(`${database} ${table} ${uuid}`))
-      .map(({ name }) => `${problem.code} ${problem.severity} ${problem.zone} ${name}`),
+      .map(({ name }) => `${finding.code} ${finding.severity} ${finding.zone} ${name}`),
   );
   return [...new Set(findings)].sort();
 }

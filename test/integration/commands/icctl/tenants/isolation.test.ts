@@ -77,9 +77,9 @@ const OWN_COMMANDS = [
 /** The commands for the whole deployment, with the properties that list results for each tenant. */
 const UNSCOPED_COMMANDS = {
   status: ["transits"],
-  "doctor -v": ["problems"],
+  "doctor -v": ["findings"],
   reachability: ["causes"],
-  topology: ["transits", "problems"],
+  topology: ["transits", "findings"],
   "route list": ["routes"],
   "route explain 10.2.0.0/24": ["paths", "routers"],
   "gateway list": ["ports"],
@@ -108,8 +108,8 @@ function normalize(key: string, value: unknown): unknown {
   // Detaching the only tenant cuts off its zones.
   if (key === "predictedFailure" && String(value).startsWith("no path of ")) return null;
   if (!Array.isArray(value)) return value;
-  // A topology refers to problems by their position.
-  if (key === "problems" && value.every((item) => typeof item === "number")) return value.length;
+  // A topology refers to findings by their position.
+  if (key === "findings" && value.every((item) => typeof item === "number")) return value.length;
   return key === "ports" ? value.map((item) => JSON.stringify(item)).sort() : value;
 }
 

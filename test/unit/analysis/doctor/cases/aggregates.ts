@@ -81,7 +81,7 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
     findings: ["IC0633 warning", "IC0638 warning"],
     fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.9.0.0/16"],
     nearMiss: setPortOptions({ "ic-route-aggregate": "10.8.0.0/16, fd00::/48" }),
-    nearMissFindings: ["IC0605 info", "IC0638 warning"],
+    nearMissFindings: ["IC0605 note", "IC0638 warning"],
   },
   {
     code: "IC0633",
@@ -131,7 +131,7 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
       setPortOptions({ "ic-route-aggregate": "10.11.0.0/22" })(fixture).set("az1.nb", "NB_Global", "az1", {
         options: { "ic-route-adv": "false" },
       }),
-    nearMissFindings: ["IC0601 info", "IC0703 error"],
+    nearMissFindings: ["IC0601 note", "IC0703 error"],
   },
   {
     code: "IC0636",

@@ -1,6 +1,6 @@
 /** Helpers for the doctor test cases. Each case mutates a healthy two-zone deployment. */
 import type { CheckCode } from "#analysis/doctor/framework/check";
-import type { DoctorProblem } from "#analysis/doctor/index";
+import type { DoctorFinding } from "#analysis/doctor/index";
 import type { Severity } from "#core/util/severity";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { DeploymentFixture } from "../deployment-fixture.ts";
@@ -10,9 +10,9 @@ export type FixtureMutation = (fixture: DeploymentFixture) => unknown;
 /** A code and a severity that doctor reports, such as `IC0408 error`. */
 export type ExpectedFinding = `${CheckCode} ${Severity}`;
 
-/** Lists the codes and severities of problems, sorted and without duplicates. */
-export function listFindings(problems: readonly DoctorProblem[]): string[] {
-  return [...new Set(problems.map(({ code, severity }) => `${code} ${severity}`))].sort();
+/** Lists the codes and severities of findings, sorted and without duplicates. */
+export function listFindings(findings: readonly DoctorFinding[]): string[] {
+  return [...new Set(findings.map(({ code, severity }) => `${code} ${severity}`))].sort();
 }
 
 /** A fault that a check must report, and a similar deployment that it must accept. */

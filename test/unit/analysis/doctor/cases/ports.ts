@@ -97,7 +97,7 @@ export const PORT_CASES: readonly CheckCase[] = [
         other_config: { "interconn-ts": "ts1" },
         ports: ["vm1"],
       }),
-    findings: ["IC0209 error", "IC0302 warning", "IC0421 info"],
+    findings: ["IC0209 error", "IC0302 warning", "IC0421 note"],
     fix: [
       `az1: ovn-nbctl remove Logical_Switch ${nbUuid("Logical_Switch", "mine")} other_config interconn-ts`,
     ],
@@ -107,7 +107,7 @@ export const PORT_CASES: readonly CheckCase[] = [
   {
     code: "IC0303",
     mutate: (fixture) => fixture.add("ic.nb", "Transit_Switch", { name: "ts2" }),
-    findings: ["IC0206 warning", "IC0303 info"],
+    findings: ["IC0206 warning", "IC0303 note"],
     fix: [],
     nearMiss: noChange,
   },
@@ -188,7 +188,7 @@ export const PORT_CASES: readonly CheckCase[] = [
       }),
     findings: [
       "IC0206 warning",
-      "IC0303 info",
+      "IC0303 note",
       "IC0407 error",
       "IC0701 error",
       "IC0703 error",
@@ -229,7 +229,7 @@ export const PORT_CASES: readonly CheckCase[] = [
           external_ids: { "ovn-ic-address:169.254.100.1/24": "az2/lr2" },
         })
         .set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:02 169.254.100.1/24" }),
-    findings: ["IC0206 warning", "IC0308 info", "IC0408 error", "IC0703 error"],
+    findings: ["IC0206 warning", "IC0308 note", "IC0408 error", "IC0703 error"],
     fix: [
       "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.2/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 ?",
     ],
@@ -241,7 +241,7 @@ export const PORT_CASES: readonly CheckCase[] = [
       fixture.set("ic.nb", "Transit_Switch", "ts1", {
         external_ids: { "ovn-ic-address:169.254.100.1/24": "az2/lr4" },
       }),
-    findings: ["IC0308 info"],
+    findings: ["IC0308 note"],
     fix: ["ic: ovn-icctl ipam list ts1"],
     nearMiss: (fixture) =>
       fixture.set("ic.nb", "Transit_Switch", "ts1", {
@@ -254,7 +254,7 @@ export const PORT_CASES: readonly CheckCase[] = [
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", {
         networks: ["169.254.100.1/24", "10.0.1.200/29"],
       }),
-    findings: ["IC0423 info"],
+    findings: ["IC0423 note"],
     fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ls1"],
     nearMiss: noChange,
   },
@@ -293,7 +293,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     code: "IC0410",
     mutate: (fixture) =>
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] }),
-    findings: ["IC0410 info", "IC0701 error"],
+    findings: ["IC0410 note", "IC0701 error"],
     fix: [
       "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24 ?",
     ],
@@ -309,9 +309,9 @@ export const PORT_CASES: readonly CheckCase[] = [
     nearMissFindings: [
       "IC0206 warning",
       "IC0209 error",
-      "IC0303 info",
+      "IC0303 note",
       "IC0402 error",
-      "IC0423 info",
+      "IC0423 note",
       "IC0704 warning",
     ],
   },
@@ -408,14 +408,14 @@ export const PORT_CASES: readonly CheckCase[] = [
   {
     code: "IC0425",
     mutate: declarePort("gw1"),
-    findings: ["IC0206 warning", "IC0425 info"],
+    findings: ["IC0206 warning", "IC0425 note"],
     fix: [],
     nearMiss: noChange,
   },
   {
     code: "IC0421",
     mutate: (fixture) => addTransitSwitchPort(fixture, ""),
-    findings: ["IC0421 info"],
+    findings: ["IC0421 note"],
     fix: [],
     nearMiss: (fixture) => addTransitSwitchPort(fixture, "localport"),
   },
@@ -425,10 +425,10 @@ export const PORT_CASES: readonly CheckCase[] = [
       detachZone(fixture)
         .add("az1.nb", "Gateway_Chassis", { name: "lr1-ts1-gw1", chassis_name: "gw1" })
         .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1"] }),
-    findings: ["IC0206 warning", "IC0303 info", "IC0414 error", "IC0701 error", "IC0703 error"],
+    findings: ["IC0206 warning", "IC0303 note", "IC0414 error", "IC0701 error", "IC0703 error"],
     fix: ["az1: ovn-icctl attach --yes --router-port lr1-ts1 az1/lr1 ts1 ?"],
     // The zone was never attached.
     nearMiss: detachZone,
-    nearMissFindings: ["IC0206 warning", "IC0303 info", "IC0701 error", "IC0703 error"],
+    nearMissFindings: ["IC0206 warning", "IC0303 note", "IC0701 error", "IC0703 error"],
   },
 ];

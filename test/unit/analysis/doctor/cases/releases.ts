@@ -27,7 +27,7 @@ export const RELEASE_CASES: readonly CheckCase[] = [
     code: "IC0220",
     mutate: (fixture) =>
       loseLearnedRoutes(fixture.runOvnController("az1", "25.03.0").runOvnController("az2", "23.03.1")),
-    findings: ["IC0206 warning", "IC0220 error", "IC0220 info"],
+    findings: ["IC0206 warning", "IC0220 error", "IC0220 note"],
     fix: [],
     nearMiss: (fixture) => loseLearnedRoutes(fixture.runOvnController("az1", "25.03.0")),
     nearMissFindings: ["IC0206 warning"],

@@ -166,14 +166,14 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
       addStaticRoute("0.0.0.0/0", "10.0.1.9"),
       setPeerOptions({ "ic-route-learn-default": "true" }),
     ),
-    findings: ["IC0601 info"],
+    findings: ["IC0601 note"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain 0.0.0.0/0"],
     nearMiss: addStaticRoute("0.0.0.0/0", "10.0.1.9"),
   },
   {
     code: "IC0601",
     mutate: combine(addLoadBalancer, setPeerOptions({ "ic-route-learn-lb": "true" })),
-    findings: ["IC0601 info"],
+    findings: ["IC0601 note"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-lb=true ?"],
     nearMiss: addLoadBalancer,
   },
@@ -206,7 +206,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0615",
     mutate: combine(setNorthdRelease("26.03.1"), setLearnedOrigin("connected-dynamic")),
-    findings: ["IC0206 warning", "IC0615 info"],
+    findings: ["IC0206 warning", "IC0615 note"],
     fix: [],
     nearMiss: combine(setNorthdRelease("26.09.0"), setLearnedOrigin("connected-dynamic")),
     nearMissFindings: ["IC0206 warning"],
@@ -307,7 +307,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
       setZoneOptions({ "ic-route-adv": "false" }),
       addPeerStaticRoute("10.9.0.0/16", "10.0.2.9"),
     ),
-    findings: ["IC0206 warning", "IC0601 info", "IC0703 error"],
+    findings: ["IC0206 warning", "IC0601 note", "IC0703 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
     nearMiss: combine(
       setZoneOptions({ "ic-route-adv": "false" }),
@@ -318,7 +318,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0601",
     mutate: combine(setZoneOptions({ "ic-route-learn": "false" }), addStaticRoute("10.9.0.0/16", "10.0.1.9")),
-    findings: ["IC0206 warning", "IC0601 info", "IC0701 error"],
+    findings: ["IC0206 warning", "IC0601 note", "IC0701 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
     nearMiss: combine(
       setZoneOptions({ "ic-route-learn": "false" }),
@@ -341,7 +341,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0617",
     mutate: combine(setNorthdRelease("23.03.1"), setLearnedOrigin("static"), setRouteTable),
-    findings: ["IC0206 warning", "IC0617 info"],
+    findings: ["IC0206 warning", "IC0617 note"],
     fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ls1", "ic: ovn-icctl route explain 10.0.2.0/24"],
     // Learned connected routes apply to all route tables.
     nearMiss: combine(setNorthdRelease("23.03.1"), setRouteTable),
@@ -434,10 +434,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0619",
     mutate: addReturnRoute("169.254.100.2", "10.0.0.0/8"),
-    findings: ["IC0609 info", "IC0619 warning"],
+    findings: ["IC0609 note", "IC0619 warning"],
     fix: [],
     nearMiss: addReturnRoute("10.0.1.9", "10.0.0.0/8"),
-    nearMissFindings: ["IC0609 info"],
+    nearMissFindings: ["IC0609 note"],
   },
   {
     code: "IC0620",
@@ -458,7 +458,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0621",
     mutate: (fixture) =>
       addNat("az2.nb", "lr2", "203.0.113.5")(addNat("az1.nb", "lr1", "203.0.113.5")(fixture)),
-    findings: ["IC0621 info"],
+    findings: ["IC0621 note"],
     fix: [],
     nearMiss: (fixture) =>
       addNat("az2.nb", "lr2", "203.0.113.6")(addNat("az1.nb", "lr1", "203.0.113.5")(fixture)),
@@ -473,10 +473,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0642",
     mutate: (fixture) => drainFixtureZone(addShop(fixture), 2),
-    findings: ["IC0601 info", "IC0642 warning"],
+    findings: ["IC0601 note", "IC0642 warning"],
     fix: ["ic: ovn-icctl trace az1/10.0.1.2%lr1 10.9.9.9 --tcp=80"],
     nearMiss: (fixture) => drainFixtureZone(addShop(fixture, "10.0.1.10:80"), 2),
-    nearMissFindings: ["IC0601 info"],
+    nearMissFindings: ["IC0601 note"],
   },
   {
     code: "IC0642",

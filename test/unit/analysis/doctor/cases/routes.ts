@@ -56,10 +56,10 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0501",
     mutate: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.8.0.0/99" }),
-    findings: ["IC0501 warning", "IC0504 info"],
+    findings: ["IC0501 warning", "IC0504 note"],
     fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,,10.8.0.0/16" }),
-    nearMissFindings: ["IC0504 info"],
+    nearMissFindings: ["IC0504 note"],
   },
   {
     code: "IC0501",
@@ -74,14 +74,14 @@ export const ROUTE_CASES: readonly CheckCase[] = [
       setPortOptions({ "ic-route-filter-adv": "10.0.0.0/8" })(fixture);
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] });
     },
-    findings: ["IC0503 info"],
+    findings: ["IC0503 note"],
     fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain fd01::/64"],
     nearMiss: setPortOptions({ "ic-route-filter-adv": "10.0.0.0/8" }),
   },
   {
     code: "IC0504",
     mutate: setZoneOptions({ "ic-route-denylist": "192.168.0.0/16" }),
-    findings: ["IC0504 info"],
+    findings: ["IC0504 note"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain 192.168.0.0/16"],
     nearMiss: setZoneOptions({ "ic-route-denylist": "10.0.0.0/8" }),
     nearMissFindings: ["IC0701 error", "IC0703 error"],
@@ -90,11 +90,11 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0511",
     mutate: (fixture) =>
       setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "23.03.1")),
-    findings: ["IC0220 info", "IC0511 warning"],
+    findings: ["IC0220 note", "IC0511 warning"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: (fixture) =>
       setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "24.09.0")),
-    nearMissFindings: ["IC0504 info"],
+    nearMissFindings: ["IC0504 note"],
   },
   {
     code: "IC0505",
@@ -105,7 +105,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     findings: ["IC0505 warning", "IC0701 error", "IC0703 error"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setZoneOptions({ "ic-route-denylist": "", "ic-route-blacklist": "10.9.0.0/16" }),
-    nearMissFindings: ["IC0504 info"],
+    nearMissFindings: ["IC0504 note"],
   },
   {
     code: "IC0506",
@@ -134,7 +134,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     findings: ["IC0507 warning", "IC0701 error"],
     fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.0.2.0/24"],
     nearMiss: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.0.1.1/24,fd00::1/64" }),
-    nearMissFindings: ["IC0504 info"],
+    nearMissFindings: ["IC0504 note"],
   },
   {
     code: "IC0508",
@@ -176,7 +176,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     findings: ["IC0506 warning"],
     fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16" }),
-    nearMissFindings: ["IC0504 info"],
+    nearMissFindings: ["IC0504 note"],
   },
   {
     code: "IC0506",
@@ -188,10 +188,10 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0506",
     mutate: setZoneOptions({ "ic-route-adv": "ture" }),
-    findings: ["IC0506 warning", "IC0601 info", "IC0703 error"],
+    findings: ["IC0506 warning", "IC0601 note", "IC0703 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
     nearMiss: setZoneOptions({ "ic-route-adv": "No" }),
-    nearMissFindings: ["IC0601 info", "IC0703 error"],
+    nearMissFindings: ["IC0601 note", "IC0703 error"],
   },
   {
     code: "IC0506",
@@ -203,21 +203,21 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0601",
     mutate: setZoneOptions({ "ic-route-adv": "no" }),
-    findings: ["IC0601 info", "IC0703 error"],
+    findings: ["IC0601 note", "IC0703 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
     nearMiss: setZoneOptions({ "ic-route-adv": "TRUE" }),
   },
   {
     code: "IC0601",
     mutate: setZoneOptions({ "ic-route-learn": undefined }),
-    findings: ["IC0601 info", "IC0701 error"],
+    findings: ["IC0601 note", "IC0701 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
     nearMiss: setZoneOptions({ "ic-route-learn": "True" }),
   },
   {
     code: "IC0601",
     mutate: advertise("0.0.0.0/0"),
-    findings: ["IC0601 info", "IC0703 error"],
+    findings: ["IC0601 note", "IC0703 error"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain 0.0.0.0/0"],
     nearMiss: (fixture) =>
       setZoneOptions({ "ic-route-learn-default": "true" })(advertise("0.0.0.0/0")(fixture)),
@@ -226,7 +226,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0601",
     mutate: advertise("10.0.2.100/32", { origin: "loadbalancer" }),
-    findings: ["IC0601 info", "IC0703 error"],
+    findings: ["IC0601 note", "IC0703 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn-lb=true ?"],
     nearMiss: advertise("10.0.2.100/32"),
     nearMissFindings: ["IC0206 warning", "IC0703 error"],
@@ -243,7 +243,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0605",
     mutate: (fixture) =>
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] }),
-    findings: ["IC0605 info"],
+    findings: ["IC0605 note"],
     fix: ["az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks ADDRESS ?"],
     // No finding is expected: link-local networks are never advertised, and the transit port's address is
     // empty only because it is not registered yet.
@@ -256,7 +256,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0606",
     mutate: addStaticRoute("10.0.2.1/24"),
-    findings: ["IC0206 warning", "IC0606 info", "IC0701 error"],
+    findings: ["IC0206 warning", "IC0606 note", "IC0701 error"],
     fix: [
       `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
       "ic: ovn-icctl route explain 10.0.2.0/24",
@@ -267,7 +267,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0606",
     mutate: (fixture) => addStaticRoute("10.0.2.0/24")(setZoneOptions({ "ic-strict": "true" })(fixture)),
-    findings: ["IC0206 warning", "IC0606 info", "IC0701 error"],
+    findings: ["IC0206 warning", "IC0606 note", "IC0701 error"],
     fix: [
       `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
       "ic: ovn-icctl route explain 10.0.2.0/24",
@@ -292,7 +292,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     findings: ["IC0206 warning", "IC0608 warning", "IC0703 error"],
     fix: [],
     nearMiss: advertise("10.0.1.0/25"),
-    nearMissFindings: ["IC0206 warning", "IC0609 info", "IC0703 error"],
+    nearMissFindings: ["IC0206 warning", "IC0609 note", "IC0703 error"],
   },
   {
     code: "IC0608",
@@ -307,7 +307,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0609",
     mutate: advertise("10.0.1.128/25"),
-    findings: ["IC0206 warning", "IC0609 info", "IC0703 error"],
+    findings: ["IC0206 warning", "IC0609 note", "IC0703 error"],
     fix: [],
     nearMiss: advertise("10.0.3.128/25"),
     nearMissFindings: ["IC0206 warning", "IC0703 error"],
@@ -315,14 +315,14 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0610",
     mutate: addLearnedRoute("10.0.1.128/25", "static"),
-    findings: ["IC0609 info", "IC0610 warning", "IC0703 error"],
+    findings: ["IC0609 note", "IC0610 warning", "IC0703 error"],
     fix: [
       `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
       "ic: ovn-icctl route explain 10.0.1.128/25",
     ],
     // The connected route is more specific and wins.
     nearMiss: addLearnedRoute("10.0.0.0/16", "static"),
-    nearMissFindings: ["IC0609 info", "IC0703 error"],
+    nearMissFindings: ["IC0609 note", "IC0703 error"],
   },
   {
     code: "IC0610",
@@ -350,7 +350,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
         "10.0.2.0/24",
         "connected",
       )(setZoneOptions({ northd_internal_version: "25.03.1-20.37.0-80.1" })(fixture)),
-    findings: ["IC0611 info", "IC0703 error"],
+    findings: ["IC0611 note", "IC0703 error"],
     fix: [],
     nearMiss: (fixture) =>
       addLearnedRoute(

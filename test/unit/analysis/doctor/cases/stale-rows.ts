@@ -82,14 +82,14 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
       fixture
         .drop("ic.sb", "Route", "az2")
         .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv": "false" } }),
-    findings: ["IC0601 info", "IC0701 error"],
+    findings: ["IC0601 note", "IC0701 error"],
     fix: [
       `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")} ?`,
     ],
     // az2 withdrew the route by mistake but still has the network, so the learned route still works.
     nearMiss: (fixture) =>
       fixture.drop("ic.sb", "Route", "az2").drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
-    nearMissFindings: ["IC0107 info"],
+    nearMissFindings: ["IC0107 note"],
   },
   {
     // No port has the address of the next hop.
@@ -162,7 +162,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
     fix: ["az1: ovn-sbctl --if-exists chassis-del gw2 ?"],
     // The gateway exists but is not registered, so the tunnel still works.
     nearMiss: (fixture) => fixture.drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
-    nearMissFindings: ["IC0107 info"],
+    nearMissFindings: ["IC0107 note"],
   },
   {
     code: "IC0703",
@@ -235,7 +235,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
   {
     code: "IC0801",
     mutate: vxlanMode("1023"),
-    findings: ["IC0801 info"],
+    findings: ["IC0801 note"],
     fix: [`az1: ovn-nbctl remove Logical_Switch ts1 other_config ic-vxlan_mode`],
     isAutomatic: true,
     nearMiss: vxlanMode("16711680"),
@@ -280,12 +280,12 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
   {
     code: "IC0809",
     mutate: addSwitchWithKey(16711682),
-    findings: ["IC0206 warning", "IC0303 info", "IC0809 error"],
+    findings: ["IC0206 warning", "IC0303 note", "IC0809 error"],
     fix: [
       `ic: ovn-ic-sbctl --if-exists destroy Datapath_Binding ${labelToUuid("icSb", "Datapath_Binding", "ts2")}`,
     ],
     nearMiss: addSwitchWithKey(16711690),
-    nearMissFindings: ["IC0303 info"],
+    nearMissFindings: ["IC0303 note"],
   },
   {
     // The zones have assigned the key to different switches.
@@ -294,7 +294,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
       addSwitchWithKey(16711682)(fixture)
         .set("az2.sb", "Datapath_Binding", "ts1", { tunnel_key: 7 })
         .set("az2.sb", "Datapath_Binding", "ts2", { tunnel_key: 16711682 }),
-    findings: ["IC0206 warning", "IC0303 info", "IC0809 error"],
+    findings: ["IC0206 warning", "IC0303 note", "IC0809 error"],
     fix: ["ic: ovn-ic-sbctl --if-exists destroy Datapath_Binding DATAPATH ?"],
     // IC0704 reports the datapath of a deleted switch.
     nearMiss: (fixture) => addSwitchWithKey(16711682)(fixture).drop("ic.nb", "Transit_Switch", "ts2"),
@@ -308,10 +308,10 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
         .set("ic.sb", "Datapath_Binding", "ts2", { tunnel_key: 16711690 })
         .set("az1.sb", "Datapath_Binding", "ts1", { tunnel_key: 7 })
         .set("az1.sb", "Datapath_Binding", "ts2", { tunnel_key: 16711682 }),
-    findings: ["IC0206 warning", "IC0303 info", "IC0804 error"],
+    findings: ["IC0206 warning", "IC0303 note", "IC0804 error"],
     fix: ["az1: ovn-icctl sync --once --zone az1", "az1: ovn-appctl -t ovn-northd inc-engine/recompute"],
     nearMiss: addSwitchWithKey(16711682),
-    nearMissFindings: ["IC0206 warning", "IC0303 info", "IC0809 error"],
+    nearMissFindings: ["IC0206 warning", "IC0303 note", "IC0809 error"],
   },
   {
     code: "IC0807",
@@ -324,9 +324,9 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
   {
     code: "IC0912",
     mutate: (fixture) => denyIpv6(fixture.runOvnController("az1", "23.03.1")),
-    findings: ["IC0220 info", "IC0504 info", "IC0912 warning"],
+    findings: ["IC0220 note", "IC0504 note", "IC0912 warning"],
     fix: [],
     nearMiss: (fixture) => denyIpv6(fixture.runOvnController("az1", "24.09.3")),
-    nearMissFindings: ["IC0504 info"],
+    nearMissFindings: ["IC0504 note"],
   },
 ];

@@ -118,7 +118,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     fix: ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
     // The chassis is a gateway but is not registered yet.
     nearMiss: (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
-    nearMissFindings: ["IC0107 info"],
+    nearMissFindings: ["IC0107 note"],
   },
   {
     code: "IC0102",
@@ -186,14 +186,14 @@ export const ZONE_CASES: readonly CheckCase[] = [
   {
     code: "IC0106",
     mutate: setZoneOptions({ "ic-encap-filter": "10.1.0.0/16" }),
-    findings: ["IC0106 info"],
+    findings: ["IC0106 note"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl trace SOURCE DESTINATION ?"],
     nearMiss: setZoneOptions({ "ic-encap-filter": "10.255.0.0/16" }),
   },
   {
     code: "IC0107",
     mutate: (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
-    findings: ["IC0107 info"],
+    findings: ["IC0107 note"],
     fix: ["az1: ovn-icctl sync --once --zone az1"],
     nearMiss: (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
     nearMissFindings: ["IC0206 warning", "IC0416 error", "IC0701 error", "IC0703 error"],
@@ -244,7 +244,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw2")
         .drop("ic.sb", "Encap", "gw2")
         .drop("ic.sb", "Availability_Zone", "az2"),
-    findings: ["IC0202 error", "IC0303 info"],
+    findings: ["IC0202 error", "IC0303 note"],
     fix: ["az2: ovn-nbctl set NB_Global . name=az2"],
     nearMiss: (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "az3" }),
     nearMissFindings: ["IC0203 error", "IC0204 error", "IC0214 warning"],
@@ -265,7 +265,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .drop("ic.sb", "Availability_Zone", "az1"),
-    findings: ["IC0204 error", "IC0206 warning", "IC0303 info"],
+    findings: ["IC0204 error", "IC0206 warning", "IC0303 note"],
     fix: ["az1: ovn-icctl sync --once --zone az1 ?"],
     nearMiss: (fixture) => fixture.drop("ic.sb", "Route", "az1"),
     nearMissFindings: ["IC0206 warning"],
@@ -312,7 +312,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
       fixture.set("az1.nb", "NB_Global", "az1", {
         options: { "ovn-ic-drained": "true", "ic-route-adv": "false" },
       }),
-    nearMissFindings: ["IC0601 info", "IC0703 error"],
+    nearMissFindings: ["IC0601 note", "IC0703 error"],
   },
   {
     code: "IC0206",
@@ -487,7 +487,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
       fixture
         .add("ic.sb", "Availability_Zone", { name: "az3" })
         .set("ic.sb", "Gateway", "gw1", { availability_zone: "az3" }),
-    nearMissFindings: ["IC0107 info", "IC0203 error", "IC0206 warning"],
+    nearMissFindings: ["IC0107 note", "IC0203 error", "IC0206 warning"],
   },
   {
     code: "IC0214",

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { DoctorProblem } from "#analysis/doctor/index";
+import type { DoctorFinding } from "#analysis/doctor/index";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { formatDiagnosis } from "#commands/icctl/doctor/format";
@@ -8,7 +8,7 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 
-const PROBLEM: DoctorProblem = {
+const FINDING: DoctorFinding = {
   id: "1",
   code: "IC0403",
   name: "example",
@@ -23,9 +23,9 @@ const PROBLEM: DoctorProblem = {
 
 const HEALTHY = computeStatus(new DeploymentState(new DeploymentFixture().dumps));
 
-const format = (problems: DoctorProblem[], palette = PLAIN_PALETTE) =>
+const format = (findings: DoctorFinding[], palette = PLAIN_PALETTE) =>
   formatDiagnosis(
-    { problems, checks: ["IC0403"], skipped: [], peers: [], paths: null },
+    { findings, checks: ["IC0403"], skipped: [], peers: [], paths: null },
     { status: HEALTHY },
     palette,
   );
@@ -39,10 +39,10 @@ function diagnose({ dumps }: DeploymentFixture, verbose = false): string {
 const NOTE = "Not tested: the underlay (use -v).\n";
 
 test("a healthy deployment gets the verdict and the note about the underlay", () => {
-  expect(format([])).toBe(`No problems found.\n\n${NOTE}`);
+  expect(format([])).toBe(`No errors or warnings.\n\n${NOTE}`);
 });
 
-test("a report without problems starts with the unknown paths, and has one line about the untested parts", () => {
+test("a report without findings starts with the unknown paths, and has one line about the untested parts", () => {
   const paths = {
     broken: 0,
     "partly-broken": 0,
@@ -52,9 +52,9 @@ test("a report without problems starts with the unknown paths, and has one line 
     peer: 0,
     reachable: 4,
   };
-  const report = { problems: [], checks: [], skipped: [], peers: ["az3", "az4"], paths };
+  const report = { findings: [], checks: [], skipped: [], peers: ["az3", "az4"], paths };
   expect(formatDiagnosis(report, { status: { ...HEALTHY, paths } }, PLAIN_PALETTE)).toBe(`\
-2 paths are unknown. No problems found.
+2 paths are unknown. No errors or warnings.
 
 Paths between zones: 2 unknown, 1 not connected, 4 reachable; see ovn-icctl reachability.
 Not tested: 2 peers, the underlay (use -v).
@@ -83,21 +83,21 @@ test("only -v shows the identity of a finding", () => {
 
 test("a mute whose IDs contain UUIDs is reported with the command that renews it", () => {
   const ids = ["IC0303  00000000-0000-4000-8000-000000000001"];
-  const mutes = [{ mute: { code: "IC0303", row: "ts9", until: null, ids }, problems: 0 }];
-  const report = { problems: [], checks: [], skipped: [], peers: [], paths: null };
+  const mutes = [{ mute: { code: "IC0303", row: "ts9", until: null, ids }, findings: 0 }];
+  const report = { findings: [], checks: [], skipped: [], peers: [], paths: null };
   expect(formatDiagnosis(report, { status: HEALTHY, mutes }, PLAIN_PALETTE)).toMatch(
     /IC0303 for ts9 is no longer muted.* doctor mute IC0303=ts9/,
   );
 });
 
 test("notes get no next step", () => {
-  expect(format([{ ...PROBLEM, severity: "info" }])).toBe(
-    `No problems found (1 note).\n\nnote IC0403 example\n  az1: port ts1-az1 has no gateway\n\n${NOTE}`,
+  expect(format([{ ...FINDING, severity: "note" }])).toBe(
+    `No errors or warnings (1 note).\n\nnote IC0403 example\n  az1: port ts1-az1 has no gateway\n\n${NOTE}`,
   );
 });
 
 test("the zone is not repeated if the text names it", () => {
-  expect(format([{ ...PROBLEM, text: "zone az1 has no gateway" }])).toContain(
+  expect(format([{ ...FINDING, text: "zone az1 has no gateway" }])).toContain(
     "\n  zone az1 has no gateway\n",
   );
 });
@@ -105,7 +105,7 @@ test("the zone is not repeated if the text names it", () => {
 test("a narrow terminal wraps the text but not the commands", async () => {
   const palette = await selectPalette({ isTTY: true, columns: 24 }, { NO_COLOR: "1" });
   const fix = [{ zone: "az1", argv: ["ovn-nbctl", "lrp-set-gateway-chassis", "lr1-ts1", "gw1"] }];
-  expect(format([{ ...PROBLEM, fix }], palette)).toBe(`\
+  expect(format([{ ...FINDING, fix }], palette)).toBe(`\
 1 error.
 
 error IC0403 example
@@ -119,13 +119,13 @@ Next: ovn-icctl doctor --explain IC0403
 
 test("a condition is printed on its own line above the command", () => {
   const fix = [{ zone: "az1", argv: ["ovn-nbctl", "lrp-del", "lr1-ts1"], condition: "the port is unused" }];
-  expect(format([{ ...PROBLEM, fix }])).toContain(
+  expect(format([{ ...FINDING, fix }])).toContain(
     "\n    # if the port is unused:\n    ovn-nbctl lrp-del lr1-ts1  # in az1\n",
   );
 });
 
 test("the errors and warnings of one check get separate headings", () => {
-  expect(format([PROBLEM, { ...PROBLEM, severity: "warning" }]).match(/^\w+ IC0403/gm)).toEqual([
+  expect(format([FINDING, { ...FINDING, severity: "warning" }]).match(/^\w+ IC0403/gm)).toEqual([
     "error IC0403",
     "warning IC0403",
   ]);
@@ -156,6 +156,6 @@ test("with two errors, the next step is the one that breaks paths", () => {
     example: "a to b",
     trace: ["a", "b"],
   };
-  const output = format([PROBLEM, { ...PROBLEM, id: "2", code: "IC0620", paths }]);
+  const output = format([FINDING, { ...FINDING, id: "2", code: "IC0620", paths }]);
   expect(output).toMatch(/^Next: ovn-icctl doctor --explain IC0620$/m);
 });

@@ -3,7 +3,7 @@ import type { Topology } from "#analysis/topology/index";
 import { EventHistory } from "#commands/icctl/monitor/event-history";
 
 function createTopology(text: string): Topology {
-  const lists = { zones: [], transits: [], routes: [], ruleChains: [], destinations: [], problems: [] };
+  const lists = { zones: [], transits: [], routes: [], ruleChains: [], destinations: [], findings: [] };
   return {
     ...lists,
     unavailable: [],

@@ -32,10 +32,10 @@ test.each(EDIT_CASES)(
     const simulation = new SimulatedDeployment(HEALTHY);
     for (const edit of edits) await simulation.apply(edit);
     await simulation.converge();
-    const { problems } = diagnoseDeployment(simulation.getState());
+    const { findings } = diagnoseDeployment(simulation.getState());
 
     const refused = errors.filter(({ code }) => code !== undefined).map(({ waiver }) => waiver);
-    const missed = problems.filter(({ id, code, severity, paths }) => {
+    const missed = findings.filter(({ id, code, severity, paths }) => {
       const { group, inChange: { validation, excuse } = {} } = getCheck(code);
       // The paths of a zone that is cut off are not connected, as they are while a deployment is built.
       const breaksPaths = paths !== undefined && code !== zoneCutOff.code;
@@ -51,8 +51,8 @@ test.each(EDIT_CASES)(
     // Only a rule that compares both states can refuse a change for a reason that doctor does not report.
     const additional = errors.filter(
       ({ code, waiver }) =>
-        code !== undefined && !getCheck(code).inChange?.find && !problems.some(({ id }) => id === waiver),
+        code !== undefined && !getCheck(code).inChange?.find && !findings.some(({ id }) => id === waiver),
     );
-    expect(additional, JSON.stringify(problems.map(({ id }) => id))).toEqual([]);
+    expect(additional, JSON.stringify(findings.map(({ id }) => id))).toEqual([]);
   },
 );

@@ -13,7 +13,7 @@ import { summarizeReachability } from "../paths/summary.ts";
 import type { AssertionResult } from "../reachability/index.ts";
 import { brokenPath } from "./checks/routes/broken-path.ts";
 import type { DoctorCheck } from "./framework/check.ts";
-import type { DoctorProblem } from "./framework/problem.ts";
+import type { DoctorFinding } from "./framework/doctor-finding.ts";
 import type { DoctorReport, InspectOptions } from "./run-checks.ts";
 import { inspectInSteps } from "./run-checks.ts";
 
@@ -24,30 +24,30 @@ interface TrackedReport {
   readonly reportsPaths: boolean;
   /** The paths. A broken path is `unknown` until it is confirmed. */
   readonly groups: readonly PathGroup[];
-  readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
+  readonly pathsByFinding: ReadonlyMap<string, readonly PathSet[]>;
   readonly assertions: readonly AssertionResult[];
   /** The keys of the changes that are pending, but not yet overdue. A run from cron is not awaited. */
   readonly awaited: ReadonlySet<string>;
-  /** The keys of the changes that have been pending for the whole timeout, or whose cron job is overdue, by problem ID. */
+  /** The keys of the changes that have been pending for the whole timeout, or whose cron job is overdue, by finding ID. */
   readonly overdue: ReadonlyMap<string, readonly string[]>;
   /** When the result can change although no row does, on the caller's clock; `Infinity` if it cannot. */
   readonly expiresAt: number;
 }
 
-/** The options of a `ProblemTracker`. */
+/** The options of a `FindingConfirmer`. */
 export interface TrackerOptions extends Pick<InspectOptions, "verbose" | "withoutPaths" | "baseline"> {
-  /** Returns the problems that the caller will show; by default all. The changes of the others are not awaited. */
-  readonly selectShown?: (report: DoctorReport) => readonly DoctorProblem[];
+  /** Returns the findings that the caller will show; by default all. The changes of the others are not awaited. */
+  readonly selectShown?: (report: DoctorReport) => readonly DoctorFinding[];
 }
 
-/** The delay of the observation that confirms a new problem. */
+/** The delay of the observation that confirms a new finding. */
 const CONFIRMATION_DELAY_MS = 500;
 
 /**
- * Confirms problems in a series of observations. A pending change is reported when it is overdue. While any change
- * is on its way, another problem or a broken path is reported only if the previous observation also had it.
+ * Confirms findings in a series of observations. A pending change is reported when it is overdue. While any change
+ * is on its way, another finding or a broken path is reported only if the previous observation also had it.
  */
-export class ProblemTracker {
+export class FindingConfirmer {
   readonly #timeout: number;
   readonly #options: TrackerOptions;
   /** When each pending change becomes overdue. */
@@ -62,9 +62,9 @@ export class ProblemTracker {
   }
 
   /** Returns the warnings and errors that the caller would show. */
-  listShown(report: DoctorReport): DoctorProblem[] {
-    const shown = this.#options.selectShown?.(report) ?? report.problems;
-    return shown.filter(({ severity }) => severity !== "info");
+  listShown(report: DoctorReport): DoctorFinding[] {
+    const shown = this.#options.selectShown?.(report) ?? report.findings;
+    return shown.filter(({ severity }) => severity !== "note");
   }
 
   /** Runs the checks on a state that is not older than the time `now`, in milliseconds. */
@@ -79,7 +79,7 @@ export class ProblemTracker {
     now: number,
   ): Steps<TrackedReport> {
     const expired = new Set([...this.#deadlines].flatMap(([key, deadline]) => (deadline <= now ? key : [])));
-    const { report, pending, scheduled, reportsPaths, groups, pathsByProblem, assertions } =
+    const { report, pending, scheduled, reportsPaths, groups, pathsByFinding, assertions } =
       yield* inspectInSteps(deployment, checks, {
         ...this.#options,
         overdue: { keys: expired, timeout: this.#timeout },
@@ -94,32 +94,32 @@ export class ProblemTracker {
     const awaited = new Set([...changes.values()].flat().filter((key) => !expired.has(key)));
     const isSettled = awaited.size === 0;
 
-    const faults = report.problems.filter(({ id }) => !changes.has(id) || overdue.has(id));
+    const faults = report.findings.filter(({ id }) => !changes.has(id) || overdue.has(id));
     // Compare broken paths by their source and destination, because the cause can move to another zone
     // between two observations.
-    const isRepeated = (fault: DoctorProblem) =>
-      pathsByProblem.get(fault.id)?.some(this.#wasBroken) ||
+    const isRepeated = (fault: DoctorFinding) =>
+      pathsByFinding.get(fault.id)?.some(this.#wasBroken) ||
       (fault.code !== brokenPath.code && this.#earlierFaults.has(getFaultKey(fault)));
-    const problems = faults.filter((fault) => isSettled || overdue.has(fault.id) || isRepeated(fault));
-    const listPaths = ({ id }: DoctorProblem) => pathsByProblem.get(id) ?? [];
+    const findings = faults.filter((fault) => isSettled || overdue.has(fault.id) || isRepeated(fault));
+    const listPaths = ({ id }: DoctorFinding) => pathsByFinding.get(id) ?? [];
     this.#earlierFaults = new Set(faults.map(getFaultKey));
     this.#wasBroken = createPathMatcher(faults.flatMap(listPaths));
 
-    const confirmedGroups = isSettled ? groups : markUnconfirmedPaths(groups, problems.flatMap(listPaths));
+    const confirmedGroups = isSettled ? groups : markUnconfirmedPaths(groups, findings.flatMap(listPaths));
     const paths =
       isSettled || report.paths === null
         ? report.paths
         : summarizeReachability({ groups: confirmedGroups }).counts;
     return {
-      report: { ...report, problems, paths },
+      report: { ...report, findings, paths },
       reportsPaths,
       groups: confirmedGroups,
-      pathsByProblem,
+      pathsByFinding,
       assertions,
       awaited,
       overdue,
       expiresAt:
-        problems.length < faults.length ? Math.min(nextDeadline, now + CONFIRMATION_DELAY_MS) : nextDeadline,
+        findings.length < faults.length ? Math.min(nextDeadline, now + CONFIRMATION_DELAY_MS) : nextDeadline,
     };
   }
 
@@ -141,10 +141,10 @@ export class ProblemTracker {
 }
 
 /**
- * Returns a key that identifies a problem by its check and zone. The key omits the rows, because they can
+ * Returns a key that identifies a finding by its check and zone. The key omits the rows, because they can
  * change with the routes.
  */
-function getFaultKey({ code, zone }: DoctorProblem): string {
+function getFaultKey({ code, zone }: DoctorFinding): string {
   return joinKey(code, zone ?? "");
 }
 

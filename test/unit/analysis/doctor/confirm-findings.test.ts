@@ -1,6 +1,6 @@
 // Tests that findings are confirmed by further observations. Each test scripts the states that are read.
 import { expect, test } from "vitest";
-import { confirmProblems, DOCTOR_CHECKS, ProblemTracker } from "#analysis/doctor/index";
+import { confirmFindings, DOCTOR_CHECKS, FindingConfirmer } from "#analysis/doctor/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
@@ -20,21 +20,21 @@ function withPendingRoutes(...numbers: number[]): DeploymentFixture {
 const addTypo = (fixture: DeploymentFixture) =>
   fixture.set("az2.nb", "NB_Global", "az2", { options: { "ic-route-denylist": "nonsense" } });
 
-/** Confirms the problems of the first state. Fails if more than the given states are read. */
+/** Confirms the findings of the first state. Fails if more than the given states are read. */
 async function confirm(timeout: number, ...states: { readonly dumps: DeploymentDumps }[]) {
   const read = async () => {
     const next = states.shift();
     if (next === undefined) throw new Error("the databases were read too often");
     return new DeploymentState(next.dumps);
   };
-  const { report } = await confirmProblems(await read(), {
+  const { report } = await confirmFindings(await read(), {
     checks: DOCTOR_CHECKS,
     timeout,
     readAgain: read,
-    selectShown: ({ problems }) => problems,
+    selectShown: ({ findings }) => findings,
   });
   expect(states).toEqual([]);
-  return report.problems.map(({ severity, name, text }) => `${severity} ${name}: ${text}`);
+  return report.findings.map(({ severity, name, text }) => `${severity} ${name}: ${text}`);
 }
 
 const TYPO = expect.stringMatching(/^warning filter-entry-invalid/);
@@ -114,11 +114,11 @@ test("a route that OVN 23.03 leaves behind is reported although another one is b
     .add("ic.sb", "Route", { ...route, _uuid: "leftover", transit_switch: "ts9" })
     .add("ic.sb", "Route", { ...route, _uuid: "withdrawn", transit_switch: "ts1" });
   const checks = DOCTOR_CHECKS.filter(({ name }) => name === "advertised-route-stale");
-  const tracker = new ProblemTracker(HOUR_MS);
+  const tracker = new FindingConfirmer(HOUR_MS);
   // While a change is pending, any other finding needs a second observation, but not the timeout.
   tracker.observe(new DeploymentState(fixture.dumps), checks, 0);
   const { report } = tracker.observe(new DeploymentState(fixture.dumps), checks, 1);
-  expect(report.problems).toMatchObject([{ severity: "error", rows: [{}] }]);
+  expect(report.findings).toMatchObject([{ severity: "error", rows: [{}] }]);
 });
 
 test("the advertised routes of a deleted port are awaited with OVN 26.03, which withdraws them", async () => {
@@ -138,13 +138,13 @@ test("the discard route of an aggregate remains a warning after a rollback to OV
       external_ids: { "nb-id": labelToUuid("nb", "Logical_Router_Static_Route", "discard") },
     });
   const checks = DOCTOR_CHECKS.filter(({ name }) => name === "row-stale");
-  const { report } = await confirmProblems(new DeploymentState(fixture.dumps), {
+  const { report } = await confirmFindings(new DeploymentState(fixture.dumps), {
     checks,
     timeout: 0,
     readAgain: () => Promise.reject(new Error("the databases were read again")),
-    selectShown: ({ problems }) => problems,
+    selectShown: ({ findings }) => findings,
   });
-  expect(report.problems).toMatchObject([{ severity: "warning" }]);
+  expect(report.findings).toMatchObject([{ severity: "warning" }]);
 });
 
 test("an observation in which a database is unreadable clears no finding", async () => {

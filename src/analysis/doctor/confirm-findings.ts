@@ -1,12 +1,12 @@
-/** Supplies a `ProblemTracker` with observations, for a command that has no replicas. */
+/** Supplies a `FindingConfirmer` with observations, for a command that has no replicas. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Clock } from "#core/util/clock";
 import { REAL_CLOCK } from "#core/util/clock";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
+import type { TrackerOptions } from "./finding-confirmer.ts";
+import { FindingConfirmer } from "./finding-confirmer.ts";
 import type { DoctorCheck } from "./framework/check.ts";
-import type { TrackerOptions } from "./problem-tracker.ts";
-import { ProblemTracker } from "./problem-tracker.ts";
 import type { DoctorReport } from "./run-checks.ts";
 
 interface ConfirmOptions extends TrackerOptions {
@@ -34,9 +34,9 @@ const MAX_PROPAGATION_STEPS = 4;
  * Runs the checks. If they find pending changes, reads the databases again until these changes have been applied or
  * the timeout has expired. Without pending changes, the databases are not read again.
  */
-export async function confirmProblems(first: DeploymentState, options: ConfirmOptions): Promise<Diagnosis> {
+export async function confirmFindings(first: DeploymentState, options: ConfirmOptions): Promise<Diagnosis> {
   const { checks, timeout, readAgain, clock = REAL_CLOCK } = options;
-  const tracker = new ProblemTracker(timeout, options);
+  const tracker = new FindingConfirmer(timeout, options);
   let now = performance.now();
   const deadline = now + timeout;
   let latest = { deployment: first, ...tracker.observe(first, checks, now) };
@@ -55,7 +55,7 @@ export async function confirmProblems(first: DeploymentState, options: ConfirmOp
       if (now >= deadline) return;
     }
   };
-  // The problems that remain after a step may be effects of a change that is now pending at the next component.
+  // The findings that remain after a step may be effects of a change that is now pending at the next component.
   for (let step = 0; step < MAX_PROPAGATION_STEPS; step++) {
     await waitForChanges([...latest.awaited]);
     if (now >= deadline || tracker.listShown(latest.report).length === 0) break;

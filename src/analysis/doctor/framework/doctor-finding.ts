@@ -10,8 +10,8 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { CheckCode, CheckGroup, DoctorCheck } from "./check.ts";
 import { identifyFinding } from "./identity.ts";
 
-/** A problem with the check that reported it, and with the rows involved. */
-export interface DoctorProblem extends Problem {
+/** A finding with the check that reported it, and with the rows involved. */
+export interface DoctorFinding extends Problem {
   /**
    * The identity of the finding: its code and the natural keys of its rows. It is one shell word, and is the same in
    * a simulation and after the rows are recreated. Compare it as a whole; its parts are not an interface.
@@ -25,23 +25,23 @@ export interface DoctorProblem extends Problem {
   /** Decides which evidence an error needs. See "Severity" in docs/monitoring.md. */
   readonly subject: FindingSubject;
   readonly severity: Severity;
-  /** Why a warning degrades its zone or tenant. Absent for errors and for advice. */
+  /** Why a warning degrades its zone or tenant. Absent for all other findings. */
   readonly degrades?: Degradation;
   /** Rows involved, starting with the cause. */
   readonly rows: readonly RowRef[];
   readonly fix: readonly Fix[];
-  /** Absent if the problem breaks no path between zones. */
+  /** Absent if the finding breaks no path between zones. */
   readonly paths?: BrokenPaths;
-  /** The extent of the loss, if the problem reports paths that worked earlier (IC0655). */
+  /** The extent of the loss, if the finding reports paths that worked earlier (IC0655). */
   readonly grade?: LossGrade;
-  /** The faults that the problem reports. Absent if no other analysis refers to them. */
+  /** The faults that the finding reports. Absent if no other analysis refers to them. */
   readonly faults?: readonly FaultId[];
   /**
-   * The chain of possible causes: first the fault that causes the problem, then the faults that would explain
+   * The chain of possible causes: first the fault that causes the finding, then the faults that would explain
    * that fault.
    */
   readonly causedBy?: readonly FaultId[];
-  /** Present if the problem stands for several findings with one cause. It then has the rows and paths of all. */
+  /** Present if the finding combines several findings with one cause. It then has the rows and paths of all. */
   readonly occurrences?: Occurrences;
   /** The next step if a peer must act. `fix` then omits the commands that run in a peer. */
   readonly contact?: PeerContact;
@@ -49,11 +49,11 @@ export interface DoctorProblem extends Problem {
   readonly since?: string | null;
 }
 
-/** The findings that one problem stands for. */
+/** The findings that are combined in one. */
 export interface Occurrences {
   /** The number of findings, including the one that reports the cause. */
   readonly count: number;
-  /** The texts of up to three of them. A text starts with its code if that differs from the problem's. */
+  /** The texts of up to three of them. A text starts with its code if that differs from that of the combined finding. */
   readonly examples: readonly string[];
 }
 
@@ -65,25 +65,25 @@ export interface PeerContact {
   readonly message: string;
 }
 
-/** A problem, and the evidence that decides its severity and its paths. */
+/** A finding, and the evidence that decides its severity and its paths. */
 export interface Detection {
-  readonly problem: DoctorProblem;
+  readonly finding: DoctorFinding;
   readonly example?: Finding["example"];
   readonly family?: Finding["family"];
-  /** Set if the check needs a path to confirm the problem, and the evaluated paths do not. */
+  /** Set if the check needs a path to confirm the finding, and the evaluated paths do not. */
   readonly isUnconfirmed?: true;
   /** See `Finding.faults`. */
   readonly faults: readonly FaultId[];
-  /** The keys of the changes that would clear the problem. Changes that wait for a failed component are omitted. */
+  /** The keys of the changes that would clear the finding. Changes that wait for a failed component are omitted. */
   readonly pending: readonly string[];
 }
 
 /** Adds the identity and the default severity of a check to one of its findings. */
-export function toProblem(
+export function toDoctorFinding(
   deployment: DeploymentState,
   { code, name, group, subject, severity, awaits }: DoctorCheck,
   found: Finding,
-): DoctorProblem {
+): DoctorFinding {
   const {
     key: _key,
     isShared: _isShared,
@@ -101,8 +101,8 @@ export function toProblem(
   return { id, code, name, group, subject, severity, ...lag, ...finding };
 }
 
-/** Returns the fixes of a problem, after the `trace` command for one of the paths that it breaks. */
-export function listFixesWithTrace({ fix, paths }: DoctorProblem): readonly Fix[] {
+/** Returns the fixes of a finding, after the `trace` command for one of the paths that it breaks. */
+export function listFixesWithTrace({ fix, paths }: DoctorFinding): readonly Fix[] {
   const hasTrace = fix.some(({ argv }) => argv[1] === "trace");
   return paths === undefined || paths.trace.length === 0 || hasTrace ? fix : [traceFix(paths.trace), ...fix];
 }

@@ -1,32 +1,32 @@
 /** Indexes doctor findings by row and by zone. */
 
 import { groupByKeys } from "#core/util/group-by";
-import type { DoctorProblem } from "../doctor/index.ts";
+import type { DoctorFinding } from "../doctor/index.ts";
 
-export class ProblemIndex {
-  readonly problems: readonly DoctorProblem[];
+export class FindingIndex {
+  readonly findings: readonly DoctorFinding[];
   readonly #byRow: ReadonlyMap<string, number[]>;
   readonly #byZone: ReadonlyMap<string | null | undefined, number[]>;
 
-  constructor(problems: readonly DoctorProblem[]) {
-    this.problems = problems;
-    this.#byZone = groupByKeys(problems.keys(), (i) => [problems[i]?.zone]);
-    this.#byRow = groupByKeys(problems.keys(), (i) => problems[i]?.rows.map(({ uuid }) => uuid) ?? []);
+  constructor(findings: readonly DoctorFinding[]) {
+    this.findings = findings;
+    this.#byZone = groupByKeys(findings.keys(), (i) => [findings[i]?.zone]);
+    this.#byRow = groupByKeys(findings.keys(), (i) => findings[i]?.rows.map(({ uuid }) => uuid) ?? []);
   }
 
-  /** Returns the indexes of the problems that refer to any of the rows. Undefined UUIDs are ignored. */
+  /** Returns the indexes of the findings that refer to any of the rows. Undefined UUIDs are ignored. */
   forRows(...uuids: readonly (string | undefined)[]): number[] {
     return sortUnique(uuids.flatMap((uuid) => this.#byRow.get(uuid ?? "") ?? []));
   }
 
-  /** Like `forRows`, but also includes the problems found in `zone`. */
+  /** Like `forRows`, but also includes the findings of `zone`. */
   forZone(zone: string, ...uuids: readonly (string | undefined)[]): number[] {
     return sortUnique([...(this.#byZone.get(zone) ?? []), ...this.forRows(...uuids)]);
   }
 }
 
 /**
- * Sorts and deduplicates problem indexes. Problems are ordered by severity, so the most severe problem comes
+ * Sorts and deduplicates finding indexes. Findings are ordered by severity, so the most severe finding comes
  * first.
  */
 function sortUnique(indexes: readonly number[]): number[] {
