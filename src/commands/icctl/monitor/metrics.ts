@@ -209,6 +209,7 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
       az: zone ?? "",
       code,
       check: name,
+      // `info` is the conventional label in Prometheus.
       severity: severity === "note" ? "info" : severity,
     }));
     return countByLabels(labels);

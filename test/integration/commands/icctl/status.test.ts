@@ -100,7 +100,7 @@ test("status and doctor with --zone fail for a fault of another zone only if it 
   expect(stdout).toContain("Paths are broken by a fault in az2; see ovn-icctl doctor.\n");
 });
 
-test("status does not count the pending changes of a stopped controller as advice", async () => {
+test("status does not count the pending changes of a stopped controller as other findings", async () => {
   const { sandbox, az2, nbctl, settled } = await startTwoZones();
   for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await settled();

@@ -56,6 +56,14 @@ test("each doctor case raises the alerts that its states imply, and no others", 
     expect.soft(getSeverities(alerts[i]), `${code} (case ${i + 1})`).toEqual(implied);
 });
 
+test("a note has the severity label info", async () => {
+  const fixture = new DeploymentFixture();
+  CASES.find(({ code }) => code === "IC0107")?.mutate(fixture);
+  const deployment = new DeploymentState(fixture.dumps);
+  const scrape = await scrapeMonitor(followChange(deployment, deployment), deployment);
+  expect(scrape).toMatch(/^ovn_ic_doctor_findings\{.*code="IC0107".*severity="info"/m);
+});
+
 const withRoutedNetwork = () =>
   addRoutedNetworks(createDeploymentWithVms(), ["172.16.1.0/24"]).set(
     "az1.nb",
