@@ -235,26 +235,22 @@ install_node_packages() {
   touch "$marker"
 }
 
-# install_bun_package DIRECTORY PACKAGE [NPM-OPTION...]. Bun is not a devDependency because it is as large as all
-# other packages together.
-install_bun_package() {
-  local prefix=node_modules/.native/$1
-  grep -qsF "\"$bun_version\"" "$prefix/node_modules/$2/package.json" && return
-  fail_if_checking "$2 $bun_version"
-  say "installing $2 $bun_version"
-  mkdir -p "$prefix"
-  echo '{}' >"$prefix/package.json"
-  (cd "$prefix" && npm install --no-audit --no-fund --loglevel=error "${@:3}" "$2@$bun_version" >&2)
-}
-
+# Installs Bun for the architecture $1. Bun is not a devDependency because it is as large as all other packages
+# together. The package `bun` needs an install script, which npm 12 skips, so this uses the architecture's package.
 install_bun() {
-  install_bun_package bun bun
-  [[ -z ${ARCH-} || $ARCH == "$(node -p process.arch)" ]] && return
-  if [[ $ARCH != arm64 && $ARCH != x64 ]]; then
-    say "unsupported ARCH=$ARCH: expected arm64 or x64"
+  local arch=$1 prefix=node_modules/.native/$1
+  if [[ $arch != arm64 && $arch != x64 ]]; then
+    say "unsupported architecture $arch: expected arm64 or x64"
     exit 1
   fi
-  install_bun_package "$ARCH" "@oven/bun-linux-${ARCH/arm64/aarch64}" --force --os=linux --cpu="$ARCH"
+  grep -qsF "\"$bun_version\"" "$prefix/node_modules/bun/package.json" && return
+  fail_if_checking "Bun $bun_version for $arch"
+  say "installing Bun $bun_version for $arch"
+  mkdir -p "$prefix"
+  echo '{}' >"$prefix/package.json"
+  # Without --force, npm rejects a package for another architecture.
+  local package=bun@npm:@oven/bun-linux-${arch/arm64/aarch64}@$bun_version
+  (cd "$prefix" && npm install --no-audit --no-fund --loglevel=error --force "$package" >&2)
 }
 
 # Debian 12 has no Kubernetes API server, Helm or actionlint, so these programs come from conda-forge unless they
@@ -298,16 +294,16 @@ case $mode in
     unpack_for_tests
     ;;
   --demo) unpack_for_demo ;;
-  --native) install_bun ;;
+  --native) for arch in "$(node -p process.arch)" ${ARCH:+"$ARCH"}; do install_bun "$arch"; done ;;
   --tools) for directory in tools/docs tools/package; do install_node_packages "$directory"; done ;;
   --guest) install_debian_packages qemu-system-x86:qemu-system-x86_64 kmod:depmod ;;
   --release)
-    for arch in x64 arm64; do ARCH=$arch install_bun; done
+    for arch in x64 arm64; do install_bun "$arch"; done
     install_debian_packages debhelper:dh
     type -P helm >/dev/null || install_conda_programs
     ;;
   --package)
-    for arch in x64 arm64; do ARCH=$arch install_bun; done
+    for arch in x64 arm64; do install_bun "$arch"; done
     install_node_packages tools/package
     install_debian_packages "${package_needs[@]}"
     unpack_for_tests

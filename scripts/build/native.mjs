@@ -16,25 +16,17 @@ import { BUNDLED, builtIn, defineConstants } from "./programs.mjs";
 import { formatSbom } from "./sbom.mjs";
 
 const root = join(import.meta.dirname, "../..");
-const tools = join(root, "node_modules/.native");
 const out = join(root, "dist/native");
 
 const setup = spawnSync(join(root, "scripts/setup.sh"), ["--check", "--native"], { stdio: "inherit" });
 if (setup.status !== 0) process.exit(1);
 
 const arch = process.env.ARCH ?? process.arch;
-const bun = join(tools, "bun/node_modules/.bin/bun");
+const getBunPath = (architecture) =>
+  join(root, "node_modules/.native", architecture, "node_modules/bun/bin/bun");
+const bun = getBunPath(process.arch);
 const foreign =
-  arch === process.arch
-    ? {}
-    : {
-        target: `bun-linux-${arch}`,
-        executablePath: join(
-          tools,
-          arch,
-          `node_modules/@oven/bun-linux-${arch.replace("arm64", "aarch64")}/bin/bun`,
-        ),
-      };
+  arch === process.arch ? {} : { target: `bun-linux-${arch}`, executablePath: getBunPath(arch) };
 
 const page = await buildPage(builtIn());
 const define = defineConstants(page);

@@ -1,28 +1,9 @@
 // `npm run package:deb`: builds a Debian package for this architecture. Requires debhelper. DEBFULLNAME and
 // DEBEMAIL set the maintainer.
 import { execFileSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { epoch, layOut, packages, root, version, writeChecksums } from "./layout.mjs";
-
-if (!existsSync("/usr/bin/dh")) {
-  console.error("package:deb needs debhelper: sudo apt-get install --no-install-recommends debhelper");
-  process.exit(1);
-}
-
-if ((process.env.ARCH ?? process.arch) !== process.arch) {
-  console.error("package:deb: cannot build for another architecture; unset ARCH, or use package:bin");
-  process.exit(1);
-}
 
 const { DEBFULLNAME = "ovn-ic-tools", DEBEMAIL = "ovn-ic-tools@localhost" } = process.env;
 const maintainer = `${DEBFULLNAME} <${DEBEMAIL}>`;
@@ -48,7 +29,7 @@ layOut(join(stage, "tree"));
 cpSync(join(import.meta.dirname, "debian"), debian, { recursive: true });
 const control = readFileSync(join(debian, "control"), "utf8");
 writeFileSync(join(debian, "control"), control.replace("@MAINTAINER@", maintainer));
-writeFileSync(join(debian, "ovn-ic-tools.service"), unit());
+writeFileSync(join(stage, "tree/lib/systemd/system/ovn-ic-tools.service"), unit());
 // In a Debian version, a tilde makes a pre-release sort before the final release.
 const debianVersion = `${version.replace("-", "~")}-1`;
 const date = new Date(epoch * 1000).toUTCString().replace("GMT", "+0000");
@@ -63,7 +44,8 @@ writeFileSync(
 );
 
 execFileSync("find", [stage, "-exec", "touch", "--no-dereference", `--date=@${epoch}`, "{}", "+"]);
-const env = { ...process.env, SOURCE_DATE_EPOCH: String(epoch) };
+// debhelper requires root unless its caller passes on the field Rules-Requires-Root, as dpkg-buildpackage does.
+const env = { ...process.env, DEB_RULES_REQUIRES_ROOT: "no", SOURCE_DATE_EPOCH: String(epoch) };
 mkdirSync(packages, { recursive: true });
 execFileSync("debian/rules", ["binary"], { cwd: stage, env, stdio: ["ignore", "ignore", "inherit"] });
 rmSync(stage, { recursive: true });

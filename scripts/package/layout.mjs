@@ -5,11 +5,13 @@ import {
   copyFileSync,
   cpSync,
   createReadStream,
+  existsSync,
   linkSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -24,14 +26,17 @@ const { version, bin, man } = JSON.parse(readFileSync(join(root, "package.json")
 
 export { version };
 
+/** Returns the commit time in seconds. A source archive has no history, but `git archive` gives that time to each file. */
+function readCommitTime() {
+  if (!existsSync(join(root, ".git"))) return Math.floor(statSync(join(root, "package.json")).mtimeMs / 1000);
+  return Number(execFileSync("git", ["log", "-1", "--format=%ct"], { cwd: root, encoding: "utf8" }));
+}
+
 /**
  * The modification time of all packaged files, in seconds since the epoch. To make builds reproducible, the
  * time is SOURCE_DATE_EPOCH or the commit time.
  */
-export const epoch = Number(
-  process.env.SOURCE_DATE_EPOCH ??
-    execFileSync("git", ["log", "-1", "--format=%ct"], { cwd: root, encoding: "utf8" }),
-);
+export const epoch = Number(process.env.SOURCE_DATE_EPOCH ?? readCommitTime());
 
 /** The documents keep their paths in the repository, so that the links in the guides resolve. */
 const DOCUMENTS = [

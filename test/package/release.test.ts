@@ -34,8 +34,8 @@ async function run(program: string, ...args: string[]): Promise<string> {
 }
 
 function buildRelease(image: string): Promise<unknown> {
-  // The copy has no Git history. Compressing the Debian package would take longer than the rest of the build.
-  const env = { ...process.env, SOURCE_DATE_EPOCH: "1790000000", DPKG_DEB_COMPRESSOR_TYPE: "none" };
+  // Compressing the Debian package would take longer than the rest of the build.
+  const env = { ...process.env, DPKG_DEB_COMPRESSOR_TYPE: "none" };
   return execute("npm", ["run", "package:release", "--", image], { cwd: checkout, env });
 }
 

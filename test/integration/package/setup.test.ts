@@ -1,10 +1,12 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import { installProgram } from "#test/harness/programs/built-programs";
 import { createTempDirectory, ROOT } from "#test/harness/programs/ic-daemon";
 import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
+
+const SCRIPTS: Record<string, string> = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).scripts;
 
 function makeCheckout(): string {
   const directory = createTempDirectory();
@@ -13,7 +15,7 @@ function makeCheckout(): string {
   return directory;
 }
 
-test.each(["check", "build", "package:bin", "docs", "bench", "generate"])(
+test.each(["check", "build", "package:release", "docs", "bench", "generate"])(
   "npm run %s in a fresh checkout installs nothing and prints a hint",
   (script) => {
     const cwd = makeCheckout();
@@ -47,6 +49,21 @@ function runInCheckout(command: string, PATH: string) {
   writeFileSync(join(cwd, "node_modules/.package-lock.json"), "{}");
   return spawnSync("/bin/sh", ["-c", command], { cwd, env: { PATH }, encoding: "utf8" });
 }
+
+test.each([
+  { format: "deb", missing: "debhelper", program: "dh", installed: ["git"] },
+  { format: "bin", missing: "gzip", program: "gzip", installed: ["git", "tar"] },
+  { format: "bin", missing: "git", program: "git", installed: ["gzip", "tar"] },
+])(
+  "a package build without $missing prints one line that names it",
+  ({ format, missing, program, installed }) => {
+    const PATH = createPath("bash", "dirname", "mkdir", ...installed);
+    expect(runInCheckout(`mkdir .git && ${SCRIPTS[`package:${format}`]}`, PATH)).toMatchObject({
+      status: 1,
+      stderr: `package:${format}: ${program} not found: install the system package ${missing}\n`,
+    });
+  },
+);
 
 test("the demo requires only Open vSwitch and OVN programs", () => {
   const { stderr } = runInCheckout("scripts/setup.sh --check --demo", createPath("bash", "dirname"));
