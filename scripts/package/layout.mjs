@@ -26,6 +26,9 @@ const { version, bin, man } = JSON.parse(readFileSync(join(root, "package.json")
 
 export { version };
 
+/** The programs of the executable. The name ovn-ic-tools exists only for npx. */
+const PROGRAMS = Object.keys(bin).filter((name) => name !== "ovn-ic-tools");
+
 /** Returns the commit time in seconds. A source archive has no history, but `git archive` gives that time to each file. */
 function readCommitTime() {
   if (!existsSync(join(root, ".git"))) return Math.floor(statSync(join(root, "package.json")).mtimeMs / 1000);
@@ -66,7 +69,7 @@ export function layOut(prefix) {
   // Installs a file under the first program name. Each of the other program names becomes a symbolic link to
   // that file.
   const copyForEach = (put, nameOf) => {
-    const [first, ...others] = Object.keys(bin).sort().map(nameOf);
+    const [first, ...others] = PROGRAMS.toSorted().map(nameOf);
     put(place(first));
     for (const name of others) symlinkSync(basename(first), place(name));
   };

@@ -7,7 +7,7 @@ import type { IncomingMessage } from "node:http";
 import { request } from "node:http";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -26,6 +26,7 @@ const repository = join(import.meta.dirname, "../../..");
 const manifest: { version: string; bin: Record<string, string>; dependencies: object } = JSON.parse(
   readFileSync(join(repository, "package.json"), "utf8"),
 );
+const PROGRAMS = Object.keys(manifest.bin).filter((name) => name !== "ovn-ic-tools");
 
 let directory = "";
 let checkout = "";
@@ -45,9 +46,14 @@ function pack(path: string): Promise<PackedTarball> {
   return before;
 }
 
-async function install(cwd: string, ...args: string[]): Promise<void> {
+/** Starts a local registry, and returns the options that make npm use it. */
+async function createRegistryOptions(): Promise<string[]> {
   const source = [`--registry=${await startNpmRegistry()}`, `--cache=${join(directory, "cache")}`];
-  await run("npm", ["install", "--no-audit", "--noproxy=127.0.0.1", ...source, ...args], { cwd });
+  return ["--no-audit", "--noproxy=127.0.0.1", ...source];
+}
+
+async function install(cwd: string, ...args: string[]): Promise<void> {
+  await run("npm", ["install", ...(await createRegistryOptions()), ...args], { cwd });
 }
 
 /** Creates an empty project and installs the tarball of ovn-ic-tools in it. Returns the project's directory. */
@@ -135,20 +141,20 @@ describe("ovn-ic-tools", () => {
       const prefix = join(directory, "prefix");
       await install(directory, "--global", "--prefix", prefix, tarball);
 
-      for (const program of Object.keys(manifest.bin)) {
+      for (const program of PROGRAMS) {
         const { stdout } = await run(join(prefix, "bin", program), ["--version"], { cwd: directory });
         expect(stdout).toContain(`${program} `);
         expect(stdout).toContain(manifest.version);
       }
       // man(1) looks in PREFIX/share/man if PREFIX/bin is on PATH.
-      for (const program of Object.keys(manifest.bin)) {
+      for (const program of PROGRAMS) {
         const page = readFileSync(join(prefix, "share/man/man8", `${program}.8`), "utf8");
         expect(page).toContain(`.Dt ${program.toUpperCase()} 8`);
       }
       expect(files).toContain("dist/THIRD-PARTY-LICENSES.txt");
       const code = files.filter((path) => /^dist\/.*\.mjs$/.test(path));
       // ovn-icctl has no bundle of its own. It uses the ovn-ic bundle.
-      const bundles = Object.keys(manifest.bin).filter((program) => program !== "ovn-icctl");
+      const bundles = PROGRAMS.filter((program) => program !== "ovn-icctl");
       for (const program of bundles) expect(code).toContain(`dist/${program}/main.mjs`);
       expect(files).toEqual(expect.arrayContaining(code.map((path) => `${path}.map`)));
       expect(files).toContain("LICENSE");
@@ -162,6 +168,16 @@ describe("ovn-ic-tools", () => {
       expect(files.filter((path) => sources.test(path))).toEqual([]);
       const explained = await run(join(prefix, "bin/ovn-ic"), ["doctor", "--explain", "IC0101"]);
       expect(explained.stdout).toMatch(/^IC0101 gateway-missing\n/);
+    },
+    PACK_TIMEOUT_MS,
+  );
+
+  test(
+    "npx with the tarball runs ovn-icctl",
+    async () => {
+      const tarball = `./${basename((await pack(".")).tarball)}`;
+      const args = [...(await createRegistryOptions()), "--yes", tarball, "--version"];
+      expect((await run("npx", args, { cwd: directory })).stdout).toMatch(/^ovn-icctl /);
     },
     PACK_TIMEOUT_MS,
   );
