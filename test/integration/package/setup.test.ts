@@ -65,6 +65,20 @@ test.each([
   },
 );
 
+test.each(["demo", "test", "setup", "package:bin", "package:deb"])(
+  "npm run %s on a system other than Linux stops before it needs bash",
+  (script) => {
+    const preload = join(createTempDirectory(), "platform.cjs");
+    writeFileSync(preload, 'Object.defineProperty(process, "platform", { value: "darwin" });');
+    const { status, stderr } = runInCheckout(
+      `NODE_OPTIONS=--require=${preload} ${SCRIPTS[script]}`,
+      createPath(),
+    );
+    expect(status).toBe(1);
+    expect(stderr).toMatch(/^ovn-ic-tools: cannot run on darwin: .*Linux\nhint: .*\.devcontainer.*\n$/);
+  },
+);
+
 test("the demo requires only Open vSwitch and OVN programs", () => {
   const { stderr } = runInCheckout("scripts/setup.sh --check --demo", createPath("bash", "dirname"));
   expect(stderr).toMatch(/^setup: not installed:( ov[ns]\S+)+\n/);
