@@ -25,6 +25,9 @@ const INPUTS = [
   "packages/*/*.md",
 ];
 
+/** With xz, unpacking the Debian package would take longer than most tests. lintian rejects an uncompressed one. */
+export const FAST_COMPRESSION = { DPKG_DEB_COMPRESSOR_TYPE: "gzip", DPKG_DEB_COMPRESSOR_LEVEL: "1" };
+
 async function arePackagesUpToDate(): Promise<boolean> {
   if (![EXECUTABLE, TARBALL, DEBIAN_PACKAGE].every((file) => existsSync(file))) return false;
   const script = `find ${INPUTS.join(" ")} -newer "$1" -o -newer "$2"`;
@@ -34,9 +37,7 @@ async function arePackagesUpToDate(): Promise<boolean> {
 
 /** Builds the tarball and the Debian package from the executable in `checkout`. */
 export async function buildPackages(checkout: string, variables: NodeJS.ProcessEnv = {}): Promise<void> {
-  // With xz, unpacking the Debian package would take longer than most tests. lintian rejects an uncompressed one.
-  const compression = { DPKG_DEB_COMPRESSOR_TYPE: "gzip", DPKG_DEB_COMPRESSOR_LEVEL: "1" };
-  const env = { ...process.env, ...compression, ...variables };
+  const env = { ...process.env, ...FAST_COMPRESSION, ...variables };
   for (const script of ["bin.mjs", "deb.mjs"])
     await execute(process.execPath, [join(checkout, "scripts/package", script)], { env });
 }

@@ -1,14 +1,5 @@
-/** Builds contrib/Containerfile with buildah, and runs the image with crun. Requires root. */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+/** Builds an image with buildah, and runs it with crun. Requires root. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
@@ -71,20 +62,22 @@ async function runBuildStep(...command: readonly string[]): Promise<string> {
   return stdout.trim();
 }
 
+/** A shell script that creates a minimal system of the Debian release `$1` in `$2` from the mirror `$3`. */
+const CREATE_DEBIAN_ROOT = `
+  [ ! -e "$2" ] || exit 0
+  rm -rf --one-file-system "$2.new"
+  debootstrap --variant=minbase "$1" "$2.new" "$3"
+  chroot "$2.new" apt-get distclean
+  # Keep the host's settings for access to the mirror.
+  apt-config dump Acquire::http Acquire::Check-Date Acquire::Check-Valid-Until >"$2.new/etc/apt/apt.conf.d/host"
+  mv "$2.new" "$2"`;
+
 /** Returns the directory of a minimal Debian system, and creates it if necessary. */
 async function ensureDebianRoot(suite: string): Promise<string> {
   const root = join(ROOT, ".cache", `minimal-${suite}`);
-  if (existsSync(root)) return root;
-  const incomplete = `${root}.new`;
-  await runBuildStep("rm", "-rf", "--one-file-system", incomplete);
   const mirror = await runBuildStep(join(ROOT, "scripts/apt/find-debian-mirror.sh"));
-  await runBuildStep("debootstrap", "--variant=minbase", suite, incomplete, mirror);
-  await runBuildStep("chroot", incomplete, "apt-get", "distclean");
-  // Keep the host's settings for access to the mirror.
-  const settings = ["http", "Check-Date", "Check-Valid-Until"].map((name) => `Acquire::${name}`);
-  const aptConfig = await runBuildStep("apt-config", "dump", ...settings);
-  writeFileSync(join(incomplete, "etc/apt/apt.conf.d/host"), `${aptConfig}\n`);
-  renameSync(incomplete, root);
+  // Test files run in parallel.
+  await runBuildStep("flock", `${root}.lock`, "sh", "-ec", CREATE_DEBIAN_ROOT, "sh", suite, root, mirror);
   return root;
 }
 
@@ -93,21 +86,25 @@ export class ContainerImage {
   readonly #directory = mkdtempSync(join(tmpdir(), "image-"));
   #built: { readonly root: string; readonly config: ImageConfig } | undefined;
 
-  /** Builds the image from only a release tarball, as the publishing workflow does. */
-  async build(tarball: string): Promise<void> {
+  /** Builds contrib/Containerfile from only a release tarball, as the publishing workflow does. */
+  async buildFromTarball(tarball: string): Promise<void> {
     const context = join(this.#directory, "context");
     mkdirSync(context);
     await runBuildStep("tar", "-xf", tarball, "--strip-components=1", "-C", context);
+    await this.build(join(context, "share/doc/ovn-ic-tools/contrib/Containerfile"), context);
+  }
+
+  /** Builds a Containerfile that is based on Debian's slim image. */
+  async build(file: string, context: string): Promise<void> {
     // buildah requires that netavark exists, but does not run it for a build on the host's network.
     symlinkSync("/bin/false", join(this.#directory, "netavark"));
     const policy = join(this.#directory, "policy.json");
     writeFileSync(policy, JSON.stringify({ default: [{ type: "insecureAcceptAnything" }] }));
     const policyOption = `--signature-policy=${policy}`;
-    await this.#createBaseImage(policyOption);
+    await this.#createBaseImage(file, policyOption);
     const options = ["--pull=never", "--isolation=chroot", policyOption, `--tag=${IMAGE_NAME}`];
     // By default, buildah raises these limits, which fails if the tests themselves run in a container.
     const limits = ["--ulimit=nofile=1024:1024", "--ulimit=nproc=4096:4096"];
-    const file = join(context, "share/doc/ovn-ic-tools/contrib/Containerfile");
     await this.#buildah("build", ...options, ...limits, `--file=${file}`, context);
     const container = await this.#buildah("from", "--pull=never", policyOption, IMAGE_NAME);
     const { OCIv1 } = JSON.parse(await this.#buildah("inspect", "--type=image", IMAGE_NAME));
@@ -147,9 +144,8 @@ export class ContainerImage {
   }
 
   /** Creates a stand-in for the base image, so that the tests need no image registry. */
-  async #createBaseImage(policyOption: string): Promise<void> {
-    const [, name, suite] =
-      /^FROM (\S+\/debian:(\w+)-slim)$/m.exec(readFileSync(CONTAINERFILE, "utf8")) ?? [];
+  async #createBaseImage(file: string, policyOption: string): Promise<void> {
+    const [, name, suite] = /^FROM (\S+\/debian:(\w+)-slim)$/m.exec(readFileSync(file, "utf8")) ?? [];
     if (name === undefined || suite === undefined)
       throw new Error("the base image is not Debian's slim image");
     const container = await this.#buildah("from", policyOption, "scratch");

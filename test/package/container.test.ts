@@ -34,7 +34,7 @@ interface Databases {
 }
 
 const image = new ContainerImage();
-beforeAll(() => image.build(TARBALL), 2 * INSTALL_TIMEOUT_MS);
+beforeAll(() => image.buildFromTarball(TARBALL), 2 * INSTALL_TIMEOUT_MS);
 afterAll(() => image.remove(), INSTALL_TIMEOUT_MS);
 
 /** Starts the IC databases and those of zone az1. */

@@ -8,16 +8,21 @@ export const PACK_TIMEOUT_MS = 300_000;
 
 const EXCLUDED_NAMES = new Set(["node_modules", "dist", ".git", ".cache", "api"]);
 
-/**
- * Copies the repository for packaging and release tests. The installed Node.js packages are linked instead of
- * copied.
- */
-export function copyCheckout(directory: string): void {
+/** Copies the repository without its history, its installed packages and its build output. */
+export function copySources(directory: string): void {
   cpSync(ROOT, directory, {
     recursive: true,
     preserveTimestamps: true,
     filter: (path) => !EXCLUDED_NAMES.has(basename(path)),
   });
+}
+
+/**
+ * Copies the repository for packaging and release tests. The installed Node.js packages are linked instead of
+ * copied.
+ */
+export function copyCheckout(directory: string): void {
+  copySources(directory);
   mkdirSync(join(directory, "node_modules"));
   for (const name of readdirSync(join(ROOT, "node_modules")).filter(
     (entry) => entry !== ".package-lock.json",
