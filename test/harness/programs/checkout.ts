@@ -45,9 +45,9 @@ export interface PackedTarball {
 export async function packPackage(source: string, destination: string): Promise<PackedTarball> {
   const words = ["pack", "--json", "--pack-destination", destination];
   const { stdout } = await promisify(execFile)("npm", words, { cwd: source });
-  // The output of the prepack script precedes npm's JSON.
-  const [packed]: { filename: string; files: { path: string }[] }[] = JSON.parse(
-    stdout.slice(stdout.search(/^\[$/m)),
+  // The output of the prepack script precedes npm's JSON. npm 12 prints an object, and older versions an array.
+  const [packed] = Object.values<{ filename: string; files: { path: string }[] }>(
+    JSON.parse(stdout.slice(stdout.search(/^[[{]$/m))),
   );
   if (packed === undefined) throw new Error(`npm pack printed no package: ${stdout}`);
   const { filename, files } = packed;

@@ -146,9 +146,11 @@ describe("ovn-ic-tools", () => {
         expect(stdout).toContain(`${program} `);
         expect(stdout).toContain(manifest.version);
       }
-      // man(1) looks in PREFIX/share/man if PREFIX/bin is on PATH.
+      // man(1) looks in PREFIX/share/man if PREFIX/bin is on PATH. npm 12 no longer links the pages there.
+      const npmVersion = Number.parseInt((await run("npm", ["--version"])).stdout, 10);
+      const pages = join(prefix, npmVersion < 12 ? "share/man/man8" : "lib/node_modules/ovn-ic-tools/man");
       for (const program of PROGRAMS) {
-        const page = readFileSync(join(prefix, "share/man/man8", `${program}.8`), "utf8");
+        const page = readFileSync(join(pages, `${program}.8`), "utf8");
         expect(page).toContain(`.Dt ${program.toUpperCase()} 8`);
       }
       expect(files).toContain("dist/THIRD-PARTY-LICENSES.txt");
