@@ -47,6 +47,7 @@ execFileSync("find", [stage, "-exec", "touch", "--no-dereference", `--date=@${ep
 // debhelper requires root unless its caller passes on the field Rules-Requires-Root, as dpkg-buildpackage does.
 const env = { ...process.env, DEB_RULES_REQUIRES_ROOT: "no", SOURCE_DATE_EPOCH: String(epoch) };
 mkdirSync(packages, { recursive: true });
+console.log("Compressing the Debian package, which can take a few minutes");
 execFileSync("debian/rules", ["binary"], { cwd: stage, env, stdio: ["ignore", "ignore", "inherit"] });
 rmSync(stage, { recursive: true });
 await writeChecksums(packages);
