@@ -26,7 +26,8 @@ export function isMonitorUrl(source: string): boolean {
 /** Adds `--from`, and the token file of a monitor, to all later suggestions that accept them. */
 export function setSuggestedSources(from: readonly string[], tokenFile?: string): void {
   sources = from;
-  tokenPath = tokenFile;
+  // `monitor` has a token file too, which its suggestions must not name.
+  tokenPath = from.some(isMonitorUrl) ? tokenFile : undefined;
 }
 
 /** Adds a config file to all later suggestions. Do not cache a suggestion in a module-level constant. */
@@ -39,21 +40,17 @@ export function setSuggestedConfig(path: string | null): void {
  * @example suggestArgv("az", "drain", "az1"); // ["ovn-icctl", "az", "drain", "az1"]
  */
 export function suggestArgv(...words: readonly string[]): string[] {
-  return [
-    "ovn-icctl",
-    ...words,
-    ...listSourceOptions(words),
-    ...(configPath === null ? [] : ["--config", configPath]),
-  ];
+  const sourceOptions = sources.map((source) => `--from=${source}`);
+  if (tokenPath !== undefined) sourceOptions.push(`--http-token-file=${tokenPath}`);
+  const configOptions = configPath === null ? [] : ["--config", configPath];
+  return ["ovn-icctl", ...words, ...(acceptsSources(words) ? sourceOptions : []), ...configOptions];
 }
 
-function listSourceOptions(words: readonly string[]): string[] {
-  const from = sources.map((source) => `--from=${source}`);
+function acceptsSources(words: readonly string[]): boolean {
   if (!sources.some(isMonitorUrl))
-    return READS_FILES.test(words.join(" ")) && !words.some((word) => EXCLUDES_FILES.test(word)) ? from : [];
+    return READS_FILES.test(words.join(" ")) && !words.some((word) => EXCLUDES_FILES.test(word));
   const [name = "", ...options] = words;
-  if (!["status", "doctor"].includes(name) || !options.every((word) => MONITOR_OPTIONS.test(word))) return [];
-  return tokenPath === undefined ? from : [...from, `--http-token-file=${tokenPath}`];
+  return ["status", "doctor"].includes(name) && options.every((word) => MONITOR_OPTIONS.test(word));
 }
 
 /** Like `suggestArgv`, but quoted for a shell. */
