@@ -14,7 +14,7 @@ import { listStateFaults } from "#analysis/monitoring/state-faults";
 import { WorkloadPause } from "#analysis/monitoring/workload-pause";
 import { omitOtherTenants } from "#analysis/status/attribution";
 import { computeStatus, getShownState } from "#analysis/status/status";
-import { buildStatusResults } from "#commands/icctl/shared/results";
+import { buildDoctorResults, buildStatusResults } from "#commands/icctl/shared/results";
 import { runSteps } from "#core/util/steps";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -151,11 +151,11 @@ test.each(CASES)(
     const { report } = new Follower(deployment).advance(TIMEOUT_MS);
     const served = buildMonitorDiagnosis(report);
     expect(summarizeResults(served)).toEqual(summarizeResults(diagnoseDirectly(deployment)));
-    const { status } = buildStatusResults(served, []);
+    const { status, doctor } = buildDoctorResults(served, [], true);
     expect(status.zones.map(getShownState)).toEqual(listZoneStates(report).map(getShownState));
     // The commands reject a response that violates a schema.
     expectJsonDefinition("status.json", { version: 1, command: "status", ...status });
-    expectJsonDefinition("doctor.json", { version: 1, command: "doctor", ...served.diagnosis });
+    expectJsonDefinition("doctor.json", { version: 1, command: "doctor", ...doctor });
   },
 );
 
