@@ -5,7 +5,7 @@ import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { findMatchingRows } from "../state/row-lookups.ts";
 
-/** With fewer attached routers, the routers are no evidence of how the zone's other rows are used. */
+/** A smaller number of attached routers does not predict how the zone's other rows are used. */
 const MIN_ATTACHED_ROUTERS = 32;
 
 /**
