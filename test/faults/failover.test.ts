@@ -38,6 +38,8 @@ class FailoverInstance {
   process: DaemonInstance;
   /** The number of transactions sent. */
   sent = 0;
+  /** The request of the last transaction, for the message of a failure. */
+  lastSent = "";
 
   constructor(serverAddress: string, zoneProxies: ZoneProxies, command?: readonly string[]) {
     this.serverAddress = serverAddress;
@@ -45,7 +47,9 @@ class FailoverInstance {
     this.#command = command;
     this.process = new DaemonInstance(zoneProxies.remotes, deployment.sandbox.dir, { command });
     zoneProxies.onMessage((_, { from, text }) => {
-      if (from === "client" && text.includes('"transact"')) this.sent++;
+      if (from !== "client" || !text.includes('"transact"')) return;
+      this.sent++;
+      this.lastSent = text;
     });
   }
 
@@ -130,7 +134,7 @@ let standbyWrites: string[] = [];
 
 /** Asserts that the previously active instance has sent no further transactions. */
 function expectNoWritesSince(before: number): void {
-  if (!IS_UPSTREAM) expect(active.sent).toBe(before);
+  if (!IS_UPSTREAM) expect(active.sent, active.lastSent).toBe(before);
   else if (active.sent > before) standbyWrites.push(`wrote while not active: ${active.sent - before} times`);
 }
 
