@@ -80,7 +80,9 @@ test("doctor reports a BGP route that another zone redistributes into BGP", asyn
   await change(...learnFromBgp(1), `az2 set Logical_Router lr2 ${options}`);
   expect(await lab.query("az2.sb --bare --columns=ip_prefix list Advertised_Route")).toContain(PREFIX);
   expect(await diagnose()).toEqual([
-    expect.stringContaining(`warning IC0641 router lr2 redistributes route ${PREFIX}, which zone az1 has `),
+    expect.stringContaining(
+      `warning IC0641 router lr2 redistributes route ${PREFIX}, which zone az1 learned `,
+    ),
   ]);
 });
 
