@@ -7,10 +7,7 @@
 
 export interface Address {
   readonly family: 4 | 6;
-  /**
-   * The address as unsigned 32-bit words, with the most significant word first. Frequent callers avoid `map`, whose
-   * result changes its representation once V8 optimizes the caller, so that V8 compiles all readers again.
-   */
+  /** The address as unsigned 32-bit words, with the most significant word first. */
   readonly words: readonly number[];
 }
 
@@ -161,11 +158,10 @@ export function isSameNetwork(a: Address, b: Address, length: number): boolean {
 
 /** Returns the prefix with its host bits cleared. */
 export function clearHostBits(prefix: Prefix): Prefix {
-  const words = [...prefix.words];
-  for (let i = 0; i < words.length; i++) {
+  const words = prefix.words.map((word, i) => {
     const bits = Math.min(Math.max(prefix.length - 32 * i, 0), 32);
-    words[i] = bits === 0 ? 0 : ((words[i] ?? 0) & (0xffffffff << (32 - bits))) >>> 0;
-  }
+    return bits === 0 ? 0 : (word & (0xffffffff << (32 - bits))) >>> 0;
+  });
   return { family: prefix.family, words, length: prefix.length };
 }
 

@@ -9,9 +9,8 @@ export function encodeAddress({ words }: Address): bigint {
 }
 
 export function decodeAddress(family: 4 | 6, value: bigint): Address {
-  const getWord = (shift: bigint) => Number(BigInt.asUintN(32, value >> shift));
-  const words = family === 4 ? [getWord(0n)] : [getWord(96n), getWord(64n), getWord(32n), getWord(0n)];
-  return { family, words };
+  const shifts = family === 4 ? [0n] : [96n, 64n, 32n, 0n];
+  return { family, words: shifts.map((shift) => Number(BigInt.asUintN(32, value >> shift))) };
 }
 
 /** Returns the addresses of a prefix, whose host bits are ignored. */
