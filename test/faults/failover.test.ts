@@ -201,6 +201,9 @@ it.each(PROBE_INTERVALS_MS)(
   async (probe) => {
     const durations: number[] = [];
     for (let round = 0; round < scaleRounds(1, 20); round++) {
+      // The lease cannot stop a transaction that has already passed its check, so none may be in progress.
+      await expect.poll(() => cms.isBusy).toBe(false);
+      await deployment.waitForIdle("az1");
       active.process.signal("SIGSTOP");
       await probeActiveInstance(probe);
       durations.push(await measureTimeToServe());

@@ -34,6 +34,10 @@ class DatabaseWriter<S extends OvsSchema> {
     this.#client.start();
   }
 
+  get isBusy(): boolean {
+    return this.#busy;
+  }
+
   /** Commits transactions until the database matches the desired state. */
   async reconcile(): Promise<void> {
     this.#dirty = true;
@@ -64,7 +68,7 @@ class DatabaseWriter<S extends OvsSchema> {
 }
 
 export class FakeCms {
-  readonly #writers: readonly { reconcile(): Promise<void>; close(): Promise<void> }[];
+  readonly #writers: readonly Pick<DatabaseWriter<OvsSchema>, "isBusy" | "reconcile" | "close">[];
 
   /** @param remotes a function that returns the remote for `ic.nb`, `ZONE.nb` or `ZONE.sb` */
   constructor(model: DesiredState, remotes: (database: FaultDatabaseId) => string) {
@@ -90,6 +94,11 @@ export class FakeCms {
         reconcileGateways(zone, transaction, replica),
       ),
     ];
+  }
+
+  /** Whether a transaction is in flight. */
+  get isBusy(): boolean {
+    return this.#writers.some((writer) => writer.isBusy);
   }
 
   reconcile(): void {

@@ -9,7 +9,7 @@ import { DatabaseClients } from "../databases/database-clients.ts";
 import { getSandboxRemotes, getZoneRemotes, toDatabaseName } from "../databases/names.ts";
 import { diffRows, normalizeContents } from "../databases/normalize.ts";
 import type { JsonRow } from "../databases/transact.ts";
-import { pauseBetweenPolls } from "../wait.ts";
+import { expectEventually, pauseBetweenPolls } from "../wait.ts";
 import { SCHEMA_DIRECTORY } from "./controller-under-test.ts";
 import type { Northd } from "./northd.ts";
 import { startNorthd } from "./northd.ts";
@@ -150,6 +150,16 @@ export class FaultDeployment {
       throw new Error(`not converged after ${timeoutMs} ms:\n${this.#lastMissing.slice(0, 20).join("\n")}`);
     } finally {
       await Promise.all(observers.map((observer) => observer.close()));
+    }
+  }
+
+  /** Waits until a full reconciliation of one zone would write nothing. */
+  async waitForIdle(zone: FaultZoneName): Promise<void> {
+    const observer = this.#startObserver(zone);
+    try {
+      await expectEventually(() => this.#listPendingWrites([observer]), []);
+    } finally {
+      await observer.close();
     }
   }
 

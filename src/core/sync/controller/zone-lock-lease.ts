@@ -6,6 +6,9 @@
  * The server revokes a lock only after the connection has been idle for two probe intervals. Each interval is
  * at least one second (ovn-sb(5), Connection:inactivity_probe). Therefore, if the server answers an echo
  * request, the lock is valid for one second from the time the request was sent.
+ *
+ * The check and the write are not atomic. A process that is suspended between them still sends that
+ * transaction when it continues. The active controller then reconciles the result like any other change.
  */
 import type { Lock, Session } from "ovsdb-client-ts";
 
