@@ -10,8 +10,7 @@ import { nameZone } from "#deployment/state/deployment-state";
 import type { PeerContact } from "../doctor/index.ts";
 import { isUndoFix } from "../fixes/undo.ts";
 import type { DeploymentStatus, Health } from "./status.ts";
-import { HEALTH_STATES, listUnavailableIc } from "./status.ts";
-import { listTenantFaults } from "./verdict.ts";
+import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "./status.ts";
 
 /** An action that the operator should take. */
 export interface NextStep {

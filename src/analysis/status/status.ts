@@ -164,11 +164,16 @@ export interface StatusReport extends DeploymentStatus {
   readonly state: HealthState | "affected";
 }
 
+/** @internal Lists the transit datapaths, tenants by tag and detached routers that have a fault of their own, worst first. */
+export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus): TenantStatus[] {
+  const own = [...transits, ...detachedRouters].filter(({ cause }) => cause === "tenant");
+  return HEALTH_STATES.flatMap((state) => own.filter((fault) => fault.state === state));
+}
+
 /** @internal Returns the worst state of the zones, the tenants' own faults and the IC databases. */
-export function getWorstState({ ic, zones, transits, detachedRouters }: DeploymentStatus): HealthState {
-  const tenants = [...transits, ...detachedRouters].filter(({ cause }) => cause === "tenant");
-  const states = [ic, ...zones, ...tenants].map(({ state }) => state);
-  if (zones.length === 0) states.push("unknown");
+export function getWorstState(status: DeploymentStatus): HealthState {
+  const states = [status.ic, ...status.zones, ...listTenantFaults(status)].map(({ state }) => state);
+  if (status.zones.length === 0) states.push("unknown");
   return HEALTH_STATES.find((candidate) => states.includes(candidate)) ?? "unknown";
 }
 

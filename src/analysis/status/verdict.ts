@@ -7,7 +7,7 @@ import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import type { Degradation } from "../doctor/index.ts";
 import type { DeploymentStatus, Health, HealthState, TenantStatus, ZoneStatus } from "./status.ts";
-import { getWorstState, HEALTH_STATES, listUnavailableIc } from "./status.ts";
+import { getWorstState, HEALTH_STATES, listTenantFaults, listUnavailableIc } from "./status.ts";
 
 /** The overall health of a deployment. */
 export interface DeploymentVerdict {
@@ -88,12 +88,6 @@ const FAULT_TOPICS = ["failed", "lost", "unknown", "degraded", "paths", "affecte
 const TOPICS = [...FAULT_TOPICS, "healthy", "silent", "peer", "drained", "unattached"] as const;
 /** The tables below the verdict have the remaining states. */
 const MAX_CLAUSES_WITH_FAULT = 2;
-
-/** Lists the transit datapaths, tenants by tag and detached routers that have a fault of their own, worst first. */
-export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus): TenantStatus[] {
-  const own = [...transits, ...detachedRouters].filter(({ cause }) => cause === "tenant");
-  return HEALTH_STATES.flatMap((state) => own.filter((fault) => fault.state === state));
-}
 
 /**
  * Returns the worst state, and one clause for each state. With a fault, the text has only the two most severe clauses,

@@ -17,8 +17,14 @@ import type { PathGroup } from "../paths/paths.ts";
 import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
 import { listNextSteps } from "../status/next-steps.ts";
 import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
-import { deriveStatus, getShownState, HEALTH_STATES, selectShownStatus } from "../status/status.ts";
-import { listTenantFaults, summarizeStatus } from "../status/verdict.ts";
+import {
+  deriveStatus,
+  getShownState,
+  HEALTH_STATES,
+  listTenantFaults,
+  selectShownStatus,
+} from "../status/status.ts";
+import { summarizeStatus } from "../status/verdict.ts";
 import { listCauses, listViolatedAssertions } from "./causes.ts";
 import { buildDestinations } from "./destinations.ts";
 import { FindingIndex } from "./finding-index.ts";

@@ -6,8 +6,8 @@ import { describeCause } from "../paths/descriptions.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
 import type { DeploymentStatus, Health } from "../status/status.ts";
-import { HEALTH_STATES, listUnavailableIc } from "../status/status.ts";
-import { listTenantFaults, listVerdictSubjects } from "../status/verdict.ts";
+import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "../status/status.ts";
+import { listVerdictSubjects } from "../status/verdict.ts";
 import type { TopologyCause, ViolatedAssertion } from "./model.ts";
 
 const isViolation = ({ code }: DoctorFinding) => getAssertionKind(getCheck(code)) !== undefined;

@@ -77,9 +77,7 @@ export function buildStatusResults(diagnosed: MutedDiagnosis, names: readonly st
     findings: {
       severities: [...new Set(findings.map(({ severity }) => severity))],
       isIncomplete: report.skipped.some(({ failed }) => failed),
-      readErrors: listUnreadableMessages(
-        selectZoneDumps(deployment.dumps, names.length > 0 ? names : undefined),
-      ),
+      readErrors: listUnreadableMessages(selectZoneDumps(deployment.dumps, names)),
       muted: mutes.reduce((sum, mute) => sum + mute.findings, 0),
       otherWarnings: otherWarnings.length,
       otherZonesAtFault: [...zonesAtFault].filter((zone) => names.length > 0 && !names.includes(zone)),

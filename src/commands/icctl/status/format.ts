@@ -6,8 +6,8 @@ import type {
   TenantStatus,
   ZoneStatus,
 } from "#analysis/status/status";
-import { HEALTH_STATES, listUnavailableIc } from "#analysis/status/status";
-import { listTenantFaults, summarizeFaults, summarizeStatus } from "#analysis/status/verdict";
+import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "#analysis/status/status";
+import { summarizeFaults, summarizeStatus } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import type { LineLimit } from "#commands/shared/format/shorten";

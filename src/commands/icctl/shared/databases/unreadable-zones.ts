@@ -33,15 +33,10 @@ export function listUnreadableZoneDatabases({ zones }: ReportedDumps): ReadFailu
   );
 }
 
-/** Omits the zones that `--zone` does not select. The local zone is kept, because its name may be unknown. */
-export function selectZoneDumps(
-  dumps: DeploymentDumps,
-  names: readonly string[] | undefined,
-): DeploymentDumps {
-  return {
-    ...dumps,
-    zones: dumps.zones.filter(({ name }) => name === null || (names?.includes(name) ?? true)),
-  };
+/** Keeps the zones in `names`, or all if it is empty. The local zone is always kept, because its name may be unknown. */
+export function selectZoneDumps(dumps: DeploymentDumps, names: readonly string[] = []): DeploymentDumps {
+  if (names.length === 0) return dumps;
+  return { ...dumps, zones: dumps.zones.filter(({ name }) => name === null || names.includes(name)) };
 }
 
 /** Returns one message for each distinct error. */
