@@ -10,12 +10,8 @@ table='{"columns": {"n": {"type": "integer"}}, "isRoot": true}'
 echo "{\"name\": \"T\", \"version\": \"1.0.0\", \"tables\": {\"A\": $table}}" >"$work/old.ovsschema"
 echo "{\"name\": \"T\", \"version\": \"2.0.0\", \"tables\": {\"A\": $table, \"B\": $table}}" >"$work/new.ovsschema"
 
-ovsdb-tool create-cluster "$work/member.db" "$work/old.ovsschema" "unix:$work/raft.sock"
-ovsdb-server "$work/member.db" --remote="punix:$work/member.sock" --unixctl="$work/member.ctl" -vconsole:off &
-pids+=($!)
+serve_cluster member "$work/old.ovsschema"
 server=unix:$work/member.sock
-await test -S "$work/member.sock"
-ovsdb-client -vconsole:off wait "$server" T connected
 ovsdb-client transact "$server" '["T", {"op": "insert", "table": "A", "row": {"n": 7}}]' >/dev/null
 ovsdb-client -vconsole:off convert "$server" "$work/new.ovsschema"
 

@@ -4,6 +4,7 @@
 #   fetch NAME...   unpacks packages `NAME=VERSION`, and what their programs need; sets PATH and LD_LIBRARY_PATH
 #   fetch_trixie    unpacks OVN and Open vSwitch of Debian 13 instead, with their libraries; sets PATH
 #   serve DB SCHEMA starts an ovsdb-server on DB.sock; stopped when the script ends
+#   serve_cluster DB SCHEMA  does the same for a cluster with one member
 #   start_zone      starts NB, SB and ovn-northd; sets OVN_NB_DB and OVN_SB_DB
 #   start_chassis NAME  starts Open vSwitch with dummy devices, and an ovn-controller in that zone
 #   expect TEXT     fails unless standard input is TEXT
@@ -66,12 +67,22 @@ await() {
   exit 1
 }
 
-serve() {
-  ovsdb-tool create "$work/$1.db" "$2"
+start_server() {
   ovsdb-server "$work/$1.db" --remote="punix:$work/$1.sock" --unixctl="$work/$1.ctl" \
     --log-file="$work/$1.log" -vconsole:off >/dev/null 2>&1 &
   pids+=($!)
   await test -S "$work/$1.sock"
+}
+
+serve() {
+  ovsdb-tool create "$work/$1.db" "$2"
+  start_server "$1"
+}
+
+serve_cluster() {
+  ovsdb-tool create-cluster "$work/$1.db" "$2" "unix:$work/$1.raft"
+  start_server "$1"
+  ovsdb-client -vconsole:off wait "unix:$work/$1.sock" "$(ovsdb-tool schema-name "$2")" connected
 }
 
 start_zone() {

@@ -25,12 +25,7 @@ relay() {
 version() { ovsdb-client get-schema-version "unix:$work/$1.sock" T; }
 
 serve alone "$work/old.ovsschema"
-ovsdb-tool create-cluster "$work/member.db" "$work/old.ovsschema" "unix:$work/raft.sock"
-ovsdb-server "$work/member.db" --remote="punix:$work/member.sock" --unixctl="$work/member.ctl" \
-  --log-file="$work/member.log" -vconsole:off >/dev/null 2>&1 &
-pids+=($!)
-await test -S "$work/member.sock"
-ovsdb-client -vconsole:off wait "unix:$work/member.sock" T connected
+serve_cluster member "$work/old.ovsschema"
 
 for source in alone member; do
   ovsdb-client -vconsole:off convert "unix:$work/$source.sock" "$work/new.ovsschema"
