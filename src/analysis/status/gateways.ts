@@ -66,7 +66,7 @@ export interface ListedGateway {
   /** Whether the gateway's tunnels are configured for IPsec; null if the zone's databases were not read. */
   readonly ipsec: boolean | null;
   /** Why the chassis cannot carry traffic between zones, such as "is not registered in IC-SB". */
-  readonly problem: string | null;
+  readonly unusableReason: string | null;
   readonly drain: GatewayDrainState | "none" | "unknown";
   /** The state of the gateway's `ovn-controller`; null if the probe did not find the gateway in the zone's SB. */
   readonly liveness: ComponentLiveness | null;
@@ -308,7 +308,8 @@ function listZoneGateways(
         .map(({ type, ip }) => ({ type, ip }))
         .sort((left, right) => (`${left.type} ${left.ip}` < `${right.type} ${right.ip}` ? -1 : 1)),
       ipsec: view === undefined ? null : usesIpsec(view),
-      problem: view === undefined ? (gateway ? null : NOT_REGISTERED) : describeUnusableGateway(view, name),
+      unusableReason:
+        view === undefined ? (gateway ? null : NOT_REGISTERED) : describeUnusableGateway(view, name),
       drain:
         view === undefined
           ? "unknown"

@@ -45,7 +45,7 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
   },
   Troubleshoot: {
     doctor: {
-      description: "Find configuration problems and suggest fixes",
+      description: "Check the deployment and suggest fixes",
       load: async () => (await import("../icctl/doctor/command.ts")).doctorCommand(),
     },
     reachability: {

@@ -93,7 +93,7 @@ export async function drainGateway(
     text: `an earlier drain of ${name} is incomplete, and this run does not restore the priorities`,
     hints: [{ text: "to restore them", argv: suggestArgv("gateway", "undrain", name) }],
   };
-  return { ...result, verification: { ...verification, problems: [...verification.problems, incomplete] } };
+  return { ...result, verification: { ...verification, findings: [...verification.findings, incomplete] } };
 }
 
 /**

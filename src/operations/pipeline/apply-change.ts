@@ -115,7 +115,7 @@ export function applyUndo(
   // other zones learn of it only there. It is also pending if a peer would have to confirm it.
   const isPending =
     !deployment.isAvailable("icSb") || listConnectedZones(deployment, zone ?? "").some(isAwaited);
-  const problems = [{ zone, text: `the outcome is unverified: ${outage}`, hints }];
+  const findings = [{ zone, text: `the outcome is unverified: ${outage}`, hints }];
   return executeChange<EditPlan>(
     {
       canReplan: true,
@@ -137,7 +137,7 @@ export function applyUndo(
       },
       commit: (step, confirmLock) =>
         commitStep(session, step, options.timeout ?? session.timeout, confirmLock),
-      verify: async () => ({ result: isPending ? "pending" : "unverified", impact: [], problems }),
+      verify: async () => ({ result: isPending ? "pending" : "unverified", impact: [], findings }),
     },
     options,
   );

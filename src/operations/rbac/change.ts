@@ -38,7 +38,7 @@ export type RbacSteps = Pick<RbacPlan, "steps" | "errors">;
 /** The parts in which enabling and disabling RBAC differ. */
 interface RbacChange extends Pick<RbacPlan, "nextSteps"> {
   plan(states: readonly RbacState[]): Promise<RbacSteps>;
-  /** Returns the problems that the contents of the databases do not show. */
+  /** Returns the findings that the contents of the databases do not show. */
   verify?(states: readonly RbacState[]): Promise<Problem[]>;
 }
 
@@ -54,8 +54,8 @@ export async function applyRbacChange(
   options: ChangeOptions<RbacPlan>,
 ): Promise<ChangeResult<RbacPlan>> {
   const verify = async (): Promise<Verification> => {
-    const problems = await findUnfinishedWork(change, await readRbacStates(connection));
-    return { result: problems.length === 0 ? "verified" : "failed", impact: [], problems };
+    const findings = await findUnfinishedWork(change, await readRbacStates(connection));
+    return { result: findings.length === 0 ? "verified" : "failed", impact: [], findings };
   };
   const driver: ChangeDriver<RbacPlan> = {
     canReplan: false,

@@ -46,21 +46,21 @@ export function isRestricted({ schema }: RbacState, { role }: Listener): boolean
 export type RbacVerdict = "enabled" | "disabled" | "lost" | "drifted";
 
 /** Determines the state of RBAC in a database, and lists the differences from the policy. */
-export function assessDatabase(state: RbacState): { verdict: RbacVerdict; problems: string[] } {
+export function assessDatabase(state: RbacState): { verdict: RbacVerdict; findings: string[] } {
   const { schema, hasOption, listeners } = state;
   const exposed = listeners
     .filter(hasLostRole)
     .map(({ target }) => `listener ${target} no longer has the role ${ZONE_ROLE}`);
   if (!("RBAC_Role" in schema.tables)) {
-    if (!hasOption && exposed.length === 0) return { verdict: "disabled", problems: [] };
-    return { verdict: "lost", problems: ["the schema no longer has the RBAC tables", ...exposed] };
+    if (!hasOption && exposed.length === 0) return { verdict: "disabled", findings: [] };
+    return { verdict: "lost", findings: ["the schema no longer has the RBAC tables", ...exposed] };
   }
-  const problems = [
+  const findings = [
     ...(isExtended(schema) ? [] : ["the schema lacks some of the RBAC columns"]),
     ...(hasCorrectRole(state) ? [] : [`the role ${ZONE_ROLE} is missing or differs from the policy`]),
     ...(hasOption ? [] : ["RBAC is not recorded as enabled, so its loss would not be detected"]),
     ...(listeners.some(({ role }) => role === ZONE_ROLE) ? [] : ["no listener is restricted"]),
     ...exposed,
   ];
-  return { verdict: problems.length === 0 ? "enabled" : "drifted", problems };
+  return { verdict: findings.length === 0 ? "enabled" : "drifted", findings };
 }

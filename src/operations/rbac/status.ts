@@ -15,7 +15,7 @@ import { readZoneAccess } from "./zones.ts";
 export interface RbacStatus {
   readonly state: RbacVerdict;
   /** The reasons for the states `lost` and `drifted`, followed by the controllers that are not working. */
-  readonly problems: readonly string[];
+  readonly findings: readonly string[];
   readonly listeners: readonly { database: string; target: string; role: string; restricted: boolean }[];
   readonly zones: readonly (ZoneAccess & { readonly rowsWithoutOwner: number })[];
 }
@@ -25,7 +25,7 @@ export interface RbacStatus {
  * `ovn-icctl rbac status`.
  *
  * @throws ProblemError if an IC database cannot be read
- * @example const { state, problems } = await readRbacStatus(session);
+ * @example const { state, findings } = await readRbacStatus(session);
  */
 export function readRbacStatus(session: ChangeSession): Promise<RbacStatus>;
 /** @internal RBAC uses no replicas, so the command opens no session. */
@@ -54,21 +54,21 @@ export async function readRbacStatus(connection: RbacConnection): Promise<RbacSt
  * controller that RBAC has locked out cannot update its report.
  */
 function applyLiveness(status: RbacStatus, deployment: DeploymentLiveness): RbacStatus {
-  const problems = [...status.problems];
+  const findings = [...status.findings];
   const zones = status.zones.map((zone): RbacStatus["zones"][number] => {
     const found = deployment.zones.find((candidate) => candidate.zone === zone.name);
     if (found === undefined || found.activeController === "cron") return zone;
     const { controller: liveness, activeController } = found;
     const discard = (reason: string) => ({ ...zone, connection: "unknown", reason }) as const;
     if (liveness.state === "not-working") {
-      problems.push(describeZoneComponent({ zone: zone.name, kind: "controller", chassis: null, liveness }));
+      findings.push(describeZoneComponent({ zone: zone.name, kind: "controller", chassis: null, liveness }));
       return discard("it does not synchronize");
     }
     if (activeController === "ovn") return discard("it runs OVN's controller");
     const isUnconfirmed = liveness.state === "unknown" && zone.connection !== "unknown";
     return isUnconfirmed ? discard(`its controller ${liveness.text}`) : zone;
   });
-  return { ...status, problems, zones };
+  return { ...status, findings, zones };
 }
 
 function buildStatus(states: readonly RbacState[], access: readonly ZoneAccess[]): RbacStatus {
@@ -78,9 +78,9 @@ function buildStatus(states: readonly RbacState[], access: readonly ZoneAccess[]
   for (const { zone } of states.flatMap((state) => state.unownedRows))
     unowned.set(zone, (unowned.get(zone) ?? 0) + 1);
   const zones = access.map((zone) => ({ ...zone, rowsWithoutOwner: unowned.get(zone.name) ?? 0 }));
-  const problems = [
-    ...assessed.flatMap(({ label, verdict, problems }) =>
-      (verdict === "disabled" && !isDisabled ? ["RBAC is not enabled"] : problems).map(
+  const findings = [
+    ...assessed.flatMap(({ label, verdict, findings }) =>
+      (verdict === "disabled" && !isDisabled ? ["RBAC is not enabled"] : findings).map(
         (text) => `${label}: ${text}`,
       ),
     ),
@@ -102,7 +102,7 @@ function buildStatus(states: readonly RbacState[], access: readonly ZoneAccess[]
   const isLost = assessed.some(({ verdict }) => verdict === "lost");
   let state: RbacVerdict = "enabled";
   if (isLost) state = "lost";
-  else if (problems.length > 0) state = "drifted";
+  else if (findings.length > 0) state = "drifted";
   else if (isDisabled) state = "disabled";
-  return { state, problems, listeners, zones };
+  return { state, findings, listeners, zones };
 }

@@ -255,9 +255,9 @@ function addManualSteps(result: ChangeResult, listenerProblems: readonly Problem
   const { plan, verification } = result;
   const steps = [...plan.manualSteps, ...listenerProblems];
   if (steps.length === 0) return result;
-  const problems = [...new Set([...steps, ...(verification?.problems ?? [])])];
+  const findings = [...new Set([...steps, ...(verification?.findings ?? [])])];
   const verdict = verification?.result === "failed" ? "failed" : "incomplete";
-  return { ...result, verification: { impact: [], ...verification, result: verdict, problems } };
+  return { ...result, verification: { impact: [], ...verification, result: verdict, findings } };
 }
 
 /** Warns that a missing zone will be recreated. The zone may have been decommissioned on purpose. */

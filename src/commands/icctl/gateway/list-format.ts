@@ -121,12 +121,12 @@ function formatVerdict(
 }
 
 function formatGateway(
-  { zone, name, hostname, encaps, ipsec, problem, drain, liveness }: ListedGateway,
+  { zone, name, hostname, encaps, ipsec, unusableReason, drain, liveness }: ListedGateway,
   palette: TerminalPalette,
 ): string[] {
   const states = [
     ...(drain === "none" || drain === "unknown" ? [] : [DRAIN_STATE_TEXTS[drain]]),
-    ...(problem === null ? [] : [`${name} ${problem}`]),
+    ...(unusableReason === null ? [] : [`${name} ${unusableReason}`]),
     ...(liveness?.state === "not-working" ? [`ovn-controller ${liveness.text}`] : []),
     ...(drain === "unknown" ? ["drain state, IPsec and standby ports unknown"] : []),
   ];

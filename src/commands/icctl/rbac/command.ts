@@ -86,7 +86,7 @@ async function runStatus(options: QueryOptions): Promise<number> {
   const status = await readRbacStatus(resolveConnection(options));
   if (options.json === true) printJson("rbac status", status);
   else print(formatRbacStatus(status));
-  return status.problems.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.findings;
+  return status.findings.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.findings;
 }
 
 async function runSchema(file: string): Promise<number> {

@@ -53,14 +53,14 @@ export async function reportRbacChange(
   if (status === "planned" && !dryRun) printError("Nothing was written.\n");
   if (json) printJson(command, describeResult(result));
   if (verification === null) return EXIT_STATUS.findings;
-  const { problems } = verification;
-  if (problems.length > 0) {
+  const { findings } = verification;
+  if (findings.length > 0) {
     const verdict =
       status === "unchanged" ? "An earlier change is not fully in effect" : "Applied, but not in effect";
-    printError(`${palette.failed(`${verdict}:`)}\n${formatProblems("error", problems, palette, true)}`);
+    printError(`${palette.failed(`${verdict}:`)}\n${formatProblems("error", findings, palette, true)}`);
   } else if (!json) print(status === "unchanged" ? "No changes.\n" : "Applied and verified.\n");
   if (!json && status === "applied") print(`\n${plan.nextSteps.join("\n")}\n`);
-  return problems.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.appliedWithProblems;
+  return findings.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.appliedWithProblems;
 }
 
 function formatStep({ database, description }: RbacStep): string {
@@ -77,7 +77,7 @@ function describeResult({ status, plan, steps, verification }: RbacResult): obje
       written,
     })),
     errors: plan.errors.map(toProblemJson),
-    problems: (verification?.problems ?? []).map(toProblemJson),
+    findings: (verification?.findings ?? []).map(toProblemJson),
     nextSteps: plan.nextSteps,
   };
 }

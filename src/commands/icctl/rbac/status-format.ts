@@ -14,7 +14,7 @@ const ZONE_ACCESS: Readonly<Record<string, (zones: string) => string>> = {
 };
 
 /** Formats the verdict, the listeners and the zones. */
-export function formatRbacStatus({ state, problems, listeners, zones }: RbacStatus): string {
+export function formatRbacStatus({ state, findings, listeners, zones }: RbacStatus): string {
   if (state === "disabled")
     return "RBAC is disabled: every client can change all rows in the IC databases.\n";
   const access = Object.entries(ZONE_ACCESS).flatMap(([kind, describe]) => {
@@ -23,14 +23,14 @@ export function formatRbacStatus({ state, problems, listeners, zones }: RbacStat
   });
   const verdicts = {
     enabled:
-      problems.length > 0
+      findings.length > 0
         ? "RBAC is enabled, but not all zones synchronize."
         : ["RBAC is enabled. IC-SB access, as last reported by the controllers:", ...access].join("\n"),
     lost: "RBAC is lost: it was enabled, but the server no longer enforces it.",
     drifted: "RBAC has drifted: the configuration is incomplete or was changed.",
   };
   const hints = {
-    enabled: problems.length > 0 ? [`run ${suggestCommand("doctor")}`] : [],
+    enabled: findings.length > 0 ? [`run ${suggestCommand("doctor")}`] : [],
     lost: [
       `run ${suggestCommand("rbac", "enable")} again, and give ovn-ctl the schema options that it prints`,
     ],
@@ -50,7 +50,7 @@ export function formatRbacStatus({ state, problems, listeners, zones }: RbacStat
   ]);
   const summary = [
     verdicts[state],
-    ...problems.map((text) => `  ${toPrintable(text)}`),
+    ...findings.map((text) => `  ${toPrintable(text)}`),
     ...formatHintLines(hints[state]),
   ];
   return [

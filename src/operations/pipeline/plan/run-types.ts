@@ -81,7 +81,7 @@ export interface Verification {
   /** The observed effects of the change. */
   readonly impact: readonly Impact[];
   /** Why the result is not `verified`. */
-  readonly problems: readonly Problem[];
+  readonly findings: readonly Problem[];
   /** The affected zones that are not configured, which `result` does not cover. Omitted if empty. */
   readonly peers?: readonly string[];
   /** Sentences that qualify the result, such as the confirmation of a peer. */

@@ -27,7 +27,7 @@ import { getCronWaiver, getZoneWaiver, listWaivedZones } from "../plan/waivers.t
 import type { ChangeSession } from "../session/session.ts";
 import type { ExpectedChange } from "./observe-outcome.ts";
 import type { VerificationFacts } from "./results.ts";
-import { hasLaggingPeer, listProblems } from "./results.ts";
+import { hasLaggingPeer, listFindings } from "./results.ts";
 
 const DRY_RUN_HINT: Hint = {
   parts: ["without ", { option: "dryRun" }, ", the move is refused unless the peer acknowledges nb_ic_cfg"],
@@ -138,12 +138,12 @@ export class MoveGuard {
     const failures = isVisible
       ? await this.#probePeers(peers, signal, this.#listNewGateways(request))
       : new Map(peers.map((zone) => [zone, "was not tested: the move is not complete"]));
-    const problems: Problem[] = [];
+    const findings: Problem[] = [];
     const notes: string[] = [];
     for (const zone of peers) {
       const failure = this.#waivedZones.includes(zone) ? "was not tested" : failures.get(zone);
       if (failure === undefined) notes.push(`${zone}: the move was confirmed by the peer's controller.`);
-      else problems.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
+      else findings.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
     }
     const lagging = [...failures.keys()].filter((zone) => !this.#waivedZones.includes(zone));
     const gateways = isOwn && !request.isUndo ? this.#listNewGateways(request) : [];
@@ -151,7 +151,7 @@ export class MoveGuard {
       (names) =>
         `Not tested: the underlay of ${names}. To test it now, run there: ${suggestCommand("gateway", "ping")}`,
     );
-    return { isOwn, lagging, problems, underlayNotes, ...(peers.length > 0 && { notes }) };
+    return { isOwn, lagging, findings, underlayNotes, ...(peers.length > 0 && { notes }) };
   }
 
   /** Finds the zones that have not followed, and tests whether the previous gateways can carry the traffic again. */
@@ -186,7 +186,7 @@ export class MoveGuard {
     const session = this.#session;
     const { timeout } = this.#options;
     const moves = [...this.#moves.values()];
-    const keep = (text: string) => ({ isRestored: false, problems: [{ zone: null, text }] });
+    const keep = (text: string) => ({ isRestored: false, findings: [{ zone: null, text }] });
     // Check this before `catchUp`, because the session discards the rows of IC-SB if it fails to catch up.
     const wasPublished = this.#isPublished();
     const outage = await session.catchUp(timeout).then(() => null, getErrorMessage);
@@ -205,9 +205,9 @@ export class MoveGuard {
 
     const findPendingReason = (deployment: DeploymentState) => describePendingReturn(deployment, moves);
     const restored = outage === null ? await verifyReturn({ edits: [], findPendingReason }) : null;
-    const problems = listProblems(facts);
-    const known = new Set(problems.map(({ text }) => text));
-    const remaining = restored?.problems ?? [{ zone: null, text: `the outcome is unverified: ${outage}` }];
+    const findings = listFindings(facts);
+    const known = new Set(findings.map(({ text }) => text));
+    const remaining = restored?.findings ?? [{ zone: null, text: `the outcome is unverified: ${outage}` }];
     const afterwards = remaining
       .filter(({ text }) => restored?.result !== "unverified" && !known.has(text))
       .map((problem) => ({ ...problem, text: `after the rollback, ${problem.text}` }));
@@ -217,7 +217,7 @@ export class MoveGuard {
     const use = outage !== null || hasLaggingPeer(facts) ? "may still have used" : "still used";
     const state = reversal?.state ?? "any other part of the change remains applied";
     const text = `restored the gateway settings of ${ports}, because ${zones} ${use} ${gateways}; ${state}`;
-    return { isRestored: true, problems: [{ zone: null, text }, ...problems, ...afterwards] };
+    return { isRestored: true, findings: [{ zone: null, text }, ...findings, ...afterwards] };
   }
 
   /** Returns the peers that are waived or do not respond. */

@@ -52,7 +52,7 @@ export interface VerificationFacts {
     readonly isOwn: boolean;
     /** The peers that have not confirmed the move and are not waived. */
     readonly lagging: readonly string[];
-    readonly problems: readonly Problem[];
+    readonly findings: readonly Problem[];
     readonly notes?: readonly string[];
     /** The reminder to test the new gateways, which applies only to a complete move. */
     readonly underlayNotes: readonly string[];
@@ -65,8 +65,8 @@ export interface VerificationFacts {
     /** The commands that reverse the move. */
     readonly advice: readonly Problem[];
   };
-  /** If the settings were restored, `problems` replaces all other problems. */
-  readonly rollback?: { readonly isRestored: boolean; readonly problems: readonly Problem[] };
+  /** If the settings were restored, `findings` replaces all other findings. */
+  readonly rollback?: { readonly isRestored: boolean; readonly findings: readonly Problem[] };
 }
 
 /** The first row that applies is the result. If none applies, the change is `verified`. */
@@ -80,7 +80,7 @@ const RESULTS: readonly (readonly [Verification["result"], (facts: VerificationF
   ["failed", ({ rows, recheck }) => hasFailed(recheck ?? rows)],
   ["incomplete", ({ flows, manualSteps }) => flows !== undefined && manualSteps.length > 0],
   ["pending", (facts) => (facts.flows?.pending.length ?? 0) > 0 || hasLaggingPeer(facts)],
-  ["unverified", (facts) => listProblems(facts).length > 0],
+  ["unverified", (facts) => listFindings(facts).length > 0],
 ];
 
 /** Returns the result that follows from the facts that have been collected so far. */
@@ -92,13 +92,13 @@ export function selectResult(facts: VerificationFacts): Verification["result"] {
 export function buildVerification(facts: VerificationFacts): Verification {
   const { rows, recheck, peers = [], move, fallback, rollback } = facts;
   const result = selectResult(facts);
-  if (rollback?.isRestored) return { result, impact: [], problems: rollback.problems };
+  if (rollback?.isRestored) return { result, impact: [], findings: rollback.findings };
   const hasFailedLater = recheck !== undefined && hasFailed(recheck);
   const notes = [...(move?.notes ?? []), ...(move && !fallback ? move.underlayNotes : [])];
   return {
     result,
     impact: (hasFailedLater ? recheck : rows).impact,
-    problems: [...listProblems(facts), ...(rollback?.problems ?? []), ...(fallback?.advice ?? [])],
+    findings: [...listFindings(facts), ...(rollback?.findings ?? []), ...(fallback?.advice ?? [])],
     ...(peers.length > 0 && !hasFailedLater && { peers }),
     ...((move?.notes !== undefined || notes.length > 0) && { notes }),
   };
@@ -124,10 +124,10 @@ function hasFailed({ revert, cleanupFailure, pending, errors }: Comparison): boo
   return revert === null && cleanupFailure === null && pending.length === 0 && errors.length > 0;
 }
 
-/** Lists the problems that were found before any rollback. */
-export function listProblems(facts: VerificationFacts): Problem[] {
+/** Lists the findings from before any rollback. */
+export function listFindings(facts: VerificationFacts): Problem[] {
   const { manualSteps, faults = [], flows, recheck, move } = facts;
-  const peers = move?.problems ?? [];
+  const peers = move?.findings ?? [];
   if (recheck !== undefined && hasFailed(recheck)) return [...faults, ...recheck.errors, ...peers];
   const rows = listRowProblems(facts);
   const all = flows

@@ -123,7 +123,7 @@ test("a change is refused if it affects an unreadable zone, and --force reports 
   expect(parseJsonOutput(forced.stdout)).toMatchObject({
     status: "applied",
     unknownZones: ["az2"],
-    verification: { result: "unverified", problems: [{ zone: "az2" }] },
+    verification: { result: "unverified", findings: [{ zone: "az2" }] },
   });
 });
 
@@ -190,7 +190,7 @@ test("a drain of a zone needs ovn-northd only in the other zones, and is pending
       output: {
         verification: {
           result: "pending",
-          problems: expect.arrayContaining([expect.objectContaining(outdated)]),
+          findings: expect.arrayContaining([expect.objectContaining(outdated)]),
         },
       },
     });
@@ -327,7 +327,7 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
   expect(first.status).toBe(0);
   expect(parseJsonOutput((await run("attach az1/lr1 ts2 --yes --json")).stdout)).toMatchObject({
     status: "unchanged",
-    verification: { result: "unverified", problems: [{ text: expect.stringContaining("has not claimed") }] },
+    verification: { result: "unverified", findings: [{ text: expect.stringContaining("has not claimed") }] },
   });
   // The unclaimed port does not belong to this attachment.
   expect(await run("attach az1/lr1 ts1 --yes")).toEqual(NO_CHANGES);

@@ -124,7 +124,7 @@ test.each([
   ],
 ])("a change is verified although another tenant %s", async (_title, commands) => {
   const verification = await attachDuring(commands);
-  expect(verification).toMatchObject({ result: "verified", problems: [] });
+  expect(verification).toMatchObject({ result: "verified", findings: [] });
   expect(verification?.impact.filter(({ effect }) => effect !== "added")).toEqual([]);
 });
 
@@ -149,6 +149,6 @@ test.each([
   const { verification } = await library.attachRouter(expiring, spec, { reporter: { onCommitted } });
   expect(verification).toMatchObject({
     result: "failed",
-    problems: [{ text: "az1 loses 1 route via ts1, which was not planned" }],
+    findings: [{ text: "az1 loses 1 route via ts1, which was not planned" }],
   });
 });

@@ -37,7 +37,7 @@ interface ChangeOutput {
   readonly impact?: readonly Impact[];
   readonly paths?: readonly PathImpact[];
   readonly errors?: readonly ProblemJson[];
-  readonly verification?: { readonly result: string; readonly problems: readonly ProblemJson[] };
+  readonly verification?: { readonly result: string; readonly findings: readonly ProblemJson[] };
 }
 
 type FlowPaths = ReadonlyMap<Flow, readonly FlowPath[]>;

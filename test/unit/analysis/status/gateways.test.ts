@@ -281,7 +281,11 @@ test("reports a failed controller and ovn-northd although no port has a standby"
 
 test("lists a drained gateway that has left SB and IC-SB", () => {
   expect(listGateways(buildDeployment(drain("gw9"))).gateways).toContainEqual(
-    expect.objectContaining({ name: "gw9", drain: "drained", problem: "does not exist in the zone's SB" }),
+    expect.objectContaining({
+      name: "gw9",
+      drain: "drained",
+      unusableReason: "does not exist in the zone's SB",
+    }),
   );
 });
 

@@ -58,7 +58,7 @@ async function runSteps({
       if (step !== "reserve") return false;
       return written.delete(step);
     },
-    verify: async () => ({ result: "verified", impact: [], problems: [] }),
+    verify: async () => ({ result: "verified", impact: [], findings: [] }),
   };
   const result: ChangeResult<Plan> = await executeChange(driver, options).catch((error: unknown) => {
     if (!(error instanceof ChangeError)) throw error;

@@ -62,7 +62,7 @@ export function describeResult({ status, plan, steps, verification }: ChangeResu
     verification:
       verification === null
         ? undefined
-        : { ...verification, problems: verification.problems.map(toProblemJson) },
+        : { ...verification, findings: verification.findings.map(toProblemJson) },
   };
 }
 
@@ -180,14 +180,14 @@ const VERDICTS = {
  * were not in the plan.
  */
 export function formatVerification(
-  { result, impact, problems, peers = [], notes = [] }: Verification,
+  { result, impact, findings, peers = [], notes = [] }: Verification,
   { status, plan }: ChangeResult,
   palette: TerminalPalette,
   verbose = false,
 ): string {
   // The last plan is also empty if an earlier attempt has written everything.
   const isUnchanged = status === "unchanged";
-  if (isUnchanged && problems.length === 0) return "";
+  if (isUnchanged && findings.length === 0) return "";
   const earlier = `An earlier change is not fully ${result === "unverified" ? "verified" : "in effect"}`;
   const unchanged = result === "failed" ? "The configured ports have errors" : earlier;
   const verdict = isUnchanged ? unchanged : VERDICTS[result];
@@ -199,8 +199,8 @@ export function formatVerification(
   const heading = isInEffect ? "Observed, but not planned:" : "Observed:";
   const observed = shown.length === 0 ? [] : [heading, ...formatImpact(shown, palette, verbose)];
   return [
-    `${style(`${verdict}${problems.length === 0 ? "." : ":"}`)}\n`,
-    formatProblemList("  ", "problem", problems, palette, verbose),
+    `${style(`${verdict}${findings.length === 0 ? "." : ":"}`)}\n`,
+    formatProblemList("  ", "finding", findings, palette, verbose),
     ...summarizeNames("peer", peers).map((names) => `Not checked: the NB and SB of ${toPrintable(names)}.\n`),
     ...notes.map((note) => `${toPrintable(note, Number.POSITIVE_INFINITY)}\n`),
     ...observed.map((line) => `${line}\n`),

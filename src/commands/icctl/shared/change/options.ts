@@ -26,7 +26,7 @@ export interface WriteOptions extends QueryOptions {
 }
 
 export function addWriteOptions(command: Command): Command {
-  addConfirmOptions(command).option("-v, --verbose", "Show all rows, effects and problems of a large change");
+  addConfirmOptions(command).option("-v, --verbose", "Show all rows, effects and findings of a large change");
   return addPlanOptions(command.optionsGroup("Plan options:"));
 }
 

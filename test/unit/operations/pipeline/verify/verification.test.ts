@@ -33,10 +33,10 @@ const MANUAL_STEPS = [problem("manual")];
 const SLOW = { causes: [], isFinal: false, isScheduled: false };
 const STOPPED = { causes: [problem("stopped")], isFinal: true, isScheduled: false };
 const CRON = { causes: [problem("cron")], isFinal: true, isScheduled: true };
-const CONFIRMED = { isOwn: true, lagging: [], problems: [], underlayNotes: ["underlay"] };
-const LAGGING = { ...CONFIRMED, lagging: ["peer"], problems: [problem("peer")] };
+const CONFIRMED = { isOwn: true, lagging: [], findings: [], underlayNotes: ["underlay"] };
+const LAGGING = { ...CONFIRMED, lagging: ["peer"], findings: [problem("peer")] };
 const FALLBACK = { users: ["az2"], canRollBack: true, advice: [problem("advice")] };
-const RESTORED = { isRestored: true, problems: [problem("restored")] };
+const RESTORED = { isRestored: true, findings: [problem("restored")] };
 
 function verify(scenario: Scenario) {
   const { rows = {}, recheck = {}, stall = SLOW, overwrite = null, manualSteps = [] } = scenario;
@@ -137,7 +137,7 @@ describe("results", () => {
     [
       "a rollback that fails",
       "pending",
-      { move: LAGGING, fallback: FALLBACK, rollback: { isRestored: false, problems: [problem("kept")] } },
+      { move: LAGGING, fallback: FALLBACK, rollback: { isRestored: false, findings: [problem("kept")] } },
       ["peer", "kept", "advice"],
     ],
     ["a lasting error", "failed", { rows: ERROR, manualSteps: MANUAL_STEPS }, ["error"]],
@@ -186,7 +186,7 @@ describe("results", () => {
     ],
   ])("reports %s as %s", (_, result, scenario, texts) => {
     const verification = verify(scenario);
-    expect([verification.result, verification.problems.map(({ text }) => text)]).toEqual([result, texts]);
+    expect([verification.result, verification.findings.map(({ text }) => text)]).toEqual([result, texts]);
   });
 
   test("mentions the underlay only after a complete move", () => {
