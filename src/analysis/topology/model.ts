@@ -1,6 +1,7 @@
 /** The interconnection topology as self-contained JSON data, which can be rendered without a database. */
 
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
+import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import type { DoctorFinding } from "../doctor/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
 import type { PathNetwork, PathVerdict } from "../paths/paths.ts";
@@ -209,7 +210,7 @@ export interface Topology {
   readonly destinations: readonly TopologyDestination[];
   readonly findings: readonly DoctorFinding[];
   /** The databases that are missing from the topology. */
-  readonly unavailable: readonly { readonly zone: string | null; readonly reason: string }[];
+  readonly unavailable: readonly UnavailableDatabase[];
 }
 
 export type { DoctorFinding, HealthState, NextStep, PathVerdict, RouteState, RuleResult, StageResult };

@@ -5,6 +5,7 @@ import { EXIT_STATUS, print, printJson } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
+import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { isZoneDown } from "#operations/zone/controller-check";
 import { checkZoneRemoval } from "#operations/zone/removal-check";
 import type { QueryOptions } from "../shared/change/options.ts";
@@ -25,7 +26,9 @@ export async function checkSafeToRemove(
     deployment,
     name,
   );
-  if (options.json === true) printJson("az safe-to-remove", { zone: name, safe, reasons, unknown, faults });
+  const unavailable = listUnavailableDatabases(deployment);
+  if (options.json === true)
+    printJson("az safe-to-remove", { zone: name, safe, reasons, unknown, faults, unavailable });
   else {
     const nothing = isRegistered
       ? `Nothing depends on ${name}`

@@ -75,8 +75,9 @@ async function showSnapshot(file: string, { table, report, json }: ShowOptions):
   if (table !== undefined) return showTable(dumps, table);
   if (report !== undefined) return showReport(reports, report);
   const databases = flattenDumps(dumps).map(([zone, dump]) => summarizeDump(zone, dump));
+  const unavailable = databases.filter(({ reason }) => reason !== undefined);
   if (json === true)
-    printJson("snapshot show", { timestamp, sha256, databases, reports: [...reports.keys()] });
+    printJson("snapshot show", { timestamp, sha256, databases, unavailable, reports: [...reports.keys()] });
   else {
     const heading =
       timestamp === null ? listFileTimes(dumps) : [`Taken ${toPrintable(timestamp)}, SHA-256 ${sha256}`];

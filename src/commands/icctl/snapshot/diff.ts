@@ -16,6 +16,7 @@ import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index"
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { TenantSelection } from "#deployment/scope/selected-tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
+import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, openSource } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
@@ -77,7 +78,8 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
       (paths) => !isExcluded(selections, (selection) => selection.excludesPaths(paths)),
     ),
   };
-  if (options.json === true) printJson("snapshot diff", comparison);
+  const unavailable = deployments.flatMap((deployment) => listUnavailableDatabases(deployment));
+  if (options.json === true) printJson("snapshot diff", { ...comparison, unavailable });
   else {
     const palette = await selectPalette(process.stdout, process.env);
     printVerdict(formatSnapshotDiff(comparison, options, palette));
