@@ -31,7 +31,7 @@ export function createControllerCheck(
   const failUnknown = (reason: string) =>
     fail(
       `cannot check whether its controller is running: ${reason}`,
-      "configure the zone's SB, or make it reachable",
+      "make the zone's SB readable, or check on its hosts that the controller is stopped",
     );
 
   const judge = ({ activeController, controller }: ZoneLiveness): ControllerProblems => {
@@ -45,7 +45,9 @@ export function createControllerCheck(
     if (isZoneDown(session.deployment(), zone))
       return warn("its controller is assumed to be stopped: its NB and SB cannot be read");
     if (!hasSequenceNumbers(session))
-      return failUnknown("its SB cannot be read, and the IC database schemas are older than OVN 24.03");
+      return failUnknown(
+        "no readable zone has this name, and the IC database schemas are older than OVN 24.03",
+      );
     if (controller.isUntestable && !dryRun && !force)
       return warn(`its controller is assumed to be stopped: it ${controller.text}`);
     return dryRun || force

@@ -397,7 +397,7 @@ export async function adoptZone(
   return applyChange(session, buildRequest, options);
 }
 
-/** Reports any evidence that `former` and `name` are two different zones. */
+/** Reports any evidence that `name` is not the new name of the zone `former`. */
 function findAdoptionConflicts(deployment: DeploymentState, former: string, name: string): Problem[] {
   const { ic, zones } = deployment;
   const conflicts: Problem[] = [];
@@ -407,6 +407,12 @@ function findAdoptionConflicts(deployment: DeploymentState, former: string, name
       zone: former,
       text: "a configured zone still has this name in its NB",
       hints: [`to rename that zone, run ${suggestCommand("az", "rename", former, name)}`],
+    });
+  if (!zones.has(name))
+    conflicts.push({
+      zone: name,
+      text: "unknown zone: it is neither configured nor registered",
+      hints: ["use the name in the zone's NB_Global"],
     });
   // When a controller restarts under a new name, it registers the new name, but the zone's gateways and ports
   // remain under the former name. Therefore, if the new name already has gateways or ports, that name belongs

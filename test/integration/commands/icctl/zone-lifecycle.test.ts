@@ -273,6 +273,7 @@ test("a renamed zone keeps its rows, and rename names the line of the config fil
   expect(await az("adopt", "rome", "paris")).toMatchObject(
     refusedWith("rome: cannot check whether its controller is running"),
   );
+  expect(await az("adopt", "rome", "pariss")).toMatchObject(refusedWith("pariss: unknown zone"));
   expect(await az("adopt", "rome", "paris", "--force")).toMatchObject({ status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "paris")).toHaveLength(1);
   expect(await listReservationOwners(sandbox)).toEqual(["paris/lr1", "az20/lr1"]);
