@@ -25,22 +25,25 @@ const MAX_LISTED = 3;
 /** Six rows of 80 columns. */
 const MAX_COMMAND_LENGTH = 480;
 
+const UNREACHABLE_HINT = "check that the database servers are running";
 /** A server without its file starts empty, and OVN's controller then deletes its zone's transit switches. */
-const UNREACHABLE_IC_HINT =
-  'check that the database servers are running. If the IC database files are lost, do not start the servers; follow "Restoring the IC databases" in docs/production.md';
+const UNREACHABLE_IC_HINT = `${UNREACHABLE_HINT}. If the IC database files are lost, do not start the servers; follow "Restoring the IC databases" in docs/production.md`;
 
 /**
- * Returns the hint for IC database servers that may be down. Returns undefined if no error suggests that, for
+ * Returns the hint for database servers that may be down. Returns undefined if no error suggests that, for
  * example if access to a socket was denied.
  */
-export function findServerHint(failures: readonly { readonly reason: string }[]): string | undefined {
-  const mayBeDown = failures.some(
+export function findServerHint(
+  failures: readonly { readonly zone: string | null; readonly reason: string }[],
+): string | undefined {
+  const down = failures.filter(
     ({ reason }) =>
       !reason.endsWith(ABSENT_REASON) &&
       !isSocketAccessDenied(reason) &&
       getConnectionErrorCode(reason) === "unreachable",
   );
-  return mayBeDown ? UNREACHABLE_IC_HINT : undefined;
+  if (down.length === 0) return undefined;
+  return down.some(({ zone }) => zone === null) ? UNREACHABLE_IC_HINT : UNREACHABLE_HINT;
 }
 
 /** Lists the next steps. The IC databases must work before any other fault can be repaired. */

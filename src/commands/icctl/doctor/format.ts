@@ -327,7 +327,9 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
   const isClean = !hasErrorsOrWarnings(diagnosis) && !hasUnreachableDatabase(diagnosis);
   const zones = isClean ? status.zones : [];
   // Also show the path counts if an IC database is unreachable, because little else can be verified then.
-  const showsPaths = paths !== null && (isClean || listUnavailableIc(status).length > 0);
+  // With `--zone`, the line shows that the number in the verdict includes other zones.
+  const showsPaths =
+    paths !== null && (isClean || selection?.zone !== undefined || listUnavailableIc(status).length > 0);
   const verified = [
     ...(showsPaths ? [describePathCounts(paths, selection), ...describeUnknownPeers(status)] : []),
     ...(isClean ? describeAssertionCounts(assertions) : []),

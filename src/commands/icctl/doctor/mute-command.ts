@@ -84,7 +84,7 @@ function unmuteFinding({ check, row }: MuteTarget, { config }: Pick<DeploymentOp
   if (left.length === mutes.length)
     throw new CommandError(`no matching mute for ${formatMuteTarget({ check, row })} in ${file}`);
   writeMuteFile(file, left);
-  writeEscaped(1, `${formatMuteTarget({ check, row })} is no longer muted.\n`);
+  writeEscaped(1, `Removed the mute for ${formatMuteTarget({ check, row })}.\n`);
   return EXIT_STATUS.ok;
 }
 

@@ -222,7 +222,7 @@ test("--fix requires confirmation, and muted findings are hidden", async () => {
   expect(await findings()).toEqual(["IC0204", "IC0303"]);
   expect(await mute("unmute", "IC0303=ts1")).toMatchObject({
     status: 0,
-    stdout: "IC0303=ts1 is no longer muted.\n",
+    stdout: "Removed the mute for IC0303=ts1.\n",
     stderr: "",
   });
   expect(await findings()).toEqual(["IC0204", "IC0303", "IC0303"]);

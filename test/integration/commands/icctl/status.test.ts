@@ -45,13 +45,27 @@ test("status reports an unreadable database and gives no verdict on its zone", a
   const sandbox = await startTwoSyncedZones();
   for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   for (const zone of ["az1", "az2", "az1"]) await syncOnce(sandbox, zone);
+  const directory = createTempDirectory();
+  const [before, after] = [join(directory, "before.snap"), join(directory, "after.snap")];
+  await runOvnIc(sandbox, "snapshot", "save", before);
   await sandbox.processes.get("az2/sb")?.stop();
+  await runOvnIc(sandbox, "snapshot", "save", after);
   const zone = await runOvnIc(sandbox, "status", "--zone=az2");
   expect(zone.status).toBe(1);
   expect(zone.stdout).toMatch(
     /^Zone az2 could not be fully checked; 1 path is unknown\.$[\s\S]*^az2 +databases +unknown +SB: .*$/m,
   );
-  for (const line of ["status", "doctor", "reachability", "topology", "route list", "gateway list"]) {
+  for (const line of [
+    "status",
+    "doctor",
+    "reachability",
+    "topology",
+    "route list",
+    "gateway list",
+    "az safe-to-remove az2",
+    `snapshot diff ${before}`,
+    `snapshot show ${after}`,
+  ]) {
     const { stdout } = await runOvnIc(sandbox, ...line.split(" "), "--json");
     expect(parseJsonOutput(stdout), line).toMatchObject({ unavailable: [{ zone: "az2", database: "sb" }] });
   }
@@ -59,6 +73,8 @@ test("status reports an unreadable database and gives no verdict on its zone", a
     status: 0,
     stderr: "",
   });
+  const { stdout: findings } = await runOvnIc(sandbox, "doctor", "--check=gateways");
+  expect(findings).toMatch(/^Next: check that the database servers are running$/m);
   await sandbox.processes.get("ic-sb")?.stop();
   const global = await runOvnIc(sandbox, "status", "--fail-on=never");
   expect(global.status).toBe(1);
@@ -72,7 +88,7 @@ test("status reports an unreadable database and gives no verdict on its zone", a
   expect(stdout).toContain(
     `Next: check the remotes:\n  IC-NB: ${sandbox.icNb}, from ${sandbox.env.OVN_IC_CONFIG}\n  IC-SB: `,
   );
-  const file = join(createTempDirectory(), "away.snap");
+  const file = join(directory, "away.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
   expect((await runOvnIc(sandbox, "status", "--from", file)).stdout).not.toContain("Next:");
 });
@@ -98,6 +114,10 @@ test("status and doctor with --zone fail for a fault of another zone only if it 
   expect(stdout).toMatch(/^2 paths are broken; zone az1 is affected\.\n/);
   expect(status).toBe(2);
   expect(stdout).toContain("Paths are broken by a fault in az2; see ovn-icctl doctor.\n");
+  for (const command of ["status", "doctor"])
+    expect((await runOvnIc(sandbox, command, "--zone=az1")).stdout).toContain(
+      "Paths between all zones: 2 broken",
+    );
 });
 
 test("status does not count the pending changes of a stopped controller as other findings", async () => {

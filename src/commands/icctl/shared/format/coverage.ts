@@ -28,13 +28,15 @@ export const NO_PATHS_REASON =
  * @example describePathCounts(counts); // "Paths between zones: 2 unknown, 4 reachable; see ovn-icctl reachability."
  */
 export function describePathCounts(counts: PathCounts | null, selection: SelectionOptions = {}): string {
-  if (counts === null) return "Paths between zones: unknown.";
+  // `--zone` selects findings, but does not restrict the counts.
+  const label = selection.zone === undefined ? "Paths between zones" : "Paths between all zones";
+  if (counts === null) return `${label}: unknown.`;
   const parts = PATH_VERDICTS.filter((verdict) => counts[verdict] > 0).map(
     (verdict) => `${counts[verdict]} ${nameVerdict(verdict)}`,
   );
-  if (parts.length === 0) return `Paths between zones: none. ${NO_PATHS_REASON}`;
+  if (parts.length === 0) return `${label}: none. ${NO_PATHS_REASON}`;
   const needsAttention = counts.broken + counts["partly-broken"] + counts.unknown > 0;
-  return `Paths between zones: ${parts.join(", ")}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;
+  return `${label}: ${parts.join(", ")}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;
 }
 
 /** Returns the sentence that qualifies the path counts if IC-SB, which lists the peers, was not read. */
