@@ -4,13 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { ROOT } from "../harness/programs/built-programs.ts";
-import { INSTALL_TIMEOUT_MS } from "../harness/programs/debian.ts";
 import type { ProgramResult } from "../harness/programs/ic-daemon.ts";
 import { runProgram } from "../harness/programs/ic-daemon.ts";
 import { ChildDaemon } from "../harness/programs/process.ts";
 
 export const CONTAINERFILE = join(ROOT, "contrib/Containerfile");
 const IMAGE_NAME = "ovn-ic-tools";
+/** The dev container installs hundreds of packages, while other tests boot systems on the same cores. */
+export const IMAGE_BUILD_TIMEOUT_MS = 1_800_000;
 
 /** A mount, as in the OCI Runtime Specification. */
 export interface Mount {
@@ -57,7 +58,7 @@ const WITH_CGROUP_V2 = [
 
 /** Runs a step of the build, which can take minutes, and returns its output. */
 async function runBuildStep(...command: readonly string[]): Promise<string> {
-  const { status, stdout, stderr } = await runProgram(command, process.env, INSTALL_TIMEOUT_MS);
+  const { status, stdout, stderr } = await runProgram(command, process.env, IMAGE_BUILD_TIMEOUT_MS);
   if (status !== 0) throw new Error(`${command.join(" ")}: ${stdout.slice(-2000)}${stderr}`);
   return stdout.trim();
 }

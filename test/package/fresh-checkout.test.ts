@@ -12,7 +12,7 @@ import { runOrThrow } from "../harness/programs/process.ts";
 import { FAST_COMPRESSION } from "./build-packages.ts";
 import { DEBIAN_PACKAGE, TARBALL, VERSION } from "./built-packages.ts";
 import type { Mount } from "./container-image.ts";
-import { ContainerImage } from "./container-image.ts";
+import { ContainerImage, IMAGE_BUILD_TIMEOUT_MS } from "./container-image.ts";
 import { DebianMachine } from "./debian-machine.ts";
 
 const TIMEOUT_MS = 2 * INSTALL_TIMEOUT_MS;
@@ -27,7 +27,7 @@ let home = "";
 beforeAll(async () => {
   home = mkdtempSync(join(tmpdir(), "home-"));
   await image.build(join(ROOT, ".devcontainer/Dockerfile"), join(ROOT, ".devcontainer"));
-}, TIMEOUT_MS);
+}, IMAGE_BUILD_TIMEOUT_MS);
 afterAll(() => {
   image.remove();
   rmSync(home, { recursive: true, force: true });
