@@ -117,9 +117,9 @@ interface DoctorOutput {
   readonly findings: readonly (Message & { readonly severity: string })[];
 }
 
-/** Runs `doctor`. Its findings are the errors and warnings, except that the testbed has only two chassis per zone. */
+/** Runs `doctor`. Its findings are the errors and warnings. */
 export function runDoctor(testbed: LivenessTestbed, ...args: string[]): Promise<CommandReport> {
-  return runJsonCommand<DoctorOutput>(testbed, ["doctor", "--skip=IC0426", ...args], ({ findings }) => ({
+  return runJsonCommand<DoctorOutput>(testbed, ["doctor", ...args], ({ findings }) => ({
     findings: findings.filter(({ severity }) => severity !== "note"),
   }));
 }

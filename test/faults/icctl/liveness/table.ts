@@ -3,7 +3,7 @@
  * the faulty component, must not report a success that it has not verified, and must not cause packet loss.
  */
 
-import { afterAll, beforeAll, describe, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ComponentFault } from "#test/harness/icctl/liveness/component-faults";
 import type { LivenessSetup } from "#test/harness/icctl/liveness/liveness-testbed";
 import { LivenessTestbed } from "#test/harness/icctl/liveness/liveness-testbed";
@@ -46,6 +46,8 @@ export function describeRows(
         let testbed: LivenessTestbed;
         beforeAll(async () => {
           testbed = await LivenessTestbed.start({ ...platform, icSb });
+          // The testbed has only two chassis per zone. The warning about that would decide `--fail-on=warning`.
+          expect(await testbed.runCommand("doctor", "mute", "IC0426")).toMatchObject({ status: 0 });
         });
         afterAll(() => testbed?.stop());
         for (const fault of selected) {
