@@ -9,6 +9,7 @@ import type {
 } from "#analysis/paths/paths";
 import { getCauseKey, listEndZones } from "#analysis/paths/paths";
 import { memoizeByIdentity } from "#core/model/index";
+import { REQUESTED_CHASSIS_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { EndGroup } from "../ends/end-groups.ts";
@@ -108,12 +109,18 @@ const indexEnds = memoizeByIdentity(({ ends }: EndGroup) => new Map(ends.map((en
 
 /**
  * Checks whether traffic is lost only because the VMs that are its next hops have stopped. Stopping such a VM must not
- * be more severe than deleting its route.
+ * be more severe than deleting its route. A port that was renamed or pinned to another chassis has lost its binding
+ * through that change.
  */
-function endsAtStoppedVms([, after]: ComparedStates, { causes }: ReachabilityChange): boolean {
-  const isStoppedVm = ({ cause, zone, row }: PathCause) =>
-    cause === "port-not-bound" &&
-    after.loadedZones.get(zone)?.view.nb.Logical_Switch_Port.get(row?.uuid)?.type === "";
+function endsAtStoppedVms(states: ComparedStates, { causes }: ReachabilityChange): boolean {
+  const isStoppedVm = ({ cause, zone, row }: PathCause) => {
+    const [old, port] = states.map(({ loadedZones }) =>
+      loadedZones.get(zone)?.view.nb.Logical_Switch_Port.get(row?.uuid),
+    );
+    if (cause !== "port-not-bound" || port?.type !== "" || port.name !== old?.name) return false;
+    const requested = REQUESTED_CHASSIS_OPTION.get(port);
+    return !requested || requested === REQUESTED_CHASSIS_OPTION.get(old);
+  };
   return causes.length > 0 && causes.every(isStoppedVm);
 }
 

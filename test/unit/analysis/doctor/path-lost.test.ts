@@ -101,6 +101,22 @@ test.each([
   ]);
 });
 
+test.each([
+  ["is pinned to another chassis", "closed", "vm2", { "requested-chassis": "gw9" }],
+  ["is renamed", "closed", "vm9", { "requested-chassis": "gw2" }],
+  ["is still pinned", "removed", "vm2", { "requested-chassis": "gw2" }],
+  ["is no longer pinned", "removed", "vm2", {}],
+])("a route whose unbound next-hop port %s is %s", (_, grade, name, options) => {
+  const build = () =>
+    withRoutedNetwork().set("az2.nb", "Logical_Switch_Port", "vm2", {
+      options: { "requested-chassis": "gw2" },
+    });
+  const now = build()
+    .set("az2.nb", "Logical_Switch_Port", "vm2", { _uuid: "vm2", name, options })
+    .set("az2.sb", "Port_Binding", "vm2", { logical_port: name, chassis: null });
+  expect(findLosses(now, build()).findings).toMatchObject([{ grade }]);
+});
+
 test("a route whose next-hop VM has a disabled port is closed", () => {
   const now = withRoutedNetwork().set("az2.nb", "Logical_Switch_Port", "vm2", { enabled: false });
   expect(findLosses(now, withRoutedNetwork()).findings).toMatchObject([{ grade: "closed" }]);
