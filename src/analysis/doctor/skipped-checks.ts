@@ -160,7 +160,7 @@ export function listUnknownLosses(
     if (ends.some((zone) => zones.get(zone)?.kind === "unread")) return [];
     const peer = cause?.verdict === "unknown" ? undefined : ends.find((zone) => isPeer(zones.get(zone)));
     const why = peer === undefined ? cause && describeCause(cause) : `peer ${peer} has withdrawn a network`;
-    const reason = `paths may have been lost since the baseline: ${why ?? "their routes have changed"}`;
+    const reason = `paths may have been lost: ${why ?? "their routes have changed"}`;
     return (peer === undefined ? ends : [peer]).flatMap((zone): SkippedChecks[] => {
       const gap = { zone, reason, failed: false, checks: [registry.pathLost.code] };
       return transits.length === 0 ? [gap] : transits.map((transit) => ({ ...gap, transit }));

@@ -315,6 +315,6 @@ function requireReadableZone(session: ChangeSession, zone: string): void {
   const readable = listZoneScopes(session.deployment()).map((scope) => scope.zone);
   const values = readable.length > 0 ? readable : ["ZONE"];
   session.requireZone(["nb", "sb"], zone, {
-    parts: ["to apply only the part of other zones, use ", { option: "zones", values }],
+    parts: ["to apply only the parts for other zones, use ", { option: "zones", values }],
   });
 }

@@ -108,7 +108,7 @@ export async function enableRbac(
         listAddresses(database, getTarget(database)).length === 0
       )
         throw new ProblemError(
-          `cannot verify ${getTarget(database)}: ${database.label} is behind a command`,
+          `cannot verify ${getTarget(database)}: ${database.label} is reached through a command`,
           {
             code: "invalid-config",
             hints: [

@@ -16,7 +16,7 @@ interface ApplyOptions extends WriteOptions {
 export function applyCommand(): Command {
   const command = new Command("apply")
     .argument("<MANIFEST...>", "Manifests in YAML or JSON, directories of them, or - for standard input")
-    .addOption(zoneOption("Apply only the part of these zones"))
+    .addOption(zoneOption("Apply only the parts for these zones"))
     .option("--prune", "Delete previously applied objects that are no longer in the manifest")
     .option("--adopt", "Take ownership of existing objects that the manifest lists");
   return addWriteOptions(command).action((files: string[], options: ApplyOptions) =>

@@ -210,9 +210,7 @@ function countFindings(diagnosis: DoctorReport): string {
     return `Results are incomplete: the checks that ran found ${counts.join(", ") || "no errors or warnings"}`;
   if (hasErrorsOrWarnings(diagnosis)) return counts.join(", ");
   if (skipped.length > 0) counts.push(`${formatCountedNoun(countChecks(skipped), "check")} skipped`);
-  const verdict = mayHaveLostTraffic(diagnosis)
-    ? "Traffic may have been lost since the baseline"
-    : "No errors or warnings";
+  const verdict = mayHaveLostTraffic(diagnosis) ? "Traffic may have been lost" : "No errors or warnings";
   return `${verdict}${counts.length === 0 ? "" : ` (${counts.join(", ")})`}`;
 }
 

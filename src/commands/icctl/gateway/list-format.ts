@@ -53,7 +53,7 @@ export function formatGatewayList(
       describeOmitted: ({ length }) => `  ... and ${formatCountedNoun(length, "more port")}`,
     },
   ).flat();
-  const heading = palette.heading(isListed ? "No active gateway" : "Ports with a problem");
+  const heading = palette.heading(isListed ? "No active gateway" : "Ports to check");
   const peers = new Set(ports.flatMap(({ zone, state }) => (state === "peer" ? (zone ?? []) : [])));
   const paragraphs = [
     [

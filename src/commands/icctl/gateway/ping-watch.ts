@@ -22,7 +22,7 @@ const WATCHER_SUMMARIES = {
 
 const LARGE_PACKET_LOSS = {
   state: "degraded",
-  reason: "packets of the size of gateway_mtu get no response",
+  reason: "packets of the size of gateway_mtu get no reply",
   hints: ["run `ovn-icctl gateway ping` on this gateway to measure the MTU"],
 };
 

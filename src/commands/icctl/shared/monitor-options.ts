@@ -1,5 +1,6 @@
 // The options with which `status` and `doctor` print the results of a monitor.
 
+import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { collectValues } from "#commands/shared/names";
 import { isMonitorUrl, MONITOR_OPTIONS } from "#core/util/suggested-commands";
@@ -29,9 +30,14 @@ export function asksMonitor({ from = [] }: DeploymentOptions): boolean {
   return from.some(isMonitorUrl);
 }
 
+const HOST_AND_PORT = /^([\w.-]+|\[[\da-f:]+\]):\d+\/?$/i;
+
 function rejectConflicts(command: Command): void {
   const options = command.opts<MonitorSourceOptions>();
   if (!asksMonitor(options)) {
+    const address = options.from?.find((source) => HOST_AND_PORT.test(source) && !existsSync(source));
+    if (address)
+      command.error(`error: ${address} is not a file; for a monitor, use --from http://${address}`);
     if (options.httpTokenFile !== undefined) command.error("error: --http-token-file requires --from URL");
     return;
   }

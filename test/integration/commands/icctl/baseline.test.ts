@@ -91,7 +91,7 @@ test("a policy for one port is a note that doctor shows by default, and that bot
   const { nbctl, settled, compare } = await startDeployment();
   await nbctl("az1", "lr-policy-add", "lr1", "9", "tcp.dst == 23", "drop");
   await settled();
-  const counts = "Paths since the baseline: 0 closed, 0 removed, 0 unknown, 2 narrowed, 0 retired.";
+  const counts = "Paths that worked earlier: 0 closed, 0 removed, 0 unknown, 2 narrowed, 0 retired.";
   const [status, doctor] = [await compare("status"), await compare("doctor")];
   for (const result of [status, doctor])
     expect(result).toMatchObject({ status: 0, stdout: expect.stringContaining(counts) });

@@ -40,7 +40,7 @@ test("reads and changes a deployment through ssh", async () => {
   expect((await run("sync --zone az1 --dry-run")).stdout).toContain("az1: in sync");
   const listeners = "--ic-nb-listen pssl:6655 --ic-sb-listen pssl:6656";
   const rbac = await run(`rbac enable ${listeners} --schema-dir ${createTempDirectory()} --yes`);
-  expect(rbac.stderr).toContain("cannot verify pssl:6655: IC-NB is behind a command");
+  expect(rbac.stderr).toContain("cannot verify pssl:6655: IC-NB is reached through a command");
   expect(await run("az drain az1 --yes --force")).toMatchObject({ status: 0, stderr: "" });
   expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
 });

@@ -124,7 +124,7 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
     const { text, status } = await runShort("status");
     expect(text).toMatch(/^az1 has failed; 2 of 44 transit switches have failed: ts-t7, ts-t42\.\n/);
     expect(status).toBe(2);
-    expect((await runShort("gateway list")).text).toMatch(/^Ports with a problem\n.*: DOWN/m);
+    expect((await runShort("gateway list")).text).toMatch(/^Ports to check\n.*: DOWN/m);
     expect((await runShort("doctor")).text).toContain(
       "gateway chassis az1-gw1 of zone az1 does not exist in the zone's SB, but 44 transit ports use it",
     );

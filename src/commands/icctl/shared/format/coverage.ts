@@ -46,14 +46,14 @@ export function describeUnknownPeers({ paths, unavailable }: DeploymentStatus): 
 }
 
 /**
- * Returns a sentence with the number of paths that have each grade, or no sentence without a baseline.
+ * Returns a sentence with the number of paths that have each grade, or none without a baseline or a monitor.
  *
- * @example describeLossCounts(counts); // ["Paths since the baseline: 2 closed, 0 removed, 0 unknown, 1 narrowed, 0 retired."]
+ * @example describeLossCounts(counts); // ["Paths that worked earlier: 2 closed, 0 removed, 0 unknown, 1 narrowed, 0 retired."]
  */
 export function describeLossCounts(counts: LossCounts | null | undefined): string[] {
   if (counts === undefined) return [];
   const parts = counts === null ? ["unknown"] : LOSS_GRADES.map((grade) => `${counts[grade]} ${grade}`);
-  return [`Paths since the baseline: ${parts.join(", ")}.`];
+  return [`Paths that worked earlier: ${parts.join(", ")}.`];
 }
 
 /**

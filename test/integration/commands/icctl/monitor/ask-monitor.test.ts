@@ -199,3 +199,8 @@ test.each([
 ])("%s rejects a URL", async (line, reason) => {
   expect(await ask("127.0.0.1:9477", ...line.split(" "))).toEqual(failure(reason));
 });
+
+test.each(["localhost:9477", "[::1]:9477"])("--from=%s suggests the URL of a monitor", async (address) => {
+  const result = await runProgram([...OVN_ICCTL_COMMAND, "status", `--from=${address}`]);
+  expect(result).toEqual(failure(`use --from http://${address}`));
+});
