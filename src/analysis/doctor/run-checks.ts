@@ -35,7 +35,7 @@ import { compareWithBaseline } from "./framework/baseline/comparison.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isDeploymentCheck } from "./framework/check.ts";
 import type { Detection, DoctorFinding } from "./framework/doctor-finding.ts";
-import { toDoctorFinding } from "./framework/doctor-finding.ts";
+import { annotateFinding, toDoctorFinding } from "./framework/doctor-finding.ts";
 import { completeExplainFix } from "./framework/explain-fix.ts";
 import { inferIcDatabases } from "./framework/inferred-ic.ts";
 import { assessPaths } from "./framework/path-assessment.ts";
@@ -238,12 +238,7 @@ export function* inspectInSteps(
       findings: detections
         .filter(({ finding }) => selected.has(finding.code))
         .map((detection) => completeFinding(deployment, detection, overdue))
-        .map((finding) => referToPeer(finding, peers))
-        .map(({ text, paths, ...rest }) => ({
-          ...rest,
-          text: annotate(text),
-          ...(paths && { paths: { ...paths, example: annotate(paths.example) } }),
-        }))
+        .map((finding) => annotateFinding(referToPeer(finding, peers), annotate))
         .sort(compareFindings),
       checks: [...selected],
       peers,

@@ -5,10 +5,11 @@ import { getFaultId } from "#core/model/diagnostics/faults";
 import type { Severity } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { suggestArgv } from "#core/util/suggested-commands";
+import { createNameAnnotator } from "#deployment/names/neutron-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findCutOffZones, pathLost, reportLosses } from "../doctor/checks/routes/path-lost.ts";
 import type { LossCause } from "../doctor/framework/baseline/comparison.ts";
-import { toDoctorFinding } from "../doctor/framework/doctor-finding.ts";
+import { annotateFinding, toDoctorFinding } from "../doctor/framework/doctor-finding.ts";
 import type { DoctorFinding } from "../doctor/index.ts";
 import { isFaultCause } from "../paths/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
@@ -88,8 +89,9 @@ function listLossFindings(
     ...loss,
     causes: loss.causes.filter((cause) => isShown(cause, reported)),
   }));
+  const annotate = createNameAnnotator(deployment);
   return reportLosses(deployment, shown, { cutOffZones, since: "" }).map((loss) => {
-    const finding = toDoctorFinding(deployment, pathLost, loss);
+    const finding = annotateFinding(toDoctorFinding(deployment, pathLost, loss), annotate);
     const argv = suggestArgv("doctor", "mute", "--for=24h", finding.id);
     const mute = { zone: null, host: "the host of the monitor", argv, condition: "the loss is intended" };
     return { ...finding, fix: [...finding.fix, mute] };

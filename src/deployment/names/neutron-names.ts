@@ -28,14 +28,18 @@ export type NameAnnotator = (text: string) => string;
 /**
  * Creates a `NameAnnotator` for all readable zones. Quoted names, as in match expressions, stay unchanged.
  *
+ * @param states one state, or both states of a comparison, so that a deleted router keeps its name
  * @param withPorts whether to annotate switch ports too, which requires a pass over all of them
  */
-export function createNameAnnotator({ loadedZones }: DeploymentState, withPorts = false): NameAnnotator {
+export function createNameAnnotator(
+  states: DeploymentState | readonly DeploymentState[],
+  withPorts = false,
+): NameAnnotator {
   const names = new Map<string, string | undefined>();
   // Do not annotate an NB name if several rows have that name and their Neutron names differ.
   const add = (name: string, alias: string | undefined) =>
     names.set(name, names.has(name) && names.get(name) !== alias ? undefined : alias);
-  for (const { view } of loadedZones.values()) {
+  for (const { view } of [states].flat().flatMap(({ loadedZones }) => [...loadedZones.values()])) {
     for (const router of view.nb.Logical_Router) add(router.name, getNeutronRouterName(router));
     if (withPorts) for (const port of view.nb.Logical_Switch_Port) add(port.name, getNeutronPortName(port));
   }

@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { suggestArgv } from "#core/util/suggested-commands";
+import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { listConnectedZones } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
@@ -132,6 +133,7 @@ export function applyUndo(
           ...empty,
           steps,
           unknownZones: steps.length === 0 ? [] : [...deployment.zones.keys()],
+          annotate: createNameAnnotator(deployment),
         };
         return { ...plan, manualSteps: [], digest: computePlanDigest(plan, session.deployment()) };
       },
@@ -209,7 +211,6 @@ async function preparePlan(
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
   const { domainJoins, connections, impact, paths, predictedFailure, unknownZones } = simulated;
-  const { manualSteps = [] } = request;
   return {
     plan: {
       steps,
@@ -221,7 +222,8 @@ async function preparePlan(
       unknownZones,
       errors,
       warnings,
-      manualSteps,
+      manualSteps: request.manualSteps ?? [],
+      annotate: createNameAnnotator(deployment),
       digest,
     },
     expected: {

@@ -1,6 +1,9 @@
 /** Searches the topology by name, address or prefix. */
+
+import { describePortRouter } from "#analysis/topology/model";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatPrefix, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import { selectDistinct } from "#core/util/group-by";
 import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation } from "./topology-index.ts";
 import type { ViewLocation } from "./view-location.ts";
@@ -94,13 +97,11 @@ function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {
         { kind: "gateway", name: chassis, detail: name, target: { view: "zone", zone: name } },
         [hostname, ...tunnels],
       );
-    for (const router of index.getRouterNames(name))
-      yield createEntry({
-        kind: "router",
-        name: router,
-        detail: name,
-        target: { view: "router", zone: name, router },
-      });
+    const routerPorts = index.getPorts(name).filter(({ port }) => port.router !== null);
+    for (const attached of selectDistinct(routerPorts, ({ port }) => port.router ?? "")) {
+      const target = getPortLocation(attached);
+      yield createEntry({ kind: "router", name: describePortRouter(attached.port), detail: name, target });
+    }
   }
   for (const transit of transits) {
     const kind = transit.kind === "switch" ? "switch" : "transit router";

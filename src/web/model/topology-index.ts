@@ -91,10 +91,6 @@ export class TopologyIndex {
     );
   }
 
-  getRouterNames(zone: string): string[] {
-    return [...new Set(this.getPorts(zone).flatMap(({ port }) => port.router ?? []))];
-  }
-
   /**
    * Returns the findings for the given resources, without duplicates. The most severe findings come first.
    */

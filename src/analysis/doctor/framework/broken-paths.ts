@@ -38,9 +38,9 @@ export function listSummarizedPaths(paths: TrackedPaths | undefined): readonly T
 /** Combines the paths of several findings. A path counts once, even if each of its ECMP branches has a finding. */
 export function mergeBrokenPaths(all: readonly TrackedPaths[]): BrokenPaths | undefined {
   const [first] = all;
+  if (first === undefined) return undefined;
   const groups = [...new Set(all.flatMap(listSummarizedPaths))];
-  return (
-    first &&
-    summarizeBrokenPaths(groups, { trace: first.trace, isTotalLoss: all.some((paths) => paths.isTotalLoss) })
-  );
+  const isTotalLoss = all.some((paths) => paths.isTotalLoss);
+  // Keep the example, which already has the names of Neutron routers.
+  return { ...summarizeBrokenPaths(groups, { trace: first.trace, isTotalLoss }), example: first.example };
 }

@@ -6,6 +6,7 @@ import { createLagId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
+import type { NameAnnotator } from "#deployment/names/neutron-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { CheckCode, CheckGroup, DoctorCheck } from "./check.ts";
 import { identifyFinding } from "./identity.ts";
@@ -99,6 +100,15 @@ export function toDoctorFinding(
   const isWaiting = awaits !== undefined && awaits !== "gateways" && zone !== null && pending?.length !== 0;
   const lag = isWaiting && { causedBy: [createLagId(zone, awaits)] };
   return { id, code, name, group, subject, severity, ...lag, ...finding };
+}
+
+/** Adds the names of Neutron routers to the text of a finding and to its example of a path. */
+export function annotateFinding(
+  { text, paths, ...rest }: DoctorFinding,
+  annotate: NameAnnotator,
+): DoctorFinding {
+  const annotated = { ...rest, text: annotate(text) };
+  return paths ? { ...annotated, paths: { ...paths, example: annotate(paths.example) } } : annotated;
 }
 
 /** Returns the fixes of a finding, after the `trace` command for one of the paths that it breaks. */

@@ -10,7 +10,6 @@ import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
-import type { NameAnnotator } from "#deployment/names/neutron-names";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import { describePeers, NO_PATHS_REASON, nameVerdict } from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
@@ -29,7 +28,7 @@ export interface ReachabilityReport extends ReachabilitySummary {
   readonly working?: readonly Pick<PathGroup, "verdict" | "sources" | "destinations">[];
 }
 
-type FormatOptions = PathListOptions & SelectionOptions & { readonly annotate: NameAnnotator };
+type FormatOptions = PathListOptions & SelectionOptions;
 
 /** The verdicts in the order of the columns. */
 const COLUMNS: readonly PathVerdict[] = [

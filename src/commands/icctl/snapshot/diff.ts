@@ -12,6 +12,7 @@ import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/s
 import { showProgress } from "#commands/shared/progress";
 import { toPrintable } from "#core/util/printable";
 import { setSuggestedSources } from "#core/util/suggested-commands";
+import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { TenantSelection } from "#deployment/scope/selected-tenants";
@@ -82,7 +83,8 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   if (options.json === true) printJson("snapshot diff", { ...comparison, unavailable });
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    printVerdict(formatSnapshotDiff(comparison, options, palette));
+    const annotate = createNameAnnotator(deployments);
+    printVerdict(formatSnapshotDiff(comparison, { ...options, annotate }, palette));
   }
   return reportUnreadableZones(
     "snapshot diff",
@@ -135,9 +137,9 @@ function formatSnapshotDiff(
 ): string {
   const { differences, columns, unknown, paths } = comparison;
   const changes = differences.flatMap((difference) => [
-    getChangeStyle(difference, palette)(formatDifference(difference)),
+    getChangeStyle(difference, palette)(options.annotate(formatDifference(difference))),
     ...(options.verbose === true && difference.resources.length > 1
-      ? difference.resources.map((resource) => `  ${formatChangedResource(resource)}`)
+      ? difference.resources.map((resource) => `  ${options.annotate(formatChangedResource(resource))}`)
       : []),
   ]);
   for (const column of columns) changes.push(`column changed: ${toPrintable(column)}`);
@@ -171,7 +173,7 @@ function formatPathChanges(
     gained: palette.insert,
   };
   return truncateCauses(summarizeReachabilityChanges(paths), options, ({ effect, text, cause, changes }) => [
-    palette.wrap(styles[effect](toPrintable(text))),
+    palette.wrap(styles[effect](toPrintable(options.annotate(text)))),
     ...(effect === "unknown" && options.verbose !== true
       ? []
       : formatPathLines(changes, effect === "lost" ? (cause?.trace ?? null) : null, options)),

@@ -60,7 +60,8 @@ async function runWatch(options: WatchOptions): Promise<number> {
     writeEscaped(2, `ovn-icctl watch: following ${formatCountedNoun(followed.length, "database")}\n`);
     for (const missing of printer.filter.listMissingObjects(deployment))
       writeEscaped(2, `ovn-icctl watch: ${missing} not found; waiting for it to appear\n`);
-    if (!printer.printEvents(await listChangesSince(options, deployment, printer))) return EXIT_STATUS.ok;
+    if (!printer.printEvents(await listChangesSince(options, deployment, printer), deployment))
+      return EXIT_STATUS.ok;
     const printFindings = (events: readonly ChangeEvent[]) => {
       if (!printer.printEvents(events)) stop.abort();
       // A finding that has started to flap changes the deadline of `followRows`.
@@ -97,7 +98,7 @@ async function followRows(
     for (const [database, tables] of batch.touched) tracker.markChanged(database, tables);
     const now = replicas.deployment();
     printer.filter.updateDomains(now);
-    if (!printer.printEvents(buildChangeEvents(tracker.takeDifferences(now), now, batch.at))) return;
+    if (!printer.printEvents(buildChangeEvents(tracker.takeDifferences(now), now, batch.at), now)) return;
     if (batch.loaded.length > 0) tracker.resetBaseline(now);
   }
 }

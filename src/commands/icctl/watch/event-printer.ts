@@ -6,6 +6,8 @@ import { formatJsonOutput } from "#commands/shared/json-output";
 import { print } from "#commands/shared/output";
 import { parseSeconds } from "#commands/shared/seconds";
 import { toPrintable } from "#core/util/printable";
+import { createNameAnnotator } from "#deployment/names/neutron-names";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { EventFilterOptions } from "../shared/events/filter.ts";
 import { addEventFilterOptions, EventFilter } from "../shared/events/filter.ts";
 import { formatEventLines } from "../shared/format/change-events.ts";
@@ -35,6 +37,7 @@ export class EventPrinter {
   readonly #options: EventPrinterOptions;
   readonly #palette: TerminalPalette;
   readonly #flapDamper: FlapDampener<ChangeEvent>;
+  #annotate = (text: string) => text;
 
   constructor(options: EventPrinterOptions, palette: TerminalPalette) {
     this.filter = new EventFilter(options);
@@ -43,8 +46,13 @@ export class EventPrinter {
     this.#flapDamper = new FlapDampener(options.halfLife * 1000);
   }
 
-  /** Prints the events that match the filters. Returns false if stdout is closed. */
-  printEvents(events: readonly ChangeEvent[]): boolean {
+  /**
+   * Prints the events that match the filters. Returns false if stdout is closed.
+   *
+   * @param deployment provides the names of Neutron routers, also for later events
+   */
+  printEvents(events: readonly ChangeEvent[], deployment?: DeploymentState): boolean {
+    if (deployment !== undefined && events.length > 0) this.#annotate = createNameAnnotator(deployment);
     const now = performance.now();
     return events
       .flatMap((event) => this.filter.apply(event) ?? [])
@@ -62,7 +70,9 @@ export class EventPrinter {
   /** Prints the current state of the resources that have stopped flapping. */
   printStabilized(at: string): boolean {
     const stabilized = this.#flapDamper.takeStabilized(performance.now());
-    return stabilized.every((event) => this.#printLine(at, formatDifference(event), "stopped flapping"));
+    return stabilized.every((event) =>
+      this.#printLine({ ...event, at }, formatDifference(event), "stopped flapping"),
+    );
   }
 
   #printJson({ at, kind, zone, change, resources }: ChangeEvent): boolean {
@@ -79,17 +89,19 @@ export class EventPrinter {
       const state = this.#flapDamper.recordChange(key, singleEvent, now);
       if (state === "steady") stable.push(resource);
       const note = "flapping, further changes are suppressed";
-      if (state === "started-flapping" && !this.#printLine(event.at, formatDifference(singleEvent), note))
+      if (state === "started-flapping" && !this.#printLine(event, formatDifference(singleEvent), note))
         return false;
     }
     return formatEventLines({ ...event, resources: stable }, this.#options.verbose).every(({ text, why }) =>
-      this.#printLine(event.at, getChangeStyle(event, this.#palette)(text), why),
+      this.#printLine(event, getChangeStyle(event, this.#palette)(text), why),
     );
   }
 
-  #printLine(at: string, text: string, cause = ""): boolean {
+  #printLine({ at, kind }: ChangeEvent, text: string, cause = ""): boolean {
     const time = new Date(at).toLocaleTimeString("en-GB");
     const message = cause === "" ? text : `${text}: ${toPrintable(cause)}`;
-    return print(`${this.#palette.dim(time)} ${this.#palette.wrap(message, time.length + 1)}\n`);
+    // The text of a finding already has the names, and its identity must remain valid for `doctor mute`.
+    const line = kind === "finding" ? message : this.#annotate(message);
+    return print(`${this.#palette.dim(time)} ${this.#palette.wrap(line, time.length + 1)}\n`);
   }
 }

@@ -148,7 +148,7 @@ export interface PlanStep {
 }
 
 /** A validated change and its predicted effects. */
-export interface ChangePlan extends Omit<EditPlan, "steps" | "manualSteps" | "digest"> {
+export interface ChangePlan extends Omit<EditPlan, "steps" | "manualSteps" | "annotate" | "digest"> {
   /** Edits that change nothing are omitted. */
   readonly steps: readonly PlanStep[];
   /** The processes that must pass on the change. They have not been probed. */

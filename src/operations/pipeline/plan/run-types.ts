@@ -7,6 +7,7 @@ import type { RowDescription } from "#core/sync/plan/index";
 import { is } from "#core/util/arguments";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
+import type { NameAnnotator } from "#deployment/names/neutron-names";
 import type { SimulatedEdit } from "../simulate/simulate-edit.ts";
 import type { DomainJoin } from "./domain-joins.ts";
 import type { PathImpact, RouterConnection } from "./path-effects.ts";
@@ -55,6 +56,8 @@ export interface EditPlan extends PreparedPlan<EditStep> {
   readonly warnings: readonly Problem[];
   /** Problems that remain after the change and that the operator must correct. */
   readonly manualSteps: readonly Problem[];
+  /** @internal */
+  readonly annotate: NameAnnotator;
 }
 
 /** The state of the live databases after a change. */

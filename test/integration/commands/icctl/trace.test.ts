@@ -124,13 +124,19 @@ test("accepts and prints Neutron names, compares every leg with ovn-trace, and t
   const print = async (line: string) => (await runOvnIc(sandbox, ...line.split(" "))).stdout;
   for (const line of ["topology", "topology --format=mermaid", "route list", "reachability -v"])
     expect(await print(line), line).toMatch(/lr2 .{1,4}router2/);
+  expect(await print("detach az2/lr2 ts1 --dry-run")).toContain("az2/lr2 (router2) 10.0.2.0/24 to ");
+  const before = join(createTempDirectory(), "before.snap");
+  await print(`snapshot save ${before}`);
   await nbctl("az2", "set", "Logical_Router", "lr2", "enabled=false");
   await settled();
-  for (const line of ["status", "doctor", "reachability"]) {
+  for (const line of ["status", "doctor", "reachability", `snapshot diff ${before}`]) {
     const output = await print(line);
     expect(output).toContain("router lr2 (router2) is disabled");
     expect(output).not.toMatch(/ovn-\w+ctl .*\(router/);
   }
+  const merged = await print(`doctor --baseline=${before}`);
+  expect(merged).toContain("findings have this cause");
+  expect(merged).toMatch(/paths, such as .*az2\/lr2 \(router2\)/);
   await nbctl("az2", "--wait=sb", "clear", "Logical_Router", "lr2", "enabled");
   await sbctl("az2", "lsp-bind", "cr-lr1-ts1", "gw2");
   await settled();

@@ -102,6 +102,19 @@ test("watch reports a disabled port and an ACL that closes paths as findings of 
   expect(json.lines.join("\n")).not.toContain("-t1");
 });
 
+test("watch prints the name of a Neutron router once, and not within the identity of a finding", async () => {
+  const { sandbox, nbctl } = await startTwoZones();
+  await nbctl("az2", "set", "Logical_Router", "lr1", "name=lr2", 'external_ids:"neutron:router_name"=web');
+  const { lines, end } = await startWatch(sandbox, "--verbose", "--half-life=0");
+  await nbctl("az2", "set", "Logical_Router", "lr2", "enabled=false");
+  for (const pattern of [
+    /learned route .* in lr2 \(web\) removed/,
+    /finding IC0412:\S+ \(\w+\) reported: router lr2 \(web\) is disabled/,
+  ])
+    await waitUntil(() => lines.some((line) => pattern.test(line)), `watch prints ${pattern}`);
+  await end();
+});
+
 test("watch --switch reports the routers of one tenant, and --router=!ROUTER the others", async () => {
   const sandbox = await getTenants();
   // The filters cut off a whole zone, which is a finding of both tenants.

@@ -8,11 +8,12 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import type { EditPlan, PathImpact } from "#operations/pipeline/index";
+import type { PathListOptions } from "../format/paths.ts";
 import { formatPathLines } from "../format/paths.ts";
 
 /** Formats the effects of a plan as indented lines. */
 export function formatPlanEffects(
-  { domainJoins, connections, impact, paths, predictedFailure, unknownZones, errors }: EditPlan,
+  { domainJoins, connections, impact, paths, predictedFailure, unknownZones, errors, annotate }: EditPlan,
   palette: TerminalPalette,
   verbose = false,
 ): string[] {
@@ -23,14 +24,14 @@ export function formatPlanEffects(
     paths.every(({ effect }) => effect !== "lost" && effect !== "unknown");
   const joins = domainJoins.map(({ text }) => palette.failed(toPrintable(text)));
   const pairs = connections.map(({ from, to, isMutual }) =>
-    toPrintable(`connects ${from} ${isMutual ? "and" : "to"} ${to}`),
+    toPrintable(`connects ${annotate(from)} ${isMutual ? "and" : "to"} ${annotate(to)}`),
   );
   const formatLines = (lines: readonly string[], noun: string) =>
     shortenLines(lines, { verbose, maxItems: MAX_IMPACT_ITEMS, noun }).map((line) => `  ${line}`);
   return [
     ...formatLines(joins, "joins"),
     ...formatImpact(impact, palette, verbose),
-    ...formatPathImpacts(paths, palette, verbose),
+    ...formatPathImpacts(paths, palette, { verbose, annotate }),
     ...formatLines(pairs, "pairs"),
     ...(predictedFailure === null
       ? []
@@ -52,7 +53,7 @@ const PATH_IMPACT_LIMITS = { maxItems: 10, maxLines: 6 };
 function formatPathImpacts(
   paths: readonly PathImpact[],
   palette: TerminalPalette,
-  verbose: boolean,
+  { verbose, annotate }: PathListOptions,
 ): string[] {
   return shortenList(paths, {
     verbose,
@@ -60,8 +61,8 @@ function formatPathImpacts(
     format: ({ effect, text, sets }) => {
       const style =
         effect === "lost" ? palette.delete : effect === "gained" ? palette.insert : palette.update;
-      const examples = effect === "lost" ? formatPathLines(sets, null, { verbose }) : [];
-      return [palette.wrap(style(toPrintable(text)), 4), ...examples];
+      const examples = effect === "lost" ? formatPathLines(sets, null, { verbose, annotate }) : [];
+      return [palette.wrap(style(toPrintable(annotate(text))), 4), ...examples];
     },
     describeOmitted: (omitted) => {
       const countPaths = (some: readonly PathImpact[]) => countAllPaths(some.flatMap(({ sets }) => sets));

@@ -1,4 +1,4 @@
-/** Lists the paths of a cause or of a change, for `reachability` and `snapshot diff`. */
+/** Lists the paths of a cause or of a change, for plans, `reachability` and `snapshot diff`. */
 
 import { describePathSet } from "#analysis/paths/descriptions";
 import type { PathSet } from "#analysis/paths/paths";
@@ -17,8 +17,7 @@ const CAUSE_LIMITS = { maxItems: 10, maxLines: 30 };
 export interface PathListOptions {
   /** Lists all causes and all sets of paths. */
   readonly verbose?: boolean | undefined;
-  /** Default: no Neutron names are added. */
-  readonly annotate?: NameAnnotator;
+  readonly annotate: NameAnnotator;
 }
 
 /**
@@ -28,7 +27,7 @@ export interface PathListOptions {
 export function formatPathLines(
   all: readonly PathSet[],
   trace: readonly string[] | null,
-  { verbose, annotate = (text) => text }: PathListOptions,
+  { verbose, annotate }: PathListOptions,
 ): string[] {
   const sets = all.flatMap(splitByRouter);
   const shown = verbose === true ? sets : sets.slice(0, MAX_LISTED_SETS);
