@@ -48,6 +48,10 @@ export function listGrades(before: DeploymentState, after: DeploymentState, flow
   return compare(before)(after).flatMap((change) => (hasFlow(change, flow) && change.grade) || []);
 }
 
+export function hasNarrowedPath(before: DeploymentState, after: DeploymentState): boolean {
+  return compare(before)(after).some(({ grade }) => grade === "narrowed");
+}
+
 /**
  * Checks whether the status reports a mutation. A generated deployment can have errors of its own, so an error counts
  * only if it is new. A warning counts only with its broken paths, which must be new or contain a lost flow.

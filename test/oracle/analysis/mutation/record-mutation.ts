@@ -5,7 +5,14 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 import { changesFilter, disableFilters } from "./filters.ts";
 import type { BrokenPath, PathEnds } from "./judge.ts";
-import { containsEnd, findUnnamedFlows, isBlocked, listNewlyBrokenPaths, listStoppedPaths } from "./judge.ts";
+import {
+  containsEnd,
+  findUnnamedFlows,
+  hasNarrowedPath,
+  isBlocked,
+  listNewlyBrokenPaths,
+  listStoppedPaths,
+} from "./judge.ts";
 import { listHostlessPackets } from "./judge-zone-views.ts";
 import type { MutationInstance } from "./mutation.ts";
 import type { HostlessPacket, MutationTestbed, WorkingFlow } from "./mutation-testbed.ts";
@@ -51,6 +58,8 @@ const MAX_TESTED_PATHS = 6;
 const PATH_SERVICES = [...SERVICES, { protocol: "tcp", port: 22 }, { protocol: "tcp", port: 443 }] as const;
 /** Starts with a port that no rule names, which is the most likely one to remain open. */
 const REMAINING_PORTS = [9000, 80, 443, 22];
+/** Enough source ports to reach each of a few backends. */
+const REMAINING_SOURCE_PORT_COUNT = 12;
 
 /** Applies and undoes a mutation. The analysis selects only the flows that are sent in addition to the regular ones. */
 export async function recordMutation(
@@ -76,7 +85,7 @@ export async function recordMutation(
   const unaffected = new Set((await testbed.send(extraFlows)).map(({ flow }) => flow));
   const affected = extraFlows.filter((flow) => !unaffected.has(flow));
   const failing = [...failed.map(({ flow }) => flow), ...affected];
-  const narrowed = await findNarrowed(testbed, failing);
+  const narrowed = await findNarrowed(testbed, failing, hasNarrowedPath(before, after));
   const { hosts } = testbed.deployment;
   const hostless = listHostlessPackets(after, hosts);
   const forwarded = await testbed.findForwarded(hostless);
@@ -122,12 +131,22 @@ export async function recordMutation(
   };
 }
 
-/** Returns the failing flows that work with another port. See `MutationRecording.narrowed`. */
-async function findNarrowed(testbed: MutationTestbed, failing: readonly PacketFlow[]): Promise<PacketFlow[]> {
+/**
+ * Returns the failing flows that work with another port. See `MutationRecording.narrowed`.
+ *
+ * @param variesSourcePort whether to try other source ports too, which can select a backend or route that still works
+ */
+async function findNarrowed(
+  testbed: MutationTestbed,
+  failing: readonly PacketFlow[],
+  variesSourcePort: boolean,
+): Promise<PacketFlow[]> {
   const hasOpenPort = async (flow: PacketFlow) => {
     for (const protocol of flow.protocol === "icmp" ? (["udp", "tcp"] as const) : [flow.protocol])
       for (const port of REMAINING_PORTS)
         if ((await testbed.send([{ ...flow, protocol, port }])).length > 0) return true;
+    for (let i = 0; variesSourcePort && i < REMAINING_SOURCE_PORT_COUNT; i++)
+      if ((await testbed.send([{ ...flow, sourcePort: FIRST_SOURCE_PORT + i }])).length > 0) return true;
     return false;
   };
   const narrowed: PacketFlow[] = [];
