@@ -64,8 +64,7 @@ export class LeaderClient<D extends DatabaseName> {
 
   async #findLeader(): Promise<ControlClient<D>> {
     const [{ label }, servers] = [this, this.#servers];
-    if (servers === null)
-      throw new LeaderError(`${label} is not configured`, false, "add it to the config file");
+    if (servers === null) throw new LeaderError(`${label} is not configured`, false, "configure its remote");
     const fault = await this.#fault;
     if (fault !== null) throw new LeaderError(`${label} ${fault}`, false);
     const isReconnect = this.#attempts++ > 0;
