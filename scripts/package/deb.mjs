@@ -1,13 +1,25 @@
 // `npm run package:deb`: builds a Debian package for this architecture. Requires debhelper. DEBFULLNAME and
 // DEBEMAIL set the maintainer.
-import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { epoch, layOut, packages, root, version, writeChecksums } from "./layout.mjs";
 
 const { DEBFULLNAME = "ovn-ic-tools", DEBEMAIL = "ovn-ic-tools@localhost" } = process.env;
 const maintainer = `${DEBFULLNAME} <${DEBEMAIL}>`;
-const stage = join(root, "dist/stage-deb");
+// debhelper fails in a directory whose path has a space, as that of the checkout can.
+const stage = mkdtempSync(join(tmpdir(), "ovn-ic-tools-deb-"));
+process.once("exit", () => rmSync(stage, { recursive: true, force: true }));
 const debian = join(stage, "debian");
 
 /**
@@ -24,7 +36,6 @@ function unit() {
   return text;
 }
 
-rmSync(stage, { recursive: true, force: true });
 layOut(join(stage, "tree"));
 cpSync(join(import.meta.dirname, "debian"), debian, { recursive: true });
 const control = readFileSync(join(debian, "control"), "utf8");
@@ -45,11 +56,24 @@ writeFileSync(
 
 execFileSync("find", [stage, "-exec", "touch", "--no-dereference", `--date=@${epoch}`, "{}", "+"]);
 // debhelper requires root unless its caller passes on the field Rules-Requires-Root, as dpkg-buildpackage does.
-const env = { ...process.env, DEB_RULES_REQUIRES_ROOT: "no", SOURCE_DATE_EPOCH: String(epoch) };
+const env = {
+  ...process.env,
+  DEB_RULES_REQUIRES_ROOT: "no",
+  SOURCE_DATE_EPOCH: String(epoch),
+  OUTPUT_DIRECTORY: packages,
+};
 mkdirSync(packages, { recursive: true });
 console.log("Compressing the Debian package, which can take a few minutes");
-execFileSync("debian/rules", ["binary"], { cwd: stage, env, stdio: ["ignore", "ignore", "inherit"] });
-rmSync(stage, { recursive: true });
+const build = spawnSync("debian/rules", ["binary"], {
+  cwd: stage,
+  env,
+  stdio: ["ignore", "ignore", "inherit"],
+});
+if (build.status !== 0) {
+  const reason = build.error?.message ?? "debhelper failed";
+  console.error(`package:deb: cannot build in ${tmpdir()}: ${reason}; set TMPDIR to use another directory`);
+  process.exit(1);
+}
 await writeChecksums(packages);
 for (const file of readdirSync(packages).filter((name) => name.includes(`_${debianVersion}_`)))
   console.log(`dist/packages/${file} ${Math.ceil(statSync(join(packages, file)).size / 2 ** 20)} MiB`);
