@@ -3,8 +3,10 @@
  * `OVSDB_TEST_CONTRIBUTORS` sets the number of static routes inside the IPv4 aggregate.
  */
 import { beforeAll, describe, expect, it } from "vitest";
+import { MAX_BULK_ADDITIONS } from "#core/sync/scheduler/staged-writes";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes } from "#test/harness/databases/names";
+import type { LoggedTransaction } from "#test/harness/databases/transaction-log";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { createHost, twoZoneDeployment } from "#test/harness/packets/topology";
@@ -23,6 +25,15 @@ const USED = ["10.1.1.10", "fd00:1:1::10", "10.1.100.1", ...CONTRIBUTORS.slice(-
 const UNUSED = ["10.1.200.1", "fd00:1:200::1"];
 /** An address of vm2-1 that az2 advertises, although it is inside an aggregate of az1. */
 const MOVED = "10.1.50.1";
+
+/** Checks that a change is split only if its additions fill a transaction, and that only the last part deletes rows. */
+function expectMakeBeforeBreak(log: readonly LoggedTransaction[], table: string): void {
+  const parts = log.flatMap((tables) => tables[table] ?? []).map((rows) => Object.values(rows));
+  const additions = parts.flat().filter((row) => row !== null).length;
+  expect(parts.length).toBeLessThanOrEqual(Math.ceil(additions / MAX_BULK_ADDITIONS));
+  expect(parts.at(-1)).toContain(null);
+  expect(parts.slice(0, -1).flat()).not.toContain(null);
+}
 
 describe.each(["23.03.1", "sid"] as const)("route aggregation on OVN %s", (release) => {
   let oracle: PacketOracle;
@@ -66,7 +77,7 @@ describe.each(["23.03.1", "sid"] as const)("route aggregation on OVN %s", (relea
     return lost;
   }
 
-  /** Sends packets until every chassis has applied a change, and checks that the change was atomic. */
+  /** Sends packets until every chassis has applied a change, and checks its transactions. */
   async function expectLossless(command: string): Promise<void> {
     const { lab } = oracle;
     const readIcSb = followTransactionLog(lab.sandbox.icSb);
@@ -83,8 +94,8 @@ describe.each(["23.03.1", "sid"] as const)("route aggregation on OVN %s", (relea
     while (!isApplied) lost.push(...(await listUnreachable()));
     await applied;
     expect([...lost, ...(await listUnreachable())]).toEqual([]);
-    expect(readIcSb().filter((tables) => "Route" in tables)).toHaveLength(1);
-    expect(readLearner().filter((tables) => "Logical_Router_Static_Route" in tables)).toHaveLength(1);
+    expectMakeBeforeBreak(readIcSb(), "Route");
+    expectMakeBeforeBreak(readLearner(), "Logical_Router_Static_Route");
   }
 
   it.each([
