@@ -1,9 +1,11 @@
 /** Restricts a state to some routing domains. */
 
-import { listLoadBalancers } from "#core/model/index";
+import { joinKey, listLoadBalancers, listRouterPorts } from "#core/model/index";
+import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import { MAX_PORTS_OPTION, MAX_ROUTES_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalSwitch, PortGroup } from "#core/schema/nb";
 import { is, requireArguments } from "#core/util/arguments";
+import { selectDistinct } from "#core/util/group-by";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
@@ -197,12 +199,20 @@ export function buildScopedState(
 export function selectAttached(deployment: DeploymentState): DomainSelector {
   const domains = listRoutingDomains(deployment).filter(hasTransit);
   const routers = domains.flatMap((domain) => domain.routers);
-  const switches = domains.flatMap((domain) => domain.switches);
-  const loadBalancers = getDomainRows(deployment, domains)
-    .listRouters()
-    .flatMap(({ zone, view, router }) =>
-      listLoadBalancers(view, router).map(({ _uuid: uuid }) => ({ zone, uuid })),
-    );
+  const readRouters = getDomainRows(deployment, domains).listRouters();
+  // An external network belongs to no domain, but paths end at it.
+  const routedSwitches = readRouters.flatMap(({ zone, view, router }) =>
+    listRouterPorts(view, router)
+      .flatMap((port) => findAttachedSwitch(view, port) ?? [])
+      .flatMap((ls) => (TRANSIT_SWITCH_KEY.has(ls) ? [] : { zone, uuid: ls._uuid })),
+  );
+  const switches = selectDistinct(
+    [...domains.flatMap((domain) => domain.switches), ...routedSwitches],
+    ({ zone, uuid }) => joinKey(zone, uuid),
+  );
+  const loadBalancers = readRouters.flatMap(({ zone, view, router }) =>
+    listLoadBalancers(view, router).map(({ _uuid: uuid }) => ({ zone, uuid })),
+  );
   return {
     routers: routers.flatMap(({ zone, name }) => (name ? `${zone}/${name}` : [])),
     rows: [

@@ -72,12 +72,13 @@ export function createFailure(...causes: readonly PathCause[]): ProbeResult {
 
 /**
  * Returns a cause if the source's zone cannot route to a network because that zone uses the prefix itself, or
- * because the prefix is connected in several zones, as uplink and join networks are.
+ * because the prefix is connected in several zones, as uplink and join networks are. The text omits the prefix,
+ * because one result stands for all networks that the same zones share.
  */
 function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): PathCause | null {
-  const { localZones, key } = network;
+  const { localZones } = network;
   if (isConnected(network) ? localZones.length === 0 : !localZones.includes(zone)) return null;
-  const text = `zones ${[network.zone, ...localZones].sort().join(", ")} use ${key} locally`;
+  const text = `zones ${[network.zone, ...localZones].sort().join(", ")} use the same network locally`;
   return { verdict: "not-connected", cause: "shared-network", zone: null, text, trace: null };
 }
 
@@ -352,17 +353,15 @@ function selectCauses(
 ): PathCause[] {
   const forward = requests.filter((cause) => cause !== null);
   const back = replies.filter((cause) => cause !== null);
+  const mayPass = (cause: PathCause | null) => cause === null || cause.verdict === "unknown";
+  const isReplyLost = replies.length > 0 && !replies.some(mayPass);
   // A fault loses no traffic if the configuration stops the traffic anyway.
-  if (
-    back.length === replies.length &&
-    back.length > 0 &&
-    back.every(isIntended) &&
-    !forward.some(isIntended)
-  )
-    return back;
-  const mayArrive = requests.some((cause) => cause === null || cause.verdict === "unknown");
+  if (isReplyLost && back.every(isIntended) && !forward.some(isIntended)) return back;
+  if (!requests.some(mayPass)) return forward;
+  // Without a reply, the loss is certain even if it is unknown whether the request arrives.
+  if (isReplyLost) return [...forward.filter((cause) => !mayPass(cause)), ...back];
   // A reply cannot start in a zone that was not read, which the request's cause already reports.
-  return mayArrive ? [...forward, ...back.filter(({ cause }) => cause !== "address-unknown")] : forward;
+  return [...forward, ...back.filter(({ cause }) => cause !== "address-unknown")];
 }
 
 /** Checks whether any branch of a probe has an unknown result. */

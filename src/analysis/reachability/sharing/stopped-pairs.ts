@@ -192,7 +192,7 @@ function classifyEnd(
     // Selected and excluded routers must not share a result, because `--router` keeps or omits a group of
     // paths as a whole.
     getTenantSelection(deployment)?.excludesRouter(zone, network.router),
-    localZones.length > 0 && [target.key, localZones],
+    localZones,
   ];
   // No route leads to a network that several zones use.
   if (isConnected(target) && localZones.length > 0) return { key };

@@ -180,6 +180,27 @@ test("the paths of a deleted router interface are removed, and retired once the 
     expect(findLosses(now)).toMatchObject({ ...NO_LOSS, losses: { retired: 2 } });
 });
 
+test("the paths of a deleted interface to an external network are removed, and not retired", () => {
+  const makeExternal = (fixture: DeploymentFixture, ...ports: string[]) =>
+    fixture
+      .add("az2.nb", "Logical_Switch_Port", { name: "uplink", type: "localnet", addresses: ["unknown"] })
+      .set("az2.nb", "Logical_Switch", "ls2", { ports: ["vm2", "uplink", ...ports] });
+  const before = makeExternal(createDeploymentWithVms(), "ls2-lr2")
+    .add("az2.nb", "Gateway_Chassis", { name: "uplink-gw", chassis_name: "gw2" })
+    .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { gateway_chassis: ["uplink-gw"] });
+  expect(findLosses(makeExternal(withoutInterface()), before).findings).toMatchObject([{ grade: "removed" }]);
+});
+
+test("a path whose replies are lost is closed, even if it is unknown whether its requests arrive", () => {
+  const now = addAcl(createDeploymentWithVms(), "reg0 == 1").set(
+    "az2.nb",
+    "Logical_Router_Static_Route",
+    "10.0.1.1/24",
+    { nexthop: "169.254.100.77" },
+  );
+  expect(findLosses(now).losses).toMatchObject({ closed: 2, unknown: 0 });
+});
+
 test("a selected switch shows a removed router interface, but not whether the zone is cut off", () => {
   const pair = { before: toState(createDeploymentWithVms()), now: toState(withoutInterface()) };
   const { before, now } = selectDomainsInBoth(pair, { switches: ["ts1"] });

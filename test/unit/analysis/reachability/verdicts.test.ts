@@ -8,6 +8,7 @@ import { summarizeStatus } from "#analysis/status/verdict";
 import { traceTraffic } from "#analysis/trace/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { PlatformFixture } from "../doctor/platform-fixtures.ts";
@@ -159,12 +160,13 @@ test("a router port without a switch is not connected", () => {
   expect(summarize(new DeploymentFixture())).toEqual({ [FORWARD]: verdict, [BACK]: verdict });
 });
 
-test("a network that both zones use is not connected", () => {
+test("networks that both zones use are not connected", () => {
   const fixture = createDeploymentWithVms();
   for (const n of [1, 2] as const)
     fixture.set(`az${n}.nb`, "Logical_Router_Port", `lr${n}-ls1`, {
-      networks: [`10.0.${n}.1/24`, "100.64.0.1/16"],
+      networks: [`10.0.${n}.1/24`, "100.64.0.1/24", "100.64.1.1/24"],
     });
+  expectPathsOfEveryPair(new DeploymentState(fixture.dumps));
   const verdicts = Object.entries(summarize(fixture)).filter(([paths]) => paths.includes("100.64"));
   expect(new Set(verdicts.map(([, verdict]) => verdict))).toEqual(new Set(["not-connected shared-network"]));
 });
