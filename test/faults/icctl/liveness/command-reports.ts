@@ -60,6 +60,7 @@ async function runJsonCommand<T>(
   read: (output: T, stderr: readonly Message[]) => Findings,
 ): Promise<CommandReport> {
   const { status, stdout, stderr } = await testbed.runCommand(...args, "--json");
+  if (status === null) throw new Error(`ovn-icctl ${args.join(" ")} did not end in time\n${stderr}`);
   const errors = parseStderr(stderr);
   const findings: Findings =
     "error" in JSON.parse(stdout) ? { findings: errors } : read(parseJsonOutput(stdout) as T, errors);

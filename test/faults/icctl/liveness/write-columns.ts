@@ -87,7 +87,7 @@ async function runAndCheckDecision(
   { command, required, repaired }: WriteColumn,
 ): Promise<CommandReport> {
   const blocked = listBlockedWaits(fault, testbed);
-  if (fault?.component === "controller az2") blocked.push(/^verification: (az2\b|.*but zone az2 has)/);
+  if (fault?.component === "controller az2") blocked.push(/^verification: (az2\b|.*in zone az2 has)/);
   const report = await expireWaits(blocked, () => runChange(testbed, ...command, TIMEOUT_OPTION));
   if (fault === null || repaired.includes(fault.component)) {
     const result = hasSilentControllers(testbed.setup) ? "unverified" : "verified";

@@ -23,7 +23,7 @@ import { assignGateways, startDeployment } from "./gateway-deployment.ts";
 
 const SILENT_GW1 = /^gateway gw1:/;
 const SILENT_PEER = /^(controller|move in) az2:/;
-const LAGGING_AZ2 = /^verification: (az2: |.*but zone az2 has)/;
+const LAGGING_AZ2 = /^verification: (az2: |.*in zone az2 has)/;
 
 test("draining two of three gateways moves the port in the other zone, and undraining restores the rows", async () => {
   const { sandbox, run, nbctl, sbctl, settled, readRemoteGateway } = await startDeployment(
