@@ -2,7 +2,7 @@
  * Collects the rule evaluations that the `route` subcommand reports for all routes in a deployment. Tests use
  * these evaluations to check that every route is either installed or rejected by a rule.
  */
-import type { FailedRule, RouteExplanation, RuleResult } from "#analysis/explain/index";
+import type { FailedRule, RouteExplanation, RoutePath, RuleResult } from "#analysis/explain/index";
 import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#analysis/explain/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
@@ -27,7 +27,9 @@ export function collectRouteEvaluations(deployment: DeploymentState): RouteEvalu
   const found = [...prefixes].map((text) => explainRoute(deployment, { text, from: null, to: null }));
   const evaluations = found.flatMap(({ paths }: RouteExplanation) =>
     paths.flatMap((path) => {
-      const name = [path.source.uuid, path.prefix, path.router, path.transitSwitch, path.origin].join(" ");
+      // A network has one path for each route table and port, and these paths have the same description.
+      const alike = paths.filter((other) => describePath(other) === describePath(path));
+      const name = `${describePath(path)} #${alike.indexOf(path)}`;
       return [
         {
           name,
@@ -47,6 +49,10 @@ export function collectRouteEvaluations(deployment: DeploymentState): RouteEvalu
     }),
   );
   return evaluations.filter(({ results }) => results.length > 0);
+}
+
+function describePath({ source, prefix, router, transitSwitch, origin }: RoutePath): string {
+  return [source.uuid, prefix, router, transitSwitch, origin].join(" ");
 }
 
 /**

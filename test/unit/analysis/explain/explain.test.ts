@@ -12,7 +12,7 @@ import { planFullPass } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 import { advertisedRouteReconciler } from "#core/sync/reconcilers/routes/advertised-routes";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import {
   collectRouteEvaluations,
   findFixableEvaluations,
@@ -28,11 +28,15 @@ import { ChangeGenerator } from "#test/unit/core/sync/reconcilers/random/change-
 import { generateInitialRows } from "#test/unit/core/sync/reconcilers/random/initial-state";
 import { OperationConverter } from "#test/unit/core/sync/reconcilers/random/operation-converter";
 import { RandomSource } from "#test/unit/core/sync/reconcilers/random/random-source";
+import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 const CHANGES = 15;
 /** The maximum number of fixes to try per deployment. */
 const MAX_FIXES = 4;
+/** Identifies the controller as a probe does. The random rows can look like those of OVN's controller. */
+const LIVENESS = new DeploymentFixture().setLiveness("az1", { activeController: "ovn-ic-tools" }).dumps
+  .liveness;
 
 class RandomDeployment {
   readonly chance: RandomSource;
@@ -61,7 +65,7 @@ class RandomDeployment {
     planners: readonly Reconciler[] = [advertisedRouteReconciler, learnedRouteReconciler],
   ): DeploymentState {
     for (let i = 0; i < 10; i++) {
-      const deployment = toDeploymentState(this.#world);
+      const deployment = new DeploymentState({ ...toDeploymentState(this.#world).dumps, liveness: LIVENESS });
       const view = [...deployment.loadedZones.values()][0]?.view;
       const transactions = view ? planFullPass(getDryRunView(view), planners, { leader: true }) : [];
       if (transactions.length === 0) return deployment;
