@@ -6,7 +6,6 @@ import {
   cpSync,
   createReadStream,
   existsSync,
-  linkSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -75,7 +74,7 @@ export function layOut(prefix) {
   };
 
   copyForEach(
-    (path) => linkSync(join(root, "dist/native/ovn-ic"), path),
+    (path) => copyFileSync(join(root, "dist/native/ovn-ic"), path),
     (name) => `bin/${name}`,
   );
   for (const page of man) copy(page, `share/man/man${extname(page).slice(1)}/${basename(page)}`);
