@@ -187,7 +187,14 @@ export function runProbe(
       ...[checkEnd?.(path, "reply") ?? []].flat(),
     ])
     .flatMap((assessed) => findCauses(assessed, getArguments));
-  const causes = selectCauses(requests, replies);
+  // If the destination's replies are lost, it does not matter that a request may be dropped on its way there. A
+  // branch that ends elsewhere remains unknown, because its replies were not traced.
+  const isReplyLost = replies.length > 0 && replies.every((cause) => cause && cause.verdict !== "unknown");
+  const decisive = traced.forward.paths.flatMap((path) => {
+    const isUnanswered = isReplyLost && path.steps.at(-1)?.kind === "delivery";
+    return assessRequest(path).map((cause) => (isUnanswered && cause?.verdict === "unknown" ? null : cause));
+  });
+  const causes = selectCauses(decisive, replies);
   const works = requests.includes(null) && replies.includes(null);
   // The replies to a shared network return only if the request is translated.
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
@@ -353,15 +360,17 @@ function selectCauses(
 ): PathCause[] {
   const forward = requests.filter((cause) => cause !== null);
   const back = replies.filter((cause) => cause !== null);
-  const mayPass = (cause: PathCause | null) => cause === null || cause.verdict === "unknown";
-  const isReplyLost = replies.length > 0 && !replies.some(mayPass);
   // A fault loses no traffic if the configuration stops the traffic anyway.
-  if (isReplyLost && back.every(isIntended) && !forward.some(isIntended)) return back;
-  if (!requests.some(mayPass)) return forward;
-  // Without a reply, the loss is certain even if it is unknown whether the request arrives.
-  if (isReplyLost) return [...forward.filter((cause) => !mayPass(cause)), ...back];
+  if (
+    back.length === replies.length &&
+    back.length > 0 &&
+    back.every(isIntended) &&
+    !forward.some(isIntended)
+  )
+    return back;
+  const mayArrive = requests.some((cause) => cause === null || cause.verdict === "unknown");
   // A reply cannot start in a zone that was not read, which the request's cause already reports.
-  return [...forward, ...back.filter(({ cause }) => cause !== "address-unknown")];
+  return mayArrive ? [...forward, ...back.filter(({ cause }) => cause !== "address-unknown")] : forward;
 }
 
 /** Checks whether any branch of a probe has an unknown result. */

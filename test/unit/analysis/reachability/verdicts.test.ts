@@ -160,6 +160,14 @@ test("a router port without a switch is not connected", () => {
   expect(summarize(new DeploymentFixture())).toEqual({ [FORWARD]: verdict, [BACK]: verdict });
 });
 
+test("a request that leaves OVN remains unknown if the direct return path is broken", () => {
+  const route = { ip_prefix: "10.0.2.0/24", nexthop: "10.0.1.10" };
+  const fixture = setRoutes(createDeploymentWithVms(), "drop", route)
+    .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-adv": "true" } })
+    .set("az2.nb", "Logical_Router_Static_Route", "10.0.1.1/24", { nexthop: "169.254.100.77" });
+  expect(summarize(fixture)[FORWARD]).toContain("leaves-ovn");
+});
+
 test("networks that both zones use are not connected", () => {
   const fixture = createDeploymentWithVms();
   for (const n of [1, 2] as const)
