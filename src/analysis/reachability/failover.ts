@@ -62,21 +62,20 @@ function* simulateFailovers(
       deployment,
       (domain) => !gatewayMove.preservesDomain(getLayout(domain)),
     );
-    const changed = pairs.filter(({ dependencies }) => !gatewayMove.preserves(dependencies));
-    const pathsByKey = groupByKeys(changed, ({ paths }) => [...new Set(paths.flatMap(listUsageKeys))]);
-    const listPaths = ({ port: { name, zone, router } }: PortFailover) =>
-      new Set(
-        [name, joinKey(zone?.name ?? "", router?.name ?? "")].flatMap((key) => pathsByKey.get(key) ?? []),
-      );
-    const used = new Set(moves.flatMap((move) => [...listPaths(move)]));
-    if (used.size === 0) continue;
+    const movedKeys = new Set(moves.flatMap(listPortKeys));
+    const used = pairs
+      .filter(({ dependencies }) => !gatewayMove.preserves(dependencies))
+      .filter(({ paths }) => paths.flatMap(listUsageKeys).some((key) => movedKeys.has(key)));
+    if (used.length === 0) continue;
     const moved = bindToStandbys(deployment, moves);
-    const causes = yield* withMemoizationInSteps(moved, findLossesByPair(used, deployment, moved));
+    const lost = yield* withMemoizationInSteps(moved, findLostPaths(used, deployment, moved));
+    // The paths of one pair can use different ports.
+    const lostByKey = groupByKeys(lost, ({ paths }) => listUsageKeys(paths));
     for (const move of moves) {
-      const affected = [...listPaths(move)].flatMap((pair) => causes.get(pair) ?? []);
+      const affected = [...new Set(listPortKeys(move).flatMap((key) => lostByKey.get(key) ?? []))];
       const broken = affected.filter(({ cause }) => cause.verdict === "broken");
       const worst = broken.length > 0 ? broken : affected;
-      const pathCount = worst.reduce((sum, loss) => sum + loss.pathCount, 0);
+      const pathCount = worst.reduce((sum, { paths }) => sum + countPaths(paths), 0);
       if (worst[0] !== undefined) losses.set(move, { pathCount, cause: worst[0].cause });
     }
   }
@@ -93,27 +92,37 @@ export function listUsageKeys({ sources, destinations, results: [results] }: Pro
   return [...new Set(keys)];
 }
 
-function* findLossesByPair(
+/** Lists the keys that `listUsageKeys` returns for the paths that use a port. */
+function listPortKeys({ port: { name, zone, router } }: PortFailover): string[] {
+  return [name, joinKey(zone?.name ?? "", router?.name ?? "")];
+}
+
+interface LostPaths {
+  readonly paths: ProbedPaths;
+  readonly cause: PathCause;
+}
+
+function* findLostPaths(
   pairs: Iterable<ProbedPair>,
   deployment: DeploymentState,
   moved: DeploymentState,
-): Steps<Map<ProbedPair, FailoverLoss[]>> {
-  const losses = new Map<ProbedPair, FailoverLoss[]>();
+): Steps<LostPaths[]> {
+  const lost: LostPaths[] = [];
   for (const pair of pairs) {
-    losses.set(pair, listLosses(pair, deployment, moved));
+    for (const loss of listLosses(pair, deployment, moved)) lost.push(loss);
     yield;
   }
-  return losses;
+  return lost;
 }
 
-function listLosses(pair: ProbedPair, deployment: DeploymentState, moved: DeploymentState): FailoverLoss[] {
+function listLosses(pair: ProbedPair, deployment: DeploymentState, moved: DeploymentState): LostPaths[] {
   // Nearly all paths survive, which the known requests show without another classification.
   const isAffected = pair.classes.some(({ result, probes }) =>
     probes.some((probe) => findNewCause(result, traceInStates(probe, [[0, moved]]).result)),
   );
   return (isAffected ? comparePairWith(pair, deployment, moved) : []).flatMap((paths) => {
     const cause = findNewCause(paths.results[0] ?? [], paths.results[1] ?? []);
-    return cause === undefined ? [] : { cause, pathCount: countPaths(paths) };
+    return cause === undefined ? [] : { paths, cause };
   });
 }
 

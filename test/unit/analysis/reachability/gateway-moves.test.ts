@@ -36,6 +36,7 @@ interface Layout {
   /** The rules of tenant I's router in az1, whose network is 10.I.1.0/24. */
   readonly rules?: (i: number, pick: Picker) => Partial<HubRouter>;
   readonly mutate?: (fixture: DeploymentFixture, pick: Picker) => unknown;
+  readonly regressionSeeds?: readonly number[];
 }
 
 function configure(fixture: DeploymentFixture, name: string, config: Record<string, string>): void {
@@ -104,6 +105,8 @@ const LAYOUTS: Record<string, Layout> = {
     },
   },
   "mixed encapsulations": {
+    // Only some of the paths between two routers use a moved port.
+    regressionSeeds: [309],
     mutate: (fixture, pick) => {
       setEncapType("gw3", "vxlan")(fixture);
       addVxlan(fixture, "gw2", 2);
@@ -189,7 +192,8 @@ const HUBS = Object.entries(LAYOUTS).flatMap(([name, layout], position) =>
 );
 
 describe.each(HUBS)("a hub of size $size with $name", ({ layout, position, size }) => {
-  const seeds = Array.from({ length: COUNT }, (_, i) => 100 * i + position);
+  const drawn = Array.from({ length: COUNT }, (_, i) => 100 * i + position);
+  const seeds = [...new Set([...drawn, ...(layout.regressionSeeds ?? [])])];
 
   test.each(seeds)("and random rules %i has the losses of tracing every pair after a move", async (seed) => {
     const random = createRandom(seed);
