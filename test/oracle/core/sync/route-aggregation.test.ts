@@ -28,7 +28,7 @@ const MOVED = "10.1.50.1";
 
 /** Checks that a change is split only if its additions fill a transaction, and that only the last part deletes rows. */
 function expectMakeBeforeBreak(log: readonly LoggedTransaction[], table: string): void {
-  const parts = log.flatMap((tables) => tables[table] ?? []).map((rows) => Object.values(rows));
+  const parts = log.filter((tables) => table in tables).map((tables) => Object.values(tables[table] ?? {}));
   const additions = parts.flat().filter((row) => row !== null).length;
   expect(parts.length).toBeLessThanOrEqual(Math.ceil(additions / MAX_BULK_ADDITIONS));
   expect(parts.at(-1)).toContain(null);
