@@ -212,7 +212,6 @@ export class RowCollector {
       for (const { table, row } of nb.listChanged()) {
         if (!nb.wasSelected(table, row._uuid)) continue;
         this.#addOwners(zone, table, row._uuid);
-        // A router port on an external network is not selected together with its switch.
         if (table === "Logical_Switch_Port") this.#addPortName(String(row.name), [zone]);
         else this.#selectWithReferences(nb, table, row);
       }
@@ -248,7 +247,10 @@ export class RowCollector {
     const { nb } = zone;
     if (onlyNew && table === "Logical_Router" && nb.wasSelected(table, uuid)) return;
     const parent = PARENT_COLUMNS[table];
-    if (parent !== undefined)
+    // A router's port on an external network is not selected together with its switch.
+    if (table === "Logical_Switch_Port")
+      for (const row of nb.list(table, "_uuid", uuid)) this.#addSwitchOf(zone, row);
+    else if (parent !== undefined)
       for (const row of nb.list(...parent, uuid)) this.#addOwners(zone, parent[0], row._uuid, { onlyNew });
     else if (table === "Logical_Router")
       for (const row of nb.list(table, "_uuid", uuid)) this.#addRouter(zone, row);

@@ -1,14 +1,14 @@
 /** Restricts a state to some routing domains. */
 
-import { joinKey, listLoadBalancers, listRouterPorts } from "#core/model/index";
-import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import { listLoadBalancers, listRouterPorts } from "#core/model/index";
+import { findAttachedSwitch, isExternalPort } from "#core/model/routing/next-hops";
 import { MAX_PORTS_OPTION, MAX_ROUTES_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalSwitch, PortGroup } from "#core/schema/nb";
 import { is, requireArguments } from "#core/util/arguments";
-import { selectDistinct } from "#core/util/group-by";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
+import type { ZoneRouter } from "../domains/domain-rows.ts";
 import { getDomainRows, hasTransit } from "../domains/domain-rows.ts";
 import type { RoutingDomain, RoutingDomainMember } from "../domains/routing-domains.ts";
 import { findRoutingDomain, listRoutingDomains } from "../domains/routing-domains.ts";
@@ -199,17 +199,8 @@ export function buildScopedState(
 export function selectAttached(deployment: DeploymentState): DomainSelector {
   const domains = listRoutingDomains(deployment).filter(hasTransit);
   const routers = domains.flatMap((domain) => domain.routers);
+  const switches = domains.flatMap((domain) => domain.switches);
   const readRouters = getDomainRows(deployment, domains).listRouters();
-  // An external network belongs to no domain, but paths end at it.
-  const routedSwitches = readRouters.flatMap(({ zone, view, router }) =>
-    listRouterPorts(view, router)
-      .flatMap((port) => findAttachedSwitch(view, port) ?? [])
-      .flatMap((ls) => (TRANSIT_SWITCH_KEY.has(ls) ? [] : { zone, uuid: ls._uuid })),
-  );
-  const switches = selectDistinct(
-    [...domains.flatMap((domain) => domain.switches), ...routedSwitches],
-    ({ zone, uuid }) => joinKey(zone, uuid),
-  );
   const loadBalancers = readRouters.flatMap(({ zone, view, router }) =>
     listLoadBalancers(view, router).map(({ _uuid: uuid }) => ({ zone, uuid })),
   );
@@ -219,8 +210,20 @@ export function selectAttached(deployment: DeploymentState): DomainSelector {
       ...routers.map(({ zone, uuid }) => ({ zone, table: "Logical_Router", uuid })),
       ...switches.map(({ zone, uuid }) => ({ zone, table: "Logical_Switch", uuid })),
       ...loadBalancers.map(({ zone, uuid }) => ({ zone, table: "Load_Balancer", uuid })),
+      ...readRouters.flatMap(listExternalRows),
     ],
   };
+}
+
+/** Lists a router's external networks and its ports on them. These rows belong to no domain, but paths end there. */
+function listExternalRows({ zone, view, router }: ZoneRouter) {
+  const ports = listRouterPorts(view, router).filter((port) => isExternalPort(view, port));
+  const switches = ports.flatMap((port) => findAttachedSwitch(view, port) ?? []);
+  const links = ports.flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name));
+  return [
+    ...switches.map(({ _uuid: uuid }) => ({ zone, table: "Logical_Switch", uuid })),
+    ...links.map(({ _uuid: uuid }) => ({ zone, table: "Logical_Switch_Port", uuid })),
+  ];
 }
 
 /** Like `selectAttached`, with the port groups, so that a group that has lost its members does not appear deleted. */

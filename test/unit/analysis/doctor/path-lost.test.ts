@@ -180,7 +180,7 @@ test("the paths of a deleted router interface are removed, and retired once the 
     expect(findLosses(now)).toMatchObject({ ...NO_LOSS, losses: { retired: 2 } });
 });
 
-test("the paths of a deleted interface to an external network are removed, and not retired", () => {
+test("the paths to an external network are removed with its interface, and closed with only the router port", () => {
   const makeExternal = (fixture: DeploymentFixture, ...ports: string[]) =>
     fixture
       .add("az2.nb", "Logical_Switch_Port", { name: "uplink", type: "localnet", addresses: ["unknown"] })
@@ -189,6 +189,8 @@ test("the paths of a deleted interface to an external network are removed, and n
     .add("az2.nb", "Gateway_Chassis", { name: "uplink-gw", chassis_name: "gw2" })
     .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { gateway_chassis: ["uplink-gw"] });
   expect(findLosses(makeExternal(withoutInterface()), before).findings).toMatchObject([{ grade: "removed" }]);
+  const dangling = makeExternal(withoutGateway(), "ls2-lr2");
+  expect(findLosses(dangling, before).findings).toMatchObject([{ grade: "closed" }]);
 });
 
 test("a path whose replies are lost is closed, even if it is unknown whether its requests arrive", () => {
