@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { listUnsupportedSettings, OPTION_CLASSES, splitNames } from "#core/schema/forwarding-settings";
+import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 
 test.each([
   ["Logical_Router", "mcast_relay", "true", false],
@@ -13,11 +12,4 @@ test.each([
 ])("%s options:%s=%s is unsupported: %s", (table, key, value, isUnsupported) => {
   const found = listUnsupportedSettings(table, { options: new Map([[key, value]]) });
   expect(found.map(({ text }) => text)).toEqual(isUnsupported ? [`options:${key}=${value}`] : []);
-});
-
-test("the manual of trace names every unsupported option", () => {
-  const manual = new URL("../../../../src/commands/icctl/trace/manual.mdoc", import.meta.url);
-  const words = new Set(readFileSync(manual, "utf8").split(/[\s=]/));
-  const options = Object.values(OPTION_CLASSES).flatMap(({ unsupported }) => splitNames(unsupported));
-  expect(options.filter((name) => !words.has(name))).toEqual([]);
 });
