@@ -67,25 +67,16 @@ export function layOut(prefix) {
   const copy = (from, path) => copyFileSync(join(root, from), place(path));
   // Installs a file under the first program name. Each of the other program names becomes a symbolic link to
   // that file.
-  const copyForEach = (put, nameOf) => {
+  const copyForEach = (source, nameOf) => {
     const [first, ...others] = PROGRAMS.toSorted().map(nameOf);
-    put(place(first));
+    copy(source, first);
     for (const name of others) symlinkSync(basename(first), place(name));
   };
 
-  copyForEach(
-    (path) => copyFileSync(join(root, "dist/native/ovn-ic"), path),
-    (name) => `bin/${name}`,
-  );
+  copyForEach("dist/native/ovn-ic", (name) => `bin/${name}`);
   for (const page of man) copy(page, `share/man/man${extname(page).slice(1)}/${basename(page)}`);
-  copyForEach(
-    (path) => copyFileSync(join(root, "completion/ovn-ic-tools.bash"), path),
-    (name) => `share/bash-completion/completions/${name}`,
-  );
-  copyForEach(
-    (path) => copyFileSync(join(root, "completion/ovn-ic-tools.fish"), path),
-    (name) => `share/fish/vendor_completions.d/${name}.fish`,
-  );
+  copyForEach("completion/ovn-ic-tools.bash", (name) => `share/bash-completion/completions/${name}`);
+  copyForEach("completion/ovn-ic-tools.fish", (name) => `share/fish/vendor_completions.d/${name}.fish`);
   copy("completion/_ovn-ic-tools", "share/zsh/site-functions/_ovn-ic-tools");
   // In /usr/local, ovn-ic.service would silently override the distribution's unit of the same name.
   for (const name of readdirSync(join(root, "contrib/systemd")))
