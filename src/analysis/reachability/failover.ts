@@ -68,7 +68,7 @@ function* simulateFailovers(
       .filter(({ paths }) => paths.flatMap(listUsageKeys).some((key) => movedKeys.has(key)));
     if (used.length === 0) continue;
     const moved = bindToStandbys(deployment, moves);
-    const lost = yield* withMemoizationInSteps(moved, findLostPaths(used, deployment, moved));
+    const lost = yield* withMemoizationInSteps(moved, findFailedPaths(used, deployment, moved));
     // The paths of one pair can use different ports.
     const lostByKey = groupByKeys(lost, ({ paths }) => listUsageKeys(paths));
     for (const move of moves) {
@@ -97,17 +97,17 @@ function listPortKeys({ port: { name, zone, router } }: PortFailover): string[] 
   return [name, joinKey(zone?.name ?? "", router?.name ?? "")];
 }
 
-interface LostPaths {
+interface FailedPaths {
   readonly paths: ProbedPaths;
   readonly cause: PathCause;
 }
 
-function* findLostPaths(
+function* findFailedPaths(
   pairs: Iterable<ProbedPair>,
   deployment: DeploymentState,
   moved: DeploymentState,
-): Steps<LostPaths[]> {
-  const lost: LostPaths[] = [];
+): Steps<FailedPaths[]> {
+  const lost: FailedPaths[] = [];
   for (const pair of pairs) {
     for (const loss of listLosses(pair, deployment, moved)) lost.push(loss);
     yield;
@@ -115,7 +115,7 @@ function* findLostPaths(
   return lost;
 }
 
-function listLosses(pair: ProbedPair, deployment: DeploymentState, moved: DeploymentState): LostPaths[] {
+function listLosses(pair: ProbedPair, deployment: DeploymentState, moved: DeploymentState): FailedPaths[] {
   // Nearly all paths survive, which the known requests show without another classification.
   const isAffected = pair.classes.some(({ result, probes }) =>
     probes.some((probe) => findNewCause(result, traceInStates(probe, [[0, moved]]).result)),

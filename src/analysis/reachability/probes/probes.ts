@@ -187,13 +187,10 @@ export function runProbe(
       ...[checkEnd?.(path, "reply") ?? []].flat(),
     ])
     .flatMap((assessed) => findCauses(assessed, getArguments));
-  // If the destination's replies are lost, it does not matter that a request may be dropped on its way there. A
-  // branch that ends elsewhere remains unknown, because its replies were not traced.
   const isReplyLost = replies.length > 0 && replies.every((cause) => cause && cause.verdict !== "unknown");
-  const decisive = traced.forward.paths.flatMap((path) => {
-    const isUnanswered = isReplyLost && path.steps.at(-1)?.kind === "delivery";
-    return assessRequest(path).map((cause) => (isUnanswered && cause?.verdict === "unknown" ? null : cause));
-  });
+  const decisive = isReplyLost
+    ? traced.forward.paths.flatMap((path) => omitPossibleDrops(path, assessRequest(path)))
+    : requests;
   const causes = selectCauses(decisive, replies);
   const works = requests.includes(null) && replies.includes(null);
   // The replies to a shared network return only if the request is translated.
@@ -351,6 +348,15 @@ function getRoutesKey({ steps }: PacketPath): string {
         : [],
     )
     .join(" ");
+}
+
+/**
+ * Ignores that a request may be dropped on its way to a destination whose replies are lost. A branch that ends
+ * elsewhere remains unknown, because its replies were not traced.
+ */
+function omitPossibleDrops({ steps }: PacketPath, causes: readonly (PathCause | null)[]) {
+  if (steps.at(-1)?.kind !== "delivery") return causes;
+  return causes.map((cause) => (cause?.verdict === "unknown" ? null : cause));
 }
 
 /** Selects the causes that affect traffic. Each list has a null entry for each branch that works. */
