@@ -18,6 +18,7 @@ import {
   isBlocked,
   listGrades,
   listPathEnds,
+  reportsUnreachableVm,
 } from "./judge.ts";
 import { getRequiredGrade, isUnderrated } from "./judge-grades.ts";
 import type { LimitName } from "./limits.ts";
@@ -73,7 +74,7 @@ export function judgeStatus(
 ): StatusJudgement {
   const { before, after } = recording;
   const runs = runBoth(recording, lost);
-  if (lost.length === 0) return judgeNoOutage(runs, breaksUnusedPaths);
+  if (lost.length === 0) return judgeNoOutage(runs, recording, breaksUnusedPaths);
   const outage = lost.filter((flow) => !hasRemovedEnd(before, after, flow));
   const { misses, accepted } =
     outage.length === 0
@@ -189,8 +190,15 @@ function areZonesConnected({ working }: MutationRecording, flow: WorkingFlow): b
   return isConnected(flow.client) && isConnected(flow.server);
 }
 
-function judgeNoOutage({ withBaseline, withoutBaseline }: Runs, breaksUnusedPaths: boolean): StatusJudgement {
-  const faults = [...withBaseline.faults, ...withoutBaseline.faults];
+/** No flow between zones is lost. A packet that is lost within a zone can still confirm a fault. */
+function judgeNoOutage(
+  { withBaseline, withoutBaseline }: Runs,
+  { cutOffVms }: MutationRecording,
+  breaksUnusedPaths: boolean,
+): StatusJudgement {
+  const faults = [...withBaseline.faults, ...withoutBaseline.faults].filter(
+    (fault) => !cutOffVms.some((vm) => reportsUnreachableVm(fault, vm)),
+  );
   // The limits `never-worked` and `no-host` count the paths that break without a loss.
   const others = faults.filter(({ paths }) => paths === undefined || !breaksUnusedPaths);
   const unlisted = others.filter(({ name }) => !LISTED_CHECKS.has(name));

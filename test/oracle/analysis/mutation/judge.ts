@@ -1,4 +1,5 @@
 /** Compares the reachability analysis and the checks with the flows that a mutation has lost. */
+import type { DoctorFinding } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { inspectDeployment } from "#analysis/doctor/run-checks";
 import type { LossGrade, PathNetwork, PathSet } from "#analysis/paths/paths";
@@ -167,6 +168,11 @@ export function listBrokenPaths(deployment: DeploymentState): BrokenPath[] {
         })),
       ),
     );
+}
+
+/** Checks whether a finding reports that a VM is unreachable in its own zone. */
+export function reportsUnreachableVm({ degrades, text }: DoctorFinding, vm: string): boolean {
+  return degrades === "vms-unreachable" && text.split(" ").includes(vm);
 }
 
 function listErrors(deployment: DeploymentState): string[] {

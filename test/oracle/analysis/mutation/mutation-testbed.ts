@@ -135,12 +135,17 @@ export class MutationTestbed {
     return working;
   }
 
+  /** Sends flows, and returns those that do not work. Unlike in `send`, a flow can stay in its zone. */
+  async findFailing(flows: readonly PacketFlow[]): Promise<PacketFlow[]> {
+    const failing: PacketFlow[] = [];
+    for (const flow of flows) if ((await this.#sendFlow(flow)) === null) failing.push(flow);
+    return failing;
+  }
+
   /** Sends flows again, and returns those that no longer work. */
   async findLost(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
-    const lost: WorkingFlow[] = [];
-    for (const workingFlow of flows)
-      if ((await this.#sendFlow(workingFlow.flow)) === null) lost.push(workingFlow);
-    return lost;
+    const failing = await this.findFailing(flows.map(({ flow }) => flow));
+    return flows.filter(({ flow }) => failing.includes(flow));
   }
 
   /** Returns the packets that the sender's zone outputs to any port, according to ovn-trace. */

@@ -1,4 +1,6 @@
 /** Applies a mutation, and records the databases and the packets for the judges. */
+import { learnedOverConnected } from "#analysis/doctor/checks/routes/learned-over-connected";
+import { runChecks } from "#analysis/doctor/index";
 import type { PathNetwork } from "#analysis/paths/paths";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -12,6 +14,7 @@ import {
   isBlocked,
   listNewlyBrokenPaths,
   listStoppedPaths,
+  reportsUnreachableVm,
 } from "./judge.ts";
 import { listHostlessPackets } from "./judge-zone-views.ts";
 import type { MutationInstance } from "./mutation.ts";
@@ -45,6 +48,11 @@ export interface MutationRecording {
   readonly unreliable: readonly WorkingFlow[];
   /** The packets to a peer's networks without hosts that their zone forwards only without the mutation. */
   readonly stopped: readonly HostlessPacket[];
+  /**
+   * The VMs that another host of their zone reaches only without the mutation. All filters are disabled for this test,
+   * because a filter must not hide a routing fault. Empty if a regular flow fails.
+   */
+  readonly cutOffVms: readonly string[];
   /** The newly broken paths that got additional flows, with the result of each flow under the mutation. */
   readonly tested: readonly { readonly path: BrokenPath; readonly works: readonly boolean[] }[];
 }
@@ -87,15 +95,19 @@ export async function recordMutation(
   const failing = [...failed.map(({ flow }) => flow), ...affected];
   const narrowed = await findNarrowed(testbed, failing, hasNarrowedPath(before, after));
   const { hosts } = testbed.deployment;
+  const localFlows = failed.length > 0 ? [] : createLocalFlows(hosts, after);
   const hostless = listHostlessPackets(after, hosts);
   const forwarded = await testbed.findForwarded(hostless);
   const isFilter = changesFilter(setting, mutation);
   let filtered = isFilter ? failing : [];
   let remaining: WorkingFlow[] | undefined;
-  if (!isFilter && (suspected.length > 0 || failed.some((flow) => isBlocked(after, flow)))) {
+  let failingLocally: PacketFlow[] = [];
+  const mayBeFiltered = suspected.length > 0 || failed.some((flow) => isBlocked(after, flow));
+  if (!isFilter && (mayBeFiltered || localFlows.length > 0)) {
     const withoutFilters = disableFilters(testbed.rows);
     await testbed.apply(withoutFilters);
     filtered = (await testbed.send(failing)).map(({ flow }) => flow);
+    failingLocally = await testbed.findFailing(localFlows);
     await testbed.undo(mutation, withoutFilters);
   } else {
     const suggested = failed.length > 0 ? listSuggestedUndos(before, after) : [];
@@ -127,6 +139,7 @@ export async function recordMutation(
     narrowed: lost.filter(({ flow }) => narrowed.includes(flow)),
     unreliable,
     stopped,
+    cutOffVms: await findReachableVms(testbed, failingLocally),
     tested,
   };
 }
@@ -155,6 +168,31 @@ async function findNarrowed(
   ]).values())
     if (flows[0] !== undefined && (await hasOpenPort(flows[0]))) narrowed.push(...flows);
   return narrowed;
+}
+
+/** Creates flows to each VM that is reported as unreachable, from the other hosts of its zone. */
+function createLocalFlows(hosts: readonly PacketHost[], deployment: DeploymentState): PacketFlow[] {
+  const { findings } = runChecks(deployment, [learnedOverConnected], { withoutPaths: true });
+  return hosts
+    .filter(({ name }) => findings.some((finding) => reportsUnreachableVm(finding, name)))
+    .flatMap((vm) =>
+      hosts
+        .filter((client) => client !== vm && client.zone === vm.zone)
+        .flatMap(({ name: from }) => vm.addresses.map((to) => ({ from, to, protocol: "icmp" as const }))),
+    );
+}
+
+/** Returns the names of the VMs to which one of the flows works while all filters are disabled. */
+async function findReachableVms(testbed: MutationTestbed, flows: readonly PacketFlow[]): Promise<string[]> {
+  if (flows.length === 0) return [];
+  const withoutFilters = disableFilters(testbed.rows);
+  await testbed.apply(withoutFilters);
+  const failing = await testbed.findFailing(flows);
+  await testbed.undo(withoutFilters);
+  const reached = flows.filter((flow) => !failing.includes(flow)).map(({ to }) => to);
+  return testbed.deployment.hosts
+    .filter(({ addresses }) => addresses.some((address) => reached.includes(address)))
+    .map(({ name }) => name);
 }
 
 /** Creates flows for each service between a host at each end of a path. Returns none if an end has no host. */
