@@ -23,6 +23,7 @@ import type { Address } from "#core/net/prefix";
 import { formatAddress, isLinkLocalNexthop, isSameAddress } from "#core/net/prefix";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
 import { findPortByAddress } from "#deployment/domains/peer-networks";
 import { listMissingPortCauses } from "#deployment/gateways/port-copies";
 import type { Neighbor } from "#deployment/ports/neighbors";
@@ -44,6 +45,7 @@ import {
   updateTrace,
   usesUserspaceDatapath,
 } from "../state/trace-state.ts";
+import { getPortMac } from "../state/zone-segments.ts";
 import {
   checkEstablishedRequests,
   checkStatelessDirection,
@@ -159,7 +161,7 @@ function forwardOnSwitch(
   const checkArp = (trace: TraceState, on: LogicalSwitch, end: LogicalSwitchPort) =>
     usesArp ? checkArpAcls(trace, on, end, nexthop) : trace;
   const bound = hop === undefined ? found : checkMacBinding(deployment, found, hop, neighbor);
-  const resolved = checkArp(bound, ls, port);
+  const resolved = checkDuplicateMac(checkArp(bound, ls, port), ls, out);
   if (out.type !== "remote") return leaveSwitchPort(checkArp(resolved, ls, out), ls, out, nexthop, port);
   // If this zone's copy of the remote port does not list the next hop address, the address must be resolved
   // with ARP. ovn-trace(8) does not simulate ARP. Therefore, do not record this zone's part of the path for
@@ -181,6 +183,31 @@ function forwardOnSwitch(
         findRemoteIngressPort(crossed, port),
       );
 }
+
+/**
+ * Checks whether another port of a transit switch has the MAC of the receiving port. The switch may then deliver the
+ * packet to either port, so the packet may reach a third zone or return to the sender.
+ */
+function checkDuplicateMac(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  const { view } = trace.zone;
+  const mac = TRANSIT_SWITCH_KEY.has(ls) ? getPortMac(view, port) : undefined;
+  const other =
+    mac &&
+    groupPortsByMac(view, ls)
+      .get(mac)
+      ?.find(({ _uuid }) => _uuid !== port._uuid);
+  if (!other) return trace;
+  return addObstacle(trace, {
+    cause: "duplicate-mac",
+    text: `ports ${other.name} and ${port.name} have the same MAC ${mac}: either may receive the packet`,
+    row: switchPortRef(port),
+    certain: false,
+  });
+}
+
+const groupPortsByMac = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  groupByKeys(listSwitchPorts(view, ls), (port) => [getPortMac(view, port)]),
+);
 
 /**
  * Finds the receiving zone's copy of the port through which a packet entered a transit switch. A VXLAN header

@@ -59,7 +59,7 @@ export function crossTransitSwitch(
   from: LogicalSwitchPort,
   port: LogicalSwitchPort,
 ): ZoneCrossing {
-  const trace = leaveZone(checkDuplicateMac(before, from, port), port.name);
+  const trace = leaveZone(before, port.name);
   const { name: zone, view } = trace.zone;
   const { name } = port;
   recordLookup(trace, { kind: "crossing", port: `${from.name} ${name}`, chassis: trace.chassis });
@@ -269,20 +269,4 @@ function checkReceiverFlows(
 export function checkTunnelKeys(trace: TraceState, owner: LoadedZone | null, port: string): TraceState {
   const fault = findTunnelKeyFault(trace.zone, owner, port);
   return fault === null ? trace : addObstacle(trace, fault);
-}
-
-/**
- * Checks whether two ports share a MAC address. If they do, the switch may deliver the packet to either port,
- * so the packet may even return to the sender.
- */
-function checkDuplicateMac(trace: TraceState, from: LogicalSwitchPort, port: LogicalSwitchPort): TraceState {
-  const { view } = trace.zone;
-  const mac = getPortMac(view, from);
-  if (mac === undefined || mac !== getPortMac(view, port)) return trace;
-  return addObstacle(trace, {
-    cause: "duplicate-mac",
-    text: `ports ${from.name} and ${port.name} have the same MAC ${mac}: either may receive the packet`,
-    row: switchPortRef(port),
-    certain: false,
-  });
 }

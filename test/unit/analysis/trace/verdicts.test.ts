@@ -145,6 +145,19 @@ const CASES: readonly Case[] = [
     "unknown duplicate-mac?",
   ],
   [
+    "a third zone's port with the MAC of the receiving router makes the request unknown",
+    (fixture) =>
+      fixture
+        .add("az1.nb", "Logical_Switch_Port", {
+          name: "ts1-az3",
+          type: "remote",
+          addresses: ["aa:aa:aa:aa:aa:02 169.254.100.3/24"],
+        })
+        .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1", "ts1-az2", "ts1-az3"] }),
+    "unknown duplicate-mac?",
+    REACHABLE,
+  ],
+  [
     "gateways without a common encapsulation block both directions",
     (fixture) => fixture.set("az1.sb", "Encap", "gw2", { type: "vxlan" }),
     "unreachable no-tunnel",
