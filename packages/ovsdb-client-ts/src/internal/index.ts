@@ -33,4 +33,5 @@ export { fetchPeerCertificates } from "../transport/connect.ts";
 export { findKeyMaterialError } from "../transport/key-material.ts";
 export { formatRemote, type PassiveRemote, parseRemotes } from "../transport/remote.ts";
 export { checkCredentials, TLS_OPTIONS } from "../transport/tls.ts";
+export { isSequentialUuid } from "../txn/uuids.ts";
 export { normalizeDatum } from "../wire/datum.ts";

@@ -43,6 +43,11 @@ export function newSequentialUuid(): string {
   return sequencePrefix + (sequenceNumber++).toString(16).padStart(12, "0");
 }
 
+/** Checks whether a UUID is a result of `newSequentialUuid`, and therefore belongs to a row that no server has. */
+export function isSequentialUuid(uuid: string): boolean {
+  return sequencePrefix !== undefined && uuid.startsWith(sequencePrefix);
+}
+
 const UUID_TEMPLATE = "xxxxxxxx-xxxx-4xxx-vxxx-xxxxxxxxxxxx";
 const uuidCharCodes: number[] = [];
 

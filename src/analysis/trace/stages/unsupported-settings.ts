@@ -1,5 +1,6 @@
 /** Makes a trace's verdict unknown when the path depends on a setting that the simulation does not cover. */
 
+import { isSequentialUuid } from "ovsdb-client-ts/internal";
 import { hasStatefulAcls } from "#analysis/routing/switch-acls";
 import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { Fault } from "#core/model/diagnostics/faults";
@@ -141,7 +142,12 @@ export function checkOutputPort(trace: TraceState, router: LogicalRouter, nextho
   const found = overlaps.find(({ inner }) => prefixContains(inner.prefix, nexthop));
   if (found === undefined) return trace;
   const text = `${found.text}, so the output port is not predictable`;
-  return requireBehavior(trace, "output-port-by-uuid", routerPortRef(found.transit.port), text);
+  const row = routerPortRef(found.transit.port);
+  // A port that a plan creates gets its real UUID only from the server.
+  const isPlanned = [found.transit, found.other].some(({ port }) => isSequentialUuid(port._uuid));
+  return isPlanned
+    ? reportUnsupported(trace, row, text)
+    : requireBehavior(trace, "output-port-by-uuid", row, text);
 }
 
 /** Reports a virtual port that no VM has claimed. A VM may still claim it by answering the router's ARP request. */

@@ -184,3 +184,17 @@ test("a simulated attachment has the bindings and tunnel keys that make its path
   const { groups } = analyzeReachability(simulation.getState());
   expect(groups.map(({ verdict }) => verdict)).toEqual(["reachable", "reachable"]);
 });
+
+test("a new port whose network contains a next hop makes the paths unknown on OVN 23.03", async () => {
+  const addPort = editAz1((txn) => {
+    const columns = { name: "lr1-lan", mac: "02:00:00:00:09:01", networks: ["169.254.0.1/16"] };
+    const port = txn.insert("Logical_Router_Port", columns);
+    for (const { _uuid, ports } of txn.rows("Logical_Router"))
+      txn.update("Logical_Router", _uuid, { ports: [...ports, port] });
+  });
+  const deployment = buildDeployment((fixture) => fixture.runOvnController("az1", "23.03.1"));
+  const { paths } = await planChange(deployment, { edits: [addPort] });
+  expect(paths).toMatchObject([
+    { effect: "unknown", text: expect.stringContaining("the output port is not predictable") },
+  ]);
+});
