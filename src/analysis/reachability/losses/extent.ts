@@ -13,9 +13,14 @@ import type { TrafficClass } from "../probes/traffic-classes.ts";
 import { UNNAMED_SERVICES } from "../probes/traffic-classes.ts";
 import { listNetworkHosts } from "./ends.ts";
 
-/** Checks whether a request worked in the first state, and works or may work in the second. */
+/**
+ * Checks whether a request worked in the first state, and works or may work in the second. A request stands for all
+ * hosts of its networks, so it does not remain if it newly cuts off some of them.
+ */
 export function mayRemain([before, after]: StateResults): boolean {
-  return before?.works === true && after != null && (after.works || isUnknown(after));
+  if (before?.works !== true || after == null) return false;
+  if (after.mayCutOffHosts && !before.mayCutOffHosts) return false;
+  return after.works || isUnknown(after);
 }
 
 /** Returns undefined if the pair has lost none of its traffic, or all of it. */

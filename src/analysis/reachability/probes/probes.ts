@@ -24,6 +24,7 @@ import { decodeAddress, encodeAddress } from "../packets/encoding.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
 import { mayRouteTo } from "./configured-routes.ts";
 import { listCrossings } from "./crossings.ts";
+import { failsInBothDirections, hasCutOffChassis } from "./cut-off-hosts.ts";
 import type { Delivery } from "./deliveries.ts";
 import { DELIVERIES, findDelivery } from "./deliveries.ts";
 import { findBlockingFilter, isDestinationTranslation, mayReachNetwork } from "./filtered-paths.ts";
@@ -45,6 +46,8 @@ export interface ProbeResult {
   readonly crossings: ReadonlyMap<string, PathCrossing>;
   /** If only some branches work, a key for the routes of all branches, which decide the branch of each flow. */
   readonly routes?: string;
+  /** If only some branches work, whether some hosts may nevertheless have no working connection. */
+  readonly mayCutOffHosts?: boolean;
   /** If a branch is unknown, a key for the next hops of all branches. Other next hops can lose the traffic. */
   readonly nexthops?: string;
 }
@@ -179,14 +182,15 @@ export function runProbe(
   const delivery = DELIVERIES.find((candidate) => deliveries.includes(candidate));
   // A reply to an SNAT address does not need a route to the client's network.
   const repliesToClient = traced.return.destination === traced.forward.source;
-  const replies = traced.return.paths
+  const replyBranches = traced.return.paths
     .map((path) => [
       ...findDiversion(path, listHostsAt(probe.from, probe.source)),
       ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply") : []),
       ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),
       ...[checkEnd?.(path, "reply") ?? []].flat(),
     ])
-    .flatMap((assessed) => findCauses(assessed, getArguments));
+    .map((assessed) => findCauses(assessed, getArguments));
+  const replies = replyBranches.flat();
   const isReplyLost = replies.length > 0 && replies.every((cause) => cause && cause.verdict !== "unknown");
   const decisive = isReplyLost
     ? traced.forward.paths.flatMap((path) => omitPossibleDrops(path, assessRequest(path)))
@@ -205,6 +209,17 @@ export function runProbe(
   recordNamedNetwork(lookups, causes, destination, "server");
   const paths = [...traced.forward.paths, ...traced.return.paths];
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
+  const mayCutOffHosts = () => {
+    const directions = [
+      { paths: traced.forward.paths, causes: branches },
+      { paths: traced.return.paths, causes: replyBranches },
+    ];
+    const isCutOff = ({ kind }: LocatedNetwork, end: TraceEndpoint) =>
+      kind === "connected" && directions.some((direction) => hasCutOffChassis(end, direction));
+    if (isCutOff(source, from) || isCutOff(destination, to)) return true;
+    // A VIP remains usable if both directions fail for one of its backends.
+    return destination.kind !== "service" && failsInBothDirections(directions);
+  };
   return {
     works,
     delivery,
@@ -212,7 +227,11 @@ export function runProbe(
     usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
     crossings: new Map(working.flatMap(({ steps }) => listCrossings(steps))),
-    ...(works && causes.length > 0 && { routes: paths.map(getRoutesKey).sort().join() }),
+    ...(works &&
+      causes.length > 0 && {
+        routes: paths.map(getRoutesKey).sort().join(),
+        mayCutOffHosts: mayCutOffHosts(),
+      }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
 }
@@ -442,13 +461,15 @@ export function formatTraceArguments(
 }
 
 /** Returns a key that is equal for equivalent results. */
-export function getResultKey({ works, delivery, causes, crossings, routes, nexthops }: ProbeResult): string {
+export function getResultKey(result: ProbeResult): string {
+  const { works, delivery, causes, crossings, routes, mayCutOffHosts, nexthops } = result;
   return JSON.stringify([
     works,
     delivery,
     [...new Set(causes.map(getCauseKey))].sort(),
     [...crossings.keys()].sort(),
     routes,
+    mayCutOffHosts,
     nexthops,
   ]);
 }

@@ -8,6 +8,7 @@ import { computeStatus } from "#analysis/status/status";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { followChange, listLossDisagreements } from "#test/harness/analysis/loss-agreement";
+import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import type { DeploymentFixture } from "./deployment-fixture.ts";
@@ -120,6 +121,45 @@ test.each([
 test("a route whose next-hop VM has a disabled port is closed", () => {
   const now = withRoutedNetwork().set("az2.nb", "Logical_Switch_Port", "vm2", { enabled: false });
   expect(findLosses(now, withRoutedNetwork()).findings).toMatchObject([{ grade: "closed" }]);
+});
+
+test("a network is closed if the VMs on one of its two chassis lose their tunnel to the gateway", () => {
+  const build = (type: string) => {
+    const fixture = createDeploymentWithVms();
+    addChassis("hv8", "hypervisor")(fixture);
+    return fixture
+      .set("az1.sb", "Encap", "hv8", { type })
+      .add("az1.nb", "Logical_Switch_Port", { name: "vm8", addresses: ["aa:aa:aa:aa:01:80 10.0.1.80"] })
+      .set("az1.nb", "Logical_Switch", "ls1", { ports: ["ls1-lr1", "vm1", "vm8"] })
+      .add("az1.sb", "Port_Binding", { logical_port: "vm8", datapath: "ls1", tunnel_key: 8, chassis: "hv8" });
+  };
+  expect(findLosses(build("vxlan"), build("geneve")).findings).toMatchObject([
+    { grade: "closed", paths: { count: 2 } },
+  ]);
+});
+
+test.each([
+  { zones: [1], grade: "narrowed" },
+  { zones: [1, 2], grade: "closed" },
+] as const)("a path with a failing ECMP route in the zones $zones is $grade", ({ grade, zones }) => {
+  const build = (failing: readonly (1 | 2)[]) => {
+    const fixture = createDeploymentWithVms();
+    for (const n of [1, 2] as const) {
+      const routes = [3 - n, ...(failing.includes(n) ? [77] : [])].map((host) => ({
+        _uuid: `via ${host}`,
+        ip_prefix: `10.0.${3 - n}.0/24`,
+        nexthop: `169.254.100.${host}`,
+      }));
+      fixture
+        .set(`az${n}.nb`, "NB_Global", `az${n}`, { options: { "ic-route-learn": "false" } })
+        .drop(`az${n}.nb`, "Logical_Router_Static_Route")
+        .add(`az${n}.nb`, "Logical_Router_Static_Route", ...routes)
+        .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { static_routes: routes.map(({ _uuid }) => _uuid) });
+    }
+    return fixture;
+  };
+  const { findings } = findLosses(build(zones), build([]));
+  expect(new Set(findings.map((finding) => finding.grade))).toEqual(new Set([grade]));
 });
 
 test("a route that follows its network to another zone is not a loss", () => {
