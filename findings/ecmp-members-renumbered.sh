@@ -10,34 +10,20 @@ fetch_trixie
 start_zone
 start_chassis hv1
 
-# Port N of lr1 leads to a switch with the VM vmN. vm1 is the client; vm2 and vm3 are the next hops.
+# vm1 is the client; vm2 and vm3 are the next hops.
 ovn-nbctl lr-add lr1
-for n in 1 2 3; do
-  ovn-nbctl ls-add "ls$n" -- lrp-add lr1 "lr1-ls$n" "0a:00:00:00:0$n:01" "10.0.$n.1/24" \
-    -- lsp-add "ls$n" "ls$n-lr1" -- lsp-set-type "ls$n-lr1" router -- lsp-set-addresses "ls$n-lr1" router \
-    -- lsp-set-options "ls$n-lr1" "router-port=lr1-ls$n" \
-    -- lsp-add "ls$n" "vm$n" -- lsp-set-addresses "vm$n" "0a:00:00:00:0$n:02 10.0.$n.2"
-  ovs-vsctl add-port br-int "vm$n" -- set Interface "vm$n" "external_ids:iface-id=vm$n"
-  ovn-nbctl --timeout=60 wait-until Logical_Switch_Port "vm$n" up=true
-done
+for n in 1 2 3; do add_routed_vm "$n"; done
 for n in 2 3; do ovn-nbctl --ecmp lr-route-add lr1 192.0.2.0/24 "10.0.$n.2"; done
 # lr2 is not connected to lr1.
 ovn-nbctl lr-add lr2 -- lrp-add lr2 lr2-port 0a:00:00:00:09:01 10.0.9.1/24
 
-count_packets() { ovs-ofctl dump-ports br-int "$1" | sed -nE 's/.*tx pkts=([0-9]+).*/\1/p'; }
-is_delivered() { (($(count_packets vm2) + $(count_packets vm3) > $1)); }
-
 # Sends the same TCP packet each time, and prints the next hop of member 1 and the VM that receives the packet.
 send_packet() {
-  local vm2 vm3 member
+  local member
   ovn-nbctl --timeout=60 --wait=hv sync
   ovs-appctl revalidator/wait
   member=$(ovn-sbctl lflow-list lr1 | sed -nE 's/.*reg8\[16\.\.31\] == 1\).*reg0 = ([0-9.]+).*/\1/p')
-  vm2=$(count_packets vm2) vm3=$(count_packets vm3)
-  ovs-appctl netdev-dummy/receive vm1 'eth(src=0a:00:00:00:01:02,dst=0a:00:00:00:01:01),eth_type(0x0800),
-    ipv4(src=10.0.1.2,dst=192.0.2.1,proto=6,tos=0,ttl=64,frag=no),tcp(src=40000,dst=80),tcp_flags(ack)'
-  await is_delivered $((vm2 + vm3))
-  if (($(count_packets vm2) > vm2)); then echo "$member vm2"; else echo "$member vm3"; fi
+  echo "$member $(find_receiver 'ipv4(src=10.0.1.2,dst=192.0.2.1,proto=6,tos=0,ttl=64,frag=no),tcp(src=40000,dst=80),tcp_flags(ack)')"
 }
 
 # Counts the distinct values in the lines of `send_packet`.

@@ -7,6 +7,8 @@
 #   serve_cluster DB SCHEMA  does the same for a cluster with one member
 #   start_zone      starts NB, SB and ovn-northd; sets OVN_NB_DB and OVN_SB_DB
 #   start_chassis NAME  starts Open vSwitch with dummy devices, and an ovn-controller in that zone
+#   add_routed_vm N connects router lr1 to a switch with the VM vmN, which has 10.0.N.2 and runs on that chassis
+#   find_receiver PACKET  sends an IPv4 packet from vm1 to lr1, and prints whether vm2 or vm3 receives it
 #   expect TEXT     fails unless standard input is TEXT
 set -euo pipefail
 
@@ -103,6 +105,26 @@ start_chassis() {
   ovs-vsctl add-br br-int -- set Bridge br-int fail_mode=secure
   ovn-controller --pidfile -vconsole:off >/dev/null 2>&1 &
   pids+=($!)
+}
+
+add_routed_vm() {
+  ovn-nbctl ls-add "ls$1" -- lrp-add lr1 "lr1-ls$1" "0a:00:00:00:0$1:01" "10.0.$1.1/24" \
+    -- lsp-add "ls$1" "ls$1-lr1" -- lsp-set-type "ls$1-lr1" router -- lsp-set-addresses "ls$1-lr1" router \
+    -- lsp-set-options "ls$1-lr1" "router-port=lr1-ls$1" \
+    -- lsp-add "ls$1" "vm$1" -- lsp-set-addresses "vm$1" "0a:00:00:00:0$1:02 10.0.$1.2"
+  ovs-vsctl add-port br-int "vm$1" -- set Interface "vm$1" "external_ids:iface-id=vm$1"
+  ovn-nbctl --timeout=60 wait-until Logical_Switch_Port "vm$1" up=true
+}
+
+count_packets() { ovs-ofctl dump-ports br-int "$1" | sed -nE 's/.*tx pkts=([0-9]+).*/\1/p'; }
+is_delivered() { (($(count_packets vm2) + $(count_packets vm3) > $1)); }
+
+find_receiver() {
+  local vm2 vm3
+  vm2=$(count_packets vm2) vm3=$(count_packets vm3)
+  ovs-appctl netdev-dummy/receive vm1 "eth(src=0a:00:00:00:01:02,dst=0a:00:00:00:01:01),eth_type(0x0800),$1"
+  await is_delivered $((vm2 + vm3))
+  if (($(count_packets vm2) > vm2)); then echo vm2; else echo vm3; fi
 }
 
 expect() {
