@@ -410,7 +410,17 @@ export class Lab {
         ...(await this.#resetGlobal(database, GLOBAL_TABLES[name])),
       ]);
     }
+    await Promise.all(this.#listNorthds().map((northd) => northd.up || northd.start()));
     await this.waitForNorthd();
+  }
+
+  /** Stops ovn-northd in all zones until the next `reset`. */
+  async stopNorthds(): Promise<void> {
+    await Promise.all(this.#listNorthds().map((northd) => northd.stop()));
+  }
+
+  #listNorthds() {
+    return this.#zones.flatMap((zone) => this.#findSandbox(zone).processes.get(`${zone}/northd`) ?? []);
   }
 
   async #resetGlobal(database: DatabaseId, table: string): Promise<JsonValue[]> {

@@ -105,6 +105,8 @@ export class MutationTestbed {
   async deploy(seed: number): Promise<void> {
     this.#seed = seed;
     this.#deployment = generateExtendedDeployment(seed, this.release);
+    // Each deployment gets new processes, which have no state from earlier mutations.
+    await this.#oracle.lab.stopNorthds();
     await this.#oracle.deploy(this.#deployment);
     this.#hasStaleFlows = false;
     this.#baseline = undefined;
