@@ -191,12 +191,10 @@ function forwardOnSwitch(
 function checkDuplicateMac(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
   const { view } = trace.zone;
   const mac = TRANSIT_SWITCH_KEY.has(ls) ? getPortMac(view, port) : undefined;
-  const other =
-    mac &&
-    groupPortsByMac(view, ls)
-      .get(mac)
-      ?.find(({ _uuid }) => _uuid !== port._uuid);
-  if (!other) return trace;
+  if (mac === undefined) return trace;
+  const owners = groupPortsByMac(view, ls).get(mac);
+  const other = owners?.find(({ _uuid }) => _uuid !== port._uuid);
+  if (other === undefined) return trace;
   return addObstacle(trace, {
     cause: "duplicate-mac",
     text: `ports ${other.name} and ${port.name} have the same MAC ${mac}: either may receive the packet`,
