@@ -138,8 +138,8 @@ export const LOSS_GRADES = ["closed", "removed", "unknown", "narrowed", "retired
  *   A VIP with an empty list of backends counts as deleted.
  * - `removed`: an attachment, a router interface, a router's load balancer or the route that defines a network was removed.
  *   A route whose next-hop VM has stopped counts as removed.
- * - `closed`: all TCP traffic or all UDP traffic is lost, for the network or for one of its VMs. ECMP routes that fail
- *   in both directions count as such a loss.
+ * - `closed`: all TCP traffic or all UDP traffic is lost, for the network or for one of its VMs. A failure on one
+ *   chassis or ECMP route counts as such a loss, unless the destination is a VIP with several backends.
  * - `unknown`: some traffic can no longer be evaluated, or a peer has withdrawn the network.
  * - `narrowed`: any smaller loss.
  */

@@ -19,7 +19,7 @@ import { listNetworkHosts } from "./ends.ts";
  */
 export function mayRemain([before, after]: StateResults): boolean {
   if (before?.works !== true || after == null) return false;
-  if (after.mayCutOffHosts && !before.mayCutOffHosts) return false;
+  if (after.cutsOffSomeHosts && !before.cutsOffSomeHosts) return false;
   return after.works || isUnknown(after);
 }
 

@@ -24,7 +24,6 @@ import { decodeAddress, encodeAddress } from "../packets/encoding.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
 import { mayRouteTo } from "./configured-routes.ts";
 import { listCrossings } from "./crossings.ts";
-import { failsInBothDirections, hasCutOffChassis } from "./cut-off-hosts.ts";
 import type { Delivery } from "./deliveries.ts";
 import { DELIVERIES, findDelivery } from "./deliveries.ts";
 import { findBlockingFilter, isDestinationTranslation, mayReachNetwork } from "./filtered-paths.ts";
@@ -46,8 +45,8 @@ export interface ProbeResult {
   readonly crossings: ReadonlyMap<string, PathCrossing>;
   /** If only some branches work, a key for the routes of all branches, which decide the branch of each flow. */
   readonly routes?: string;
-  /** If only some branches work, whether some hosts may nevertheless have no working connection. */
-  readonly mayCutOffHosts?: boolean;
+  /** If only some branches work, whether the others are the only choice of some hosts. */
+  readonly cutsOffSomeHosts?: boolean;
   /** If a branch is unknown, a key for the next hops of all branches. Other next hops can lose the traffic. */
   readonly nexthops?: string;
 }
@@ -182,15 +181,14 @@ export function runProbe(
   const delivery = DELIVERIES.find((candidate) => deliveries.includes(candidate));
   // A reply to an SNAT address does not need a route to the client's network.
   const repliesToClient = traced.return.destination === traced.forward.source;
-  const replyBranches = traced.return.paths
+  const replies = traced.return.paths
     .map((path) => [
       ...findDiversion(path, listHostsAt(probe.from, probe.source)),
       ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply") : []),
       ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),
       ...[checkEnd?.(path, "reply") ?? []].flat(),
     ])
-    .map((assessed) => findCauses(assessed, getArguments));
-  const replies = replyBranches.flat();
+    .flatMap((assessed) => findCauses(assessed, getArguments));
   const isReplyLost = replies.length > 0 && replies.every((cause) => cause && cause.verdict !== "unknown");
   const decisive = isReplyLost
     ? traced.forward.paths.flatMap((path) => omitPossibleDrops(path, assessRequest(path)))
@@ -209,17 +207,6 @@ export function runProbe(
   recordNamedNetwork(lookups, causes, destination, "server");
   const paths = [...traced.forward.paths, ...traced.return.paths];
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
-  const mayCutOffHosts = () => {
-    const directions = [
-      { paths: traced.forward.paths, causes: branches },
-      { paths: traced.return.paths, causes: replyBranches },
-    ];
-    const isCutOff = ({ kind }: LocatedNetwork, end: TraceEndpoint) =>
-      kind === "connected" && directions.some((direction) => hasCutOffChassis(end, direction));
-    if (isCutOff(source, from) || isCutOff(destination, to)) return true;
-    // A VIP remains usable if both directions fail for one of its backends.
-    return destination.kind !== "service" && failsInBothDirections(directions);
-  };
   return {
     works,
     delivery,
@@ -230,7 +217,7 @@ export function runProbe(
     ...(works &&
       causes.length > 0 && {
         routes: paths.map(getRoutesKey).sort().join(),
-        mayCutOffHosts: mayCutOffHosts(),
+        cutsOffSomeHosts: cutsOffSomeHosts(traced, causes),
       }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
@@ -352,6 +339,18 @@ const separateRules = memoizeByIdentity((rules: readonly MatchRule[]) =>
   rules.map((rule) => ({ ...rule, effect: rule.row.uuid })),
 );
 
+/**
+ * Checks whether a failing branch leaves some hosts without a working one. A branch is a class of chassis, an ECMP
+ * route or a backend. A VM has only one chassis, and all UDP traffic between two hosts can use one ECMP route
+ * (observed in 23.03.1). Only a backend has an alternative, because a new connection can select another one.
+ */
+function cutsOffSomeHosts({ forward }: TraceResult, causes: readonly PathCause[]): boolean {
+  const backends = forward.paths
+    .flatMap(({ steps }) => steps)
+    .flatMap((step) => (step.kind === "load-balancer" ? step.to : []));
+  return new Set(backends).size <= 1 && causes.some(({ verdict }) => verdict !== "unknown");
+}
+
 function getNexthopsKey(paths: readonly PacketPath[]): string {
   const nexthops = paths
     .flatMap(({ steps }) => steps)
@@ -462,14 +461,14 @@ export function formatTraceArguments(
 
 /** Returns a key that is equal for equivalent results. */
 export function getResultKey(result: ProbeResult): string {
-  const { works, delivery, causes, crossings, routes, mayCutOffHosts, nexthops } = result;
+  const { works, delivery, causes, crossings, routes, cutsOffSomeHosts, nexthops } = result;
   return JSON.stringify([
     works,
     delivery,
     [...new Set(causes.map(getCauseKey))].sort(),
     [...crossings.keys()].sort(),
     routes,
-    mayCutOffHosts,
+    cutsOffSomeHosts,
     nexthops,
   ]);
 }

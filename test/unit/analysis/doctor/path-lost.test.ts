@@ -138,28 +138,11 @@ test("a network is closed if the VMs on one of its two chassis lose their tunnel
   ]);
 });
 
-test.each([
-  { zones: [1], grade: "narrowed" },
-  { zones: [1, 2], grade: "closed" },
-] as const)("a path with a failing ECMP route in the zones $zones is $grade", ({ grade, zones }) => {
-  const build = (failing: readonly (1 | 2)[]) => {
-    const fixture = createDeploymentWithVms();
-    for (const n of [1, 2] as const) {
-      const routes = [3 - n, ...(failing.includes(n) ? [77] : [])].map((host) => ({
-        _uuid: `via ${host}`,
-        ip_prefix: `10.0.${3 - n}.0/24`,
-        nexthop: `169.254.100.${host}`,
-      }));
-      fixture
-        .set(`az${n}.nb`, "NB_Global", `az${n}`, { options: { "ic-route-learn": "false" } })
-        .drop(`az${n}.nb`, "Logical_Router_Static_Route")
-        .add(`az${n}.nb`, "Logical_Router_Static_Route", ...routes)
-        .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { static_routes: routes.map(({ _uuid }) => _uuid) });
-    }
-    return fixture;
-  };
-  const { findings } = findLosses(build(zones), build([]));
-  expect(new Set(findings.map((finding) => finding.grade))).toEqual(new Set([grade]));
+test("a path is closed if one of its two ECMP routes has an unreachable next hop", () => {
+  const build = (...nexthops: string[]) =>
+    withStaticRoutes(...nexthops.map((nexthop) => ({ _uuid: nexthop, ip_prefix: "10.0.2.0/24", nexthop })));
+  const { findings } = findLosses(build("169.254.100.2", "169.254.100.77"), build("169.254.100.2"));
+  expect(findings).toMatchObject([{ grade: "closed", paths: { count: 2 } }]);
 });
 
 test("a route that follows its network to another zone is not a loss", () => {
@@ -467,6 +450,13 @@ test("a VIP whose only backend fails its health check is closed", () => {
   expect(findLosses(withBackend("offline"), withBackend("online")).findings).toMatchObject([
     { grade: "closed", severity: "error" },
   ]);
+});
+
+test("a VIP is only narrowed if one of its two backends is unreachable", () => {
+  const withBackends = (backends: string) =>
+    withLoadBalancer([80]).set("az2.nb", "Load_Balancer", "web", { vips: { "10.0.8.1:80": backends } });
+  const { findings } = findLosses(withBackends("10.0.2.10:80,192.0.2.9:80"), withBackends("10.0.2.10:80"));
+  expect(findings).toMatchObject([{ grade: "narrowed" }]);
 });
 
 const DENY: AclRule = ["drop", "outport == @sg && ip"];
