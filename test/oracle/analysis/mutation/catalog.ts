@@ -28,6 +28,7 @@ const ROUTER_TYPE_PORTS: RowScope = { where: hasType("router") };
 const SWITCH_TYPE_PORTS: RowScope = { where: hasType("switch") };
 const TRANSIT_PORTS: RowScope = { where: isTransitPort };
 const MAIN_ROUTERS: RowScope = { where: isNamed(/^lr\d$/) };
+const OLDER_RELEASE: RowScope = { where: (_, { release }) => release === "23.03.1" };
 const STATIC_ROUTES: RowScope = { where: (row) => !isLearned(row) && row.get("nexthop") !== "discard" };
 const FORWARDING_ROUTES: RowScope = { where: (row) => row.get("nexthop") !== "discard" };
 
@@ -229,7 +230,7 @@ const LOAD_BALANCER_MUTATIONS = [
     (row) => `'vip="${[...row.map("vips").keys()].join()}"'`,
   ),
   ...["skip_snat", "use_stateless_nat", "distributed", "add_route", "reject"].map((key) =>
-    setValue(`nb.Load_Balancer.options:${key}`, ["true"]),
+    setValue(`nb.Load_Balancer.options:${key}`, ["true"], OLDER_RELEASE),
   ),
   setValue("nb.Load_Balancer.options:affinity_timeout", ["60"]),
   setValue("nb.Load_Balancer.options:hairpin_snat_ip", ["10.77.0.1"]),
