@@ -1,11 +1,14 @@
-/** Checks the next hops that a router resolves with a MAC binding, or with ARP if it has none. */
+/** Checks how a next hop is resolved, with a MAC binding or with ARP, and whether its MAC identifies one port. */
 
+import type { ZoneView } from "#core/model/index";
+import { memoizePerPass, switchPortRef } from "#core/model/index";
 import { findStaticNeighbor } from "#core/model/routing/next-hops";
 import { listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
-import { DYNAMIC_NEIGHBORS_OPTION } from "#core/schema/keys/index";
+import { DYNAMIC_NEIGHBORS_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
 import { findMacBinding } from "#deployment/ports/mac-bindings";
 import type { Neighbor } from "#deployment/ports/neighbors";
 import { hasMac } from "#deployment/ports/neighbors";
@@ -13,6 +16,7 @@ import { findOriginalPort } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TraceState } from "../state/trace-state.ts";
 import { addObstacle, updateTrace } from "../state/trace-state.ts";
+import { getPortMac } from "../state/zone-segments.ts";
 import { ACL_STAGES, evaluateAcls } from "./acls.ts";
 
 interface RouterHop {
@@ -54,6 +58,29 @@ export function checkMacBinding(
     certain,
   });
 }
+
+/**
+ * Checks whether another port of a transit switch has the MAC of the receiving port. The switch may then deliver the
+ * packet to either port, so the packet may reach a third zone or return to the sender.
+ */
+export function checkDuplicateMac(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  const { view } = trace.zone;
+  const mac = TRANSIT_SWITCH_KEY.has(ls) ? getPortMac(view, port) : undefined;
+  if (mac === undefined) return trace;
+  const owners = groupPortsByMac(view, ls).get(mac);
+  const other = owners?.find(({ _uuid }) => _uuid !== port._uuid);
+  if (other === undefined) return trace;
+  return addObstacle(trace, {
+    cause: "duplicate-mac",
+    text: `ports ${other.name} and ${port.name} have the same MAC ${mac}: either may receive the packet`,
+    row: switchPortRef(port),
+    certain: false,
+  });
+}
+
+const groupPortsByMac = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  groupByKeys(listSwitchPorts(view, ls), (port) => [getPortMac(view, port)]),
+);
 
 /** Checks whether a router must send an ARP request for a next hop. ACLs never drop IPv6 neighbor discovery. */
 export function needsArp(trace: TraceState, hop: RouterHop): boolean {

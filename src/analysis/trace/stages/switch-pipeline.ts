@@ -23,7 +23,6 @@ import type { Address } from "#core/net/prefix";
 import { formatAddress, isLinkLocalNexthop, isSameAddress } from "#core/net/prefix";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import { groupByKeys } from "#core/util/group-by";
 import { findPortByAddress } from "#deployment/domains/peer-networks";
 import { listMissingPortCauses } from "#deployment/gateways/port-copies";
 import type { Neighbor } from "#deployment/ports/neighbors";
@@ -45,7 +44,6 @@ import {
   updateTrace,
   usesUserspaceDatapath,
 } from "../state/trace-state.ts";
-import { getPortMac } from "../state/zone-segments.ts";
 import {
   checkEstablishedRequests,
   checkStatelessDirection,
@@ -66,7 +64,7 @@ import {
   lacksBackend,
   selectBackends,
 } from "./load-balancers.ts";
-import { checkArpAcls, checkMacBinding, needsArp } from "./mac-bindings.ts";
+import { checkArpAcls, checkDuplicateMac, checkMacBinding, needsArp } from "./mac-bindings.ts";
 import { applyQosMarks } from "./qos-marks.ts";
 import {
   checkDatapathSettings,
@@ -183,29 +181,6 @@ function forwardOnSwitch(
         findRemoteIngressPort(crossed, port),
       );
 }
-
-/**
- * Checks whether another port of a transit switch has the MAC of the receiving port. The switch may then deliver the
- * packet to either port, so the packet may reach a third zone or return to the sender.
- */
-function checkDuplicateMac(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
-  const { view } = trace.zone;
-  const mac = TRANSIT_SWITCH_KEY.has(ls) ? getPortMac(view, port) : undefined;
-  if (mac === undefined) return trace;
-  const owners = groupPortsByMac(view, ls).get(mac);
-  const other = owners?.find(({ _uuid }) => _uuid !== port._uuid);
-  if (other === undefined) return trace;
-  return addObstacle(trace, {
-    cause: "duplicate-mac",
-    text: `ports ${other.name} and ${port.name} have the same MAC ${mac}: either may receive the packet`,
-    row: switchPortRef(port),
-    certain: false,
-  });
-}
-
-const groupPortsByMac = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
-  groupByKeys(listSwitchPorts(view, ls), (port) => [getPortMac(view, port)]),
-);
 
 /**
  * Finds the receiving zone's copy of the port through which a packet entered a transit switch. A VXLAN header
