@@ -101,7 +101,7 @@ export function assessReplyObstacle(
   const snat = traced.forward.paths
     .flatMap(({ steps }) => steps)
     .findLast((step) => step.kind === "nat" && step.side === "source" && step.to === address);
-  const certain = obstacle.certain || cutsOffHosts(obstacle, client);
+  const certain = obstacle.certain || isolatesClient(obstacle, client);
   const assessed = assessObstacle({ ...obstacle, certain }, client, snat !== undefined);
   if (obstacle.cause !== "no-route" || !obstacle.certain) return assessed;
   if (snat === undefined)
@@ -125,7 +125,7 @@ export function assessReplyObstacle(
  * result. The obstacle of a reply is then certain even after a setting that is not simulated. For requests,
  * see `isolatesRouter`.
  */
-function cutsOffHosts({ cause, row }: TraceObstacle, { owner, key }: LocatedNetwork): boolean {
+function isolatesClient({ cause, row }: TraceObstacle, { owner, key }: LocatedNetwork): boolean {
   if (cause !== "no-switch-port" || owner === null) return false;
   const port = getEdgeNetworks(owner.view, owner.router).get(key)?.port;
   return port !== undefined && port._uuid === row?.uuid && hasStrandedHosts(owner.view, port);

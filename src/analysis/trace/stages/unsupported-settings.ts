@@ -159,7 +159,7 @@ export function checkVirtualPort(trace: TraceState, port: LogicalSwitchPort): Tr
 /**
  * Checks whether a fault stops a router's only port to other zones, so that no setting can bypass it. The
  * obstacle of a request is then certain even after a setting that is not simulated. For replies, see
- * `cutsOffHosts`.
+ * `isolatesClient`.
  */
 export function isolatesRouter({ loadedZones }: DeploymentState, { cause, zone, row }: Fault): boolean {
   const view = loadedZones.get(zone)?.view;
