@@ -28,7 +28,7 @@ const ROUTER_TYPE_PORTS: RowScope = { where: hasType("router") };
 const SWITCH_TYPE_PORTS: RowScope = { where: hasType("switch") };
 const TRANSIT_PORTS: RowScope = { where: isTransitPort };
 const MAIN_ROUTERS: RowScope = { where: isNamed(/^lr\d$/) };
-const OLDER_RELEASE: RowScope = { where: (_, { release }) => release === "23.03.1" };
+const OLDER_RELEASE = { where: (_, { release }) => release === "23.03.1" } satisfies RowScope;
 const STATIC_ROUTES: RowScope = { where: (row) => !isLearned(row) && row.get("nexthop") !== "discard" };
 const FORWARDING_ROUTES: RowScope = { where: (row) => row.get("nexthop") !== "discard" };
 
@@ -302,7 +302,7 @@ const ROUTER_MUTATIONS = [
     ...DELIBERATE,
   }),
   deleteRow("nb.Logical_Router", {
-    where: (row, { release }) => release === "23.03.1" && isNamed(/^lr\d$/)(row),
+    where: (row, context) => OLDER_RELEASE.where(row, context) && isNamed(/^lr\d$/)(row),
     ...DELIBERATE,
   }),
   deleteRow("nb.Logical_Router", { where: isNamed(/^inner/) }),
