@@ -89,7 +89,7 @@ function definePackageProject() {
 }
 
 /** The files that take minutes although their directory runs late. Started last, they would leave a core idle. */
-const STARTED_FIRST = /\/(docs\/examples|package\/npm-pack)\.test\.ts$/;
+const STARTED_FIRST = /\/(docs\/(status-)?examples|package\/npm-pack)\.test\.ts$/;
 
 /**
  * Runs slow directories first, so that no CPU core is idle at the end of the run. Within a directory, files run in
