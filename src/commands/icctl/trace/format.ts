@@ -136,8 +136,8 @@ function formatHeadline(
         : `${from} cannot reach ${to}${because}.`;
     case "ambiguous":
       return isDecidedByUnspecifiedRoute(broken)
-        ? `${subject}: one unspecified route takes all traffic, and may drop it${because}.`
-        : `${subject}: packets are dropped on some paths${because}.`;
+        ? `${from} to ${to}: one unspecified route takes all traffic, and may drop it${because}.`
+        : `${from} to ${to}: packets are dropped on some paths${because}.`;
     case "unknown":
       return forward.verdict === "reachable"
         ? `${from} to ${to}: result unknown for the reply${because}.`

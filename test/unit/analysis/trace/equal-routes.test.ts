@@ -31,6 +31,12 @@ test.each([
   expect(traced).toContain(
     tie === "ecmp" ? "dropped on some paths" : "one unspecified route takes all traffic",
   );
+  // In the other direction, the request arrives and only the reply can be lost.
+  const reversed = runTrace(dumps, "vm2", "vm1");
+  expect([reversed.forward.verdict, reversed.verdict]).toEqual(["reachable", "ambiguous"]);
+  expect(formatTrace(reversed, { source: "vm2", target: "vm1", annotate }, false, PLAIN_PALETTE)).toMatch(
+    /^vm2 \S+ to vm1 \S+: /,
+  );
   const explanation = explainRoute(new DeploymentState(dumps), { text: "10.0.2.0/24", from: null, to: null });
   const explained = formatRouteExplanation(explanation, false, PLAIN_PALETTE, annotate);
   expect([traced.includes(NOTE), explained.includes(NOTE)]).toEqual([tie !== "ecmp", tie !== "ecmp"]);
