@@ -22,6 +22,16 @@ test.each([
   expect(zones[0]).toMatchObject({ zone: "az1", state: "degraded", code: "IC0610" });
 });
 
+test.each([
+  [SUBNET, /which overrides .*, and sends the traffic for vm1 /],
+  ["10.0.1.0/24", /which may override .*, and may send the traffic for vm1 /],
+])("the finding for a connected route to %s states whether the loss is certain", (prefix, text) => {
+  const fixture = advertise(prefix)
+    .set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: "23.03.1" } })
+    .set("az1.nb", "Logical_Router_Static_Route", prefix, { options: { origin: "connected" } });
+  expect(listFindings(fixture)).toMatchObject([{ text: expect.stringMatching(text) }]);
+});
+
 test("of two nested routes, only the one that the router uses names the VM", () => {
   expect(listFindings(advertise(SUBNET, "10.0.1.0/26")).filter(({ degrades }) => degrades)).toMatchObject([
     { severity: "warning", degrades: "vms-unreachable", text: expect.stringMatching(/10.0.1.0\/26 .* vm1 /) },

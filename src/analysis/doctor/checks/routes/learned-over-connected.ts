@@ -55,9 +55,13 @@ export const learnedOverConnected = defineCheck({
         // If a learned route and a connected route have the same prefix, ovn-northd usually prefers the
         // connected route.
         if (prefix === null || !hit || !isLearnedRoute(route)) continue;
-        if (!findBestRoutes(view, router, networkKey(route.ip_prefix)).has(route._uuid)) continue;
+        const best = findBestRoutes(view, router, networkKey(route.ip_prefix));
+        if (!best.has(route._uuid)) continue;
+        const [overrides, sends] = best.has(hit.port._uuid)
+          ? ["may override", "may send"]
+          : ["overrides", "sends"];
         const rows = [staticRouteRef(route), routerPortRef(hit.port)];
-        const text = `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${networkKey(formatPrefix(hit.network))} on port ${hit.port.name}`;
+        const text = `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which ${overrides} connected network ${networkKey(formatPrefix(hit.network))} on port ${hit.port.name}`;
         const origin = view.icSb.Route.get(getLearnedRouteSource(route))?.origin ?? ORIGIN_OPTION.get(route);
         // Only on a static route does `override-connected` show the operator's intent. A controller also sets
         // the option by itself, on its copies of connected routes.
@@ -68,7 +72,7 @@ export const learnedOverConnected = defineCheck({
           .find((host) => isDiverted(deployment, zone, { router, route }, host.prefix));
         yield {
           zone: name,
-          text: vm ? `${text}, and sends the traffic for ${vm.port.name} to another zone` : text,
+          text: vm ? `${text}, and ${sends} the traffic for ${vm.port.name} to another zone` : text,
           rows,
           // The mute of a harmless overlap must not hide an unreachable VM.
           ...(vm && { degrades: "vms-unreachable", key: [rows, "vm"] }),
