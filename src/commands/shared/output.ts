@@ -25,7 +25,7 @@ export const EXIT_STATUS = {
 /** The table of exit statuses shown in `--help` and in ovn-icctl(8). */
 export const EXIT_STATUS_HELP: readonly (readonly [status: string, meaning: string])[] = [
   ["0", "Success"],
-  ["1", "Error, or an incomplete result because a database could not be read"],
+  ["1", "Error, or an unknown or incomplete result, as when a database cannot be read"],
   ["2", "Findings, differences or unapplied changes were reported"],
   ["3", "Another controller is active for the zone (sync)"],
   ["4", "Timed out waiting for the result"],
