@@ -15,11 +15,11 @@ import { listNetworkHosts } from "./ends.ts";
 
 /**
  * Checks whether a request worked in the first state, and works or may work in the second. A request stands for all
- * hosts of its networks, so it does not remain if it newly cuts off some of them.
+ * hosts of its networks, so it does not remain if it cuts off some of them for an additional cause.
  */
 export function mayRemain([before, after]: StateResults): boolean {
   if (before?.works !== true || after == null) return false;
-  if (after.cutsOffSomeHosts && !before.cutsOffSomeHosts) return false;
+  if ((after.cutOffCauses ?? 0) > (before.cutOffCauses ?? 0)) return false;
   return after.works || isUnknown(after);
 }
 

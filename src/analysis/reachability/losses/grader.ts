@@ -39,12 +39,13 @@ export class LossGrader {
     const remaining = after?.filter((now, i) => mayRemain([before?.[i] ?? null, now])) ?? [];
     const isTotal = remaining.length === 0;
     const { removal, isDamaged } = this.#assessAttachments(change, isTotal);
+    const closingCauses = selectClosingCauses(pair, paths, change);
     const gradeEnds = (sources: PathEnd[], destinations: PathEnd[], states: readonly EndState[]) => {
       const whole = restrictChange(change, sources, destinations);
       const withGrade = (grade: LossGrade, part = whole): ReachabilityChange => ({
         ...part,
         grade,
-        ...(grade === "closed" && { causes: selectClosingCauses(pair, paths, change) }),
+        ...(grade === "closed" && { causes: closingCauses }),
       });
       if (states.includes("retired")) return [withGrade("retired")];
       const removed = removal ?? states.find((state) => typeof state === "object");
@@ -53,7 +54,7 @@ export class LossGrader {
       // unknown.
       if (change.effect === "unknown" || (states.includes("unknown") && !isDamaged))
         return [withGrade("unknown")];
-      if (isTotal) return [withGrade(endsAtStoppedVms(this.#states, change) ? "removed" : "closed")];
+      if (isTotal) return [withGrade(endsAtStoppedVms(this.#states, closingCauses) ? "removed" : "closed")];
       const smaller = remaining.some(isUnknown) ? "unknown" : "narrowed";
       if (pair.partialLoss === undefined) return [withGrade(smaller)];
       return divideByExtent(pair.partialLoss, sources, destinations).map((part) =>
@@ -112,7 +113,7 @@ const indexEnds = memoizeByIdentity(({ ends }: EndGroup) => new Map(ends.map((en
  * be more severe than deleting its route. A port that was renamed or pinned to another chassis has lost its binding
  * through that change.
  */
-function endsAtStoppedVms(states: ComparedStates, { causes }: ReachabilityChange): boolean {
+function endsAtStoppedVms(states: ComparedStates, causes: readonly PathCause[]): boolean {
   const isStoppedVm = ({ cause, zone, row }: PathCause) => {
     const [old, port] = states.map(({ loadedZones }) =>
       loadedZones.get(zone)?.view.nb.Logical_Switch_Port.get(row?.uuid),

@@ -45,8 +45,8 @@ export interface ProbeResult {
   readonly crossings: ReadonlyMap<string, PathCrossing>;
   /** If only some branches work, a key for the routes of all branches, which decide the branch of each flow. */
   readonly routes?: string;
-  /** If only some branches work, whether the others are the only choice of some hosts. */
-  readonly cutsOffSomeHosts?: boolean;
+  /** If only some branches work, the number of causes that leave some hosts without a working branch. */
+  readonly cutOffCauses?: number;
   /** If a branch is unknown, a key for the next hops of all branches. Other next hops can lose the traffic. */
   readonly nexthops?: string;
 }
@@ -189,7 +189,7 @@ export function runProbe(
       ...[checkEnd?.(path, "reply") ?? []].flat(),
     ])
     .flatMap((assessed) => findCauses(assessed, getArguments));
-  const isReplyLost = replies.length > 0 && replies.every((cause) => cause && cause.verdict !== "unknown");
+  const isReplyLost = replies.length > 0 && replies.every((cause) => cause && isCertain(cause));
   const decisive = isReplyLost
     ? traced.forward.paths.flatMap((path) => omitPossibleDrops(path, assessRequest(path)))
     : requests;
@@ -217,7 +217,9 @@ export function runProbe(
     ...(works &&
       causes.length > 0 && {
         routes: paths.map(getRoutesKey).sort().join(),
-        cutsOffSomeHosts: cutsOffSomeHosts(traced, causes),
+        cutOffCauses: hasSpareBackend(traced, branches)
+          ? 0
+          : new Set(causes.filter(isCertain).map(getCauseKey)).size,
       }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
@@ -340,16 +342,25 @@ const separateRules = memoizeByIdentity((rules: readonly MatchRule[]) =>
 );
 
 /**
- * Checks whether a failing branch leaves some hosts without a working one. A branch is a class of chassis, an ECMP
- * route or a backend. A VM has only one chassis, and all UDP traffic between two hosts can use one ECMP route
- * (observed in 23.03.1). Only a backend has an alternative, because a new connection can select another one.
+ * Checks whether the hosts can avoid the failing branches. A branch is a class of chassis, an ECMP route or a backend.
+ * A VM has only one chassis, and all UDP traffic between two hosts can use one ECMP route (observed in 23.03.1). Only
+ * a backend has an alternative: a new connection can select another one, which every request must reach.
+ *
+ * @param branches the causes of each branch of the request
  */
-function cutsOffSomeHosts({ forward }: TraceResult, causes: readonly PathCause[]): boolean {
-  const backends = forward.paths
-    .flatMap(({ steps }) => steps)
-    .flatMap((step) => (step.kind === "load-balancer" ? step.to : []));
-  return new Set(backends).size <= 1 && causes.some(({ verdict }) => verdict !== "unknown");
+function hasSpareBackend(
+  { forward }: TraceResult,
+  branches: readonly (readonly (PathCause | null)[])[],
+): boolean {
+  const backends = forward.paths.map(
+    ({ steps }) => steps.findLast((step) => step.kind === "load-balancer")?.to,
+  );
+  const failing = new Set(backends.filter((_, i) => branches[i]?.some((cause) => cause && isCertain(cause))));
+  const selected = new Set(backends.filter((backend) => backend !== undefined));
+  return selected.size > 1 && !failing.has(undefined) && failing.size < selected.size;
 }
+
+const isCertain = ({ verdict }: PathCause) => verdict !== "unknown";
 
 function getNexthopsKey(paths: readonly PacketPath[]): string {
   const nexthops = paths
@@ -461,14 +472,14 @@ export function formatTraceArguments(
 
 /** Returns a key that is equal for equivalent results. */
 export function getResultKey(result: ProbeResult): string {
-  const { works, delivery, causes, crossings, routes, cutsOffSomeHosts, nexthops } = result;
+  const { works, delivery, causes, crossings, routes, cutOffCauses, nexthops } = result;
   return JSON.stringify([
     works,
     delivery,
     [...new Set(causes.map(getCauseKey))].sort(),
     [...crossings.keys()].sort(),
     routes,
-    cutsOffSomeHosts,
+    cutOffCauses,
     nexthops,
   ]);
 }

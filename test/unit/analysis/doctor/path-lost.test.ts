@@ -8,8 +8,13 @@ import { computeStatus } from "#analysis/status/status";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { followChange, listLossDisagreements } from "#test/harness/analysis/loss-agreement";
-import { addChassis } from "#test/unit/deployment/gateway-mutations";
-import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "../reachability/fixtures.ts";
+import {
+  addAcl,
+  addPolicy,
+  addRoutedNetworks,
+  addSecondChassis,
+  setRoutes,
+} from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import type { DeploymentFixture } from "./deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames } from "./tenant-fixture.ts";
@@ -123,16 +128,14 @@ test("a route whose next-hop VM has a disabled port is closed", () => {
   expect(findLosses(now, withRoutedNetwork()).findings).toMatchObject([{ grade: "closed" }]);
 });
 
+test("a route whose next-hop VM has stopped is removed although a policy for one port was added", () => {
+  const now = addPolicy(withRoutedNetwork(), { match: "tcp.dst == 23", action: "drop" });
+  now.set("az2.sb", "Port_Binding", "vm2", { chassis: null });
+  expect(findLosses(now, withRoutedNetwork()).losses).toMatchObject({ closed: 0, removed: 1 });
+});
+
 test("a network is closed if the VMs on one of its two chassis lose their tunnel to the gateway", () => {
-  const build = (type: string) => {
-    const fixture = createDeploymentWithVms();
-    addChassis("hv8", "hypervisor")(fixture);
-    return fixture
-      .set("az1.sb", "Encap", "hv8", { type })
-      .add("az1.nb", "Logical_Switch_Port", { name: "vm8", addresses: ["aa:aa:aa:aa:01:80 10.0.1.80"] })
-      .set("az1.nb", "Logical_Switch", "ls1", { ports: ["ls1-lr1", "vm1", "vm8"] })
-      .add("az1.sb", "Port_Binding", { logical_port: "vm8", datapath: "ls1", tunnel_key: 8, chassis: "hv8" });
-  };
+  const build = (type: "geneve" | "vxlan") => addSecondChassis(createDeploymentWithVms(), type);
   expect(findLosses(build("vxlan"), build("geneve")).findings).toMatchObject([
     { grade: "closed", paths: { count: 2 } },
   ]);
@@ -452,9 +455,21 @@ test("a VIP whose only backend fails its health check is closed", () => {
   ]);
 });
 
+const withBackends = (backends: string) =>
+  withLoadBalancer([80]).set("az2.nb", "Load_Balancer", "web", { vips: { "10.0.8.1:80": backends } });
+
+test("a VIP with two backends is closed if one chassis of the clients reaches neither", () => {
+  const build = (type: "geneve" | "vxlan") =>
+    addSecondChassis(withBackends("10.0.2.10:80,10.0.2.11:80"), type).set(
+      "az2.nb",
+      "Logical_Switch_Port",
+      "vm2",
+      { addresses: ["aa:aa:aa:aa:02:10 10.0.2.10 10.0.2.11"] },
+    );
+  expect(findLosses(build("vxlan"), build("geneve")).losses).toMatchObject({ closed: 3, narrowed: 0 });
+});
+
 test("a VIP is only narrowed if one of its two backends is unreachable", () => {
-  const withBackends = (backends: string) =>
-    withLoadBalancer([80]).set("az2.nb", "Load_Balancer", "web", { vips: { "10.0.8.1:80": backends } });
   const { findings } = findLosses(withBackends("10.0.2.10:80,192.0.2.9:80"), withBackends("10.0.2.10:80"));
   expect(findings).toMatchObject([{ grade: "narrowed" }]);
 });

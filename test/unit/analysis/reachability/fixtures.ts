@@ -1,6 +1,7 @@
 /** Changes to the two-zone fixture that the reachability tests share. */
 import type { PathNetwork } from "#analysis/paths/paths";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
+import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 type Row = Readonly<Record<string, unknown>>;
@@ -65,4 +66,14 @@ export function addRoutedNetworks(
   return fixture
     .set("az1.nb", "Logical_Router", "lr1", { static_routes: [LEARNED_ROUTE, ...prefixes] })
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", ...prefixes] });
+}
+
+/** Adds a VM to ls1, on a chassis with one type of tunnel. The gateway has only Geneve. */
+export function addSecondChassis(fixture: DeploymentFixture, type: "geneve" | "vxlan"): DeploymentFixture {
+  addChassis("hv8", "hypervisor")(fixture);
+  return fixture
+    .set("az1.sb", "Encap", "hv8", { type })
+    .add("az1.nb", "Logical_Switch_Port", { name: "vm8", addresses: ["aa:aa:aa:aa:01:80 10.0.1.80"] })
+    .set("az1.nb", "Logical_Switch", "ls1", { ports: ["ls1-lr1", "vm1", "vm8"] })
+    .add("az1.sb", "Port_Binding", { logical_port: "vm8", datapath: "ls1", tunnel_key: 8, chassis: "hv8" });
 }

@@ -1,5 +1,6 @@
 /** Tests the paths of two zones that share two transit switches, and the effects of drains. */
 import { expect, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -8,6 +9,7 @@ import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
+import { addSecondChassis } from "./fixtures.ts";
 
 /** Attaches both routers to ts2. The simulated controllers add the remote ports and the routes. */
 function createDeploymentWithTwoSwitches(): DeploymentFixture {
@@ -60,6 +62,14 @@ test("a fault on one of two transit switches makes the paths partly broken", asy
   );
   expect(listVerdicts(faulty)).toEqual(["partly-broken", "partly-broken"]);
   expect(compareReachability(healthy, faulty)).toMatchObject([{ effect: "lost" }, { effect: "lost" }]);
+});
+
+test("a fault on one of two transit switches closes paths that have already failed on one chassis", async () => {
+  const build = () => addSecondChassis(createDeploymentWithTwoSwitches(), "vxlan");
+  const baseline = await settle(build());
+  expect(listVerdicts(baseline)).toEqual(["partly-broken", "partly-broken"]);
+  const faulty = await settle(build().set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null }));
+  expect(runChecks(faulty, DOCTOR_CHECKS, { baseline }).losses).toMatchObject({ closed: 2, narrowed: 0 });
 });
 
 test("the removal of one of two transit switches loses only redundancy", async () => {
