@@ -28,15 +28,19 @@ const compare = memoizeByIdentity((before: DeploymentState) =>
   memoizeByIdentity((after: DeploymentState) => compareReachability(before, after)),
 );
 
-/** The lost flows for which `compareReachability` reports an unknown effect, and those that it omits. */
+/**
+ * The lost flows for which `compareReachability` reports an unknown effect, and those that it omits. A path that has
+ * disappeared with the grade `unknown`, as after the rename of its zone, does not count as a report of a flow.
+ */
 export function findUnnamedFlows(
   before: DeploymentState,
   after: DeploymentState,
   lost: readonly WorkingFlow[],
 ) {
   const changes = lost.length === 0 ? [] : compare(before)(after);
+  const reports = changes.filter(({ effect, grade }) => effect !== "lost" || grade !== "unknown");
   const isNamed = (flow: WorkingFlow, effect: string) =>
-    changes.some((change) => change.effect === effect && hasFlow(change, flow));
+    reports.some((change) => change.effect === effect && hasFlow(change, flow));
   const others = lost.filter((flow) => !isNamed(flow, "lost"));
   return {
     unknown: others.filter((flow) => isNamed(flow, "unknown")),
