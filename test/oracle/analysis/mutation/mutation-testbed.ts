@@ -251,14 +251,17 @@ export class MutationTestbed {
   }
 
   /**
-   * Like `findUnreliable`, but also tries new instances of the deployment. Whether any flow takes a failing ECMP
-   * route can depend on the UUIDs of the rows, which an undo changes.
+   * Like `findUnreliable`, but also tries new instances of the deployment, in which a flow can fail with every source
+   * port. The UUIDs of the rows, which an undo changes, decide the order of ECMP routes and of gateway ports.
    */
   async findUnreliableInAnyOrder(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
     const unreliable = await this.findUnreliable(flows);
     for (let i = 0; i < ECMP_ORDER_COUNT && unreliable.length < flows.length; i++) {
       await this.redeploy();
-      unreliable.push(...(await this.findUnreliable(flows.filter((flow) => !unreliable.includes(flow)))));
+      const listRemaining = () => flows.filter((flow) => !unreliable.includes(flow));
+      // The first packet to a next hop can be lost during ARP.
+      unreliable.push(...(await this.findLost(await this.findLost(listRemaining()))));
+      unreliable.push(...(await this.findUnreliable(listRemaining())));
     }
     return unreliable;
   }
