@@ -44,7 +44,7 @@ import type { DomainFilter } from "./probed-paths.ts";
 import { getProbedPairs, probePairs } from "./probed-paths.ts";
 import type { ProbedPair, ProbedPaths } from "./probes/pair-results.ts";
 import type { ProbeResult } from "./probes/probes.ts";
-import { getResultKey, isUnknown } from "./probes/probes.ts";
+import { getResultKey, hasCertainFailure, isUnknown } from "./probes/probes.ts";
 import type { RouterPair } from "./router-pairs.ts";
 import { listRoutedPairs } from "./router-pairs.ts";
 import { findGatewayMove } from "./sharing/gateway-moves.ts";
@@ -334,10 +334,6 @@ function hasExtraBranch(result: ProbeResult, other: ProbeResult): boolean {
   return subtractCrossings(result.crossings, other.crossings).some(
     (crossing) => !moved.has(getPortsKey(crossing)),
   );
-}
-
-function hasCertainFailure({ causes }: ProbeResult): boolean {
-  return causes.some(({ verdict }) => verdict !== "unknown");
 }
 
 function getVerdict(results: readonly ProbeResult[]): PathVerdict {

@@ -360,8 +360,6 @@ function hasSpareBackend(
   return selected.size > 1 && !failing.has(undefined) && failing.size < selected.size;
 }
 
-const isCertain = ({ verdict }: PathCause) => verdict !== "unknown";
-
 function getNexthopsKey(paths: readonly PacketPath[]): string {
   const nexthops = paths
     .flatMap(({ steps }) => steps)
@@ -411,6 +409,15 @@ function selectCauses(
 /** Checks whether any branch of a probe has an unknown result. */
 export function isUnknown({ causes }: ProbeResult): boolean {
   return causes.some(({ verdict }) => verdict === "unknown");
+}
+
+/** Checks whether any branch of a probe is known to fail. */
+export function hasCertainFailure({ causes }: ProbeResult): boolean {
+  return causes.some(isCertain);
+}
+
+function isCertain({ verdict }: PathCause): boolean {
+  return verdict !== "unknown";
 }
 
 /** Checks whether the configuration stops the traffic on purpose. */
