@@ -49,7 +49,8 @@ export const LIMITS = {
   rehashed: {
     of: "seeds",
     maxPercent: 3,
-    reason: "an unreported flow has moved to an ECMP route that fails without the mutation too",
+    reason:
+      "an unreported flow has moved to an ECMP route or gateway port that fails without the mutation too",
   },
   "moved-by-undo": {
     of: "seeds",

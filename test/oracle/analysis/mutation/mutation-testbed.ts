@@ -150,6 +150,14 @@ export class MutationTestbed {
     return flows.filter(({ flow }) => failing.includes(flow));
   }
 
+  /**
+   * Like `findLost`, but sends a failing flow a second time. The oracle does not wait for ARP, so it loses the first
+   * packet to a next hop that has no static entry.
+   */
+  async findLostAfterArp(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
+    return this.findLost(await this.findLost(flows));
+  }
+
   /** Returns the packets that the sender's zone outputs to any port, according to ovn-trace. */
   async findForwarded(packets: readonly HostlessPacket[]): Promise<HostlessPacket[]> {
     const forwarded: HostlessPacket[] = [];
@@ -259,8 +267,7 @@ export class MutationTestbed {
     for (let i = 0; i < ECMP_ORDER_COUNT && unreliable.length < flows.length; i++) {
       await this.redeploy();
       const listRemaining = () => flows.filter((flow) => !unreliable.includes(flow));
-      // The first packet to a next hop can be lost during ARP.
-      unreliable.push(...(await this.findLost(await this.findLost(listRemaining()))));
+      unreliable.push(...(await this.findLostAfterArp(listRemaining())));
       unreliable.push(...(await this.findUnreliable(listRemaining())));
     }
     return unreliable;

@@ -44,7 +44,7 @@ export interface MutationRecording {
   readonly filtered: readonly WorkingFlow[];
   /** The lost flows between whose ends the protocol still works on another port. For ICMP, any protocol counts. */
   readonly narrowed: readonly WorkingFlow[];
-  /** The lost flows that were found to have a failing ECMP route without the mutation. */
+  /** The lost flows that can fail without the mutation, on another ECMP route or gateway port. */
   readonly unreliable: readonly WorkingFlow[];
   /** The packets to a peer's networks without hosts that their zone forwards only without the mutation. */
   readonly stopped: readonly HostlessPacket[];
@@ -78,8 +78,7 @@ export async function recordMutation(
   const before = await testbed.readBaseline();
   await testbed.apply(mutation);
   const after = await testbed.readDeploymentState();
-  // The oracle does not wait for ARP, so it loses the first packet to a next hop that has no static entry.
-  const failed = await testbed.findLost(await testbed.findLost(testbed.flows));
+  const failed = await testbed.findLostAfterArp(testbed.flows);
   const working = testbed.flows.filter((flow) => !failed.includes(flow));
   // The regular flows can miss a loss that affects only one direction, protocol or ECMP route.
   const addFlows = <P extends PathEnds>(listPaths: (...states: [DeploymentState, DeploymentState]) => P[]) =>
@@ -113,7 +112,7 @@ export async function recordMutation(
     const suggested = failed.length > 0 ? listSuggestedUndos(before, after) : [];
     if (suggested.length > 0) {
       await testbed.apply(...suggested);
-      remaining = await testbed.findLost(await testbed.findLost(failed));
+      remaining = await testbed.findLostAfterArp(failed);
     }
     await testbed.undo(mutation, ...suggested);
   }

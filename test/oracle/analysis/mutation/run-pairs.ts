@@ -115,8 +115,7 @@ async function applyAlone(
       hasFlow({ sources: [source], destinations: [destination] }, flow),
     ),
   );
-  // The oracle does not wait for ARP, so it loses the first packet to a next hop that has no static entry.
-  const lostFlows = await testbed.findLost(await testbed.findLost(flows.slice(0, MAX_CONFIRMING_FLOWS)));
+  const lostFlows = await testbed.findLostAfterArp(flows.slice(0, MAX_CONFIRMING_FLOWS));
   await testbed.undo(mutation);
   if (broken.length === 0) return null;
   const brokenPaths = broken.map(formatPath);
