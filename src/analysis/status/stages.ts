@@ -92,5 +92,6 @@ function describeController({ activeController, controller, cronJob }: ZoneLiven
   if (controller.state === "not-working")
     return `${controller.cause === "stopped" ? "stopped or paused" : "not working"} (muted)`;
   if (cronJob !== undefined) return `runs from cron ${describeCronJob(cronJob)}`;
-  return controller.state === "unknown" && activeController === null ? "not tested" : "running";
+  const isUntested = controller.state === "unknown" && activeController === null;
+  return isUntested ? "no fault in the databases; the process was not tested" : "running";
 }

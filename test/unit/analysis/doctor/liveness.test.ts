@@ -109,6 +109,17 @@ test("the component table does not show a component as working if it did not hav
   expect(table.match(/(?<=ovn-northd +)(working|not tested)/g)).toEqual(["not tested", "working"]);
 });
 
+test("the stage of an untested controller states that only the databases were checked", () => {
+  const controller = { ...UNKNOWN, isOffline: true };
+  const [az1] = getStatus(
+    new DeploymentFixture().setLiveness("az1", { activeController: null, controller }),
+  ).zones;
+  expect(az1?.steps.find(({ stage }) => stage === "controller")).toMatchObject({
+    state: "healthy",
+    text: "no fault in the databases; the process was not tested",
+  });
+});
+
 test("the controller of a silent peer is listed as not tested", () => {
   const northd = { state: "unknown", text: "was not tested", hint: "" } as const;
   const liveness = {
