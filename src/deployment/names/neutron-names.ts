@@ -22,7 +22,7 @@ export function resolveRouterName(routers: Iterable<LogicalRouter>, name: string
   return names[0] || name;
 }
 
-/** Adds the Neutron name, in parentheses, after each router or port name in a text. */
+/** Adds the Neutron name, in parentheses, after each router or port name in a text that lacks it. */
 export type NameAnnotator = (text: string) => string;
 
 /**
@@ -44,8 +44,9 @@ export function createNameAnnotator(
     if (withPorts) for (const port of view.nb.Logical_Switch_Port) add(port.name, getNeutronPortName(port));
   }
   return (text) =>
-    text.replace(/"[^"]*"|[\w-]+/g, (word) => {
+    text.replace(/"[^"]*"|[\w-]+/g, (word, offset: number) => {
       const name = names.get(word);
-      return name ? `${word} (${toPrintable(name)})` : word;
+      const annotated = name ? `${word} (${toPrintable(name)})` : word;
+      return text.startsWith(annotated, offset) ? word : annotated;
     });
 }

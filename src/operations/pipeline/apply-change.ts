@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { listConnectedZones } from "#deployment/ports/resolved-ports";
@@ -211,6 +212,8 @@ async function preparePlan(
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
   const { domainJoins, connections, impact, paths, predictedFailure, unknownZones } = simulated;
+  const annotate = createNameAnnotator(deployment);
+  const annotateProblem = (problem: Problem) => ({ ...problem, text: annotate(problem.text) });
   return {
     plan: {
       steps,
@@ -220,10 +223,10 @@ async function preparePlan(
       paths,
       predictedFailure,
       unknownZones,
-      errors,
-      warnings,
+      errors: errors.map(annotateProblem),
+      warnings: warnings.map(annotateProblem),
       manualSteps: request.manualSteps ?? [],
-      annotate: createNameAnnotator(deployment),
+      annotate,
       digest,
     },
     expected: {

@@ -85,8 +85,9 @@ export function formatPlan(
   palette: TerminalPalette,
   { commands = false, verbose = false }: Pick<WriteOptions, "commands" | "verbose">,
 ): string {
-  const { steps } = plan;
-  const diffs = steps.map((step) => ({ ...describeDiff(step), rows: step.rows.map(hideOwnershipRecords) }));
+  const { steps, annotate } = plan;
+  const presentRow = (row: RowDescription) => ({ ...hideOwnershipRecords(row), name: annotate(row.name) });
+  const diffs = steps.map((step) => ({ ...describeDiff(step), rows: step.rows.map(presentRow) }));
   const lines = [
     ...(commands
       ? steps.flatMap((step) => [formatTransaction(describeStep(step)), ""])
