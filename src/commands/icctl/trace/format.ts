@@ -115,7 +115,8 @@ function formatHeadline(
     formatEndpointName(target, forward.destination),
   ];
   const isSent = forward.verdict === "reachable" || forward.verdict === "peer";
-  const broken = isSent ? back : forward;
+  // The certain loss of some replies takes precedence over a request with an unknown result.
+  const broken = isSent || (verdict === "ambiguous" && forward.verdict !== "ambiguous") ? back : forward;
   const [reason] = broken.paths
     .filter((path) => path.verdict !== "external" || broken.verdict === "external")
     .flatMap(({ obstacles }) => findDecisiveObstacle(obstacles) ?? []);
@@ -137,7 +138,7 @@ function formatHeadline(
     case "ambiguous":
       return isDecidedByUnspecifiedRoute(broken)
         ? `${from} to ${to}: one unspecified route takes all traffic, and may drop it${because}.`
-        : `${from} to ${to}: packets are dropped on some paths${because}.`;
+        : `${from} to ${to}: ${broken === back ? "replies" : "packets"} are dropped on some paths${because}.`;
     case "unknown":
       return forward.verdict === "reachable"
         ? `${from} to ${to}: result unknown for the reply${because}.`

@@ -5,6 +5,7 @@ import { formatRouteExplanation } from "#commands/icctl/route/format";
 import { formatTrace } from "#commands/icctl/trace/format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { addPolicy, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, runTrace } from "./fixtures.ts";
 
 const NOTE = "no ECMP: one unspecified route of equal priority takes all traffic";
@@ -35,9 +36,24 @@ test.each([
   const reversed = runTrace(dumps, "vm2", "vm1");
   expect([reversed.forward.verdict, reversed.verdict]).toEqual(["reachable", "ambiguous"]);
   expect(formatTrace(reversed, { source: "vm2", target: "vm1", annotate }, false, PLAIN_PALETTE)).toMatch(
-    /^vm2 \S+ to vm1 \S+: /,
+    /^vm2 \S+ to vm1 \S+: (replies are dropped|one unspecified route)/,
   );
   const explanation = explainRoute(new DeploymentState(dumps), { text: "10.0.2.0/24", from: null, to: null });
   const explained = formatRouteExplanation(explanation, false, PLAIN_PALETTE, annotate);
   expect([traced.includes(NOTE), explained.includes(NOTE)]).toEqual([tie !== "ecmp", tie !== "ecmp"]);
+});
+
+test("the headline names the failing route of the replies although the request has an unknown result", () => {
+  const routes = [2, 77].map((host) => ({
+    _uuid: `via${host}`,
+    ip_prefix: "10.0.2.0/24",
+    nexthop: `169.254.100.${host}`,
+  }));
+  const fixture = setRoutes(createDeploymentWithVms(), "drop", ...routes);
+  addPolicy(fixture, { match: "ip4.src == 10.0.2.10 && reg0 == 1", action: "drop" });
+  const trace = runTrace(fixture.dumps, "vm2", "vm1");
+  expect([trace.forward.verdict, trace.return.verdict]).toEqual(["unknown", "ambiguous"]);
+  expect(formatTrace(trace, { source: "vm2", target: "vm1", annotate }, false, PLAIN_PALETTE)).toMatch(
+    /^[^\n]*replies are dropped on some paths: in az1, no port on switch ts1 has address 169\.254\.100\.77/,
+  );
 });
