@@ -32,6 +32,19 @@ test.each([
   expect(listFindings(fixture)).toMatchObject([{ text: expect.stringMatching(text) }]);
 });
 
+test("a route within two connected networks is reported for the more specific one", () => {
+  const fixture = advertise(SUBNET)
+    .add("az1.nb", "Logical_Router_Port", {
+      name: "wide",
+      mac: "aa:aa:aa:aa:07:01",
+      networks: ["10.0.200.1/16"],
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { ports: ["wide", "lr1-ts1", "lr1-ls1"] });
+  expect(listFindings(fixture).filter(({ degrades }) => degrades)).toMatchObject([
+    { text: expect.stringMatching(/10.0.1.0\/24 on port lr1-ls1, and sends the traffic for vm1 /) },
+  ]);
+});
+
 test("of two nested routes, only the one that the router uses names the VM", () => {
   expect(listFindings(advertise(SUBNET, "10.0.1.0/26")).filter(({ degrades }) => degrades)).toMatchObject([
     { severity: "warning", degrades: "vms-unreachable", text: expect.stringMatching(/10.0.1.0\/26 .* vm1 /) },

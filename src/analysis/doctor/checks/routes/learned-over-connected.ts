@@ -49,6 +49,8 @@ export const learnedOverConnected = defineCheck({
         return port === undefined ? [] : networks.map((network) => ({ port, network }));
       });
       if (connected.length === 0) continue;
+      // A route competes with the most specific network that covers it.
+      connected.sort((left, right) => right.network.length - left.network.length);
       for (const route of listStaticRoutes(view, router)) {
         const prefix = parseRoutePrefix(route.ip_prefix);
         const hit = prefix && connected.find(({ network }) => covers(network, prefix));
