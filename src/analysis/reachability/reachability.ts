@@ -16,7 +16,6 @@
  * | `possible-dependencies.ts` | `gateway list`, 1,000 tenants                     |  4.8 |    12.4 |
  */
 
-import { joinKey } from "#core/model/index";
 import { requireArguments } from "#core/util/arguments";
 import { selectDistinct } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
@@ -24,15 +23,7 @@ import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import { DEPLOYMENT, DeploymentState, isPeer, listPeerZones } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
-import type {
-  PathCause,
-  PathCrossing,
-  PathGroup,
-  PathVerdict,
-  Reachability,
-  ReachabilityChange,
-  ReachabilityEffect,
-} from "../paths/paths.ts";
+import type { PathCause, PathGroup, PathVerdict, Reachability, ReachabilityChange } from "../paths/paths.ts";
 import { EFFECTS_BY_SEVERITY, getCauseKey, PATH_VERDICTS } from "../paths/paths.ts";
 import { restrictBackendLosses } from "./backends.ts";
 import type { DomainState } from "./ends/domains.ts";
@@ -42,9 +33,16 @@ import { withMemoizationInBoth } from "./losses/compared-states.ts";
 import { LossGrader } from "./losses/grader.ts";
 import type { DomainFilter } from "./probed-paths.ts";
 import { getProbedPairs, probePairs } from "./probed-paths.ts";
+import {
+  collectCrossings,
+  compareProbe,
+  listNewCauses,
+  omitKnownCauses,
+  subtractCrossings,
+} from "./probes/compare-probes.ts";
 import type { ProbedPair, ProbedPaths } from "./probes/pair-results.ts";
 import type { ProbeResult } from "./probes/probes.ts";
-import { getResultKey, hasCertainFailure, isUnknown } from "./probes/probes.ts";
+import { getResultKey, isUnknown } from "./probes/probes.ts";
 import type { RouterPair } from "./router-pairs.ts";
 import { listRoutedPairs } from "./router-pairs.ts";
 import { findGatewayMove } from "./sharing/gateway-moves.ts";
@@ -252,12 +250,12 @@ function findNewlyBrokenPaths({
  * a fault and no further traffic is lost.
  */
 export function listNewFaults(old: ProbeResult, now: ProbeResult): PathCause[] {
-  const listFaults = ({ causes }: ProbeResult) => causes.filter(({ verdict }) => verdict === "broken");
-  const known = new Set(listFaults(old).map(getCauseKey));
+  const isFault = ({ verdict }: PathCause) => verdict === "broken";
   // An old fault without a trace, such as a `LostAttachment`, does not count here. It has hidden the other
   // faults on the path, which must be reported once it is repaired.
-  if (listFaults(old).some(({ trace }) => trace !== null) && compareProbe(old, now) !== "lost") return [];
-  return listFaults(now).filter((cause) => !known.has(getCauseKey(cause)));
+  const hadFault = old.causes.some((cause) => isFault(cause) && cause.trace !== null);
+  if (hadFault && compareProbe(old, now) !== "lost") return [];
+  return listNewCauses(old, now).filter(isFault);
 }
 
 /** The cause of the loss of a path that has disappeared. */
@@ -291,7 +289,7 @@ function comparePaths({
   const unknown = [...now, ...old].filter(isUnknown);
   let causes: readonly PathCause[] = [];
   if (effect === "unknown") causes = listCauses(unknown.length > 0 ? unknown : now);
-  else if (effect === "lost") causes = listCauses(now);
+  else if (effect === "lost") causes = listCauses(affected.map(({ old, now }) => omitKnownCauses(old, now)));
   return [
     {
       sources,
@@ -306,36 +304,6 @@ function comparePaths({
   ];
 }
 
-function compareProbe(old: ProbeResult, now: ProbeResult): ReachabilityEffect | null {
-  const removed = subtractCrossings(old.crossings, now.crossings).length > 0;
-  const added = subtractCrossings(now.crossings, old.crossings).length > 0;
-  const failsMore = () => !hasCertainFailure(old) || (hasExtraBranch(old, now) && !isUnknown(now));
-  if (old.works && hasCertainFailure(now) && failsMore()) return "lost";
-  if (isUnknown(old) || isUnknown(now)) return "unknown";
-  if (
-    now.works &&
-    (!old.works || (hasCertainFailure(old) && (hasExtraBranch(now, old) || !hasCertainFailure(now))))
-  )
-    return "gained";
-  // Other routes can move a flow to a branch that has been failing all along.
-  if (old.routes !== undefined && now.routes !== undefined && old.routes !== now.routes) return "unknown";
-  if (added) return "moved";
-  return removed ? "redundancy-lost" : null;
-}
-
-/**
- * Checks whether `result` has a working crossing between zones that `other` lacks. A crossing does not count
- * if `other` has replaced it by one with the same ports and other gateways.
- */
-function hasExtraBranch(result: ProbeResult, other: ProbeResult): boolean {
-  const getPortsKey = ({ transit, from, to }: PathCrossing) =>
-    joinKey(transit, from.zone, from.port, to.zone, to.port);
-  const moved = new Set(subtractCrossings(other.crossings, result.crossings).map(getPortsKey));
-  return subtractCrossings(result.crossings, other.crossings).some(
-    (crossing) => !moved.has(getPortsKey(crossing)),
-  );
-}
-
 function getVerdict(results: readonly ProbeResult[]): PathVerdict {
   const [worst] = listCauses(results);
   if (worst === undefined) return results.some(({ usesPeer }) => usesPeer) ? "peer" : "reachable";
@@ -348,14 +316,4 @@ function listCauses(results: readonly ProbeResult[]): PathCause[] {
   return selectDistinct(all, getCauseKey).sort(
     (left, right) => PATH_VERDICTS.indexOf(left.verdict) - PATH_VERDICTS.indexOf(right.verdict),
   );
-}
-
-type Crossings = ReadonlyMap<string, PathCrossing>;
-
-function collectCrossings(results: readonly ProbeResult[]): Crossings {
-  return new Map(results.flatMap(({ crossings }) => [...crossings]));
-}
-
-function subtractCrossings(from: Crossings, other: Crossings): PathCrossing[] {
-  return [...from].flatMap(([key, crossing]) => (other.has(key) ? [] : crossing));
 }

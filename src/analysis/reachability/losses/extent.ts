@@ -6,6 +6,7 @@ import type { PathEnd } from "../ends/networks.ts";
 import { divideServices, encodeAddress } from "../packets/encoding.ts";
 import type { Interval, PacketField, PacketSet, PacketSpace } from "../packets/packet-space.ts";
 import { NO_PACKETS } from "../packets/packet-space.ts";
+import { cutsOffMoreHosts } from "../probes/compare-probes.ts";
 import type { PartialLoss, StateResults } from "../probes/pair-results.ts";
 import type { ProbeResult } from "../probes/probes.ts";
 import { isUnknown } from "../probes/probes.ts";
@@ -15,12 +16,11 @@ import { listNetworkHosts } from "./ends.ts";
 
 /**
  * Checks whether a request worked in the first state, and works or may work in the second. A request stands for all
- * hosts of its networks, so it does not remain if it cuts off some of them for an additional cause.
+ * hosts of its networks, so it does not remain if it cuts off more of them.
  */
 export function mayRemain([before, after]: StateResults): boolean {
   if (before?.works !== true || after == null) return false;
-  if ((after.cutOffCauses ?? 0) > (before.cutOffCauses ?? 0)) return false;
-  return after.works || isUnknown(after);
+  return (after.works || isUnknown(after)) && !cutsOffMoreHosts(before, after);
 }
 
 /** Returns undefined if the pair has lost none of its traffic, or all of it. */

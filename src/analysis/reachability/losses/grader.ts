@@ -54,7 +54,9 @@ export class LossGrader {
       // unknown.
       if (change.effect === "unknown" || (states.includes("unknown") && !isDamaged))
         return [withGrade("unknown")];
-      if (isTotal) return [withGrade(endsAtStoppedVms(this.#states, closingCauses) ? "removed" : "closed")];
+      if (isTotal && endsAtStoppedVms(this.#states, closingCauses))
+        return [withGrade("removed", { ...whole, causes: closingCauses })];
+      if (isTotal) return [withGrade("closed")];
       const smaller = remaining.some(isUnknown) ? "unknown" : "narrowed";
       if (pair.partialLoss === undefined) return [withGrade(smaller)];
       return divideByExtent(pair.partialLoss, sources, destinations).map((part) =>

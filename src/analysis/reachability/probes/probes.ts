@@ -45,8 +45,8 @@ export interface ProbeResult {
   readonly crossings: ReadonlyMap<string, PathCrossing>;
   /** If only some branches work, a key for the routes of all branches, which decide the branch of each flow. */
   readonly routes?: string;
-  /** If only some branches work, the number of causes that leave some hosts without a working branch. */
-  readonly cutOffCauses?: number;
+  /** If only some branches work, whether some hosts are known to have no working branch. */
+  readonly cutsOffHosts?: boolean;
   /** If a branch is unknown, a key for the next hops of all branches. Other next hops can lose the traffic. */
   readonly nexthops?: string;
 }
@@ -217,9 +217,7 @@ export function runProbe(
     ...(works &&
       causes.length > 0 && {
         routes: paths.map(getRoutesKey).sort().join(),
-        cutOffCauses: hasSpareBackend(traced, branches)
-          ? 0
-          : new Set(causes.filter(isCertain).map(getCauseKey)).size,
+        cutsOffHosts: causes.some(isCertain) && !hasSpareBackend(traced, branches),
       }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
@@ -479,14 +477,14 @@ export function formatTraceArguments(
 
 /** Returns a key that is equal for equivalent results. */
 export function getResultKey(result: ProbeResult): string {
-  const { works, delivery, causes, crossings, routes, cutOffCauses, nexthops } = result;
+  const { works, delivery, causes, crossings, routes, cutsOffHosts, nexthops } = result;
   return JSON.stringify([
     works,
     delivery,
     [...new Set(causes.map(getCauseKey))].sort(),
     [...crossings.keys()].sort(),
     routes,
-    cutOffCauses,
+    cutsOffHosts,
     nexthops,
   ]);
 }

@@ -131,7 +131,11 @@ test("a route whose next-hop VM has a disabled port is closed", () => {
 test("a route whose next-hop VM has stopped is removed although a policy for one port was added", () => {
   const now = addPolicy(withRoutedNetwork(), { match: "tcp.dst == 23", action: "drop" });
   now.set("az2.sb", "Port_Binding", "vm2", { chassis: null });
-  expect(findLosses(now, withRoutedNetwork()).losses).toMatchObject({ closed: 0, removed: 1 });
+  const { losses, findings } = findLosses(now, withRoutedNetwork());
+  expect(losses).toMatchObject({ closed: 0, removed: 1 });
+  expect(findings.filter(({ grade }) => grade === "removed")).toMatchObject([
+    { text: expect.stringContaining("port vm2 is not bound") },
+  ]);
 });
 
 test("a network is closed if the VMs on one of its two chassis lose their tunnel to the gateway", () => {
@@ -467,6 +471,14 @@ test("a VIP with two backends is closed if one chassis of the clients reaches ne
       { addresses: ["aa:aa:aa:aa:02:10 10.0.2.10 10.0.2.11"] },
     );
   expect(findLosses(build("vxlan"), build("geneve")).losses).toMatchObject({ closed: 3, narrowed: 0 });
+});
+
+test("a VIP with an unreachable backend is closed by a failed chassis, which is the only cause", () => {
+  const build = (type: "geneve" | "vxlan") =>
+    addSecondChassis(withBackends("10.0.2.10:80,192.0.2.9:80"), type);
+  expect(findLosses(build("vxlan"), build("geneve")).findings).toMatchObject([
+    { grade: "closed", paths: { count: 3 }, text: expect.stringContaining("chassis hv8") },
+  ]);
 });
 
 test("a VIP is only narrowed if one of its two backends is unreachable", () => {

@@ -9,7 +9,7 @@ import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
-import { addSecondChassis } from "./fixtures.ts";
+import { addPolicy, addSecondChassis } from "./fixtures.ts";
 
 /** Attaches both routers to ts2. The simulated controllers add the remote ports and the routes. */
 function createDeploymentWithTwoSwitches(): DeploymentFixture {
@@ -70,6 +70,28 @@ test("a fault on one of two transit switches closes paths that have already fail
   expect(listVerdicts(baseline)).toEqual(["partly-broken", "partly-broken"]);
   const faulty = await settle(build().set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null }));
   expect(runChecks(faulty, DOCTOR_CHECKS, { baseline }).losses).toMatchObject({ closed: 2, narrowed: 0 });
+});
+
+test("a fault on one of two transit switches closes paths although a failed chassis is repaired", async () => {
+  const build = (type: "geneve" | "vxlan") => addSecondChassis(createDeploymentWithTwoSwitches(), type);
+  const baseline = await settle(build("vxlan"));
+  const faulty = await settle(build("geneve").set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null }));
+  expect(runChecks(faulty, DOCTOR_CHECKS, { baseline }).losses).toMatchObject({ closed: 2, narrowed: 0 });
+});
+
+test("a policy for one port only narrows paths although their failed transit switch gets a second fault", async () => {
+  const build = () =>
+    createDeploymentWithTwoSwitches().set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null });
+  const baseline = await settle(build());
+  const changed = addPolicy(build(), { match: "tcp.dst == 23", action: "drop" });
+  const now = await settle(changed.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }));
+  expect(runChecks(now, DOCTOR_CHECKS, { baseline }).losses).toMatchObject({ closed: 0, narrowed: 2 });
+});
+
+test("the removal of one of two transit switches closes no path although a chassis has failed", async () => {
+  const baseline = await settle(addSecondChassis(createDeploymentWithTwoSwitches(), "vxlan"));
+  const now = await settle(addSecondChassis(createDeploymentWithVms(), "vxlan"));
+  expect(runChecks(now, DOCTOR_CHECKS, { baseline }).losses).toMatchObject({ closed: 0, removed: 0 });
 });
 
 test("the removal of one of two transit switches loses only redundancy", async () => {
