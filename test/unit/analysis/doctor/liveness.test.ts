@@ -110,7 +110,7 @@ test("the component table does not show a component as working if it did not hav
 });
 
 test("the stage of an untested controller states that only the databases were checked", () => {
-  const controller = { ...UNKNOWN, isOffline: true };
+  const controller = { ...UNKNOWN, isOffline: true } as const;
   const [az1] = getStatus(
     new DeploymentFixture().setLiveness("az1", { activeController: null, controller }),
   ).zones;
