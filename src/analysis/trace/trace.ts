@@ -53,6 +53,8 @@ export interface PacketPath {
    * after the earlier problems are fixed.
    */
   readonly obstacles: readonly TraceObstacle[];
+  /** The backend that a load balancer selected for the request. Absent if there is none. */
+  readonly backend?: string;
   /** @internal The per-zone results, for cross-checking with ovn-trace(8). */
   readonly segments: readonly ZoneSegment[];
 }
@@ -352,7 +354,7 @@ function buildPacketPaths(
   if (from !== null && findOrigin(from, to) === null) {
     const text = "no known port has the source address";
     return [
-      toPacketPath({ steps: [], segments: [] }, [
+      toPacketPath({ steps: [], requestSteps: [], segments: [] }, [
         { cause: "address-unknown", certain: false, zone: null, after: 0, text },
       ]),
     ];
@@ -422,12 +424,14 @@ function isDeliveredTo(
 }
 
 function toPacketPath(
-  { steps, segments }: Pick<PacketPath, "steps" | "segments">,
+  { steps, requestSteps, segments }: Pick<TraceState, "steps" | "requestSteps" | "segments">,
   obstacles: readonly TraceObstacle[],
 ): PacketPath {
   const isCertain = obstacles.some(({ certain }) => certain);
   const verdict = isCertain ? "unreachable" : obstacles.length > 0 ? "unknown" : "reachable";
-  return { verdict, steps, obstacles, segments };
+  const request = requestSteps.length > 0 ? requestSteps : steps;
+  const backend = request.findLast((step) => step.kind === "load-balancer")?.to;
+  return { verdict, steps, obstacles, ...(backend !== undefined && { backend }), segments };
 }
 
 function summarizeDirection(

@@ -181,14 +181,15 @@ export function runProbe(
   const delivery = DELIVERIES.find((candidate) => deliveries.includes(candidate));
   // A reply to an SNAT address does not need a route to the client's network.
   const repliesToClient = traced.return.destination === traced.forward.source;
-  const replies = traced.return.paths
+  const replyBranches = traced.return.paths
     .map((path) => [
       ...findDiversion(path, listHostsAt(probe.from, probe.source)),
       ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply") : []),
       ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),
       ...[checkEnd?.(path, "reply") ?? []].flat(),
     ])
-    .flatMap((assessed) => findCauses(assessed, getArguments));
+    .map((assessed) => findCauses(assessed, getArguments));
+  const replies = replyBranches.flat();
   const isReplyLost = replies.length > 0 && replies.every((cause) => cause && isCertain(cause));
   const decisive = isReplyLost
     ? traced.forward.paths.flatMap((path) => omitPossibleDrops(path, assessRequest(path)))
@@ -217,7 +218,7 @@ export function runProbe(
     ...(works &&
       causes.length > 0 && {
         routes: paths.map(getRoutesKey).sort().join(),
-        cutsOffHosts: causes.some(isCertain) && !hasSpareBackend(traced, branches),
+        cutsOffHosts: causes.some(isCertain) && !hasSpareBackend(paths, [...branches, ...replyBranches]),
       }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
@@ -342,20 +343,18 @@ const separateRules = memoizeByIdentity((rules: readonly MatchRule[]) =>
 /**
  * Checks whether the hosts can avoid the failing branches. A branch is a class of chassis, an ECMP route or a backend.
  * A VM has only one chassis, and all UDP traffic between two hosts can use one ECMP route (observed in 23.03.1). Only
- * a backend has an alternative: a new connection can select another one, which every request must reach.
+ * a backend has an alternative: a new connection can select another one, whose requests and replies must all arrive.
  *
- * @param branches the causes of each branch of the request
+ * @param paths the branches of the request and of the replies
+ * @param causes the causes of each branch
  */
 function hasSpareBackend(
-  { forward }: TraceResult,
-  branches: readonly (readonly (PathCause | null)[])[],
+  paths: readonly PacketPath[],
+  causes: readonly (readonly (PathCause | null)[])[],
 ): boolean {
-  const backends = forward.paths.map(
-    ({ steps }) => steps.findLast((step) => step.kind === "load-balancer")?.to,
-  );
-  const failing = new Set(backends.filter((_, i) => branches[i]?.some((cause) => cause && isCertain(cause))));
-  const selected = new Set(backends.filter((backend) => backend !== undefined));
-  return selected.size > 1 && !failing.has(undefined) && failing.size < selected.size;
+  const backends = paths.map(({ backend }) => backend);
+  const failing = new Set(backends.filter((_, i) => causes[i]?.some((cause) => cause && isCertain(cause))));
+  return !failing.has(undefined) && backends.some((backend) => backend && !failing.has(backend));
 }
 
 function getNexthopsKey(paths: readonly PacketPath[]): string {

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { isUndoFix } from "#analysis/fixes/undo";
+import { compareReachability } from "#analysis/reachability/index";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { computeStatus } from "#analysis/status/status";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
@@ -478,6 +479,41 @@ test("a VIP with an unreachable backend is closed by a failed chassis, which is 
     addSecondChassis(withBackends("10.0.2.10:80,192.0.2.9:80"), type);
   expect(findLosses(build("vxlan"), build("geneve")).findings).toMatchObject([
     { grade: "closed", paths: { count: 3 }, text: expect.stringContaining("chassis hv8") },
+  ]);
+});
+
+/** Gives the VIP two working backends, and az2 a static route to the clients for each next hop. */
+function withReplyRoutes(...nexthops: string[]): DeploymentFixture {
+  const routes = nexthops.map((nexthop) => ({ _uuid: nexthop, ip_prefix: "10.0.1.0/24", nexthop }));
+  return withBackends("10.0.2.10:80,10.0.2.11:80")
+    .set("az2.nb", "Logical_Switch_Port", "vm2", { addresses: ["aa:aa:aa:aa:02:10 10.0.2.10 10.0.2.11"] })
+    .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-learn": "false" } })
+    .drop("az2.nb", "Logical_Router_Static_Route", "10.0.1.1/24")
+    .add("az2.nb", "Logical_Router_Static_Route", ...routes)
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: nexthops });
+}
+
+test("a VIP with two backends is closed if the replies of both fail on one ECMP route", () => {
+  const { losses } = findLosses(
+    withReplyRoutes("169.254.100.1", "169.254.100.77"),
+    withReplyRoutes("169.254.100.1"),
+  );
+  expect(losses).toMatchObject({ closed: 3, narrowed: 0 });
+});
+
+test("a VIP with two backends is only narrowed if the replies of one are dropped", () => {
+  const build = () => withReplyRoutes("169.254.100.1");
+  const now = build()
+    .add("az2.nb", "Logical_Router_Policy", {
+      _uuid: "drop",
+      priority: 1,
+      match: "ip4.src == 10.0.2.11",
+      action: "drop",
+    })
+    .set("az2.nb", "Logical_Router", "lr2", { policies: ["drop"] });
+  const changes = compareReachability(toState(build()), toState(now));
+  expect(changes.filter(({ destinations }) => destinations[0]?.prefix === "10.0.8.1/32")).toMatchObject([
+    { grade: "narrowed" },
   ]);
 });
 
