@@ -36,11 +36,18 @@ export interface PacketHost {
   readonly mac: string;
   /** The addresses, in canonical form and without prefix lengths. */
   readonly addresses: readonly string[];
+  /** The addresses at which the host is a next hop. It replies to packets for them, but starts no flow from them. */
+  readonly nexthops?: readonly string[];
   /**
    * The MAC of the default gateway. Hosts reach each other directly if they have the same gateway, even in
    * different zones.
    */
   readonly gatewayMac: string;
+}
+
+/** Lists the addresses for which a host accepts packets. */
+export function listOwnAddresses({ addresses, nexthops = [] }: PacketHost): string[] {
+  return [...addresses, ...nexthops];
 }
 
 export interface PacketDeployment {
@@ -288,8 +295,8 @@ export class PacketOracle {
     };
     for (const { sender, header, segment } of packets) {
       const neighbor = this.#hosts.find(
-        ({ gatewayMac, addresses }) =>
-          gatewayMac === sender.gatewayMac && addresses.includes(header.destination),
+        (host) =>
+          host.gatewayMac === sender.gatewayMac && listOwnAddresses(host).includes(header.destination),
       );
       const first = encodeFrame(sender.mac, neighbor?.mac ?? sender.gatewayMac, header, segment);
       if (sender.chassis === null) floodUplink(first, sender.zone);
@@ -382,7 +389,7 @@ function findReceiver(deliveries: readonly Delivery[], segment: Segment, only?: 
   for (const { host, frame } of deliveries) {
     if (host !== (only ?? host) || host.mac !== getDestinationMac(frame)) continue;
     const header = decodeFrame(frame, segment);
-    if (header !== null && host.addresses.includes(header.destination)) return { host, header };
+    if (header !== null && listOwnAddresses(host).includes(header.destination)) return { host, header };
   }
   return undefined;
 }

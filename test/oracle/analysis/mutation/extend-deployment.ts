@@ -163,12 +163,13 @@ class DeploymentExtender {
 
   /** Adds a port on network 2 that has network `k` behind it. Returns the addresses of the port. */
   #addNexthopHost(n: number, k: number): Record<IpFamily, string> {
+    const nexthops = { 4: hostAddress(4, n, 2, 100 + k), 6: hostAddress(6, n, 2, 100 + k) };
     const host = {
       ...this.#createHost(n, k),
       name: `hop${n}-${k}`,
       gatewayMac: createHost(n, 2, 1).gatewayMac,
+      nexthops: Object.values(nexthops),
     };
-    const nexthops = { 4: hostAddress(4, n, 2, 100 + k), 6: hostAddress(6, n, 2, 100 + k) };
     this.#hosts.push(host);
     this.#run(
       n,

@@ -5,6 +5,7 @@ import type { PathNetwork } from "#analysis/paths/paths";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
+import { listOwnAddresses } from "#test/harness/packets/packet-oracle";
 import { changesFilter, disableFilters } from "./filters.ts";
 import type { BrokenPath, PathEnds } from "./judge.ts";
 import {
@@ -177,7 +178,9 @@ function createLocalFlows(hosts: readonly PacketHost[], deployment: DeploymentSt
     .flatMap((vm) =>
       hosts
         .filter((client) => client !== vm && client.zone === vm.zone)
-        .flatMap(({ name: from }) => vm.addresses.map((to) => ({ from, to, protocol: "icmp" as const }))),
+        .flatMap(({ name: from }) =>
+          listOwnAddresses(vm).map((to) => ({ from, to, protocol: "icmp" as const })),
+        ),
     );
 }
 
@@ -190,7 +193,7 @@ async function findReachableVms(testbed: MutationTestbed, flows: readonly Packet
   await testbed.undo(withoutFilters);
   const reached = flows.filter((flow) => !failing.includes(flow)).map(({ to }) => to);
   return testbed.deployment.hosts
-    .filter(({ addresses }) => addresses.some((address) => reached.includes(address)))
+    .filter((host) => listOwnAddresses(host).some((address) => reached.includes(address)))
     .map(({ name }) => name);
 }
 
