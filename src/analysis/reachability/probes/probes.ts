@@ -218,7 +218,8 @@ export function runProbe(
     ...(works &&
       causes.length > 0 && {
         routes: paths.map(getRoutesKey).sort().join(),
-        cutsOffHosts: causes.some(isCertain) && !hasSpareBackend(paths, [...branches, ...replyBranches]),
+        cutsOffHosts:
+          causes.some(isCertain) && !hasSpareBackend(probe, paths, [...branches, ...replyBranches]),
       }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
@@ -342,16 +343,19 @@ const separateRules = memoizeByIdentity((rules: readonly MatchRule[]) =>
 
 /**
  * Checks whether the hosts can avoid the failing branches. A branch is a class of chassis, an ECMP route or a backend.
- * A VM has only one chassis, and all UDP traffic between two hosts can use one ECMP route (observed in 23.03.1). Only
- * a backend has an alternative: a new connection can select another one, whose requests and replies must all arrive.
+ * A VM has only one chassis. The userspace datapath does not hash UDP ports, so all UDP traffic between two addresses
+ * can use one ECMP route or backend (observed in 23.03.1). Only a TCP backend has an alternative: a new connection can
+ * select another one, whose requests and replies must all arrive.
  *
  * @param paths the branches of the request and of the replies
  * @param causes the causes of each branch
  */
 function hasSpareBackend(
+  { service }: Probe,
   paths: readonly PacketPath[],
   causes: readonly (readonly (PathCause | null)[])[],
 ): boolean {
+  if (service?.protocol !== "tcp") return false;
   const backends = paths.map(({ backend }) => backend);
   const failing = new Set(backends.filter((_, i) => causes[i]?.some((cause) => cause && isCertain(cause))));
   return !failing.has(undefined) && backends.some((backend) => backend && !failing.has(backend));

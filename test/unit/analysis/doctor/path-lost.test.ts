@@ -517,9 +517,14 @@ test("a VIP with two backends is only narrowed if the replies of one are dropped
   ]);
 });
 
-test("a VIP is only narrowed if one of its two backends is unreachable", () => {
-  const { findings } = findLosses(withBackends("10.0.2.10:80,192.0.2.9:80"), withBackends("10.0.2.10:80"));
-  expect(findings).toMatchObject([{ grade: "narrowed" }]);
+test.each([
+  ["tcp", "narrowed"],
+  ["udp", "closed"],
+])("a %s VIP is %s if one of its two backends is unreachable", (protocol, grade) => {
+  const build = (backends: string) =>
+    withBackends(backends).set("az2.nb", "Load_Balancer", "web", { protocol });
+  const { findings } = findLosses(build("10.0.2.10:80,192.0.2.9:80"), build("10.0.2.10:80"));
+  expect(findings).toMatchObject([{ grade }]);
 });
 
 const DENY: AclRule = ["drop", "outport == @sg && ip"];
