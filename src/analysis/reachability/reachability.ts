@@ -37,6 +37,7 @@ import {
   collectCrossings,
   compareProbe,
   listNewCauses,
+  mayDropMore,
   omitKnownCauses,
   subtractCrossings,
 } from "./probes/compare-probes.ts";
@@ -286,7 +287,9 @@ function comparePaths({
   const now = affected.map((probe) => probe.now);
   const oldCrossings = collectCrossings(old);
   const newCrossings = collectCrossings(now);
-  const unknown = [...now, ...old].filter(isUnknown);
+  // The first cause is reported as the reason, so it should belong to a probe that has changed.
+  const worse = affected.filter((probe) => mayDropMore(probe.old, probe.now)).map((probe) => probe.now);
+  const unknown = [...worse, ...now, ...old].filter(isUnknown);
   let causes: readonly PathCause[] = [];
   if (effect === "unknown") causes = listCauses(unknown.length > 0 ? unknown : now);
   else if (effect === "lost") causes = listCauses(affected.map(({ old, now }) => omitKnownCauses(old, now)));

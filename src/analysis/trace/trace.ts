@@ -53,7 +53,7 @@ export interface PacketPath {
    * after the earlier problems are fixed.
    */
   readonly obstacles: readonly TraceObstacle[];
-  /** The backend that a load balancer selected for the request. Absent if there is none. */
+  /** The backend that a load balancer selected for the request. Absent without a load balancer. */
   readonly backend?: string;
   /** @internal The per-zone results, for cross-checking with ovn-trace(8). */
   readonly segments: readonly ZoneSegment[];

@@ -14,6 +14,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { EndGroup } from "../ends/end-groups.ts";
 import type { PathEnd } from "../ends/networks.ts";
+import { mayDropMore } from "../probes/compare-probes.ts";
 import type { ProbedPair, ProbedPaths } from "../probes/pair-results.ts";
 import { isUnknown } from "../probes/probes.ts";
 import type { UsedAttachment } from "./attachments.ts";
@@ -34,19 +35,20 @@ export class LossGrader {
 
   /** Divides a change into parts with one grade each. A change that loses no traffic is returned as it is. */
   grade(pair: ProbedPair, paths: ProbedPaths, change: ReachabilityChange): ReachabilityChange[] {
-    if (!mayDeliverLess(change)) return [change];
+    if (!mayDeliverLess(change, paths)) return [change];
     const [before, after] = paths.results;
     const remaining = after?.filter((now, i) => mayRemain([before?.[i] ?? null, now])) ?? [];
     const isTotal = remaining.length === 0;
     const { removal, isDamaged } = this.#assessAttachments(change, isTotal);
     const closingCauses = selectClosingCauses(pair, paths, change);
+    const close = (part: ReachabilityChange): ReachabilityChange => ({
+      ...part,
+      grade: endsAtStoppedVms(this.#states, closingCauses) ? "removed" : "closed",
+      causes: closingCauses,
+    });
     const gradeEnds = (sources: PathEnd[], destinations: PathEnd[], states: readonly EndState[]) => {
       const whole = restrictChange(change, sources, destinations);
-      const withGrade = (grade: LossGrade, part = whole): ReachabilityChange => ({
-        ...part,
-        grade,
-        ...(grade === "closed" && { causes: closingCauses }),
-      });
+      const withGrade = (grade: LossGrade, part = whole): ReachabilityChange => ({ ...part, grade });
       if (states.includes("retired")) return [withGrade("retired")];
       const removed = removal ?? states.find((state) => typeof state === "object");
       if (removed) return [withGrade("removed", { ...whole, causes: [describeRemoval(removed)] })];
@@ -54,17 +56,13 @@ export class LossGrader {
       // unknown.
       if (change.effect === "unknown" || (states.includes("unknown") && !isDamaged))
         return [withGrade("unknown")];
-      if (isTotal && endsAtStoppedVms(this.#states, closingCauses))
-        return [withGrade("removed", { ...whole, causes: closingCauses })];
-      if (isTotal) return [withGrade("closed")];
+      if (isTotal) return [close(whole)];
       const smaller = remaining.some(isUnknown) ? "unknown" : "narrowed";
       if (pair.partialLoss === undefined) return [withGrade(smaller)];
-      return divideByExtent(pair.partialLoss, sources, destinations).map((part) =>
-        withGrade(
-          part.isClosed ? "closed" : smaller,
-          restrictChange(change, part.sources, part.destinations),
-        ),
-      );
+      return divideByExtent(pair.partialLoss, sources, destinations).map((extent) => {
+        const part = restrictChange(change, extent.sources, extent.destinations);
+        return extent.isClosed ? close(part) : withGrade(smaller, part);
+      });
     };
     const hasLostOnlyVips = change.causes.every(({ cause }) => cause === "no-service");
     const byDestination = this.#groupByState(pair.to, change.destinations, hasLostOnlyVips);
@@ -159,13 +157,17 @@ function describeRemoval({ zone, row }: Removal): PathCause {
 }
 
 /**
- * Checks whether a change loses traffic, or may lose it. A path that is unknown in both states has not
- * changed, and one that is known to work now is not lost.
+ * Checks whether a change loses traffic, or may lose it. A path with the same verdict in both states may lose traffic
+ * only through a further possible drop, and one that is known to work now is not lost.
  */
-function mayDeliverLess({ effect, before, after, removedCrossings }: ReachabilityChange): boolean {
+function mayDeliverLess(
+  { effect, before, after, removedCrossings }: ReachabilityChange,
+  { results: [old, now] }: ProbedPaths,
+): boolean {
   if (effect !== "unknown") return effect === "lost";
+  if (before === after) return now?.some((result, i) => old?.[i] && mayDropMore(old[i], result)) ?? false;
   const works = (verdict: PathVerdict | null) => verdict === "reachable" || verdict === "peer";
   // A blocked path can also have had working traffic, which then had crossings.
   const wasUsed = works(before) || before === "partly-broken" || removedCrossings.length > 0;
-  return before !== after && !works(after) && (wasUsed || before === "unknown");
+  return !works(after) && (wasUsed || before === "unknown");
 }

@@ -37,6 +37,14 @@ export function cutsOffMoreHosts(old: ProbeResult, now: ProbeResult): boolean {
   return losesBranch(old, now) && listNewCauses(old, now).length > 0;
 }
 
+/**
+ * Checks whether a probe that may have worked has more possible drops than before. Only their number is compared,
+ * because platforms recreate rows.
+ */
+export function mayDropMore(old: ProbeResult, now: ProbeResult): boolean {
+  return (old.works || isUnknown(old)) && (now.possibleDrops ?? 0) > (old.possibleDrops ?? 0);
+}
+
 /** Omits the causes that a probe already had, if a new cause is known to stop traffic. */
 export function omitKnownCauses(old: ProbeResult, now: ProbeResult): ProbeResult {
   const reduced = { ...now, causes: listNewCauses(old, now) };

@@ -49,6 +49,8 @@ export interface ProbeResult {
   readonly cutsOffHosts?: boolean;
   /** If a branch is unknown, a key for the next hops of all branches. Other next hops can lose the traffic. */
   readonly nexthops?: string;
+  /** If a branch is unknown, the number of obstacles that may stop the traffic. `causes` has only the first ones. */
+  readonly possibleDrops?: number;
 }
 
 function getServiceKey(service: TraceService | null): string {
@@ -221,7 +223,10 @@ export function runProbe(
         cutsOffHosts:
           causes.some(isCertain) && !hasSpareBackend(probe, paths, [...branches, ...replyBranches]),
       }),
-    ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
+    ...(causes.some(({ verdict }) => verdict === "unknown") && {
+      nexthops: getNexthopsKey(paths),
+      possibleDrops: countPossibleDrops(paths),
+    }),
   };
 }
 
@@ -368,6 +373,11 @@ function getNexthopsKey(paths: readonly PacketPath[]): string {
   return [...new Set(nexthops)].sort().join();
 }
 
+function countPossibleDrops(paths: readonly PacketPath[]): number {
+  const uncertain = paths.flatMap(({ obstacles }) => obstacles).filter(({ certain }) => !certain);
+  return new Set(uncertain.map(({ row, text }) => row?.uuid ?? text)).size;
+}
+
 function getRoutesKey({ steps }: PacketPath): string {
   return steps
     .flatMap((step) =>
@@ -480,7 +490,7 @@ export function formatTraceArguments(
 
 /** Returns a key that is equal for equivalent results. */
 export function getResultKey(result: ProbeResult): string {
-  const { works, delivery, causes, crossings, routes, cutsOffHosts, nexthops } = result;
+  const { works, delivery, causes, crossings, routes, cutsOffHosts, nexthops, possibleDrops } = result;
   return JSON.stringify([
     works,
     delivery,
@@ -489,5 +499,6 @@ export function getResultKey(result: ProbeResult): string {
     routes,
     cutsOffHosts,
     nexthops,
+    possibleDrops,
   ]);
 }

@@ -139,6 +139,62 @@ test("a route whose next-hop VM has stopped is removed although a policy for one
   ]);
 });
 
+test("a VIP that loses UDP but not TCP because a next-hop VM has stopped is removed", () => {
+  const vips = { "10.0.8.1:53": "10.0.2.10:53,172.16.1.5:53" };
+  const route = { _uuid: "via vm3", ip_prefix: "172.16.1.0/24", nexthop: "10.0.2.11" };
+  const build = (chassis: string | null) =>
+    withStaticRoutes({ ip_prefix: "10.0.0.0/16", nexthop: "169.254.100.2" })
+      .add("az2.nb", "Logical_Switch_Port", { name: "vm3", addresses: ["aa:aa:aa:aa:02:11 10.0.2.11"] })
+      .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "vm3"] })
+      .add("az2.sb", "Port_Binding", { logical_port: "vm3", datapath: "ls2", tunnel_key: 3, chassis })
+      .add(
+        "az2.nb",
+        "Load_Balancer",
+        ...["tcp", "udp"].map((protocol) => ({ name: protocol, protocol, vips })),
+      )
+      .add("az2.nb", "Logical_Router_Static_Route", route)
+      .set("az2.nb", "Logical_Router", "lr2", {
+        load_balancer: ["tcp", "udp"],
+        static_routes: ["10.0.1.1/24", route._uuid],
+      });
+  const changes = compareReachability(toState(build("gw2")), toState(build(null)));
+  const toVip = changes.filter(({ destinations }) =>
+    destinations.some(({ prefix }) => prefix === "10.0.8.1/32"),
+  );
+  expect(toVip).toMatchObject([{ grade: "removed" }]);
+});
+
+const mayDrop = (port: number): AclRule => [
+  "drop",
+  `ip4.dst == 10.0.2.0/24 && tcp.dst == ${port} && reg0 == 1`,
+];
+const withUnknownAcl = (label?: string) => withAcls([mayDrop(80)], label);
+const addUnknownPolicy = (fixture: DeploymentFixture) =>
+  addPolicy(fixture, { match: "ip4.dst == 10.0.2.0/24 && tcp.dst == 80 && reg0 == 2", action: "drop" });
+
+test.each([
+  ["nothing has changed", 0, withUnknownAcl(), withUnknownAcl()],
+  ["its ACL is recreated", 0, withUnknownAcl(), withUnknownAcl("recreated")],
+  ["the first of two possible drops is deleted", 0, addUnknownPolicy(withUnknownAcl()), withUnknownAcl()],
+  ["an earlier possible drop is added", 1, withUnknownAcl(), addUnknownPolicy(withUnknownAcl())],
+  [
+    "a later possible drop is added",
+    1,
+    addUnknownPolicy(createDeploymentWithVms()),
+    addUnknownPolicy(withUnknownAcl()),
+  ],
+])(
+  "if a path is unknown in the baseline and %s, the number of unknown losses is %i",
+  (_, unknown, before, now) => {
+    expect(findLosses(now, before).losses).toMatchObject({ unknown });
+  },
+);
+
+test("an unknown loss names the new ACL instead of the one that the baseline has", () => {
+  const { skipped } = findLosses(withAcls([mayDrop(80), mayDrop(443)]), withUnknownAcl());
+  expect(skipped[0]?.reason).toContain("tcp.dst == 443");
+});
+
 test("a network is closed if the VMs on one of its two chassis lose their tunnel to the gateway", () => {
   const build = (type: "geneve" | "vxlan") => addSecondChassis(createDeploymentWithVms(), type);
   expect(findLosses(build("vxlan"), build("geneve")).findings).toMatchObject([
