@@ -105,8 +105,11 @@ export class MutationTestbed {
   async deploy(seed: number): Promise<void> {
     this.#seed = seed;
     this.#deployment = generateExtendedDeployment(seed, this.release);
+    const { lab } = this.#oracle;
     // Each deployment gets new processes, which have no state from earlier mutations.
-    await this.#oracle.lab.stopNorthds();
+    await lab.stopNorthds();
+    // The lab keeps NB_Global when it is reset, and removes only the options of the interconnection.
+    await lab.run(lab.activeZones.map((zone) => `${zone}.nb set NB_Global . options={} ipsec=false`));
     await this.#oracle.deploy(this.#deployment);
     this.#hasStaleFlows = false;
     this.#baseline = undefined;

@@ -96,3 +96,16 @@ test("both faults of a pair are named, and muting either leaves the other", {
   for await (const pair of runPairs(testbed, run)) misses.push(judgePair(pair));
   expect(misses, `excuses: ${run.excuses.join()}`).toEqual(Array.from({ length: PAIR_COUNT }, () => []));
 });
+
+test("a new deployment has no option of NB_Global that a mutation has set", {
+  timeout: INSTALL_TIMEOUT_MS,
+}, async () => {
+  const testbed = await MutationTestbed.start("23.03.1");
+  onTestFinished(() => testbed.stop());
+  await testbed.deploy(1);
+  const commands = ["az1.nb set NB_Global . options:use_common_zone=true"];
+  await testbed.apply({ kind: "deliberate", description: "a global option", commands });
+  await testbed.redeploy();
+  const row = testbed.rows.find(({ database, table }) => database === "az1.nb" && table === "NB_Global");
+  expect(row?.map("options").has("use_common_zone")).toBe(false);
+});
