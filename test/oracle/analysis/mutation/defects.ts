@@ -33,8 +33,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     title: "a false all-clear for lost replies",
     file: "src/analysis/reachability/probes/probes.ts",
-    original: "const replies = traced.return.paths",
-    replacement: "const replies = traced.return.paths.map((path) => ({ ...path, obstacles: [] }))",
+    original: "const replyBranches = traced.return.paths",
+    replacement: "const replyBranches = traced.return.paths.map((path) => ({ ...path, obstacles: [] }))",
     caughtBy: "not-named",
   },
   {
