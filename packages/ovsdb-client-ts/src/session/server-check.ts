@@ -4,8 +4,6 @@ import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 
 /** A row of `_Server.Database`. Columns that the server does not report are null. */
 export interface DatabaseStatus {
-  /** The UUID of the row. It changes whenever the server loads the database, for example after a restart. */
-  readonly uuid: string;
   readonly name: string;
   readonly model: string;
   readonly connected: boolean;
@@ -118,10 +116,9 @@ function findClusterRejectionReason(status: DatabaseStatus, requirements: Server
  *
  * @returns null if the row is malformed.
  * @example
- *   decodeDatabaseStatus(uuid, { name: "OVN_Northbound", schema: ["set", []] }, null)?.schema; // null
+ *   decodeDatabaseStatus({ name: "OVN_Northbound", connected: true, schema: ["set", []] }, null)?.schema; // null
  */
 export function decodeDatabaseStatus(
-  uuid: string,
   row: JsonValue | undefined,
   before: DatabaseStatus | null,
 ): DatabaseStatus | null {
@@ -137,7 +134,6 @@ export function decodeDatabaseStatus(
   const name = string("name");
   if (name === null) return null;
   return {
-    uuid,
     name,
     model: string("model") ?? "standalone",
     connected: boolean("connected"),

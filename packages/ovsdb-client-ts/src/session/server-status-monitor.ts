@@ -143,7 +143,7 @@ export class ServerStatusMonitor {
     // Every `Database` column holds at most one value, so the diff for a modified column is simply its new
     // value.
     const before = modify === undefined ? null : (this.#rows.get(uuid) ?? null);
-    const row = decodeDatabaseStatus(uuid, contents, before);
+    const row = decodeDatabaseStatus(contents, before);
     if (row === null) throw new ProtocolError(`row ${uuid} of _Server.Database has no name`);
     if (row.name === this.#database && row.schema !== before?.schema) this.#schema = null;
     this.#rows.set(uuid, row);

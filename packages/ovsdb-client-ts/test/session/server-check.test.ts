@@ -249,7 +249,6 @@ describe("a relay", () => {
 
 describe("checkServer", () => {
   const good: DatabaseStatus = {
-    uuid: "u",
     name: "Test",
     model: "clustered",
     connected: true,
@@ -311,13 +310,13 @@ test("decodeDatabaseStatus reads both optional forms, keeps omitted columns and 
     sid: ["uuid", "s"],
     index: 7,
   };
-  const status = decodeDatabaseStatus("u", row, null);
+  const status = decodeDatabaseStatus(row, null);
   expect(status).toMatchObject({ schema: null, cid: "c", sid: "s", index: 7, leader: false });
-  expect(decodeDatabaseStatus("u", { index: 2n ** 60n, leader: true }, status)).toEqual({
+  expect(decodeDatabaseStatus({ index: 2n ** 60n, leader: true }, status)).toEqual({
     ...status,
     index: 2n ** 60n,
     leader: true,
   });
-  expect(decodeDatabaseStatus("u", { connected: true }, null)).toBeNull();
-  expect(decodeDatabaseStatus("u", ["x"], status)).toBeNull();
+  expect(decodeDatabaseStatus({ connected: true }, null)).toBeNull();
+  expect(decodeDatabaseStatus(["x"], status)).toBeNull();
 });
