@@ -6,7 +6,7 @@
  */
 import { expect } from "vitest";
 import type { IcDatabase } from "../databases/reset.ts";
-import { backUpDatabase, resetDatabase, whileStopped } from "../databases/reset.ts";
+import { backUpDatabase, backUpOnline, resetDatabase, whileStopped } from "../databases/reset.ts";
 import { createRandom, pickRandom } from "../random.ts";
 import { selectRows } from "../zones/zones.ts";
 import type { Zone } from "./cron-testbed.ts";
@@ -44,8 +44,9 @@ class CronSequence {
   async runRound(): Promise<void> {
     const testbed = this.#testbed;
     // A controller of any kind deletes the transit switches that a restored IC-NB lacks, so each backup has them.
-    for (const which of ["nb", "sb"] as const)
-      this.#backups[which].push(backUpDatabase(testbed.sandbox, which));
+    this.#backups.nb.push(backUpDatabase(testbed.sandbox, "nb"));
+    // A copied file of IC-SB keeps its identity, so no controller could tell its missing rows from withdrawn ones.
+    this.#backups.sb.push(await backUpOnline(testbed.sandbox, "sb"));
     for (const zone of ZONES) await this.#changeConfiguration(zone);
     for (let left = this.#pickCount(MAX_EVENTS_PER_ROUND); left > 0; left--) {
       await this.#runEvent();

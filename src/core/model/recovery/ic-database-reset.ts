@@ -18,7 +18,6 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { IcDatabaseName } from "../tables/databases.ts";
 import { memoizePerPass } from "../tables/memoize.ts";
 import { TRANSIT_ROUTERS_FEATURE, TRANSIT_SWITCH_PORTS_FEATURE } from "../tables/schema-features.ts";
-import { isRemoteRouterPort } from "../transit/transit-ports.ts";
 import { nbGlobalRef } from "../zone/zone-options.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
 
@@ -48,18 +47,20 @@ export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | 
 });
 
 /**
- * Lists the names of the transit switches and routers on which the zone has a port of its own, and of all declared
- * ports on them. A port whose row has not been read counts as the zone's own, so that it stays protected.
+ * Lists the names of the transit switches and routers that have a port, and of all declared ports on them.
+ *
+ * The ports of other zones count too, so that all zones suspend and resume together. A zone that resumed alone
+ * would delete the rows of the suspended zones, because those zones cannot register in a recreated IC-SB.
  */
 export function listUsedResources(view: ZoneView) {
   const { Logical_Switch_Port: switchPorts, Logical_Router_Port: routerPorts } = view.nb;
   const { switchByTransitSwitch, routerByTransitRouter } = view.nbIndexes;
   const switches = [...switchByTransitSwitch.keys()]
     .flatMap((name) => switchByTransitSwitch.find(name))
-    .filter(({ ports }) => ports.some((uuid) => switchPorts.get(uuid)?.type !== "remote"));
+    .filter(({ ports }) => ports.length > 0);
   const routers = [...routerByTransitRouter.keys()]
     .flatMap((name) => routerByTransitRouter.find(name))
-    .filter(({ ports }) => ports.some((uuid) => !isRemoteRouterPort(view, routerPorts.get(uuid))));
+    .filter(({ ports }) => ports.length > 0);
   return {
     switches: collectNames(switches, TRANSIT_SWITCH_KEY),
     routers: collectNames(routers, TRANSIT_ROUTER_OPTION),

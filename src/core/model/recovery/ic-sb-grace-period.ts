@@ -1,5 +1,5 @@
 /**
- * The grace period after IC-SB has lost rows. The zone keeps its copies of the missing rows until the other zones
+ * The grace period after IC-SB is recreated. The zone keeps its copies of the missing rows until the other zones
  * have had time to write them again.
  *
  * The evidence of a reset is a difference between IC-SB and the identity that NB records for it. The controller
@@ -9,7 +9,6 @@
 import {
   CONTROLLER_MODE_KEY,
   IC_SB_GRACE_PERIOD_KEY,
-  IC_SB_INSTANCE_KEY,
   IC_SB_UUID_KEY,
   PEER_GRACE_KEY,
   REQUESTED_GRACE_KEY,
@@ -24,21 +23,16 @@ import { getIcDatabaseIdentity, isIcDatabaseReplaced } from "./ic-database-reset
 
 /** Enough for zones that run daemons. In a test, 16 zones needed 15 seconds to register again. */
 const MIN_PERIOD_SECONDS = 30;
-/** The period for jobs whose interval is unknown. */
-const DEFAULT_JOB_PERIOD_SECONDS = 600;
+/** The jobs of other zones may run less often than this zone's job. */
+const MIN_JOB_PERIOD_SECONDS = 600;
 /** Two intervals of a weekly job. The limit keeps an invalid value from holding rows forever. */
 const MAX_PERIOD_SECONDS = 14 * 86_400;
 
 /** The placeholder for a missing UUID in the record. */
 const NO_UUID = "none";
 
-/** The time in which a zone postpones deletions from its NB and SB. `held-rows.ts` defines the exceptions. */
+/** The time in which a zone postpones some deletions from its NB and SB; see `held-rows.ts`. */
 export interface IcSbGracePeriod {
-  /**
-   * - `recreated`: IC_SB_Global has a new UUID.
-   * - `restarted`: the server has loaded the database again, possibly from a backup.
-   */
-  readonly cause: "recreated" | "restarted";
   /** The start, in milliseconds since the Unix epoch. */
   readonly start: number;
   /** False if no controller has started the period yet. `start` is then the time of the observation. */
@@ -46,20 +40,6 @@ export interface IcSbGracePeriod {
   readonly seconds: number;
   /** Identifies the IC databases to which the period applies. Another reset starts another period. */
   readonly databases: string;
-}
-
-/** Compares IC-SB with the identity that NB records. Returns null if they agree. */
-export function detectIcSbReset(view: ZoneView) {
-  const global = view.nb.NB_Global.first();
-  const record = parseRecord(IC_SB_GRACE_PERIOD_KEY.get(global) ?? "");
-  // A dump does not identify its server, so an analysis relies on the controller's last observation.
-  const instance = view.sources.icSb.instanceId ?? record?.instance;
-  const recordedInstance = IC_SB_INSTANCE_KEY.get(global);
-  const isRestarted =
-    instance !== undefined && recordedInstance !== undefined && instance !== recordedInstance;
-  const isRecreated = isIcDatabaseReplaced(view, "icSb");
-  if (!isRecreated && !isRestarted) return null;
-  return { cause: isRecreated ? "recreated" : "restarted", instance, record } as const;
 }
 
 /**
@@ -70,29 +50,22 @@ export function detectIcSbReset(view: ZoneView) {
  * @param now milliseconds since the Unix epoch
  */
 export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: number): IcSbGracePeriod | null {
-  const reset = detectIcSbReset(view);
-  if (reset === null) return null;
-  const { cause, instance, record } = reset;
+  if (!isIcDatabaseReplaced(view, "icSb")) return null;
   const global = view.nb.NB_Global.first();
+  const record = parseRecord(IC_SB_GRACE_PERIOD_KEY.get(global) ?? "");
   // Include the UUID of IC-NB, so that recreating IC-NB restarts the period. A recreated IC-NB suspends the
   // controllers' writes, and no zone can register in IC-SB during that time.
   const uuids = [getIcDatabaseIdentity(view, "icNb").current, getIcDatabaseIdentity(view, "icSb").current];
-  const databases = [...uuids, instance].map((uuid) => uuid ?? NO_UUID).join(" ");
+  const databases = uuids.map((uuid) => uuid ?? NO_UUID).join(" ");
   const job = assessCronJob(global, now);
   const interval = job?.intervalSeconds ?? null;
-  const ownSeconds = isDaemon && job === null ? MIN_PERIOD_SECONDS : getJobPeriodSeconds(interval, cause);
-  const peerSeconds = cause === "recreated" ? (PEER_GRACE_KEY.get(global) ?? 0) : 0;
+  const ownSeconds = isDaemon && job === null ? MIN_PERIOD_SECONDS : getJobPeriodSeconds(interval);
+  const peerSeconds = PEER_GRACE_KEY.get(global) ?? 0;
   const seconds = Math.min(Math.max(ownSeconds, peerSeconds), MAX_PERIOD_SECONDS);
   // A start in the future means that the clock was set back.
   if (record?.databases !== databases || record.start > now)
-    return { cause, databases, start: now, hasStarted: false, seconds };
-  return {
-    cause,
-    databases,
-    start: record.start,
-    hasStarted: true,
-    seconds: Math.max(record.seconds, seconds),
-  };
+    return { databases, start: now, hasStarted: false, seconds };
+  return { databases, start: record.start, hasStarted: true, seconds: Math.max(record.seconds, seconds) };
 }
 
 /**
@@ -110,7 +83,7 @@ export function findRunningGracePeriod(view: ZoneView, isDaemon = true): IcSbGra
 export function getRequestedGraceSeconds(view: ZoneView): number | null {
   const global = view.nb.NB_Global.first();
   if (CONTROLLER_MODE_KEY.get(global) !== "cron") return null;
-  return getJobPeriodSeconds(getCronIntervalSeconds(global), "recreated");
+  return getJobPeriodSeconds(getCronIntervalSeconds(global));
 }
 
 /** Returns the longest period that another zone requests in IC-SB, in seconds, or null if there is no request. */
@@ -142,19 +115,18 @@ export function describeHeldRows(
   period: IcSbGracePeriod,
   rows: readonly string[],
 ): Diagnostic {
-  const event = period.cause === "recreated" ? "was recreated" : "was restarted, possibly from a backup";
   const end = new Date(getGracePeriodEnd(period)).toISOString().replace(/\.\d+/, "");
   const duration = period.hasStarted
     ? `until ${end}`
     : `for ${period.seconds} seconds from the next reconciliation`;
   const summary =
-    `IC-SB ${event}: keeping ${formatCountedNoun(rows.length, "row")} ${duration}, ` +
+    `IC-SB was recreated: keeping ${formatCountedNoun(rows.length, "row")} ${duration}, ` +
     `so that the other zones can register again: ${formatNameList(rows.toSorted())}`;
   return {
     reason: "ic-sb-recreated",
     text:
       `${summary}. To end the grace period now: ` +
-      `ovn-nbctl remove NB_Global . external_ids ${IC_SB_UUID_KEY.name} ${IC_SB_INSTANCE_KEY.name}`,
+      `ovn-nbctl remove NB_Global . external_ids ${IC_SB_UUID_KEY.name}`,
     summary,
     subject: nbGlobalRef(view),
   };
@@ -173,21 +145,16 @@ export function describeExpiredRows(view: ZoneView, rows: readonly string[]): Di
 }
 
 /** @param interval the seconds between two runs; null if the zone has recorded no job or no valid interval */
-function getJobPeriodSeconds(interval: number | null, cause: IcSbGracePeriod["cause"]): number {
-  const twoIntervals = interval === null ? DEFAULT_JOB_PERIOD_SECONDS : Math.ceil(2 * interval);
-  // After IC-SB is recreated, use a long minimum, because the jobs of other zones may run less often than
-  // this zone's job. After a server restart, use a short minimum: a restart rarely loses rows, and the period
-  // also delays intended withdrawals.
-  const minimum = cause === "recreated" ? DEFAULT_JOB_PERIOD_SECONDS : MIN_PERIOD_SECONDS;
-  return Math.min(Math.max(twoIntervals, minimum), MAX_PERIOD_SECONDS);
+function getJobPeriodSeconds(interval: number | null): number {
+  return Math.min(Math.max(Math.ceil(2 * (interval ?? 0)), MIN_JOB_PERIOD_SECONDS), MAX_PERIOD_SECONDS);
 }
 
 /** Parses the result of `formatGracePeriod`. Returns null if the text is invalid. */
 function parseRecord(text: string) {
-  const match = /^(\d{4}-\S+Z) (\d+) (\S+ \S+ (\S+))$/.exec(text);
+  const match = /^(\d{4}-\S+Z) (\d+) (\S+ \S+)$/.exec(text);
   if (match === null) return null;
-  const [, time = "", duration, databases, instance] = match;
+  const [, time = "", duration, databases] = match;
   const [start, seconds] = [Date.parse(time), Number(duration)];
   if (Number.isNaN(start) || seconds > MAX_PERIOD_SECONDS) return null;
-  return { start, seconds, databases, instance };
+  return { start, seconds, databases };
 }

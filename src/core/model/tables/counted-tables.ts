@@ -20,11 +20,6 @@ export interface RowSource<S extends OvsSchema> {
   table<T extends TableName<S>>(name: T): ReplicaTable<Row<S, T>, ColumnName<S, T>>;
   /** The server's schema; null if it is not known yet. */
   readonly serverSchema: DatabaseSchema | null;
-  /**
-   * A UUID that changes whenever the database may have been restored from a backup file: the cluster ID, or an ID
-   * that a standalone server generates when it loads the file. Undefined if it is unknown.
-   */
-  readonly instanceId?: string | undefined;
 }
 
 /** The tables of one database, by name. */

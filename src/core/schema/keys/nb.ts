@@ -41,8 +41,6 @@ const zoneIds = defineColumn<NBGlobal, "external_ids">("external_ids");
 export const IC_NB_UUID_KEY = zoneIds.string("interconn-nb", "none");
 /** The UUID of IC_SB_Global, which the controller records to detect a replaced database. */
 export const IC_SB_UUID_KEY = zoneIds.string("interconn-sb");
-/** The `instanceId` of IC-SB, which a zone that runs from cron records to detect a restored database. */
-export const IC_SB_INSTANCE_KEY = zoneIds.string("interconn-sb-instance");
 /** The grace period after a reset of IC-SB: its start (ISO 8601), its seconds, and the IC databases' identities. */
 export const IC_SB_GRACE_PERIOD_KEY = zoneIds.string("interconn-sb-grace");
 /** The longest grace period, in seconds, that another zone had requested in IC-SB before any reset. */

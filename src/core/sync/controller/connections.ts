@@ -67,7 +67,6 @@ export class DatabaseConnection<S extends OvsSchema> {
   #schema: DatabaseSchema | null = null;
   /** The tables and columns that the server had when `schemaChanged` was last called. */
   #columns = "";
-  #lastInstanceId: string | undefined;
 
   /** @param syncLockTables the tables that have a large initial dump in every zone */
   constructor(
@@ -133,15 +132,11 @@ export class DatabaseConnection<S extends OvsSchema> {
   /** The row source for a `ControllerView`. */
   get source(): RowSource<S> {
     const schema = () => this.#serverSchema;
-    const instanceId = () => this.#instanceId;
     const { replica } = this;
     return {
       table: (name) => replica.table(name),
       get serverSchema() {
         return schema();
-      },
-      get instanceId() {
-        return instanceId();
       },
     };
   }
@@ -177,13 +172,6 @@ export class DatabaseConnection<S extends OvsSchema> {
     if (syncLock !== null && (isLarge || syncLock.busy) && (await needsDump()))
       await syncLock.runExclusive(send);
     else send();
-  }
-
-  /** Keeps its value while disconnected, because a relay can keep the replica complete. */
-  get #instanceId(): string | undefined {
-    const { status } = this.client.session;
-    if (status !== null) this.#lastInstanceId = status.cid ?? status.uuid;
-    return this.#lastInstanceId;
   }
 
   get #serverSchema(): DatabaseSchema | null {

@@ -72,15 +72,14 @@ function planAll(
         tunnelKeys,
         columnOf: view.schemas.columnOf,
         owner: view.rowOwner,
+        isIcSbReset: period !== null,
       });
       runWithObservers(options.observers ?? [], { reconciler, key }, () => reconciler.plan(key, view, plan));
       // An item may be waiting for a tunnel key, and no watch reports that a key has become free.
       if (plan.isEmpty && tunnelKeys.failedAllocations === 0) settled?.add(key);
       for (const database of DATABASE_NAMES) {
-        const planned = plan.operations[database];
-        const split = period === null ? null : holdDeletions(view, database, planned);
-        for (const row of split?.heldRows ?? []) heldRows.push(row);
-        const operations = split?.ready ?? planned;
+        const { ready: operations, heldRows: rows } = holdDeletions(view, plan.operations[database]);
+        for (const row of rows) heldRows.push(row);
         if (operations.length > 0) parts.get(database)?.push({ item: { reconciler, key }, operations });
       }
     }

@@ -58,6 +58,8 @@ export interface DeleteOperation extends OperationBase {
    * planned again.
    */
   readonly verify: readonly string[];
+  /** Whether the deletion may wait for the end of the grace period of IC-SB; see `held-rows.ts`. */
+  readonly mayBeHeld: boolean;
 }
 
 /**

@@ -22,6 +22,8 @@ export interface PlanOptions {
   readonly columnOf: (database: DatabaseName, table: string, column: string) => ColumnSchema | undefined;
   /** The owner of the IC-SB rows that the plan inserts (`ControllerView.rowOwner`). Null without RBAC. */
   readonly owner: string | null;
+  /** Whether the zone has a grace period for IC-SB. Default: false. */
+  readonly isIcSbReset?: boolean;
 }
 
 type OperationLists = { readonly [D in DatabaseName]: PlannedOperation[] };
@@ -32,6 +34,11 @@ export interface OperationMetadata {
   readonly parent?: ParentRef | null;
   /** The columns that must be unchanged for a deletion to succeed. */
   readonly verify?: readonly string[];
+  /**
+   * Checks whether a deleted row would stay if IC-SB still contained its source. Called only after a reset of IC-SB.
+   * By default, a deletion is not held.
+   */
+  readonly mayBeHeld?: () => boolean;
 }
 
 export class Plan {
@@ -42,6 +49,7 @@ export class Plan {
   readonly tunnelKeys: TunnelKeyAllocator;
   readonly #columnOf: PlanOptions["columnOf"];
   readonly #owner: string | null;
+  readonly #isIcSbReset: boolean;
   /** The UUID placeholders of new rows that failed validation. */
   #invalidPlaceholders: Set<string> | null = null;
   #inserted = 0;
@@ -54,6 +62,7 @@ export class Plan {
     this.tunnelKeys = options.tunnelKeys;
     this.#columnOf = options.columnOf;
     this.#owner = options.owner;
+    this.#isIcSbReset = options.isIcSbReset ?? false;
   }
 
   /** Reports a rejected object by calling both `warn` and `explain`. */
@@ -148,6 +157,7 @@ export class Plan {
       old,
       parent: metadata.parent ?? null,
       verify: metadata.verify ?? [],
+      mayBeHeld: this.#isIcSbReset && metadata.mayBeHeld?.() === true,
       ...toOperationBase(metadata),
     });
   }

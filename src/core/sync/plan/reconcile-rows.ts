@@ -46,6 +46,8 @@ export interface RowReconciliation<D extends DatabaseName, T extends TableOf<D>>
   readonly matchKeys: (row: RowOf<D, T>) => readonly string[];
   /** Explains why a row is deleted. */
   readonly deletionReason: (row: RowOf<D, T>) => string;
+  /** See `OperationMetadata.mayBeHeld`. */
+  readonly mayBeHeld?: (row: RowOf<D, T>) => boolean;
   readonly leader?: boolean;
   /** The columns that must be unchanged for a deletion to succeed. */
   readonly verify?: readonly string[];
@@ -65,7 +67,13 @@ export function reconcileRows<D extends DatabaseName, T extends TableOf<D>>(
   const { pairs, missing, unmatched } = matchRows(task);
   const { database, table, leader = false, parent = () => null, verify = [] } = task;
   for (const row of unmatched)
-    plan.delete(database, table, row, { why: task.deletionReason(row), leader, parent: parent(row), verify });
+    plan.delete(database, table, row, {
+      why: task.deletionReason(row),
+      leader,
+      parent: parent(row),
+      verify,
+      mayBeHeld: () => task.mayBeHeld?.(row) === true,
+    });
   for (const [row, desiredRow] of pairs) updateMatchedRow(view, plan, task, row, desiredRow);
   for (const desiredRow of missing) {
     const columns = omitUnknownColumns(

@@ -1,10 +1,10 @@
 /**
  * Protects the zone after an IC database is reset. All writes are suspended while a new IC-NB lacks the zone's
- * resources. During the grace period of IC-SB (`ic-sb-grace-period.ts`), local deletions are held.
+ * resources. During the grace period of IC-SB (`ic-sb-grace-period.ts`), some local deletions are held.
  *
  * A held work item is not in the work queue, so the scheduler settles and a single run does not wait.
  */
-import type { DatabaseName, Diagnostic, IcSbGracePeriod } from "#core/model/index";
+import type { Diagnostic, IcSbGracePeriod } from "#core/model/index";
 import {
   describeExpiredRows,
   describeHeldRows,
@@ -84,13 +84,9 @@ export class DatabaseResetGuard {
   }
 
   /** Holds the operations of a work item that must wait for the end of the grace period, and returns the others. */
-  hold(
-    { reconciler, key }: WorkItem,
-    database: DatabaseName,
-    operations: readonly PlannedOperation[],
-  ): readonly PlannedOperation[] {
+  hold({ reconciler, key }: WorkItem, operations: readonly PlannedOperation[]): readonly PlannedOperation[] {
     if (this.#period === null) return operations;
-    const { ready, heldRows: rows } = holdDeletions(this.#view, database, operations);
+    const { ready, heldRows: rows } = holdDeletions(this.#view, operations);
     if (!this.#isHolding) for (const row of rows) this.#expired.add(row);
     if (!this.#isHolding || rows.length === 0) return operations;
     const items = this.#held.get(reconciler) ?? new Map<string, string[]>();

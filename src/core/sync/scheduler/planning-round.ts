@@ -34,13 +34,15 @@ export class PlanningRound {
   operationCount = 0;
 
   readonly #view: ControllerView;
+  readonly #isIcSbReset: boolean;
   readonly #options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>;
   readonly #transactions = new Map<DatabaseName, RoundTransaction>();
   /** An empty plan that is kept for reuse, because most work items need no changes. */
   #sparePlan: Plan | null = null;
 
   constructor(view: ControllerView, options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>) {
-    this.tunnelKeys = new TunnelKeyAllocator(view, view.icSbReset.record !== undefined);
+    this.#isIcSbReset = view.icSbReset.record !== undefined;
+    this.tunnelKeys = new TunnelKeyAllocator(view, this.#isIcSbReset);
     this.#view = view;
     this.#options = options;
   }
@@ -51,7 +53,15 @@ export class PlanningRound {
     const { columnOf } = this.#view.schemas;
     const plan =
       this.#sparePlan ??
-      new Plan({ warn, explain, finding, columnOf, tunnelKeys: this.tunnelKeys, owner: this.#view.rowOwner });
+      new Plan({
+        warn,
+        explain,
+        finding,
+        columnOf,
+        tunnelKeys: this.tunnelKeys,
+        owner: this.#view.rowOwner,
+        isIcSbReset: this.#isIcSbReset,
+      });
     this.#sparePlan = null;
     return plan;
   }

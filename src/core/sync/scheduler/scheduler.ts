@@ -652,7 +652,7 @@ export class Scheduler {
     let wait = 0;
     let isConflict = false;
     for (const database of DATABASE_NAMES) {
-      const operations = this.#resetGuard.hold(item, database, plan.operations[database]);
+      const operations = this.#resetGuard.hold(item, plan.operations[database]);
       if (operations.length === 0) continue;
       const pause = this.#damper.getDelay(item, database, operations);
       if (pause === null || pause.until <= now) writes.push([database, operations]);

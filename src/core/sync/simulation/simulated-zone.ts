@@ -86,6 +86,5 @@ export function copyDatabase<D extends DatabaseName>(
   name: D,
   source: RowSource<Schemas[D]>,
 ): MemoryDatabase<Schemas[D]> {
-  const copy = new MemoryDatabase<Schemas[D]>(SCHEMAS[name], source.serverSchema ?? undefined, source);
-  return Object.assign(copy, { instanceId: source.instanceId });
+  return new MemoryDatabase<Schemas[D]>(SCHEMAS[name], source.serverSchema ?? undefined, source);
 }

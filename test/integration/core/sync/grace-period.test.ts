@@ -1,8 +1,8 @@
 /** Single runs after IC-SB has lost rows. */
 import { expect, it } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
-import { CronTestbed, INTERVAL_SECONDS } from "#test/harness/cron/cron-testbed";
-import { backUpDatabase, resetDatabase, whileStopped } from "#test/harness/databases/reset";
+import { CronTestbed } from "#test/harness/cron/cron-testbed";
+import { backUpDatabase, backUpOnline, resetDatabase, whileStopped } from "#test/harness/databases/reset";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
 import { listLearnedRoutes, selectRows, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
 
@@ -40,34 +40,46 @@ it("sync --quiet names the rows that it deletes at the end of the grace period, 
   expect(await run()).toEqual({ status: 0, stdout: "", stderr: "" });
 });
 
-it("a job keeps a route that a restored IC-SB lacks for two intervals, and a dry run agrees", async () => {
+it("a restart of IC-SB does not delay a withdrawal that a job has not seen yet", async () => {
+  const testbed = await CronTestbed.start();
+  await testbed.addRoute("az2");
+  for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
+  for (const prefix of testbed.routes.az2) await testbed.removeRoute("az2", prefix);
+  await testbed.run("az2");
+  await whileStopped(testbed.sandbox, "sb");
+  await testbed.run("az1");
+  await testbed.expectConverged("after the withdrawal");
+});
+
+it("a job keeps a route that an online restore of IC-SB has lost, and a dry run agrees", async () => {
+  const testbed = await CronTestbed.start();
+  const { sandbox } = testbed;
+  const restore = await backUpOnline(sandbox, "sb");
+  await testbed.addRoute("az2");
+  for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
+  await restore();
+  const stderr = expect.stringContaining("IC-SB was recreated: keeping 1 row for 600 seconds from the next");
+  expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({ status: 0, stderr });
+  const counts: number[] = [];
+  for (const seconds of [0, 599, 1]) {
+    testbed.advanceClock(seconds);
+    await testbed.run("az1");
+    counts.push((await listLearnedRoutes(sandbox, "az1")).length);
+  }
+  expect(counts).toEqual([2, 2, 1]);
+});
+
+it("a job deletes a route that a copied file of IC-SB lacks, and learns it after the other zone has run", async () => {
   const testbed = await CronTestbed.start();
   const { sandbox } = testbed;
   const restore = backUpDatabase(sandbox, "sb");
   await testbed.addRoute("az2");
   for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
   await restore();
-  const stderr = expect.stringContaining(
-    "possibly from a backup: keeping 1 row for 120 seconds from the next",
-  );
-  expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({ status: 0, stderr });
-  const counts: number[] = [];
-  for (let run = 0; run < 3; run++) {
-    await testbed.run("az1");
-    counts.push((await listLearnedRoutes(sandbox, "az1")).length);
-    testbed.advanceClock(INTERVAL_SECONDS);
-  }
-  expect(counts).toEqual([2, 2, 1]);
-});
-
-it("a restart of IC-SB that loses nothing does not delay a later withdrawal", async () => {
-  const testbed = await CronTestbed.start();
-  await testbed.addRoute("az2");
-  await whileStopped(testbed.sandbox, "sb");
+  await testbed.run("az1");
+  expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
   for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
-  for (const prefix of testbed.routes.az2) await testbed.removeRoute("az2", prefix);
-  for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
-  await testbed.expectConverged("after the withdrawal");
+  expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(2);
 });
 
 it.each(["cron", "daemon"] as const)(

@@ -2,8 +2,7 @@
 
 import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
-import { CronTestbed } from "#test/harness/cron/cron-testbed";
-import { backUpDatabase, resetDatabase } from "#test/harness/databases/reset";
+import { resetDatabase } from "#test/harness/databases/reset";
 import {
   createTestController,
   listLearnedRoutes,
@@ -72,21 +71,6 @@ test("a port that takes the address of another ECMP member leaves no route to it
   await register("az2", setAddress(3));
   await register("az3", setAddress(53));
   expect(await listNexthops("10.9.")).toEqual([3, 53]);
-});
-
-test("the former name of a port in a restored database file replaces nothing", async () => {
-  const testbed = await CronTestbed.start();
-  const { sandbox } = testbed;
-  const restore = backUpDatabase(sandbox, "sb");
-  await sandbox.run(
-    "ovn-nbctl",
-    ["--wait=sb", "set", "Logical_Switch_Port", "ts1-az2", "name=renamed"],
-    "az2",
-  );
-  for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
-  await restore();
-  await testbed.run("az1");
-  expect(await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name")).toContainEqual(["renamed"]);
 });
 
 test("another zone's route to the same prefix replaces a held route", async () => {

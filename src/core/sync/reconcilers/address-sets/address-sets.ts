@@ -165,6 +165,10 @@ function planLearned(view: ZoneView, plan: Plan, name: string, sources: readonly
     matchKeys: () => [""],
     desired,
     deletionReason: () => `address-sets: ${describeRemoval(view, name, sources)}`,
+    mayBeHeld: () =>
+      sources.length === 0 &&
+      LEARN_ADDRESS_SETS_OPTION.get(view) &&
+      describeGeneratedSet(view, name) === null,
   });
 }
 

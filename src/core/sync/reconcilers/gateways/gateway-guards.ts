@@ -130,7 +130,7 @@ function findCanonicalDuplicate(view: ZoneView, { type, ip }: TunnelEndpoint): I
 type TunnelEndpoint = Pick<IcEncap, "type" | "ip">;
 
 /** Returns the IC-SB encaps with exactly this type and IP string. */
-function findExactEncaps(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap[] {
+export function findExactEncaps(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap[] {
   return [...getGatewayIndexes(view).icSbEncapByAddress.find(addressKey(ip))].filter(
     (encap) => encap.type === type && encap.ip === ip,
   );

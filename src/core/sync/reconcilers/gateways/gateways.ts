@@ -24,6 +24,7 @@ import {
   checkTunnelAddress,
   findChassisAffectedByGateway,
   findChassisByTunnelAddress,
+  findExactEncaps,
   findGatewaysAffectedByChassis,
   findGatewaysByTunnelAddress,
   findSurvivingEncap,
@@ -103,11 +104,25 @@ export const gatewayReconciler: Reconciler = {
     }
     if (chassis !== undefined && isRemoteChassis(chassis)) {
       const why = `gateways: no other zone has a gateway ${name}`;
-      plan.delete("sb", "Chassis", chassis, { why });
+      const mayBeHeld = () => gateway === undefined && mayGatewayReturn(view, plan, chassis);
+      plan.delete("sb", "Chassis", chassis, { why, mayBeHeld });
     }
     planLocalGateway(view, plan, chassis, gateway);
   },
 };
+
+/**
+ * Checks whether the gateway of a remote chassis can be registered again and would be accepted. It cannot if
+ * another gateway has its tunnel address, for example after the host was reinstalled under a new name.
+ */
+function mayGatewayReturn(view: ZoneView, plan: Plan, chassis: Chassis): boolean {
+  const encaps = view.sb.Encap.follow(chassis.encaps);
+  return (
+    !isChassisNameReserved(view, chassis.name) &&
+    encaps.every((encap) => findExactEncaps(view, encap).length === 0) &&
+    encaps.some((encap) => checkTunnelAddress(view, plan, encap, chassisRef(chassis)) === null)
+  );
+}
 
 /**
  * Checks whether an IC-SB gateway was reassigned to another zone although its chassis is still in this zone.

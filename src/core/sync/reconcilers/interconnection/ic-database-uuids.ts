@@ -12,7 +12,6 @@ import {
 import {
   IC_NB_UUID_KEY,
   IC_SB_GRACE_PERIOD_KEY,
-  IC_SB_INSTANCE_KEY,
   IC_SB_UUID_KEY,
   PEER_GRACE_KEY,
   REQUESTED_GRACE_KEY,
@@ -38,7 +37,6 @@ export const icNbUuidReconciler: Reconciler = {
     recordKeys(view, plan, RECORD_IDENTITY, {
       [IC_NB_UUID_KEY.name]: getIcNbUuid(view),
       [IC_SB_UUID_KEY.name]: IC_SB_UUID_KEY.get(global) ?? getIcSbUuid(view),
-      [IC_SB_INSTANCE_KEY.name]: IC_SB_INSTANCE_KEY.get(global) ?? selectIcSbInstance(view),
     });
   },
 };
@@ -75,7 +73,6 @@ export const icSbUuidReconciler: Reconciler = {
     else
       recordKeys(view, plan, RECORD_IDENTITY, {
         [IC_SB_UUID_KEY.name]: uuid,
-        [IC_SB_INSTANCE_KEY.name]: selectIcSbInstance(view),
         [IC_SB_GRACE_PERIOD_KEY.name]: null,
         [PEER_GRACE_KEY.name]: findPeerGraceSeconds(view)?.toString() ?? null,
       });
@@ -99,16 +96,6 @@ function insertGlobalRow(view: ControllerView, plan: Plan): void {
   if (view.zone === null || view.restricted || view.supports(SEQUENCE_NUMBERS_FEATURE)) return;
   if (view.mode === "cron" || isIcDatabaseReplaced(view, "icSb"))
     plan.insert("icSb", "IC_SB_Global", {}, { why: "interconnection: IC-SB has no global row" });
-}
-
-/**
- * Returns the instance of IC-SB to record. Only a zone that runs from cron needs it: daemons repair a restored
- * database within seconds.
- */
-function selectIcSbInstance(view: ControllerView): string | null | undefined {
-  if (view.mode === "daemon") return null;
-  const isRecorded = IC_SB_INSTANCE_KEY.has(view.nb.NB_Global.first());
-  return view.mode === "cron" || isRecorded ? view.sources.icSb.instanceId : undefined;
 }
 
 /** @param values null removes a key, and undefined leaves it unchanged */

@@ -44,6 +44,7 @@ import {
   listPortsOnGateway,
   stripRedirectPrefix,
 } from "./gateway-failover.ts";
+import { listReplaceablePorts } from "./held-ports.ts";
 import { namesReservedBy, PORT_QUOTA } from "./port-guards.ts";
 import { reportPortMisconfiguration } from "./port-misconfiguration.ts";
 import {
@@ -52,7 +53,6 @@ import {
   mayAffectAddresses,
 } from "./remote-port-addresses.ts";
 import { planRemotePort, warnPortNameTaken } from "./remote-ports.ts";
-import { listReplaceablePorts } from "./renamed-ports.ts";
 import { getPortIndexes, PORT_CONDITIONS, PORT_ENCAPS_FEATURE } from "./tables.ts";
 
 const LOCAL_PORT_TYPES = new Set(["router", "switch"]);

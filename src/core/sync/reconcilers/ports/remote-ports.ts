@@ -14,6 +14,7 @@ import { reconcileRows, updateRow } from "#core/sync/plan/index";
 import type { Rejection } from "../shared/rejection.ts";
 import { describeRejection } from "../shared/rejection.ts";
 import { findRemoteChassis } from "./gateway-failover.ts";
+import { mayPortReturn } from "./held-ports.ts";
 import { checkPortName, PORT_QUOTA } from "./port-guards.ts";
 import { checkPortAddress, sanitizeRemoteAddresses } from "./remote-port-addresses.ts";
 import { PORT_ENCAPS_FEATURE } from "./tables.ts";
@@ -77,6 +78,7 @@ export function planRemotePort(
     matchKeys: () => [""],
     desired,
     deletionReason: (row) => `port-bindings: ${describeRemoval(view, row, binding, rejection)}`,
+    mayBeHeld: (row) => mayPortReturn(view, row),
     parent: () =>
       parentSwitch === undefined
         ? null

@@ -196,6 +196,8 @@ function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: Res
         ? `transit-router-ports: port ${name} is missing from IC-NB or IC-SB`
         : `transit-router-ports: ${name} is no longer on this router`;
     },
+    mayBeHeld: () =>
+      view.icNbIndexes.transitRouterPortByName.has(name) && !view.icSbIndexes.portByName.has(name),
     parent: (row) => {
       const uuid = row === null ? logicalRouter?._uuid : findParentUuid(row._uuid);
       return uuid === undefined ? null : { table: "Logical_Router", uuid, column: "ports" };

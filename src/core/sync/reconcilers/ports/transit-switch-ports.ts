@@ -190,6 +190,8 @@ function planSwitchPort(view: ZoneView, plan: Plan, name: string, requested: Res
         ? `transit-switch-ports: port ${name} is missing from IC-NB or IC-SB`
         : `transit-switch-ports: ${name} is no longer on this switch`;
     },
+    mayBeHeld: () =>
+      view.icNbIndexes.transitSwitchPortByName.has(name) && !view.icSbIndexes.portByName.has(name),
     parent: (row) => {
       const uuid = row === null ? logicalSwitch?._uuid : findParentUuid(row);
       return uuid === undefined ? null : { table: "Logical_Switch", uuid, column: "ports" };

@@ -8,14 +8,15 @@ import {
   findIcRoutesForRouter,
   findRoutersByStaticRoute,
   getLearnedRouteSource,
+  hasRegisteredPeer,
   icRouteRef,
-  isLearnedRoute,
+  isTransitPort,
   joinKey,
+  listRouterTransitPorts,
   listTransitPorts,
   memoizePerPass,
   networkKey,
   routerPortRef,
-  STATIC_ROUTES_BY_NETWORK,
   splitKey,
 } from "#core/model/index";
 import { parseNexthop, unmapIpv4 } from "#core/net/prefix";
@@ -34,9 +35,14 @@ import {
   LEARNED_ROUTE_GRACE_PERIOD,
   LEARNED_ROUTE_WATCHES,
 } from "./learned-route-watches.ts";
-import { findLearnRejection, isLearningEnabled } from "./learning-rules.ts";
+import {
+  findLearnRejection,
+  findStaticRoutesTo,
+  isLearningEnabled,
+  wouldLearnAgain,
+} from "./learning-rules.ts";
 import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
-import { findEqualIcRoutes, LEARNED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
+import { findEqualIcRoutes, isAdvertisedToRouter, LEARNED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
 import { ROUTE_CONDITIONS } from "./tables.ts";
 import { isSkippedByTag } from "./tag-index.ts";
 
@@ -88,6 +94,7 @@ export const learnedRouteReconciler: Reconciler = {
       matchKeys: (route) => getLearnedRouteMatchKeys(view, route, accepted),
       desired: accepted.map((route) => buildDesiredRoute(view, route, learned.length > 0)),
       deletionReason: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
+      mayBeHeld: (row) => isSourceForgotten(view, router, row),
       parent: () => ({ table: "Logical_Router", uuid: router._uuid, column: "static_routes" }),
     });
   },
@@ -114,18 +121,23 @@ function describeRemoval(
   return `${name} on ${offer.route.transit_switch} for router ${router.name} is ${verdict}`;
 }
 
-/** Returns a router's learned and local static routes to a network. */
-export function findStaticRoutesTo(view: ZoneView, router: LogicalRouter, network: string) {
-  const learned: LogicalRouterStaticRoute[] = [];
-  const own: LogicalRouterStaticRoute[] = [];
-  for (const route of STATIC_ROUTES_BY_NETWORK.find(view, router, network)) {
-    if (isLearnedRoute(route)) learned.push(route);
-    // If a static route's `ic-learned-route` value is not a UUID, the route is advertised but does not
-    // prevent other routes from being learned.
-    else if (!LEARNED_ROUTE_KEY.has(route)) own.push(route);
-  }
-  return { learned, own };
+/**
+ * Checks whether a learned route is deleted only because IC-SB lacks a row: the advertised route, or the router's
+ * own port.
+ */
+function isSourceForgotten(view: ZoneView, router: LogicalRouter, row: LogicalRouterStaticRoute): boolean {
+  if (!isLearningEnabled(view)) return false;
+  if (hasUnregisteredPort(view, router)) return true;
+  if (isAdvertisedToRouter(view, router, row)) return false;
+  return listRouterTransitPorts(view, router).some((port) => wouldLearnAgain(view, port, row));
 }
+
+/** The router's routes are planned again when the port is registered. */
+const hasUnregisteredPort = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  view.nb.Logical_Router_Port.follow(router.ports).some(
+    (port) => isTransitPort(view, router, port) && !hasRegisteredPeer(view, port),
+  ),
+);
 
 /**
  * Returns the keys that are used to pair a static route with an advertised route. As in OVN, the static route

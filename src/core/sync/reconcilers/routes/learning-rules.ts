@@ -11,6 +11,7 @@ import {
   isLearnedRoute,
   isStrict,
   loadBalancerRef,
+  memoizePerPass,
   networkKey,
   routerPortRef,
   routerRef,
@@ -23,15 +24,17 @@ import type { Route } from "#core/schema/ic-sb";
 import {
   LEARN_LB_OPTION,
   LEARN_OPTION,
+  LEARNED_ROUTE_KEY,
+  ORIGIN_OPTION,
   ROUTE_ROUTER_KEY,
   ROUTE_TABLE_OPTION,
   ROUTE_TAG_KEY,
 } from "#core/schema/keys/index";
-import type { LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { RouteRejection, WarningSink } from "../shared/rejection.ts";
+import { DISCARD_WARNINGS } from "../shared/rejection.ts";
 import type { RejectionRule, RuleEvaluation } from "../shared/rules.ts";
 import { evaluateRules, findFirstRejection } from "../shared/rules.ts";
-import type { PrefixRuleContext } from "./route-filters.ts";
 import { PREFIX_RULES } from "./route-filters.ts";
 import {
   checkConnectedOverlap,
@@ -63,30 +66,13 @@ interface ParsedOffer extends RouteOffer {
   readonly nexthop: Address;
 }
 
-type FilterRule = RejectionRule<PrefixRuleContext & Pick<ParsedOffer, "port" | "prefix">>;
+/** The part of an offer that a learned route records. */
+interface CopiedOffer extends Omit<ParsedOffer, "route"> {
+  readonly route: Pick<Route, "ip_prefix" | "nexthop" | "route_table"> & { readonly origin: string };
+}
 
-const PREFIX_GUARDS: readonly FilterRule[] = [
-  {
-    name: "prefix-length",
-    check: ({ view, plan, port, prefix }) => checkPrefixLength(view, plan, port, prefix),
-  },
-  {
-    name: "connected-networks",
-    check: ({ view, port, prefix }) => checkConnectedOverlap(view, port, prefix),
-  },
-];
-
-/** The learning rules that depend only on the prefix and the port, and so also apply to a withdrawn route. */
-export const LEARNING_FILTERS: readonly FilterRule[] = [...PREFIX_RULES.learn, ...PREFIX_GUARDS];
-
-/** The learning rules for an advertised route that has a valid prefix and next hop, in evaluation order. */
-const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
-  { name: "port-address", check: checkPortHasAddress },
-  { name: "own-route", check: checkNotOwnRoute },
-  {
-    name: "tag",
-    check: ({ plan, port, route }) => checkTag(plan, port.routerPort, ROUTE_TAG_KEY.get(route)),
-  },
+/** The rules that decide whether a router accepts a prefix and a next hop. */
+const FILTER_RULES: readonly RejectionRule<CopiedOffer>[] = [
   { name: "route-table", check: checkRouteTable },
   { name: "load-balancer", check: checkLoadBalancerLearning },
   {
@@ -101,14 +87,37 @@ const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
     name: "nexthop-own-address",
     check: ({ view, port, nexthop }) => (isStrict(view) ? checkNexthopNotOwn(view, port, nexthop) : null),
   },
-  ...PREFIX_GUARDS,
+  {
+    name: "prefix-length",
+    check: ({ view, plan, port, prefix }) => checkPrefixLength(view, plan, port, prefix),
+  },
+  {
+    name: "connected-networks",
+    check: ({ view, port, prefix }) => checkConnectedOverlap(view, port, prefix),
+  },
+];
+
+/** The rules that depend on the state of the router. */
+const ROUTER_STATE_RULES: readonly RejectionRule<CopiedOffer>[] = [
+  { name: "own-load-balancer", check: checkLoadBalancerConflict },
+  { name: "dynamic-route", check: checkDynamicRouteConflict },
+  { name: "usable-port", check: (offer) => checkPortUsable(offer, isLearned) },
+];
+
+/** The learning rules for an advertised route that has a valid prefix and next hop, in evaluation order. */
+const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
+  { name: "port-address", check: checkPortHasAddress },
+  { name: "own-route", check: checkNotOwnRoute },
+  {
+    name: "tag",
+    check: ({ plan, port, route }) => checkTag(plan, port.routerPort, ROUTE_TAG_KEY.get(route)),
+  },
+  ...FILTER_RULES,
   {
     name: "nexthop-zone",
     check: ({ view, port, route, nexthop }) => checkNexthopZone(view, port, route, nexthop),
   },
-  { name: "own-load-balancer", check: checkLoadBalancerConflict },
-  { name: "dynamic-route", check: checkDynamicRouteConflict },
-  { name: "usable-port", check: (offer) => checkPortUsable(offer, isLearned) },
+  ...ROUTER_STATE_RULES,
   { name: "route-limit", check: ({ view, plan, route }) => ROUTE_QUOTA.check(view, plan, route) },
 ];
 
@@ -122,6 +131,36 @@ export function findLearnRejection(offer: RouteOffer): RouteRejection | null {
   const parsed = parseOffer(offer);
   return "reason" in parsed ? parsed : findFirstRejection(LEARNING_RULES, parsed);
 }
+
+/**
+ * Checks whether a router would learn one of its learned routes through a port again, if IC-SB had the route. The
+ * rules that need the IC-SB row, such as the one for tags, count as passed.
+ */
+export function wouldLearnAgain(view: ZoneView, port: TransitPort, row: LogicalRouterStaticRoute): boolean {
+  const parsers = getRouteParsers(view, port);
+  const [prefix, nexthop] = [parsers.prefix(row.ip_prefix), parsers.nexthop(row.nexthop)];
+  if (prefix === null || nexthop === null) return false;
+  const { own } = getStaticRoutesTo(view, port.router, networkKey(row.ip_prefix));
+  const route = { ...row, origin: ORIGIN_OPTION.get(row) ?? "" };
+  const offer = { view, plan: DISCARD_WARNINGS, port, route, own, prefix, nexthop: unmapIpv4(nexthop) };
+  return [FILTER_RULES, ROUTER_STATE_RULES].every((rules) => findFirstRejection(rules, offer) === null);
+}
+
+/** Returns a router's learned and local static routes to a network. */
+export function findStaticRoutesTo(view: ZoneView, router: LogicalRouter, network: string) {
+  const learned: LogicalRouterStaticRoute[] = [];
+  const own: LogicalRouterStaticRoute[] = [];
+  for (const route of STATIC_ROUTES_BY_NETWORK.find(view, router, network)) {
+    if (isLearnedRoute(route)) learned.push(route);
+    // If a static route's `ic-learned-route` value is not a UUID, the route is advertised but does not
+    // prevent other routes from being learned.
+    else if (!LEARNED_ROUTE_KEY.has(route)) own.push(route);
+  }
+  return { learned, own };
+}
+
+/** Like `findStaticRoutesTo`, for a caller that runs once for each member of an ECMP group. */
+export const getStaticRoutesTo = memoizePerPass(findStaticRoutesTo);
 
 /** Evaluates every learning rule for one advertised route at one router port. */
 export function evaluateOffer(offer: RouteOffer): RuleEvaluation[] {
@@ -172,7 +211,7 @@ function checkPortHasAddress({ port: { binding, router, routerPort } }: RouteOff
 }
 
 /** Checks whether the router already has a learned copy of the route. */
-function isLearned({ view, port, route }: RouteOffer): boolean {
+function isLearned({ view, port, route }: CopiedOffer): boolean {
   return STATIC_ROUTES_BY_NETWORK.find(view, port.router, networkKey(route.ip_prefix)).some(
     (row) =>
       isLearnedRoute(row) &&
@@ -190,7 +229,7 @@ function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): RouteR
   return null;
 }
 
-function checkRouteTable({ port: { routerPort }, route }: RouteOffer): RouteRejection | null {
+function checkRouteTable({ port: { routerPort }, route }: CopiedOffer): RouteRejection | null {
   const value = ROUTE_TABLE_OPTION.get(routerPort) ?? "";
   if (route.route_table === "" || route.route_table === value) return null;
   return {
@@ -199,7 +238,7 @@ function checkRouteTable({ port: { routerPort }, route }: RouteOffer): RouteReje
   };
 }
 
-function checkLoadBalancerLearning({ view, route }: RouteOffer): RouteRejection | null {
+function checkLoadBalancerLearning({ view, route }: CopiedOffer): RouteRejection | null {
   if (route.origin !== "loadbalancer" || LEARN_LB_OPTION.get(view)) return null;
   return { reason: "load-balancer-not-allowed", decidedBy: zoneOptionRef(view, LEARN_LB_OPTION) };
 }
@@ -208,11 +247,15 @@ function checkLoadBalancerLearning({ view, route }: RouteOffer): RouteRejection 
  * Checks whether a local static route prevents a router from learning an advertised route to the same
  * network. By default, the prefixes are compared as strings. In strict mode, they are compared as networks.
  */
-function suppresses(view: ZoneView, local: { readonly ip_prefix: string }, advertised: Route): boolean {
+function suppresses(
+  view: ZoneView,
+  local: { readonly ip_prefix: string },
+  advertised: Pick<Route, "ip_prefix">,
+): boolean {
   return local.ip_prefix === advertised.ip_prefix || isStrict(view);
 }
 
-function checkStaticRouteConflict({ view, port, route, own }: RouteOffer): RouteRejection | null {
+function checkStaticRouteConflict({ view, port, route, own }: CopiedOffer): RouteRejection | null {
   const winner = own.find(
     (local) => local.route_table === route.route_table && suppresses(view, local, route),
   );
@@ -230,12 +273,12 @@ export function isNexthopOnLink(port: TransitPort, nexthop: Address): boolean {
   return getTransitPortNetworks(port).some((network) => isSameNetwork(network, nexthop, network.length));
 }
 
-function checkNexthopOnLink({ port, nexthop }: ParsedOffer): RouteRejection | null {
+function checkNexthopOnLink({ port, nexthop }: CopiedOffer): RouteRejection | null {
   if (isNexthopOnLink(port, nexthop)) return null;
   return { reason: "nexthop-not-on-network", decidedBy: routerPortRef(port.routerPort) };
 }
 
-function checkLoadBalancerConflict({ view, port, route, prefix }: ParsedOffer): RouteRejection | null {
+function checkLoadBalancerConflict({ view, port, route, prefix }: CopiedOffer): RouteRejection | null {
   const loadBalancer = findCoveredLoadBalancer(view, port.router, prefix, route.ip_prefix);
   if (loadBalancer === undefined) return null;
   return {
@@ -244,7 +287,7 @@ function checkLoadBalancerConflict({ view, port, route, prefix }: ParsedOffer): 
   };
 }
 
-function checkDynamicRouteConflict({ view, port, route }: RouteOffer): RouteRejection | null {
+function checkDynamicRouteConflict({ view, port, route }: CopiedOffer): RouteRejection | null {
   if (!view.sb.Learned_Route.exists) return null;
   const dynamic = DYNAMIC_ROUTES_BY_NETWORK.find(view, port.router, networkKey(route.ip_prefix)).find(
     (local) => suppresses(view, local, route),

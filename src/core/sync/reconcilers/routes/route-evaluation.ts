@@ -4,7 +4,7 @@
  */
 
 import type { TransitPort, ZoneView } from "#core/model/index";
-import { findIcRoutesOnSwitch, joinKey, memoizePerPass, networkKey, prefixKey } from "#core/model/index";
+import { findIcRoutesOnSwitch, joinKey, networkKey, prefixKey } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
@@ -15,8 +15,8 @@ import type { RuleEvaluation } from "../shared/rules.ts";
 import { evaluateRules } from "../shared/rules.ts";
 import type { RouteCandidate } from "./advertising-rules.ts";
 import { ADVERTISING_RULES, selectNexthop } from "./advertising-rules.ts";
-import { findStaticRoutesTo, listLearningPorts } from "./learned-routes.ts";
-import { evaluateOffer } from "./learning-rules.ts";
+import { listLearningPorts } from "./learned-routes.ts";
+import { evaluateOffer, getStaticRoutesTo } from "./learning-rules.ts";
 import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
 
 /** A route that could be advertised on a transit switch, with its rule results. */
@@ -130,8 +130,6 @@ function findOrBuildIcRoute(view: ZoneView, candidate: RouteCandidate, text: str
 function toMapWithoutNulls(keys: Readonly<Record<string, string | null>>): ReadonlyMap<string, string> {
   return new Map(Object.entries(keys).flatMap(([key, value]) => (value === null ? [] : [[key, value]])));
 }
-
-const getStaticRoutesTo = memoizePerPass(findStaticRoutesTo);
 
 /** Evaluates a route for each port through which a router could learn it. */
 export function evaluateOffers(view: ZoneView, router: LogicalRouter, route: Route): EvaluatedOffer[] {

@@ -30,10 +30,9 @@ import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { ReplacementRule } from "#core/sync/plan/index";
 import { groupByKeys } from "#core/util/group-by";
 import { DISCARD_WARNINGS } from "../shared/rejection.ts";
-import { findFirstRejection } from "../shared/rules.ts";
 import { passesFilters, selectNexthop } from "./advertising-rules.ts";
 import { listCoveredPrefixes } from "./covered-prefixes.ts";
-import { findLearnRejection, isNexthopOnLink, LEARNING_FILTERS } from "./learning-rules.ts";
+import { findLearnRejection, isNexthopOnLink, wouldLearnAgain } from "./learning-rules.ts";
 import { createOverlapFinder } from "./overlapping-prefixes.ts";
 import { groupAggregatesByPrefix, listRouteCandidates } from "./route-candidates.ts";
 import { passesPrefixRules } from "./route-filters.ts";
@@ -137,12 +136,9 @@ export const LEARNED_ROUTE_REPLACEMENTS: ReplacementRule = {
     if (router === undefined || row === undefined || prefix === null) return;
     if (!isReplaceable(prefix, ORIGIN_OPTION.get(row))) return;
     // If the route is still advertised to the router, a learning rule has rejected it.
-    const isOffered = (route: Route) => listTransitPorts(view, router, route.transit_switch).length > 0;
-    if (findEqualIcRoutes(view, router, row).some(isOffered)) return;
+    if (isAdvertisedToRouter(view, router, row)) return;
     const ports = listNexthopPorts(view, router, row);
-    const rejects = (port: TransitPort) =>
-      findFirstRejection(LEARNING_FILTERS, { view, plan: DISCARD_WARNINGS, prefix, port }) !== null;
-    if (ports.length > 0 && ports.every(rejects)) return;
+    if (ports.length > 0 && !ports.some((port) => wouldLearnAgain(view, port, row))) return;
     // If the router keeps a route to this network through another next hop, do not wait for a shorter prefix.
     // The remaining route is the longer match, so the shorter prefix would not get the traffic.
     const hasOtherPath = listLearnableTables(view, router, network).has(row.route_table);
@@ -158,6 +154,17 @@ export const LEARNED_ROUTE_REPLACEMENTS: ReplacementRule = {
  */
 export function findEqualIcRoutes(view: ZoneView, router: LogicalRouter, row: LogicalRouterStaticRoute) {
   return groupIcRoutes(view, router, networkKey(row.ip_prefix)).get(getRouteKey(row)) ?? [];
+}
+
+/** Checks whether a transit switch of a router has an IC-SB route that equals one of the router's learned routes. */
+export function isAdvertisedToRouter(
+  view: ZoneView,
+  router: LogicalRouter,
+  row: LogicalRouterStaticRoute,
+): boolean {
+  return findEqualIcRoutes(view, router, row).some(
+    (route) => listTransitPorts(view, router, route.transit_switch).length > 0,
+  );
 }
 
 const getRouteKey = (route: Route | LogicalRouterStaticRoute) =>

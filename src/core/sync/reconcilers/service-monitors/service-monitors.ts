@@ -305,6 +305,7 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
     matchKeys: () => [""],
     desired,
     deletionReason: (row) => `service-monitors: ${describeRemoval(view, row, first ?? all[0])}`,
+    mayBeHeld: (row) => all.length === 0 && isPortUp(view.sbIndexes.portByName.get(row.logical_port)),
   });
   const found = usable ? (own ?? learned[0] ?? other?.row) : undefined;
   const status = isStopped ? "offline" : found?.status;

@@ -1,0 +1,199 @@
+/**
+ * Three zones, with daemons and cron jobs, whose IC databases are recreated while their configuration changes.
+ * `OVSDB_TEST_RESET_SEQUENCES` sets the number of random sequences.
+ */
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { createRandom, pickRandom, SEED } from "#test/harness/random";
+import type { DeploymentZone, ZoneMode } from "#test/harness/recovery/memory-deployment";
+import { MemoryDeployment } from "#test/harness/recovery/memory-deployment";
+
+const COUNT = Number(process.env.OVSDB_TEST_RESET_SEQUENCES ?? 12);
+const ROUNDS = 4;
+const STEPS_PER_ROUND = 8;
+/** Longer than the grace period of any zone. */
+const LONG_PAUSE_SECONDS = 700;
+const MOVING_PREFIX = "10.50.0.0/24";
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ["Date"], now: Date.parse("2026-05-04T10:00:00Z") }));
+afterEach(() => void vi.useRealTimers());
+
+const advanceClock = (seconds: number) => vi.setSystemTime(Date.now() + seconds * 1000);
+
+function getZone({ zones }: MemoryDeployment, index: number): DeploymentZone {
+  const zone = zones[index];
+  if (zone === undefined) throw new Error(`no zone has the index ${index}`);
+  return zone;
+}
+
+async function movePrefix(deployment: MemoryDeployment, tenant: string, target: number): Promise<void> {
+  for (const [index, zone] of deployment.zones.entries())
+    await zone.setStaticRoute(tenant, MOVING_PREFIX, index === target);
+}
+
+async function endGracePeriod(deployment: MemoryDeployment): Promise<void> {
+  await deployment.converge();
+  advanceClock(LONG_PAUSE_SECONDS);
+  await deployment.converge();
+}
+
+type Step = readonly [name: string, apply: (deployment: MemoryDeployment) => Promise<unknown>];
+
+/** Applies the same steps to two deployments, but recreates the databases of only one. */
+class ResetSequence {
+  readonly history: string[] = [];
+  readonly #random: () => number;
+  readonly #deployment: MemoryDeployment;
+  readonly #reference: MemoryDeployment;
+  #tenantCount = 0;
+
+  constructor(random: () => number, deployment: MemoryDeployment, reference: MemoryDeployment) {
+    this.#random = random;
+    this.#deployment = deployment;
+    this.#reference = reference;
+  }
+
+  /** Recreates databases, but changes no configuration. Every path must work after every step. */
+  async runResetRound(): Promise<void> {
+    const deployment = this.#deployment;
+    const paths = deployment.listPaths();
+    const pause: Step = ["run all zones, and wait", endGracePeriod];
+    for (let count = 0; count < STEPS_PER_ROUND; count++) {
+      await this.#apply(this.#pick([this.#pickReset(), this.#pickRun(), this.#pickRun(), pause]), deployment);
+      expect(deployment.listPaths()).toEqual(paths);
+    }
+    await this.#recover();
+  }
+
+  async runMixedRound(): Promise<void> {
+    const { tenants } = this.#deployment;
+    // A tenant has no router until its zone has the switch, so only the prefixes of older tenants move.
+    const attached = [...tenants];
+    for (let count = 0; count < STEPS_PER_ROUND; count++) {
+      const kind = this.#pick(["reset", "change", "run"] as const);
+      if (kind === "reset") await this.#apply(this.#pickReset(), this.#deployment);
+      else {
+        const step =
+          kind === "run" ? this.#pickRun() : this.#pickChange(attached.filter((name) => tenants.has(name)));
+        await this.#apply(step, this.#deployment, this.#reference);
+      }
+    }
+    await this.#recover();
+  }
+
+  async #recover(): Promise<void> {
+    const deployment = this.#deployment;
+    this.history.push("recover");
+    for (const tenant of deployment.tenants) await deployment.addTenant(tenant);
+    await deployment.converge();
+    // A zone that still has the switch of a deleted tenant waits for the operator.
+    for (const zone of deployment.zones) if (zone.isSuspended) await zone.acceptIcNb();
+    await endGracePeriod(deployment);
+    await endGracePeriod(this.#reference);
+    expect(deployment.listPaths()).toEqual(this.#reference.listPaths());
+  }
+
+  #pickReset(): Step {
+    const tenant = this.#pick([...this.#deployment.tenants]);
+    return this.#pick<Step>([
+      ["recreate IC-NB", (it) => it.recreateIcNb()],
+      ["recreate IC-SB", (it) => it.recreateIcSb()],
+      ["recreate both", (it) => Promise.all([it.recreateIcNb(), it.recreateIcSb()])],
+      [`add the switch of ${tenant}`, (it) => it.addTenant(tenant)],
+    ]);
+  }
+
+  #pickRun(): Step {
+    const index = this.#pick([0, 1, 2]);
+    return [`run az${index + 1}`, (it) => it.run(getZone(it, index))];
+  }
+
+  #pickChange(attached: readonly string[]): Step {
+    const [tenant, added] = [this.#pick(attached), `tenant${this.#tenantCount++}`];
+    const index = this.#pick([0, 1, 2]);
+    const filter = this.#pick([MOVING_PREFIX, "10.0.1.0/24", "10.0.2.0/24"]);
+    const deletion: Step = [`delete ${tenant}`, (it) => it.deleteTenant(tenant)];
+    return this.#pick<Step>([
+      [`add ${added}`, (it) => it.addTenant(added)],
+      ...(attached.length > 1 ? [deletion] : []),
+      [`move the prefix of ${tenant} to az${index + 1}`, (it) => movePrefix(it, tenant, index)],
+      [
+        `filter ${filter} in az${index + 1}`,
+        (it) => getZone(it, index).setOption("ic-route-denylist", filter),
+      ],
+      [`reinstall the gateway of az${index + 1}`, (it) => getZone(it, index).installGateway()],
+    ]);
+  }
+
+  async #apply([name, apply]: Step, ...deployments: readonly MemoryDeployment[]): Promise<void> {
+    this.history.push(name);
+    for (const deployment of deployments) await apply(deployment);
+    advanceClock(1);
+  }
+
+  #pick<T>(values: readonly T[]): T {
+    return pickRandom(this.#random, values);
+  }
+}
+
+it.each(Array.from({ length: COUNT }, (_, index) => SEED + index))(
+  "resets in sequence %i interrupt no path, duplicate no tunnel key, and leave no trace",
+  async (seed) => {
+    const random = createRandom(seed);
+    const modes = [0, 1, 2].map(() => pickRandom<ZoneMode>(random, ["daemon", "cron"]));
+    const start = () => MemoryDeployment.start(modes, ["red", "blue"]);
+    const deployment = await start();
+    expect(deployment.listPaths()).toHaveLength(12);
+    const sequence = new ResetSequence(random, deployment, await start());
+    try {
+      for (let round = 0; round < ROUNDS; round++)
+        await (round % 2 === 0 ? sequence.runResetRound() : sequence.runMixedRound());
+    } catch (cause) {
+      throw new Error(`seed ${seed}, ${modes.join(", ")}:\n${sequence.history.join("\n")}`, { cause });
+    }
+  },
+);
+
+describe.each(["daemon", "cron"] as const)("with az2 in mode %s", (mode) => {
+  const start = () => MemoryDeployment.start(["daemon", mode, "cron"], ["red", "blue"]);
+
+  it("a missing switch on which one zone has no port interrupts no path on a recreated switch", async () => {
+    const deployment = await start();
+    await getZone(deployment, 0).leave("blue");
+    await deployment.converge();
+    const paths = deployment.listPaths();
+    await deployment.recreateIcNb();
+    await deployment.recreateIcSb();
+    await deployment.addTenant("red");
+    await endGracePeriod(deployment);
+    expect(deployment.listPaths()).toEqual(paths);
+  });
+
+  it("a switch that is deleted during the grace period frees its tunnel key for a new switch", async () => {
+    const deployment = await start();
+    const [leader, zone] = [getZone(deployment, 0), getZone(deployment, 1)];
+    await deployment.recreateIcSb();
+    await deployment.run(zone);
+    await deployment.deleteTenant("red");
+    await deployment.run(leader);
+    await deployment.addTenant("green");
+    for (const next of [leader, zone, leader, zone]) await deployment.run(next);
+    expect(zone.listSwitches()).toEqual(["blue", "green"]);
+    expect(deployment.listPaths()).toContain("green az2>az1 10.0.1.1/24");
+  });
+
+  it.each<[string, (deployment: MemoryDeployment) => Promise<void>]>([
+    ["moves to the zone", (it) => movePrefix(it, "red", 1)],
+    ["is filtered", (it) => getZone(it, 1).setOption("ic-route-denylist", MOVING_PREFIX)],
+  ])("a learned route is not held if its prefix %s", async (_, change) => {
+    const deployment = await start();
+    const [zone, peer] = [getZone(deployment, 1), getZone(deployment, 2)];
+    await movePrefix(deployment, "red", 2);
+    await deployment.converge();
+    await deployment.recreateIcSb();
+    for (const next of [getZone(deployment, 0), zone]) await deployment.run(next);
+    expect(zone.listLearnedPrefixes("red", peer)).toContain(MOVING_PREFIX);
+    await change(deployment);
+    await deployment.run(zone);
+    expect(zone.listLearnedPrefixes("red", peer)).toEqual(["10.0.3.1/24"]);
+  });
+});
