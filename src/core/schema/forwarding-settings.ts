@@ -85,8 +85,8 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
   "sb.Datapath_Binding": { modelled: "tunnel_key external_ids type nb_uuid", irrelevant: "load_balancers" },
   "sb.Port_Binding": {
     modelled: `logical_port type gateway_chassis ha_chassis_group options datapath tunnel_key chassis mac
-      port_security virtual_parent`,
-    irrelevant: `parent_port tag additional_chassis encap additional_encap mirror_rules
+      additional_chassis port_security virtual_parent`,
+    irrelevant: `parent_port tag encap additional_encap mirror_rules
       mirror_port nat_addresses up external_ids requested_chassis requested_additional_chassis`,
   },
   "sb.Learned_Route": { modelled: "datapath logical_port ip_prefix nexthop", irrelevant: "external_ids" },

@@ -65,6 +65,9 @@ export const sb = {
         datapath: { type: { key: { type: "uuid", refTable: "Datapath_Binding" } } },
         tunnel_key: { type: { key: { type: "integer", minInteger: 1, maxInteger: 32767 } } },
         chassis: { type: { key: { type: "uuid", refTable: "Chassis", refType: "weak" }, min: 0, max: 1 } },
+        additional_chassis: {
+          type: { key: { type: "uuid", refTable: "Chassis", refType: "weak" }, min: 0, max: "unlimited" },
+        },
         encap: { type: { key: { type: "uuid", refTable: "Encap", refType: "weak" }, min: 0, max: 1 } },
         mac: { type: { key: "string", min: 0, max: "unlimited" } },
         up: { type: { key: "boolean", min: 0, max: 1 } },

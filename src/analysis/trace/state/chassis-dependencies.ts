@@ -4,6 +4,7 @@
  * Each kind and subject has a condition in `possible-dependencies.ts`, which must hold wherever a stage records it.
  */
 
+import { findBoundChassis } from "#core/model/gateways/chassis";
 import { formatRedirectPortName } from "#core/model/gateways/gateway-ports";
 import type { ZoneView } from "#core/model/index";
 import type { ZoneState } from "#deployment/state/deployment-state";
@@ -29,7 +30,7 @@ export function locateGatewayPort(view: ZoneView, port: string): ChassisLocation
 /** Returns the location of the logical port with a name. */
 export function locatePort(view: ZoneView, port: string): ChassisLocation {
   const binding = view.sbIndexes.portByName.get(port);
-  return { chassis: view.sb.Chassis.follow(binding?.chassis) ?? null, binding };
+  return { chassis: findBoundChassis(view, port) ?? null, binding };
 }
 
 export function recordTunnel(

@@ -9,6 +9,7 @@ import {
 import type { LogicalRouter } from "../../schema/nb.ts";
 import type { Chassis, PortBinding } from "../../schema/sb.ts";
 import { isLocalChassis } from "../transit/transit-ports.ts";
+import { getBoundChassisUuid } from "../workloads/port-bindings.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
 import { formatRedirectPortName } from "./gateway-ports.ts";
 
@@ -92,5 +93,5 @@ export function isGatewayRouter(router: LogicalRouter): boolean {
 }
 
 function getBindingChassis({ sb }: ZoneView, binding: PortBinding | undefined): Chassis | undefined {
-  return sb.Chassis.follow(binding?.chassis);
+  return sb.Chassis.follow(getBoundChassisUuid(binding));
 }

@@ -14,6 +14,7 @@ import {
   TRANSIT_SWITCH_KEY,
   TRANSIT_SWITCH_PORT_OPTION,
 } from "../../schema/keys/index.ts";
+import { getBoundChassisUuid } from "../workloads/port-bindings.ts";
 import type { CountedTables } from "./counted-tables.ts";
 import type { Schemas } from "./databases.ts";
 import { isLearnedRoute, joinKey, prefixKey } from "./keys.ts";
@@ -87,7 +88,7 @@ export function createSbIndexes(tables: CountedTables<Schemas["sb"]>) {
   return {
     chassisByName: tables.Chassis.index("name"),
     portByName: tables.Port_Binding.index("logical_port"),
-    portByChassis: tables.Port_Binding.index("chassis"),
+    portByChassis: tables.Port_Binding.indexBy("bound chassis", getBoundChassisUuid),
     portByDatapath: tables.Port_Binding.index("datapath"),
     datapathByRouter: tables.Datapath_Binding.indexBy(
       "router",

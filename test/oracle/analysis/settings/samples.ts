@@ -311,11 +311,7 @@ const SB_SAMPLES: Samples = {
   ...setAll("MAC_Binding.datapath Static_MAC_Binding.datapath", { uuidOf: "Datapath_Binding" }),
   ...withPrefix("Port_Binding.", {
     ...setAll("parent_port mirror_port nat_addresses", "vm1-2", VM_BINDING),
-    ...setAll(
-      "additional_chassis requested_chassis requested_additional_chassis",
-      { uuidOf: "Chassis" },
-      VM_BINDING,
-    ),
+    ...setAll("requested_chassis requested_additional_chassis", { uuidOf: "Chassis" }, VM_BINDING),
     ...setAll("encap additional_encap", { uuidOf: "Encap" }, VM_BINDING),
     mirror_rules: { ...referTo("Mirror", { name: "other", filter: "to-lport", type: "gre" }), ...VM_BINDING },
     tag: { value: 100, ...VM_BINDING },

@@ -116,6 +116,12 @@ const CASES: readonly Case[] = [
     "unreachable port-not-bound",
   ],
   [
+    "a migrating VM port with only an additional chassis is bound",
+    (fixture) => fixture.set("az2.sb", "Port_Binding", "vm2", { chassis: null, additional_chassis: ["gw2"] }),
+    "reachable -",
+    "reachable -",
+  ],
+  [
     "a VM port without an SB binding blocks both directions",
     (fixture) => fixture.drop("az2.sb", "Port_Binding", "vm2"),
     "unreachable no-southbound-port-binding",
