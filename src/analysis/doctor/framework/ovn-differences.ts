@@ -212,10 +212,10 @@ function isUnmaintainedUpdate(change: Change): boolean {
 
 /** Matches an update of only the status of a stopped backend. IC0223 reports the backend. */
 function isStatusOfStoppedBackend({ uuid, columns }: Change, { view }: LoadedZone): boolean {
-  const monitor = view.icSb.Service_Monitor.get(uuid) ?? view.sb.Service_Monitor.get(uuid);
-  if (monitor === undefined || Object.keys(columns).join() !== "status") return false;
-  const requests = getMonitorIndexes(view).icSbMonitorByBackend.find(backendKey(monitor));
-  return requests.some((request) => isBackendStopped(view, request));
+  const request = view.icSb.Service_Monitor.get(uuid);
+  if (request === undefined || Object.keys(columns).join() !== "status") return false;
+  const requests = getMonitorIndexes(view).icSbMonitorByBackend.find(backendKey(request));
+  return requests.some((other) => isBackendStopped(view, other));
 }
 
 /** Matches a new request for a service monitor that IC-SB already has from another zone, or from a former name. */

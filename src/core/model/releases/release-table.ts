@@ -161,7 +161,7 @@ export const CONTROLLER_BEHAVIORS = {
   "withdraws-invalid-routes": { since: [], source: COMPARISON },
   /** The discard route of an aggregate is not advertised. */
   "withholds-aggregate-discard-routes": { since: [], source: AGGREGATE_EXTENSION },
-  /** A backend whose port has been bound, and is now down, unbound or deleted, is reported as offline. */
+  /** A backend whose port has been bound, and is now unbound or deleted, is reported as offline. */
   "reports-stopped-backends": { since: [], source: COMPARISON },
   /** A zone requests a service monitor under its current name, even if IC-SB has the same request under another. */
   "requests-monitors-per-zone": { since: [], source: COMPARISON },

@@ -147,23 +147,41 @@ describe("service monitors", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listLocalMonitors(az1)[0]?.[4]).toBeNull();
   });
 
-  it("report a stopped backend as offline until a probe succeeds, with the daemon and with sync", async () => {
+  it("report a stopped backend as offline only while its port is unbound, with the daemon and with sync", async () => {
     const { sandbox, az1, az2, settled, southbound, bind } = await startWithServiceMonitor();
-    const passProbe = () =>
+    const reportProbe = (status: "online" | "offline") =>
       southbound("az2", (transaction, replica) => {
         for (const row of replica.table("Service_Monitor"))
-          transaction.update("Service_Monitor", row._uuid, { status: "online" });
+          transaction.update("Service_Monitor", row._uuid, { status });
+      });
+    const setAdditionalChassis = (...names: string[]) =>
+      southbound("az2", (transaction, replica) => {
+        const uuids = [...replica.table("Chassis")].flatMap((row) =>
+          names.includes(row.name) ? row._uuid : [],
+        );
+        for (const row of replica.table("Port_Binding"))
+          transaction.update("Port_Binding", row._uuid, { additional_chassis: uuids });
       });
     const deletePort = () =>
       southbound("az2", (transaction, replica) => {
         for (const row of replica.table("Port_Binding")) transaction.delete("Port_Binding", row._uuid);
       });
     const steps = [
-      [passProbe, "online"],
+      [() => reportProbe("online"), "online"],
+      // ovn-controller restarts.
       [() => bind(null), "offline"],
-      [() => bind("gw2"), "offline"],
-      [passProbe, "online"],
+      [() => bind("gw2"), "online"],
+      // The VM migrates.
+      [() => setAdditionalChassis("gw2"), "online"],
+      [() => bind(null), "online"],
+      [() => bind("gw2"), "online"],
+      [() => setAdditionalChassis(), "online"],
+      // The VM is recreated, and its service does not start.
       [deletePort, "offline"],
+      [() => bind(null), "offline"],
+      [() => bind("gw2"), "online"],
+      [() => reportProbe("offline"), "offline"],
+      // A restart of ovn-controller does not hide the failure.
       [() => bind(null), "offline"],
       [() => bind("gw2"), "offline"],
     ] as const;

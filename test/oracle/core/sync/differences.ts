@@ -44,7 +44,7 @@ export const KNOWN_DIFFERENCES = {
     since: "26.03",
     reason: "stale-rows",
     description:
-      "OVN keeps the last status of a backend whose port has been bound, and is down, unbound or deleted. This controller reports it as offline, and keeps its SB monitor.",
+      "OVN keeps the last status of a backend whose port has been bound, and is unbound or deleted. This controller reports it as offline in IC-SB, and keeps its SB monitor.",
   },
   "port-of-missing-chassis": {
     since: "26.03",

@@ -63,14 +63,20 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "reports a backend that is down, unbound and then deleted",
+    name: "keeps a backend online during a live migration",
     steps: [
       ...LOAD_BALANCER_TOPOLOGY,
       PROBE_SUCCEEDS,
-      ["az2.sb set Port_Binding vm2 up=false"],
+      ["az2.sb chassis-add hv3 geneve 10.255.1.3"],
+      ["az2.sb set Port_Binding vm2 additional_chassis={az2.sb Chassis name=hv3}"],
       UNBIND_BACKEND,
-      ["az2 lsp-del vm2"],
+      ["az2.sb set Port_Binding vm2 chassis={az2.sb Chassis name=hv3} additional_chassis=[]"],
+      ["az2.sb set Port_Binding vm2 up=true"],
     ],
+  },
+  {
+    name: "reports a backend that is unbound and then deleted",
+    steps: [...LOAD_BALANCER_TOPOLOGY, PROBE_SUCCEEDS, UNBIND_BACKEND, ["az2 lsp-del vm2"]],
     differs: ["stopped-backend"],
   },
   {

@@ -259,7 +259,8 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
 
 /**
  * Runs a service monitor for a local backend on behalf of other zones, and copies the monitor's status to
- * IC-SB. A stopped backend is offline in both databases, so it stays offline until a probe succeeds.
+ * IC-SB. A stopped backend is offline only in IC-SB. SB keeps the last result of the probes, so that a port
+ * that was unbound for a moment does not have to pass the health check again.
  */
 function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
   const all = [...getMonitorIndexes(view).icSbMonitorByKey.find(key)]
@@ -276,7 +277,7 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
   const [first] = requests;
   const port = first && view.sbIndexes.portByName.get(first.logical_port);
   const isStopped = requests.some((request) => isBackendStopped(view, request));
-  // The row of a stopped backend outlives its port, so that a recreated port also starts offline.
+  // The row of a stopped backend outlives its port, so that a recreated port is offline until it is bound.
   const needsRow = isPortUp(port) || (isStopped && learned.length > 0);
   const usable = first !== undefined && needsRow && checkMonitorSupported(plan, "icSb", first);
   const other = usable ? findSharedBackendMonitor(view, key, first) : null;
@@ -291,7 +292,6 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
         src_mac: mac,
         // As in OVN, the column keeps the last chassis of an unbound port.
         chassis_name: chassis?.name ?? learned[0]?.chassis_name ?? "",
-        ...(isStopped && { status: "offline" }),
         ic_learned: true,
         remote: false,
       },

@@ -1,9 +1,10 @@
 import type { ZoneView } from "#core/model/index";
+import { getBoundChassisUuid } from "#core/model/workloads/port-bindings";
 import type { ServiceMonitor } from "#core/schema/ic-sb";
 import { backendKey, getMonitorIndexes } from "./tables.ts";
 
 /**
- * Checks whether a request is for a local port that has been bound, and is now down, unbound or deleted. No
+ * Checks whether a request is for a local port that has been bound, and is now unbound or deleted. No
  * chassis probes such a port, so its last status would remain forever.
  *
  * The SB monitor's `chassis_name` shows that the port has been bound. northd and OVN's controller delete their
@@ -11,8 +12,7 @@ import { backendKey, getMonitorIndexes } from "./tables.ts";
  */
 export function isBackendStopped(view: ZoneView, request: ServiceMonitor): boolean {
   if (request.target_availability_zone !== view.zoneName) return false;
-  const port = view.sbIndexes.portByName.get(request.logical_port);
-  if (port?.up === true && port.chassis !== null) return false;
+  if (getBoundChassisUuid(view.sbIndexes.portByName.get(request.logical_port)) !== undefined) return false;
   const monitors = getMonitorIndexes(view).sbMonitorByBackend.find(backendKey(request));
   const local = monitors.filter(({ remote }) => !remote);
   return local.length === 0 ? request.status !== null : local.some((row) => row.chassis_name !== "");

@@ -245,14 +245,18 @@ describe("a backend that was online", () => {
       ...more,
     });
   const reportsOffline = "icSb ~ Service_Monitor g1: status=offline";
-  const ports = { down: backend({ chassis: "hv1", up: false }), unbound: backend(), deleted: {} };
+  const ports = { unbound: backend(), deleted: {} };
+  const boundPorts = {
+    "is bound, but down": backend({ chassis: "hv1", up: false }),
+    "has only an additional chassis": backend({ additional_chassis: ["hv1"], up: false }),
+  };
 
   itPlans(serviceMonitorReconciler, [
     ...Object.entries(ports).flatMap(([state, port]) => [
       {
-        name: `goes offline in SB and IC-SB if its port is ${state}`,
+        name: `goes offline only in IC-SB if its port is ${state}`,
         given: mergeRows(requested, port, probed({ ic_learned: true })),
-        operations: ["sb ~ Service_Monitor m1: status=offline", reportsOffline],
+        operations: [reportsOffline],
       },
       ...["10.9.0.1", "10.9.0.2"].map((source) => ({
         name: `goes offline only in IC-SB if its port is ${state} and northd probes it from ${source}`,
@@ -260,6 +264,10 @@ describe("a backend that was online", () => {
         operations: [reportsOffline],
       })),
     ]),
+    ...Object.entries(boundPorts).map(([state, port]) => ({
+      name: `stays online if its port ${state}`,
+      given: mergeRows(requested, port, probed({ ic_learned: true })),
+    })),
     {
       name: "goes offline if northd has deleted its monitor with its port",
       given: requested,
