@@ -11,12 +11,12 @@ export interface DaemonizeOptions {
   readonly user: string | null;
   /**
    * Runs the daemon until it exits. After startup, the daemon calls `ready` so that the `--detach` parent
-   * process can exit.
+   * process exits when `until` resolves.
    *
    * @param isUnprivileged whether a monitor that has already switched to `user` has restarted the daemon.
    * @throws ProblemError if startup fails.
    */
-  readonly serve: (ready: () => void, isUnprivileged: boolean) => Promise<void>;
+  readonly serve: (ready: (until: Promise<void>) => void, isUnprivileged: boolean) => Promise<void>;
   /** Formats a startup error for the `--detach` parent. */
   readonly formatError: (error: ProblemError) => string;
   /** Called in the `--monitor` process when the daemon crashes. */
@@ -44,7 +44,7 @@ export async function daemonize(
       return { status: await runProcessMonitor(readiness?.pass ?? null, user, options.onCrash) };
     }
     const isUnprivileged = monitored && options.user !== null && process.geteuid?.() !== 0;
-    await options.serve(() => readiness?.ready(), isUnprivileged);
+    await options.serve((until) => readiness?.ready(until), isUnprivileged);
     return { status: 0 };
   } catch (error) {
     if (readiness === null) throw error;

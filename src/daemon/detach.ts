@@ -18,8 +18,8 @@ const READINESS_FD = 3;
  * the parent process.
  */
 export interface ReadinessPipe {
-  /** Reports a successful startup. */
-  ready(): void;
+  /** Reports a successful startup. The parent process exits when `until` resolves, or when this process ends. */
+  ready(until: Promise<void>): void;
   /** Reports a startup error. */
   failed(text: string): void;
   /**
@@ -79,19 +79,20 @@ export function takeReadinessPipe(): ReadinessPipe | null {
   if (process.env[READINESS_FD_ENV] !== String(READINESS_FD)) return null;
   delete process.env[READINESS_FD_ENV];
   let open = true;
-  const close = (text: string) => {
+  const close = (text: string, until?: Promise<void>) => {
     if (!open) return;
     open = false;
     redirectStderrToNull();
     try {
       if (text !== "") writeSync(READINESS_FD, text);
-      closeSync(READINESS_FD);
     } catch {
       // Ignore the error. It occurs when the parent process has already exited.
     }
+    if (until === undefined) closeSync(READINESS_FD);
+    else void until.then(() => closeSync(READINESS_FD));
   };
   return {
-    ready: () => close("+"),
+    ready: (until) => close("+", until),
     failed: (text) => close(`-${text}`),
     pass: {
       descriptor: READINESS_FD,

@@ -24,6 +24,7 @@ import { ControllerStats } from "./controller-stats.ts";
 import { createLoggingCallbacks, logTransactions } from "./event-logging.ts";
 import type { DaemonSettings } from "./options.ts";
 import { OutageReporter } from "./outage-reporter.ts";
+import { waitForTransitSwitches } from "./readiness.ts";
 import { RejectionCounter } from "./rejection-counter.ts";
 import type { UnixctlContext } from "./unixctl-commands.ts";
 import {
@@ -39,14 +40,15 @@ const SHUTDOWN_TIMEOUT_MS = 1000;
 /**
  * Runs the controller and its control socket until an `exit` command or a signal arrives.
  *
- * @param ready called once the pidfile is written and the control socket is listening.
+ * @param ready called once the pidfile is written and the control socket is listening. Its argument resolves
+ *   when the caller of the daemon may continue.
  * @throws ProblemError if startup fails.
  */
 export async function runControllerDaemon(
   settings: DaemonSettings,
   environment: Environment,
   log: Logger,
-  ready: () => void,
+  ready: (until: Promise<void>) => void,
 ): Promise<void> {
   setProcessName();
   closeInspector();
@@ -82,10 +84,12 @@ export async function runControllerDaemon(
     logTransactions(log);
     if (settings.detach && settings.chdir) process.chdir("/");
     pidfile?.commit();
-    ready();
+    const started = waitForTransitSwitches(context.controller, (text) => log.info("ovn_ic", text));
+    ready(started);
     warnIfPeerValidationDisabled(log, settings.tls.caCert);
-    systemd?.notify("READY=1", `STATUS=${describeState(context.controller)}`);
     context.controller.start();
+    await Promise.race([started, ended]);
+    systemd?.notify("READY=1", `STATUS=${describeState(context.controller)}`);
     await ended;
     shuttingDown = true;
     systemd?.notify("STOPPING=1");

@@ -15,6 +15,7 @@ import {
   runProgram,
 } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
+import { startTestSandbox } from "#test/harness/zones/zones";
 
 const contrib = join(ROOT, "contrib");
 
@@ -54,6 +55,20 @@ test("the daemon sends ready, watchdog and stopping notifications to systemd", a
 
   child.kill("SIGTERM");
   await waitUntil(() => messages().includes("STOPPING=1"), "STOPPING=1 has arrived");
+});
+
+test("the daemon with a frozen NB reports to systemd that it is ready only at the timeout", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const directory = createTempDirectory();
+  const { socket, messages } = await listenForNotifications(directory);
+  const log = join(directory, "daemon.log");
+  const server = sandbox.processes.get("az1/nb");
+  server?.kill("SIGSTOP");
+  onTestFinished(() => void server?.kill("SIGCONT"));
+  const command = [...OVN_IC_COMMAND, "-vconsole:off", `--log-file=${log}`];
+  start(command, directory, { ...buildDaemonEnv(directory, sandbox.env), NOTIFY_SOCKET: socket });
+  await waitUntil(() => messages().some((message) => message.includes("READY=1")), "the daemon is ready");
+  expect(readFileSync(log, "utf8")).toContain("transit switches not synchronized after 2 s");
 });
 
 test("the daemon falls back to systemd-notify without koffi", async () => {
