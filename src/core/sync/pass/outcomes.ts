@@ -70,10 +70,10 @@ export function createInterruptedOutcome(
   hasWritten: boolean,
   cause: string,
 ): SyncOutcome {
-  if (controller.state === "connecting" && controller.listUnavailableDatabases().length > 0) {
-    const message = describeNotConnected(controller, hasWritten, ` after ${cause}`);
-    return { status: "not-converged", code: "unreachable", message };
-  }
+  // A database that is still sending its rows has no failure.
+  const isUnreachable = Object.values(controller.connections).some(({ failure }) => failure !== null);
+  if (controller.state === "connecting" && isUnreachable)
+    return createErrorOutcome("unreachable", describeNotConnected(controller, hasWritten, ` after ${cause}`));
   const reason = describeProblems(controller) || controller.describeAwaitedDatabases();
   return {
     status: "not-converged",

@@ -11,8 +11,8 @@ import type { RowDescription, WorkItemProblem } from "../plan/index.ts";
  * - `changes`: a dry run found changes.
  * - `standby`: another controller is active for the zone, so this pass has left the work to that controller.
  * - `not-converged`: the pass ended before all changes were written. The next pass continues the work.
- * - `error`: the zone cannot converge until its configuration is fixed or its frozen controller is restarted.
- *   Only a `SyncError` has this status.
+ * - `error`: a database is unreachable, or the zone cannot converge until its configuration is fixed or its frozen
+ *   controller is restarted. Only a `SyncError` has this status.
  */
 export type SyncStatus = "in-sync" | "changes" | "standby" | "not-converged" | "error";
 

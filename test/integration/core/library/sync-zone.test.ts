@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import type { DatabaseOptions } from "#core/index";
 import { createController, SyncError, simulateZone, syncZone } from "#core/index";
+import { createInterruptedOutcome } from "#core/sync/pass/outcomes";
 import type { Sandbox } from "#sandbox/index";
 import { createTestClock } from "#test/harness/test-clock";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
@@ -95,7 +96,25 @@ test.each(Object.entries({ syncZone, simulateZone }))("%s names an unreachable d
     name: "SyncError",
     code: "unreachable",
     message: expect.stringMatching(/OVN_IC_Southbound \(unix:\/nonexistent: .*nothing was written$/),
-    result: { status: "not-converged", rows: [] },
+    result: { status: "error", rows: [] },
+  });
+});
+
+test("a pass that is interrupted while connected servers send their rows has not converged", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await using controller = createController(inAz1(sandbox));
+  const clients = Object.values(controller.connections).map(({ client }) => client);
+  const outcome = new Promise((resolve) => {
+    for (const { session } of clients)
+      session.onStateChange(() => {
+        if (clients.every(({ connected }) => connected))
+          resolve(createInterruptedOutcome(controller, false, "60 seconds"));
+      });
+  });
+  controller.start();
+  expect(await outcome).toEqual({
+    status: "not-converged",
+    message: expect.stringMatching(/^changes still pending after 60 seconds: waiting for OVN_/),
   });
 });
 

@@ -131,7 +131,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const result = await expireWaits(/^sync: OVN_IC_Southbound .*No such file/, () =>
       runSyncCommand(sandbox, "--ic-sb-db=unix:/nonexistent"),
     );
-    expect(result.status).toBe(4);
+    expect(result.status).toBe(1);
     expect(result.stderr).toMatch(
       /^ovn-icctl sync: not connected after 60 seconds: OVN_IC_Southbound \(.*unix:\/nonexistent.*No such file or directory\); nothing was written\nhint: check the remotes:\n( {2}.*, from .*\n){4}$/,
     );

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { countTransactions } from "#test/harness/databases/transaction-log";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
@@ -106,14 +107,20 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(mended.stderr).not.toContain("still owns");
   });
 
-  it("--timeout with an unreachable database reports not in sync instead of an error", async () => {
-    const sandbox = await startTestSandbox({ azs: ["az1"] });
-    const away = await runSyncCommand(sandbox, "--timeout=1", "--json", "--ic-nb-db=unix:/nonexistent");
-    expect(away.status).toBe(4);
-    expect(parseJsonOutput(away.stdout)).toMatchObject({ status: "not-converged", transactions: 0 });
-    const plan = await runSyncCommand(sandbox, "--timeout=1", "--dry-run", "--ic-nb-db=unix:/nonexistent");
-    expect(plan).toMatchObject({ status: 4, stdout: "" });
-  });
+  it.each(["--ovnnb-db", "--ovnsb-db", "--ic-nb-db", "--ic-sb-db"])(
+    "exits with 1 if %s is unreachable",
+    async (option) => {
+      const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+      const sync = (mode: string) =>
+        expireWaits(/^sync: .*No such file/, () =>
+          runSyncCommand(sandbox, mode, `${option}=unix:/nonexistent`),
+        );
+      const { status, stdout } = await sync("--json");
+      expect(status).toBe(1);
+      expect(parseJsonOutput(stdout)).toMatchObject({ status: "error", transactions: 0 });
+      expect(await sync("--dry-run")).toMatchObject({ status: 1, stdout: "" });
+    },
+  );
 
   it("rejects --timeout with --watch", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });

@@ -22,7 +22,7 @@ test("reports and abandons a database larger than --max-message-size", async () 
       runProgram([...OVN_IC_COMMAND, "sync", "--dry-run", ...remotes, ...args]),
     );
   expect(await sync("--max-message-size=1")).toMatchObject({
-    status: 4,
+    status: 1,
     stderr: expect.stringContaining("message exceeds the limit of 1048576 bytes"),
   });
   expect((await sync("--max-message-size=3")).stderr).not.toContain("exceeds");
