@@ -7,7 +7,7 @@ import { OvsdbClient, OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { hostKey } from "#core/net/port-addresses";
 import { defineColumn } from "#core/schema/keys/index";
-import { getInstallPrefix } from "#core/util/default-remotes";
+import { getOvsRunDirectory } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { getTunnelPort } from "#deployment/gateways/tunnels";
@@ -127,7 +127,7 @@ export async function readLocalGateway(timeout: number): Promise<LocalGateway> {
 
 /** Returns the path of a file in the run directory of Open vSwitch. */
 export function getOvsRunPath(name: string): string {
-  return join(process.env.OVS_RUNDIR || `${getInstallPrefix("openvswitch")}/var/run/openvswitch`, name);
+  return join(getOvsRunDirectory(process.env), name);
 }
 
 /** Starts a client of the Open vSwitch database in `$OVS_RUNDIR`. */

@@ -1,9 +1,13 @@
 /** Command-line options of the daemon; see ovn-ic(8). */
 import type { TlsOptions } from "ovsdb-client-ts";
-import { resolveRemotePaths } from "#core/connection/remotes";
 import { resolveTlsPaths, setTlsSetting } from "#core/connection/tls-settings";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
-import { getDefaultRemote, getRunDirectory, REMOTE_VARIABLES } from "#core/util/default-remotes";
+import {
+  getDefaultRemote,
+  getRunDirectory,
+  REMOTE_VARIABLES,
+  resolveRemotePaths,
+} from "#core/util/default-remotes";
 import { LogLevels } from "#daemon/log-levels";
 import type { OptionSpec } from "../shared/index.ts";
 import { CommandError, checkSyslogMethod, option, readOptions, TLS_OPTIONS } from "../shared/index.ts";

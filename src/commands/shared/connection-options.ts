@@ -2,6 +2,7 @@ import { InvalidArgumentError, Option } from "commander";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { TlsSettingName } from "#core/connection/tls-settings";
 import { setTlsSetting } from "#core/connection/tls-settings";
+import { resolveCtlRemotes } from "#core/util/default-remotes";
 import { TLS_OPTIONS } from "./index.ts";
 import { parseMebibytesToBytes } from "./mebibytes.ts";
 import { collectValues } from "./names.ts";
@@ -37,17 +38,22 @@ export function createEndpointOptions(): Option[] {
     new Option(
       "--ic-nb-db <REMOTES>",
       "IC-NB (default: the config file, $OVN_IC_NB_DB, ovn-ic-db-params.conf or the local socket)",
-    ),
+    ).argParser(parseRemotesOption),
     new Option(
       "--ic-sb-db <REMOTES>",
       "IC-SB (default: the config file, $OVN_IC_SB_DB, ovn-ic-db-params.conf or the local socket)",
-    ),
+    ).argParser(parseRemotesOption),
     ...sorted.map(tlsOption),
     new Option(
       "--max-message-size <MIB>",
       "Largest message to accept from a server (default: 128)",
     ).argParser(parseMaxMessageSize),
   ];
+}
+
+/** Parses the value of an option that takes remotes. Socket paths in the result are absolute. */
+export function parseRemotesOption(value: string): string {
+  return resolveCtlRemotes(value, process.env);
 }
 
 function tlsOption(spec: (typeof TLS_OPTIONS)[number]): Option {

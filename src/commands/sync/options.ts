@@ -6,6 +6,7 @@ import { DEFAULT_SYNC_TIMEOUT_MS } from "#core/sync/pass/sync-zone";
 import { omitUndefined } from "#core/util/arguments";
 import type { Environment } from "#core/util/default-remotes";
 import { getDefaultRemote } from "#core/util/default-remotes";
+import { parseRemotesOption } from "../shared/connection-options.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions, toDatabaseOptions } from "../shared/databases/endpoints.ts";
 import { CommandError } from "../shared/index.ts";
@@ -59,13 +60,15 @@ export function defineSyncCommand(): Command {
     .option(
       "--ovnnb-db <REMOTES>",
       "The zone's NB (default: $OVN_NB_DB, the config file, ovn-ic-db-params.conf or the local socket)",
+      parseRemotesOption,
     )
     .option(
       "--ovnsb-db <REMOTES>",
       "The zone's SB (default: the config file, $OVN_SB_DB, ovn-ic-db-params.conf or the local socket)",
+      parseRemotesOption,
     )
-    .option("--ic-nb-read <REMOTES>", "IC-NB relays to read from")
-    .option("--ic-sb-read <REMOTES>", "IC-SB relays to read from");
+    .option("--ic-nb-read <REMOTES>", "IC-NB relays to read from", parseRemotesOption)
+    .option("--ic-sb-read <REMOTES>", "IC-SB relays to read from", parseRemotesOption);
   return addEndpointOptions(command);
 }
 

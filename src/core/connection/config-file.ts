@@ -6,12 +6,11 @@ import { dirname, join, resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { parse, TomlError } from "smol-toml";
 import type { Environment } from "../util/default-remotes.ts";
-import { getInstallPrefix } from "../util/default-remotes.ts";
+import { getInstallPrefix, resolveRemotePaths } from "../util/default-remotes.ts";
 import { ProblemError } from "../util/problem.ts";
 import { describeErrno, getErrno } from "../util/system-error.ts";
 import type { DatabaseEndpoint } from "./endpoints.ts";
 import { findUntrustedAccess } from "./file-trust.ts";
-import { resolveRemotePaths } from "./remotes.ts";
 import type { TlsSettingName } from "./tls-settings.ts";
 import { resolveTlsPaths, setTlsSetting, TLS_SETTINGS } from "./tls-settings.ts";
 

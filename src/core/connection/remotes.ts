@@ -6,17 +6,12 @@ import type { DatabaseName } from "../util/default-remotes.ts";
 import { DATABASE_NAMES } from "../util/default-remotes.ts";
 import { ProblemError } from "../util/problem.ts";
 
-/** Resolves relative socket paths in `remotes` against `directory`. */
-export function resolveRemotePaths(remotes: string, directory: string): string {
-  return remotes.replace(
-    /(^|,)(\s*p?unix:)([^,]+)/g,
-    (_, comma: string, method: string, path: string) => `${comma}${method}${resolve(directory, path)}`,
-  );
-}
-
 /** Checks whether two valid lists of remotes have a server in common. */
 export function shareRemote(a: string, b: string): boolean {
-  const normalize = (list: string) => parseRemotes(resolveRemotePaths(list, ".")).map(formatRemote);
+  const normalize = (list: string) =>
+    parseRemotes(list).map((remote) =>
+      formatRemote("path" in remote ? { ...remote, path: resolve(remote.path) } : remote),
+    );
   const servers = new Set(normalize(a));
   return normalize(b).some((remote) => servers.has(remote));
 }

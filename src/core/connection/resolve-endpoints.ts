@@ -8,7 +8,7 @@ import type { IcDatabaseName } from "../model/tables/databases.ts";
 import { DATABASE_LABELS, DATABASE_NAMES } from "../model/tables/databases.ts";
 import { is, omitUndefined } from "../util/arguments.ts";
 import type { DatabaseName, Environment } from "../util/default-remotes.ts";
-import { getDefaultSocket, REMOTE_VARIABLES } from "../util/default-remotes.ts";
+import { getDefaultSocket, REMOTE_VARIABLES, readRemoteVariable } from "../util/default-remotes.ts";
 import { createUnknownNameError } from "../util/known-names.ts";
 import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
@@ -21,7 +21,7 @@ import { requireValidCiphers, requireValidRemotes, shareRemote } from "./remotes
 /**
  * Where to find the databases. These options override the config file, and the config file overrides the
  * environment variables `OVN_IC_NB_DB`, `OVN_IC_SB_DB`, `OVN_NB_DB` and `OVN_SB_DB`. The last resort is the local
- * sockets. See ovn-ic-config(5).
+ * sockets. A relative socket path in a variable is resolved against `$OVS_RUNDIR`. See ovn-ic-config(5).
  *
  * The properties that select a database may be omitted, but must not be `undefined`. Otherwise, an unset variable
  * would select the host's own deployment.
@@ -199,7 +199,7 @@ export class EndpointResolver {
   #findZone(): ZoneEndpoints {
     const { zone: name, remotes } = this.#options;
     if (name !== undefined) return this.#findZoneByName(name);
-    const nb = remotes?.nb ?? (this.#environment[REMOTE_VARIABLES.nb] || undefined);
+    const nb = remotes?.nb ?? (readRemoteVariable("nb", this.#environment) || undefined);
     if (nb !== undefined) return this.#findZoneByNb(nb);
     const [first, ...others] = this.#namedZones;
     if (first === undefined) {
@@ -277,7 +277,7 @@ export class EndpointResolver {
     const given = this.#options.remotes?.[database];
     if (given !== undefined) return { remotes: given, tls: {} };
     const source = `$${REMOTE_VARIABLES[database]}`;
-    const remotes = this.#environment[REMOTE_VARIABLES[database]];
+    const remotes = readRemoteVariable(database, this.#environment);
     if (remotes === "")
       throw new ProblemError(`${source} is empty`, {
         code: "invalid-config",

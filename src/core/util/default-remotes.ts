@@ -4,6 +4,7 @@
  */
 
 import { existsSync } from "node:fs";
+import { isAbsolute, resolve } from "node:path";
 
 /** One of the four databases: a zone's NB or SB, IC-NB or IC-SB. */
 export type DatabaseName = "nb" | "sb" | "icNb" | "icSb";
@@ -48,6 +49,31 @@ export function getInstallPrefix(project: "ovn" | "openvswitch" = "ovn"): string
  */
 export function getRunDirectory(environment: Environment): string {
   return environment.OVN_RUNDIR ?? `${getInstallPrefix()}/var/run/ovn`;
+}
+
+/** Returns the run directory of Open vSwitch: OVS_RUNDIR, or else /var/run/openvswitch under the install prefix. */
+export function getOvsRunDirectory(environment: Environment): string {
+  return environment.OVS_RUNDIR || `${getInstallPrefix("openvswitch")}/var/run/openvswitch`;
+}
+
+/** Resolves relative socket paths in `remotes` against `directory`. */
+export function resolveRemotePaths(remotes: string, directory: string): string {
+  return remotes.replace(
+    /(^|,)(\s*p?unix:)([^,]+)/g,
+    (remote, comma: string, method: string, path: string) =>
+      isAbsolute(path) ? remote : `${comma}${method}${resolve(directory, path)}`,
+  );
+}
+
+/** Resolves relative socket paths in an option or a variable as OVN's ctl programs do. */
+export function resolveCtlRemotes(remotes: string, environment: Environment): string {
+  return resolveRemotePaths(remotes, getOvsRunDirectory(environment));
+}
+
+/** Returns the remotes in the variable of a database, with absolute socket paths, or undefined if it is unset. */
+export function readRemoteVariable(database: DatabaseName, environment: Environment): string | undefined {
+  const remotes = environment[REMOTE_VARIABLES[database]];
+  return remotes && resolveCtlRemotes(remotes, environment);
 }
 
 /**

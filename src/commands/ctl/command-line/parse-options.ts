@@ -72,7 +72,7 @@ export function parseGlobalOptions(
   }
   draft.tls = { ...endpoint?.tls, ...draft.tls };
   const [word] = [...words.rest, ...[...words.first.keys()].map((name) => `--${name}`)];
-  return { settings: finalizeSettings(draft, word), ...words };
+  return { settings: finalizeSettings(draft, word, environment), ...words };
 }
 
 /**

@@ -3,7 +3,7 @@ import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
 import type { OutputStyle } from "#commands/shared/datum/index";
 import { CommandError } from "#commands/shared/index";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
-import { getDefaultRemote } from "#core/util/default-remotes";
+import { getDefaultRemote, resolveCtlRemotes } from "#core/util/default-remotes";
 import { LogLevels } from "#daemon/log-levels";
 
 /** The information printed by `--help` and similar options. */
@@ -47,6 +47,8 @@ interface ProcessSettings {
 
 export interface CtlSettings extends Readonly<Omit<ProcessSettings, "style" | "tls" | "logFiles">> {
   readonly mode: CtlMode;
+  /** The value of `remote`, with absolute socket paths. */
+  readonly resolvedRemote: string;
   readonly style: Readonly<OutputStyle>;
   readonly tls: Readonly<TlsOptions>;
   readonly logFiles: readonly (string | null)[];
@@ -88,9 +90,17 @@ export function createDefaultSettings(database: DatabaseName, environment: Envir
  * @param word the first word after the global options, or undefined if no command was given.
  * @throws CommandError if options conflict with each other or with a command.
  */
-export function finalizeSettings(draft: SettingsDraft, word: string | undefined): CtlSettings {
+export function finalizeSettings(
+  draft: SettingsDraft,
+  word: string | undefined,
+  environment: Environment,
+): CtlSettings {
   const { infoTopic, batch, ...settings } = draft;
-  return { ...settings, mode: selectMode(draft, word) };
+  return {
+    ...settings,
+    mode: selectMode(draft, word),
+    resolvedRemote: resolveCtlRemotes(draft.remote, environment),
+  };
 }
 
 function selectMode({ infoTopic, batch }: SettingsDraft, word: string | undefined): CtlMode {

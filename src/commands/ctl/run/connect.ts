@@ -29,7 +29,7 @@ export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbC
   const { program, settings, log } = line;
   try {
     return await OvsdbClient.connect({
-      remotes: settings.remote,
+      remotes: settings.resolvedRemote,
       database: program.databaseName,
       leaderOnly: settings.leaderOnly,
       backoff: RECONNECT_BACKOFF_MS,
@@ -69,7 +69,7 @@ export function connectionFailedError(
   error: OvsdbError,
 ): CommandError {
   return new CommandError(
-    `${settings.remote}: database connection failed (${describeConnectionError(error, settings.remote)})`,
+    `${settings.remote}: database connection failed (${describeConnectionError(error, settings.resolvedRemote)})`,
     {
       cause: error,
     },

@@ -3,10 +3,10 @@
 import { readFileSync } from "node:fs";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
-import { requireValidRemotes, resolveRemotePaths } from "#core/connection/remotes";
+import { requireValidRemotes } from "#core/connection/remotes";
 import { resolveTlsPaths, setTlsSetting } from "#core/connection/tls-settings";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
-import { getInstallPrefix, getRunDirectory } from "#core/util/default-remotes";
+import { getInstallPrefix, getRunDirectory, resolveRemotePaths } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { CommandError, readOptions, TLS_OPTIONS } from "../index.ts";

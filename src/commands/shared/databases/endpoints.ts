@@ -7,7 +7,7 @@ import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
 import { omitUndefined } from "#core/util/arguments";
 import type { Environment } from "#core/util/default-remotes";
-import { createEndpointOptions, extractTlsOptions } from "../connection-options.ts";
+import { createEndpointOptions, extractTlsOptions, parseRemotesOption } from "../connection-options.ts";
 import { CommandError } from "../index.ts";
 import { manageConnections } from "./connections.ts";
 import { findControllerEndpoint } from "./controller-params.ts";
@@ -71,7 +71,7 @@ function parseAzOption(text: string): ZoneEndpoints & { readonly name: string } 
   if (name === "" || name.includes("=")) throw wrong("missing zone name");
   const endpoints = new Map<string, DatabaseEndpoint>();
   for (const part of parts) {
-    const remotes = part.slice(3);
+    const remotes = parseRemotesOption(part.slice(3));
     if (remotes === "") throw wrong(`missing remotes after ${part}`);
     requireValidRemotes([remotes]);
     endpoints.set(part.slice(0, 2), { remotes, tls: {} });

@@ -1,3 +1,4 @@
+import { readRemoteVariable } from "#core/util/default-remotes";
 import type { RouterLink } from "#operations/attach/router-spec";
 import type { ChangeSession } from "#operations/pipeline/index";
 
@@ -7,7 +8,7 @@ export function parseRouterArgument(
   text: string,
 ): Pick<RouterLink, "zone" | "router"> {
   const [, zone, router = ""] = /^(?:([^/]+)\/)?(.+)$/.exec(text) ?? [];
-  const { OVN_NB_DB: remotes = "" } = process.env;
+  const remotes = readRemoteVariable("nb", process.env) ?? "";
   const isCurrent = (name: string) => session.getZoneEndpoints(name)?.nb?.remotes === remotes;
   return { zone: zone ?? [...session.deployment().zones.keys()].find(isCurrent), router };
 }
