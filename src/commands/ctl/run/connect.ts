@@ -20,6 +20,9 @@ const RECONNECT_BACKOFF_MS = { min: 100, max: 1000 };
 /** Long enough for a nearby server to reply, and short enough that distant servers are tried together. */
 const ATTEMPT_DELAY_MS = 25;
 
+/** The inactivity probe interval of OVN's utilities since 23.06. A busy server can be silent for minutes. */
+const PROBE_INTERVAL_MS = 120_000;
+
 /**
  * Connects to the database, trying each remote once.
  *
@@ -34,6 +37,7 @@ export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbC
       leaderOnly: settings.leaderOnly,
       backoff: RECONNECT_BACKOFF_MS,
       attemptDelay: ATTEMPT_DELAY_MS,
+      probeInterval: PROBE_INTERVAL_MS,
       connectTimeout: settings.timeout > 0 ? settings.timeout * 1000 : undefined,
       tls: settings.tls,
       commands: settings.remoteCommands,
