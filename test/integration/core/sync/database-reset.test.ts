@@ -14,6 +14,7 @@ import {
   selectRows,
   settle,
   startTwoZones,
+  syncOnce,
   writeDatabase,
 } from "#test/harness/zones/zones";
 
@@ -120,7 +121,7 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(await ports()).toEqual(before);
   });
 
-  it("suspends only the zone that has a port on a switch that a restore drops", async () => {
+  it("suspends both zones if one has a port on a switch that a restore drops", async () => {
     const { sandbox, az1, az2, settled, nbctl } = await startTwoZones();
     const restore = await backUpOnline(sandbox, "nb");
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2", "--", "ts-add", "unused"]);
@@ -128,34 +129,36 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     await attachToSwitch(sandbox, "az2", 2, "ts2");
     await settled();
     await restore();
-    await held(az2);
-    await settle(sandbox, az1);
-    expect(az2.blockedReason?.text).toContain("lacks this zone's transit switch ts2:");
-    expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1", "ts1"]);
-    expect((await readZoneState(sandbox, "az2")).switches).toEqual(["ls1", "ts1", "ts2", "unused"]);
+    await Promise.all([held(az1), held(az2)]);
+    for (const zone of [az1, az2])
+      expect(zone.blockedReason?.text).toContain("lacks this zone's transit switch ts2:");
+    expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1", "ts1", "ts2", "unused"]);
 
-    await nbctl("az2", "lsp-del", "ts2-az2", "--", "lr-route-add", "lr1", "10.99.0.0/24", "10.0.2.9");
+    await nbctl("az2", "lr-route-add", "lr1", "10.99.0.0/24", "10.0.2.9");
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     await settled();
+    expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1", "ts1", "ts2"]);
     expect(await listLearnedRoutes(sandbox, "az1")).toContain("10.99.0.0/24 169.254.100.2");
   });
 
-  it("keeps the tunnel key of a dropped switch that only a zone other than the leader uses", async () => {
-    const { sandbox, az1, az2, settled } = await startTwoZones();
+  it("keeps the tunnel key of a dropped switch that the leader has never seen", async () => {
+    const { sandbox, az1, az2 } = await startTwoZones();
     const listKeys = () => selectRows(sandbox, "ic.sb", "Datapath_Binding", "transit_switch,tunnel_key");
     const restore = await backUpOnline(sandbox, "nb");
+    await az1.close();
+    await az2.waitUntil(() => az2.view.leader);
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-    await settled();
+    await settle(sandbox, az2);
     await attachToSwitch(sandbox, "az2", 2, "ts2");
-    await settled();
+    await settle(sandbox, az2);
     const keys = await listKeys();
     await az2.close();
-    await az1.waitUntil(() => az1.view.leader);
     await restore();
-    await settle(sandbox, az1);
+    await syncOnce(sandbox, "az1");
     expect(await listKeys()).toEqual(keys);
 
     await sandbox.run("ovn-ic-sbctl", ["--all", "destroy", "Port_Binding"]);
-    await settle(sandbox, az1);
+    await syncOnce(sandbox, "az1");
     expect((await listKeys()).map(([name]) => name)).toEqual(["ts1"]);
   });
 

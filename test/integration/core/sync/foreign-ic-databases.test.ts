@@ -131,7 +131,7 @@ test.each(["with", "without"])(
   },
 );
 
-test("a job silently deletes a missing switch and router that have only ports of another zone", {
+test("a job keeps a missing switch and router that have only ports of another zone", {
   timeout: INSTALL_TIMEOUT_MS,
 }, async () => {
   const sandbox = await startTwoSyncedZones({ ovnRoot: ensureOvnRoot("sid") });
@@ -148,17 +148,11 @@ test("a job silently deletes a missing switch and router that have only ports of
   await attachToSwitch(sandbox, "az2", 2, "ts2");
   for (const zone of ["az2", "az1"]) await syncOnce(sandbox, zone);
   await restore();
-  expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({
-    status: 2,
-    stderr: expect.not.stringContaining("IC0211"),
-  });
-  expect(await runSyncCommand(sandbox, "--cron=60", "--quiet")).toEqual({
-    status: 0,
-    stdout: "",
-    stderr: "",
-  });
-  expect(await listSwitches(sandbox)).toEqual(["ls1", "ts1"]);
-  expect(await selectRows(sandbox, "az1.nb", "Logical_Router", "name")).toEqual([["lr1"]]);
+  const stderr = expect.stringContaining("lacks this zone's transit switch ts2 and transit router tr1");
+  for (const option of ["--dry-run", "--cron=60"])
+    expect(await runSyncCommand(sandbox, option)).toMatchObject({ status: 1, stderr });
+  expect(await listSwitches(sandbox)).toEqual(["ls1", "ts1", "ts2"]);
+  expect(await selectRows(sandbox, "az1.nb", "Logical_Router", "name")).toEqual([["lr1"], ["tr1"]]);
 });
 
 test("the last switch of a registered zone is deleted, and the dry run prints IC0211", async () => {

@@ -59,7 +59,8 @@ it("a job keeps a route that an online restore of IC-SB has lost, and a dry run 
   for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
   await restore();
   const stderr = expect.stringContaining("IC-SB was recreated: keeping 1 row for 600 seconds from the next");
-  expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({ status: 0, stderr });
+  const stdout = expect.stringContaining("0 to delete");
+  expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({ stdout, stderr });
   const counts: number[] = [];
   for (const seconds of [0, 599, 1]) {
     testbed.advanceClock(seconds);
