@@ -209,6 +209,15 @@ export class DeploymentZone {
     });
   }
 
+  addLoadBalancer(tenant: string, vip: string): Promise<void> {
+    const router = findByName(this.#zone.view.nb.Logical_Router, tenant);
+    return this.#changeNb((txn) => {
+      const loadBalancer = txn.insert("Load_Balancer", { vips: { [vip]: `10.0.${this.#number}.9` } });
+      if (router !== undefined)
+        txn.mutate("Logical_Router", router._uuid, "load_balancer", "insert", [loadBalancer]);
+    });
+  }
+
   setOption(key: string, value: string): Promise<void> {
     return this.#setGlobalKey("options", key, value);
   }

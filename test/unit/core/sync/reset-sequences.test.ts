@@ -12,7 +12,7 @@ const ROUNDS = 4;
 const STEPS_PER_ROUND = 8;
 /** Longer than the grace period of any zone. */
 const LONG_PAUSE_SECONDS = 700;
-const MOVING_PREFIX = "10.50.0.0/24";
+const MOVING_PREFIX = "10.50.0.9/32";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["Date"], now: Date.parse("2026-05-04T10:00:00Z") }));
 afterEach(() => void vi.useRealTimers());
@@ -184,6 +184,7 @@ describe.each(["daemon", "cron"] as const)("with az2 in mode %s", (mode) => {
   it.each<[string, (deployment: MemoryDeployment) => Promise<void>]>([
     ["moves to the zone", (it) => movePrefix(it, "red", 1)],
     ["is filtered", (it) => getZone(it, 1).setOption("ic-route-denylist", MOVING_PREFIX)],
+    ["covers a new VIP of the zone", (it) => getZone(it, 1).addLoadBalancer("red", "10.50.0.9")],
   ])("a learned route is not held if its prefix %s", async (_, change) => {
     const deployment = await start();
     const [zone, peer] = [getZone(deployment, 1), getZone(deployment, 2)];

@@ -22,6 +22,7 @@ import {
   getLearnedRouteSource,
   hasRegisteredPeer,
   isColumnChanged,
+  isIcDatabaseReplaced,
   joinKey,
   listAttachedRouters,
   listAttachedTransitSwitches,
@@ -303,9 +304,9 @@ function keysForChangedRouter(
   ];
 }
 
-/** Returns the work keys of the prefixes that any zone advertises. */
+/** Returns the work keys of the prefixes that any zone advertises, or that a reset of IC-SB may have lost. */
 function keysForAdvertisedPrefixes(view: ZoneView, uuid: Uuid, prefixes: readonly string[]): string[] {
   return prefixes
-    .filter((prefix) => view.icSbIndexes.routeByNetwork.has(prefix))
+    .filter((prefix) => view.icSbIndexes.routeByNetwork.has(prefix) || isIcDatabaseReplaced(view, "icSb"))
     .map((prefix) => joinKey(uuid, prefix));
 }

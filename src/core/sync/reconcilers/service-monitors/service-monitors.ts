@@ -305,7 +305,10 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
     matchKeys: () => [""],
     desired,
     deletionReason: (row) => `service-monitors: ${describeRemoval(view, row, first ?? all[0])}`,
-    mayBeHeld: (row) => all.length === 0 && isPortUp(view.sbIndexes.portByName.get(row.logical_port)),
+    // A row with a chassis is the only evidence that a deleted backend has stopped.
+    mayBeHeld: (row) =>
+      all.length === 0 &&
+      (row.chassis_name !== "" || isPortUp(view.sbIndexes.portByName.get(row.logical_port))),
   });
   const found = usable ? (own ?? learned[0] ?? other?.row) : undefined;
   const status = isStopped ? "offline" : found?.status;

@@ -84,6 +84,21 @@ it("starts the grace period when a write suspension ends", () => {
   expect(deleted(130_000)).toEqual(["Chassis"]);
 });
 
+it.each([
+  ["that has been bound is held", "hv1", []],
+  ["that has never been bound is deleted", "", ["Service_Monitor"]],
+])("the monitor of a deleted backend %s", (_, chassis_name, tables) => {
+  const { memoryZone, scheduler, deleted } = setUp();
+  const row = { ip: "10.1.0.5", port: 80, logical_port: "vm1", ic_learned: true, chassis_name };
+  memoryZone.change(
+    "sb",
+    { insert: "SB_Global", row: { options: { svc_monitor_mac: "02:00:00:00:00:99" } } },
+    { insert: "Service_Monitor", row },
+  );
+  scheduler.enqueueAll();
+  expect(deleted(0)).toEqual(tables);
+});
+
 it("backs off when a deleted chassis keeps reappearing", () => {
   const { scheduler } = setUp();
   scheduler.planNext(0);
