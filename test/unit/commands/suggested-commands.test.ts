@@ -23,9 +23,8 @@ test("a suggestion names each file, quoted for the shell", () => {
   expect(suggestCommand("doctor")).toBe("ovn-icctl doctor --from=a.snap '--from=b c.snap'");
 });
 
-test.each(["status --probe", "gateway list --probe", "doctor --fix", "doctor --explain=IC0655"])(
-  "%s gets no --from",
-  (line) => expect(suggestCommand(...line.split(" "))).toBe(`ovn-icctl ${line}`),
+test.each(["status --probe", "doctor --fix", "doctor --explain=IC0655"])("%s gets no --from", (line) =>
+  expect(suggestCommand(...line.split(" "))).toBe(`ovn-icctl ${line}`),
 );
 
 test.each([

@@ -23,7 +23,7 @@ import { FixTestbed, listZoneViews } from "./fix-testbed.ts";
 function isRunnable(command: string): boolean {
   const hasPlaceholder = /(?<![\w-])(?!NAT )[A-Z][A-Z_]+(?![\w-])/.test(command);
   return (
-    /^\w+: ovn-(\S*[ns]bctl(?! list)|icctl(?! trace| route| gateway list| ipam list)) /.test(command) &&
+    /^\w+: ovn-(\S*[ns]bctl(?! list)|icctl(?! trace| route| status| ipam list)) /.test(command) &&
     !hasPlaceholder
   );
 }

@@ -26,7 +26,7 @@ export const gatewayBypassed = defineCheck({
         text: `gateway ${name} is down or unreachable: port ${port.name}${more} is on ${port.gateways.active}, which has a lower priority`,
         rows: [{ database: "sb", table: "Chassis", uuid: chassis._uuid, name }],
         causedBy: [createFaultId("gateway-not-working", zone, name)],
-        fix: [{ zone: null, argv: suggestArgv("gateway", "list", "--probe") }],
+        fix: [{ zone: null, argv: suggestArgv("status", "--probe") }],
       };
     }
   },

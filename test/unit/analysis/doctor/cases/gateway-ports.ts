@@ -88,7 +88,7 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
         { priority: 200 },
       ),
     findings: ["IC0420 warning"],
-    fix: ["ic: ovn-icctl gateway list --probe"],
+    fix: ["ic: ovn-icctl status --probe"],
     // The drain has not moved the port yet.
     nearMiss: drainWithPriority(0),
     nearMissFindings: ["IC0418 warning"],
