@@ -22,8 +22,8 @@ import {
   denyRouteFixes,
   icNbctlFix,
   nbctlFix,
+  recoverChassisFixes,
   removeOptionFix,
-  startChassisFix,
   uniqueNameOrUuid,
 } from "../fixes/fixes.ts";
 import { findFormerSwitch } from "../fixes/former-switches.ts";
@@ -32,6 +32,7 @@ import {
   findEvidentGateway,
   listUnassignedGateways,
   mergeIfIncomplete,
+  needsPinnedChassis,
   replaceGatewaysFixes,
   requestChassisFix,
   translatesAddresses,
@@ -82,7 +83,7 @@ export function claimPortFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[]
     states.every((gatewayState) => gatewayState?.state === "working" && gatewayState.evidence === "response")
   )
     return [showBfd];
-  const fixes = [startChassisFix(name, assigned)];
+  const fixes = recoverChassisFixes(name, assigned, "start");
   if (usesBfd && !states.some((gatewayState) => gatewayState?.state === "not-working"))
     fixes.push(addCondition(showBfd, "ovn-controller is running"));
   if (listUnassignedGateways(zone, port).length > 0)
@@ -112,7 +113,7 @@ export function useIcGatewayFixes(zone: LoadedZone, port: LogicalRouterPort): Fi
 export function unpinRouterFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[] {
   const { nb, nbIndexes } = zone.view;
   const router = nbIndexes.routerByPort.get(port._uuid);
-  if (router === undefined || translatesAddresses(router)) return [];
+  if (router === undefined || needsPinnedChassis(zone.view, router)) return [];
   const record = uniqueNameOrUuid(router, nb.Logical_Router);
   const unpin = nbctlFix(zone.name, [
     changeElement("remove", "Logical_Router", record, "options", "chassis"),

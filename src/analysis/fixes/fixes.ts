@@ -122,9 +122,24 @@ export function ovnCtlFix(
   return addCondition(fix, "the daemon has no systemd unit (with a unit, use systemctl restart)");
 }
 
-/** Builds a command that starts ovn-controller on a chassis. */
-export function startChassisFix(zone: string, { name, hostname }: Pick<Chassis, "name" | "hostname">): Fix {
-  return ovnCtlFix(zone, hostname || name, ["start_controller"], "ovn-controller is stopped");
+/** Matches the problems in the log of ovn-controller. It logs a missing tunnel address only at the level INFO. */
+const CHASSIS_LOG_PATTERN = "warn|err|emer|need to specify";
+
+/**
+ * Builds the next steps for a chassis whose ovn-controller does not work. The log comes first, because the daemon is
+ * often running, and a restart then changes nothing.
+ */
+export function recoverChassisFixes(
+  zone: string,
+  { name, hostname }: Pick<Chassis, "name" | "hostname">,
+  action: "start" | "restart",
+): Fix[] {
+  const host = hostname || name;
+  const condition = action === "start" ? "ovn-controller is stopped" : "the log shows no cause";
+  return [
+    { ...inspectionFix(zone, "grep", "-iwE", CHASSIS_LOG_PATTERN, "/var/log/ovn/ovn-controller.log"), host },
+    ovnCtlFix(zone, host, [`${action}_controller`], condition),
+  ];
 }
 
 /** Returns the name and hostname of a chassis. The hostname is empty if the zone's SB has no such chassis. */

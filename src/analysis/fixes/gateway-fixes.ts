@@ -18,6 +18,16 @@ export function translatesAddresses({ nat, load_balancer, load_balancer_group }:
   return nat.length + load_balancer.length + load_balancer_group.length > 0;
 }
 
+/**
+ * Checks whether the NAT rules or load balancers of a gateway router need `options:chassis`. They do not if its uplink
+ * is a distributed gateway port, because they then apply at that port.
+ */
+export function needsPinnedChassis(view: ZoneView, router: LogicalRouter): boolean {
+  const transitPorts = listInterconnectionPorts(view, router);
+  const isUplink = (port: LogicalRouterPort) => hasGatewayChassis(port) && !transitPorts.includes(port);
+  return translatesAddresses(router) && !listRouterPorts(view, router).some(isUplink);
+}
+
 /** Returns the names of the zone's gateways that are neither drained nor assigned to a port yet. */
 export function listUnassignedGateways({ view }: LoadedZone, port: LogicalRouterPort): string[] {
   const assigned = listAssignedGateways(view, port).map(({ chassis }) => chassis);

@@ -45,8 +45,9 @@ async function syncAndClaimPorts(sandbox: Sandbox): Promise<void> {
   for (const [i, zone] of [...sandbox.azs.keys()].entries()) {
     await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
     const columns = ["--bare", "--columns=logical_port", "find", "Port_Binding", "type=chassisredirect"];
-    const port = (await sandbox.run("ovn-sbctl", columns, zone)).trim();
-    if (port !== "") await sandbox.run("ovn-sbctl", ["--may-exist", "lsp-bind", port, `gw${i + 1}`], zone);
+    const ports = (await sandbox.run("ovn-sbctl", columns, zone)).match(/\S+/g) ?? [];
+    for (const port of ports)
+      await sandbox.run("ovn-sbctl", ["--may-exist", "lsp-bind", port, `gw${i + 1}`], zone);
   }
 }
 
@@ -162,8 +163,8 @@ const LEFTOVER_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0704", "az2", "ovn-ic-sbctl", "create Datapath_Binding transit_switch=ts9 tunnel_key=16711999"],
 ];
 
-/** The checks whose findings here need a decision about a filter, a route or a policy. */
-const MANUAL_CODES = ["IC0507", "IC0601", "IC0617", "IC0619"];
+/** The checks whose findings here need a decision about a port, a filter, a route or a policy. */
+const MANUAL_CODES = ["IC0411", "IC0507", "IC0601", "IC0617", "IC0619"];
 
 test("the suggested fixes repair ports and stale rows, and leave filters, routes and policies", async () => {
   const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });

@@ -172,7 +172,10 @@ test("a zone whose assigned gateways have left its SB is not advised to make ano
   const faults = listFaults(build([addHypervisor, release(ALL), deleteChassis("gw1"), deleteChassis("gw3")]));
   expect(faults.find(({ code }) => code === "IC0101")).toMatchObject({
     text: "zone az1 is unreachable: it has no interconnection gateway (missing from its SB: gw1, gw3)",
-    fix: [{ host: "gw1", argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"] }],
+    fix: [
+      { host: "gw1", argv: expect.arrayContaining(["/var/log/ovn/ovn-controller.log"]), isInspection: true },
+      { host: "gw1", argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"] },
+    ],
   });
 });
 
@@ -314,8 +317,8 @@ const UNTESTED = { state: "unknown", text: "was not probed", hint: "probe it" } 
 
 test.each<[string, ComponentLiveness[], string[]]>([
   ["two gateways that respond", [WORKING, WORKING], ["bfd/show"]],
-  ["two gateways that were not probed", [UNTESTED, UNTESTED], ["start_controller", "bfd/show"]],
-  ["one gateway that responds", [WORKING], ["start_controller", "lrp-set-gateway-chassis"]],
+  ["two gateways that were not probed", [UNTESTED, UNTESTED], ["grep", "start_controller", "bfd/show"]],
+  ["one gateway that responds", [WORKING], ["grep", "start_controller", "lrp-set-gateway-chassis"]],
 ])("suggests BFD for an unclaimed port only if it can be the cause: %s", (_, states, commands) => {
   const assignGateways: Mutation = (fixture) => {
     const { port } = getTenantNames(1, 1);
@@ -327,5 +330,5 @@ test.each<[string, ComponentLiveness[], string[]]>([
         .set("az1.nb", "Logical_Router_Port", port, { gateway_chassis: [port, "standby"] });
   };
   const finding = listFaults(build([release([1]), assignGateways])).find(({ code }) => code === "IC0404");
-  expect(finding?.fix.map(({ argv }) => argv[1])).toEqual(commands);
+  expect(finding?.fix.map(({ argv }) => argv[argv[0] === "grep" ? 0 : 1])).toEqual(commands);
 });

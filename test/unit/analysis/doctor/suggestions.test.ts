@@ -47,14 +47,14 @@ test("adds a gateway to the HA chassis group of an unclaimed port", () => {
 });
 
 test.each([
-  ["gone", "lrp-set-gateway-chassis lr1-ts1 gw1 19"],
+  ["gone", ["lrp-set-gateway-chassis lr1-ts1 gw1 19"]],
   // gw2 belongs to az2, so starting its ovn-controller would not help.
-  ["gw2", "lrp-set-gateway-chassis lr1-ts1 gw1 19"],
-  ["gw1", "start_controller"],
-])("keeps the priority of gateway %s on an unclaimed port", (chassis, command) => {
-  expect(listManualCommands(assignGateway(buildUnclaimedPort(), "lr1-ts1", chassis), "IC0404")).toEqual([
-    command,
-  ]);
+  ["gw2", ["lrp-set-gateway-chassis lr1-ts1 gw1 19"]],
+  ["gw1", [expect.stringMatching(/warn.*ovn-controller.log$/), "start_controller"]],
+])("keeps the priority of gateway %s on an unclaimed port", (chassis, commands) => {
+  expect(listManualCommands(assignGateway(buildUnclaimedPort(), "lr1-ts1", chassis), "IC0404")).toEqual(
+    commands,
+  );
 });
 
 test("does not suggest a drained gateway for an unclaimed port", () => {
@@ -87,6 +87,16 @@ test("does not suggest unpinning a gateway router that has NAT rules", () => {
   expect(listManualCommands(fixture, "IC0406")).toEqual(["list Logical_Router_Port lr1-ts1"]);
 });
 
+test.each([
+  ["lr1-ls1", "remove Logical_Router lr1 options chassis"],
+  ["lr1-ts1", "list Logical_Router_Port lr1-ts1"],
+])("for a pinned router with NAT rules whose gateway port is %s, suggests %s", (port, command) => {
+  const fixture = assignGateway(buildNatRouter(), port, "gw1").set("az1.nb", "Logical_Router", "lr1", {
+    options: { chassis: "gw1" },
+  });
+  expect(listManualCommands(fixture, "IC0406")[0]).toBe(command);
+});
+
 test("replaces both duplicate addresses of a dual-stack port, and skips those that Incus allocated", () => {
   const networks = ["169.254.100.1/24", "fd00::1/64"];
   const fixture = new DeploymentFixture()
@@ -107,34 +117,47 @@ test("replaces both duplicate addresses of a dual-stack port, and skips those th
   ]);
 });
 
-test.each(["IC0408", "IC0411"])("%s blames the extra switch port of a router port", (code) => {
-  const fixture = new DeploymentFixture()
-    .add("az1.nb", "Logical_Switch_Port", {
-      name: "old",
-      type: "router",
-      addresses: ["router"],
-      options: { "router-port": "lr1-ts1" },
-    })
-    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1", "ts1-az2", "old"] })
-    .add("ic.sb", "Port_Binding", {
-      logical_port: "old",
-      transit_switch: "ts1",
-      availability_zone: "az1",
-      tunnel_key: 11,
-      address: "aa:aa:aa:aa:aa:01 169.254.100.1/24",
-      external_ids: { "router-id": nbUuid("Logical_Router", "lr1") },
-    });
-  expect(listManualCommands(fixture, code)).toEqual(["--if-exists lsp-del old"]);
-});
+const SHOW_BOTH_PORTS = ["list Logical_Switch_Port old", "list Logical_Switch_Port ts1-az1"];
 
-test("does not automatically delete a stale switch that has a local port", () => {
+test.each(
+  ["IC0408", "IC0411"].flatMap((code) => [
+    { code, peer: "ts1-az1", commands: ["--if-exists lsp-del old"] },
+    { code, peer: "old", commands: SHOW_BOTH_PORTS },
+    { code, peer: "unknown", commands: SHOW_BOTH_PORTS },
+  ]),
+)(
+  "$code deletes only an unused switch port of a router port whose peer is $peer",
+  ({ code, peer, commands }) => {
+    const fixture = new DeploymentFixture()
+      .set("az1.sb", "Port_Binding", "lr1-ts1", { options: { peer } })
+      .add("az1.nb", "Logical_Switch_Port", {
+        name: "old",
+        type: "router",
+        addresses: ["router"],
+        options: { "router-port": "lr1-ts1" },
+      })
+      .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1", "ts1-az2", "old"] })
+      .add("ic.sb", "Port_Binding", {
+        logical_port: "old",
+        transit_switch: "ts1",
+        availability_zone: "az1",
+        tunnel_key: 11,
+        address: "aa:aa:aa:aa:aa:01 169.254.100.1/24",
+        external_ids: { "router-id": nbUuid("Logical_Router", "lr1") },
+      });
+    expect(listManualCommands(fixture, code).sort()).toEqual(commands);
+  },
+);
+
+test("only shows a stale switch that has a local port", () => {
   const fixture = new DeploymentFixture()
     .drop("ic.nb", "Transit_Switch")
     .add("ic.nb", "Transit_Switch", { name: "ts2" });
   fixture.add("az1.nb", "Logical_Switch", { name: "ts2", other_config: { "interconn-ts": "ts2" } });
   fixture.add("az2.nb", "Logical_Switch", { name: "ts2", other_config: { "interconn-ts": "ts2" } });
   const commands = listManualCommands(fixture, "IC0704");
-  expect(commands.filter((command) => command.includes("ls-del"))).toHaveLength(2);
+  expect(commands.filter((command) => command.includes("ls-del"))).toEqual([]);
+  expect(commands.filter((command) => command.startsWith("show "))).toHaveLength(2);
 });
 
 test("a placeholder removes the edit of an automatic fix", () => {

@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { addCondition, chassisSettingFix, startChassisFix } from "#analysis/fixes/fixes";
+import { addCondition, chassisSettingFix, recoverChassisFixes } from "#analysis/fixes/fixes";
 import { listGatewayChassis } from "#core/model/gateways/chassis";
 import { listAssignedGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
@@ -35,7 +35,7 @@ export const gatewayMissing = defineCheck({
         text: `zone ${name} is unreachable: it has ${lack}`,
         rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
         faults: [createNoGatewayId(name)],
-        fix: [fix],
+        fix,
       };
     }
   },
@@ -44,11 +44,11 @@ export const gatewayMissing = defineCheck({
 const SETTING = "ovn-is-interconn=true";
 const ANY_CHASSIS = { name: "", hostname: "" };
 
-function explainUnreadZone(zone: string): { lack: string; fix: Fix } {
+function explainUnreadZone(zone: string): { lack: string; fix: Fix[] } {
   const condition = "the controller is running and no chassis sets ovn-is-interconn";
   return {
     lack: "no registered gateway",
-    fix: addCondition(chassisSettingFix(zone, ANY_CHASSIS, SETTING), condition),
+    fix: [addCondition(chassisSettingFix(zone, ANY_CHASSIS, SETTING), condition)],
   };
 }
 
@@ -56,7 +56,7 @@ function explainUnreadZone(zone: string): { lack: string; fix: Fix } {
  * Describes what a zone without a gateway lacks, and suggests a fix. If chassis are assigned to the transit
  * ports, only those are meant to be gateways; the others are hypervisors.
  */
-function explainZone(zone: string, view: ZoneView): { lack: string; fix: Fix } {
+function explainZone(zone: string, view: ZoneView): { lack: string; fix: Fix[] } {
   const assigned = new Set(
     [...view.nb.Logical_Router]
       .flatMap((router) => listInterconnectionPorts(view, router))
@@ -70,10 +70,10 @@ function explainZone(zone: string, view: ZoneView): { lack: string; fix: Fix } {
   if (first !== undefined && candidates.length === 0)
     return {
       lack: `no interconnection gateway (missing from its SB: ${formatNameList(names)})`,
-      fix: startChassisFix(zone, { name: first, hostname: "" }),
+      fix: recoverChassisFixes(zone, { name: first, hostname: "" }, "start"),
     };
   // The operator must choose among several chassis.
   const [only = ANY_CHASSIS] = candidates.length === 1 ? candidates : [];
   const known = local.length === 0 ? "no chassis found" : "no chassis sets ovn-is-interconn";
-  return { lack: `no interconnection gateway (${known})`, fix: chassisSettingFix(zone, only, SETTING) };
+  return { lack: `no interconnection gateway (${known})`, fix: [chassisSettingFix(zone, only, SETTING)] };
 }

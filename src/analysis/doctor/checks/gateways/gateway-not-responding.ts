@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { ovnCtlFix } from "#analysis/fixes/fixes";
+import { recoverChassisFixes } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import { listActivePorts } from "#deployment/ports/resolved-ports";
 
@@ -27,7 +27,7 @@ export const gatewayNotResponding = defineCheck({
         text: `ovn-controller on gateway ${name} ${liveness.text}; ${role}`,
         rows: [{ database: "sb", table: "Chassis", uuid: chassis._uuid, name }],
         faults: [createFaultId("gateway-not-working", zone, name)],
-        fix: [ovnCtlFix(zone, chassis.hostname || name, ["restart_controller"])],
+        fix: recoverChassisFixes(zone, chassis, "restart"),
       };
     }
   },

@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { ovnCtlFix } from "#analysis/fixes/fixes";
+import { recoverChassisFixes } from "#analysis/fixes/fixes";
 import { describeLateHypervisors, listLateHypervisors } from "#deployment/domains/late-hypervisors";
 
 export const hypervisorNotResponding = defineCheck({
@@ -21,7 +21,7 @@ export const hypervisorNotResponding = defineCheck({
       rows: late.map(({ _uuid: uuid, name }) => ({ database: "sb", table: "Chassis", uuid, name })),
       // The monitor evaluates routing domains separately, and their findings must merge.
       key: [],
-      fix: [ovnCtlFix(zone.name, first.hostname || first.name, ["restart_controller"])],
+      fix: recoverChassisFixes(zone.name, first, "restart"),
     };
   },
 });

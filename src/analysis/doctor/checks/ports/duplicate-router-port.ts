@@ -1,7 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { deleteExtraSwitchPortFix, listExtraSwitchPorts } from "#analysis/doctor/shared/extra-switch-ports";
-import { nbctlFix } from "#analysis/fixes/fixes";
-import { nbCommand } from "#analysis/fixes/nb-writes";
+import { extraSwitchPortFixes } from "#analysis/doctor/shared/extra-switch-ports";
+import { showRowFix } from "#analysis/fixes/fixes";
 import {
   listAttachedTransitSwitches,
   listTransitPorts,
@@ -20,34 +19,28 @@ export const duplicateRouterPort = defineCheck({
     for (const router of view.nb.Logical_Router) {
       for (const transitSwitch of listAttachedTransitSwitches(view, router._uuid)) {
         const ports = listTransitPorts(view, router, transitSwitch);
-        const distinct = new Map(ports.map((port) => [port.routerPort.name, port]));
-        for (const [name, { routerPort }] of distinct) {
-          const extra = listExtraSwitchPorts(view, name);
-          if (extra.length === 0) continue;
+        const routerPorts = [...new Set(ports.map(({ routerPort }) => routerPort))];
+        for (const routerPort of routerPorts) {
+          const switchPorts = view.nbIndexes.switchPortByRouterPort.find(routerPort.name);
+          if (switchPorts.length < 2) continue;
           yield {
             zone,
-            text: `port ${name} of router ${router.name} is connected to more than one switch port (extra: ${extra.map((port) => port.name).join(", ")})`,
-            rows: [...extra.map(switchPortRef), routerPortRef(routerPort)],
-            fix: extra.map((port) => deleteExtraSwitchPortFix(zone, port.name)),
+            text: `port ${routerPort.name} of router ${router.name} is connected to more than one switch port: ${switchPorts
+              .map(({ name }) => name)
+              .sort()
+              .join(", ")}`,
+            rows: [...switchPorts.map(switchPortRef), routerPortRef(routerPort)],
+            fix: extraSwitchPortFixes(zone, view, routerPort.name),
           };
         }
-        // The first port is kept, so it must be one that other zones can reach.
-        const [first, ...others] = [...distinct.values()].sort(
-          (left, right) => Number(left.binding.gateway === "") - Number(right.binding.gateway === ""),
-        );
-        if (first === undefined || others.length === 0) continue;
-        const all = [first, ...others].map(({ routerPort }) => routerPort);
+        if (routerPorts.length < 2) continue;
+        const rows = routerPorts.map(routerPortRef);
         yield {
           zone,
-          text: `router ${router.name} has ${all.length} ports on ${transitSwitch}: ${all.map(({ name }) => name).join(", ")}`,
-          rows: all.map(routerPortRef),
-          fix: others.map(({ binding, routerPort }) => ({
-            ...nbctlFix(zone, [
-              nbCommand("lsp-del", [binding.logical_port]),
-              nbCommand("lrp-del", [routerPort.name]),
-            ]),
-            condition: "the extra port is not needed",
-          })),
+          text: `router ${router.name} has ${rows.length} ports on ${transitSwitch}: ${rows.map(({ name }) => name).join(", ")}`,
+          rows,
+          // Any of the ports can carry traffic, whatever its binding shows, so no command deletes one.
+          fix: rows.map((row) => showRowFix(zone, row)),
         };
       }
     }

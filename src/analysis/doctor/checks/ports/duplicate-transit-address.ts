@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { deleteExtraSwitchPortFix, listExtraSwitchPorts } from "#analysis/doctor/shared/extra-switch-ports";
+import { extraSwitchPortFixes } from "#analysis/doctor/shared/extra-switch-ports";
 import {
   buildAddressFix,
   buildNetworkWrites,
@@ -49,35 +49,30 @@ export const duplicateTransitAddress = defineCheck({
       }
     }
     for (const { first, second, addresses } of conflicts.values()) {
-      const extra = findExtraSwitchPort(deployment.loadedZones.get(nameOf(second))?.view, first, second);
+      const view = deployment.loadedZones.get(nameOf(second))?.view;
+      const shared = view && findSharedRouterPort(view, first, second);
       yield {
         zone: nameOf(second),
         text:
           `ports ${first.logical_port} of zone ${nameOf(first)} and ${second.logical_port} of zone ${nameOf(second)} ` +
           `on ${second.transit_switch} both have ${addresses.join(" and ")}` +
-          (extra === undefined ? "" : ", because they are connected to the same router port"),
+          (shared === undefined ? "" : ", because they are connected to the same router port"),
         rows: [first, second].map(icPortRef),
         key: [[first, second].map(icPortRef), ...addresses.toSorted()],
         isShared: true,
-        fix: [
-          extra === undefined
-            ? changeAddressFix(deployment, second, nameOf(second), addresses)
-            : deleteExtraSwitchPortFix(nameOf(second), extra),
-        ],
+        fix:
+          view === undefined || shared === undefined
+            ? [changeAddressFix(deployment, second, nameOf(second), addresses)]
+            : extraSwitchPortFixes(nameOf(second), view, shared),
       };
     }
   },
 });
 
-/** Returns the name of the extra switch port if two ports are connected to the same router port. */
-function findExtraSwitchPort(
-  view: ZoneView | undefined,
-  ...ports: readonly PortBinding[]
-): string | undefined {
-  const names = ports.map(({ logical_port: name }) => name);
-  const [routerPort, other] = names.map((name) => view && findConnectedRouterPort(view, name)?.name);
-  if (view === undefined || routerPort === undefined || routerPort !== other) return undefined;
-  return listExtraSwitchPorts(view, routerPort).findLast(({ name }) => names.includes(name))?.name;
+/** Returns the name of the router port to which both ports are connected, if there is one. */
+function findSharedRouterPort(view: ZoneView, ...ports: readonly PortBinding[]): string | undefined {
+  const [routerPort, other] = ports.map((port) => findConnectedRouterPort(view, port.logical_port)?.name);
+  return routerPort === other ? routerPort : undefined;
 }
 
 /**

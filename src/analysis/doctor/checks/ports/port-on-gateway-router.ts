@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
-import { translatesAddresses } from "#analysis/fixes/gateway-fixes";
+import { needsPinnedChassis } from "#analysis/fixes/gateway-fixes";
 
 export const portOnGatewayRouter = defineCheck({
   code: "IC0406",
@@ -11,7 +11,7 @@ export const portOnGatewayRouter = defineCheck({
   requires: [],
   findIn: reportPortFaults(({ row, text }, { view }) => {
     const router = view.nbIndexes.routerByPort.get(row.uuid);
-    if (router === undefined || !translatesAddresses(router)) return {};
+    if (router === undefined || !needsPinnedChassis(view, router)) return {};
     return {
       text: `${text}; the router's NAT rules or load balancers depend on that option, so attach a separate distributed router instead`,
     };

@@ -3,7 +3,7 @@ import type { StaleRowKind } from "#analysis/doctor/framework/stale-rows";
 import { findStaleRows } from "#analysis/doctor/framework/stale-rows";
 import { excludeLostSwitchRows } from "#analysis/doctor/shared/lost-transit-switches";
 import { deleteDatapathFix, deleteSwitchOrRouterFix } from "#analysis/fixes/automatic-fixes";
-import { icSbctlFix, removeRouteFixes } from "#analysis/fixes/fixes";
+import { icSbctlFix, removeRouteFixes, showRowFix } from "#analysis/fixes/fixes";
 import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
 
 export const rowStale = defineCheck({
@@ -36,32 +36,27 @@ const KINDS: readonly StaleRowKind[] = [
     table: "Logical_Switch",
     what: "logical switch",
     why: "left by a deleted transit switch",
-    remove: ({ uuid }, { name, view: { nb } }) => {
-      const row = nb.Logical_Switch.get(uuid);
+    remove: (stale, { name, view: { nb } }) => {
+      const row = nb.Logical_Switch.get(stale.uuid);
       if (row === undefined) return [];
+      // The switch still forwards the traffic of its local ports.
+      if (row.ports.some((port) => nb.Logical_Switch_Port.get(port)?.type !== "remote"))
+        return [showRowFix(name, stale)];
       const fix = deleteSwitchOrRouterFix(name, "Logical_Switch", row);
-      const isUnused =
-        row.acls.length === 0 &&
-        row.ports.every((port) => nb.Logical_Switch_Port.get(port)?.type === "remote");
-      return [isUnused ? fix : { ...fix, condition: "its ports and ACLs are no longer needed" }];
+      return [row.acls.length === 0 ? fix : { ...fix, condition: "its ACLs are no longer needed" }];
     },
   },
   {
     table: "Logical_Router",
     what: "logical router",
     why: "left by a deleted transit router",
-    remove: ({ uuid }, { name, view }) => {
-      const row = view.nb.Logical_Router.get(uuid);
+    remove: (stale, { name, view }) => {
+      const row = view.nb.Logical_Router.get(stale.uuid);
       if (row === undefined) return [];
-      const fix = deleteSwitchOrRouterFix(name, "Logical_Router", row);
       const isEmpty = [row.ports, row.static_routes, row.policies, row.nat].every(
         ({ length }) => length === 0,
       );
-      return [
-        isEmpty
-          ? fix
-          : { ...fix, condition: "its ports, routes, policies and NAT rules are no longer needed" },
-      ];
+      return [isEmpty ? deleteSwitchOrRouterFix(name, "Logical_Router", row) : showRowFix(name, stale)];
     },
   },
   {

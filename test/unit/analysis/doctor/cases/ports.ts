@@ -304,7 +304,10 @@ export const PORT_CASES: readonly CheckCase[] = [
     code: "IC0411",
     mutate: (fixture) => addSecondPort(fixture, "ts1"),
     findings: ["IC0206 warning", "IC0402 error", "IC0411 warning", "IC0704 warning"],
-    fix: ["az1: ovn-nbctl lsp-del ts1-az1b -- lrp-del lr1-ts1b ?"],
+    fix: [
+      "az1: ovn-nbctl list Logical_Router_Port lr1-ts1",
+      "az1: ovn-nbctl list Logical_Router_Port lr1-ts1b",
+    ],
     nearMiss: (fixture) => addSecondPort(fixture, "ts2"),
     nearMissFindings: [
       "IC0206 warning",

@@ -214,14 +214,20 @@ export const ZONE_CASES: readonly CheckCase[] = [
     code: "IC0108",
     mutate: (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: UNRESPONSIVE }] }),
     findings: ["IC0108 error"],
-    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_controller ?"],
+    fix: [
+      "az1: grep -iwE warn|err|emer|need to specify /var/log/ovn/ovn-controller.log",
+      "az1: /usr/share/ovn/scripts/ovn-ctl restart_controller ?",
+    ],
     nearMiss: (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: WORKING }] }),
   },
   {
     code: "IC0110",
     mutate: addLateHypervisor("hv1"),
     findings: ["IC0110 warning"],
-    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_controller ?"],
+    fix: [
+      "az1: grep -iwE warn|err|emer|need to specify /var/log/ovn/ovn-controller.log",
+      "az1: /usr/share/ovn/scripts/ovn-ctl restart_controller ?",
+    ],
     nearMiss: addLateHypervisor("gw1"),
   },
   {
