@@ -5,7 +5,7 @@ import { DATABASE_LABELS } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import { IC_NB_UUID_KEY, ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import { shellQuote } from "#core/util/printable";
-import type { Problem } from "#core/util/problem";
+import type { Hint, Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
@@ -111,7 +111,7 @@ function describePortRecovery(
   live: ZoneState | undefined,
   transitSwitch: string,
   port: string,
-): string {
+): Hint {
   const indexes = findView(saved)?.nbIndexes;
   const routerPort = indexes?.routerPortByName.get(
     ROUTER_PORT_OPTION.get(indexes.switchPortByName.get(port)),
@@ -124,7 +124,7 @@ function describePortRecovery(
   if (findView(live)?.nbIndexes.routerPortByName.has(name) !== false) {
     const columns = ["type=router", "addresses=router", `options:${ROUTER_PORT_OPTION.name}=${name}`];
     const argv = ["ovn-nbctl", "lsp-add", transitSwitch, port, "--", "set", "Logical_Switch_Port", port];
-    return `after the restore, run in ${saved.name}: ${shellQuote([...argv, ...columns])}`;
+    return { text: `after the restore, run in ${saved.name}`, argv: [...argv, ...columns] };
   }
   const names = [`--router-port=${name}`, `--switch-port=${port}`];
   const addresses = [`--address=${networks.join(",")}`, `--mac=${mac}`];

@@ -7,3 +7,8 @@ export function omitSourceOption(output: string): string {
 export function asLiveResult<R extends { readonly stdout: string; readonly stderr: string }>(result: R): R {
   return { ...result, stdout: omitSourceOption(result.stdout), stderr: omitSourceOption(result.stderr) };
 }
+
+/** Replaces the remotes in suggested ctl commands with the placeholder that a run on files prints. */
+export function maskRemotes<R extends { readonly stdout: string }>(result: R): R {
+  return { ...result, stdout: result.stdout.replace(/(?<=bctl --db=)\S+/g, "<REMOTE>") };
+}

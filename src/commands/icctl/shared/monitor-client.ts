@@ -5,10 +5,12 @@ import commonSchema from "ovn-ic-tools/json-schema/common.json" with { type: "js
 import doctorSchema from "ovn-ic-tools/json-schema/doctor.json" with { type: "json" };
 import monitorSchema from "ovn-ic-tools/json-schema/monitor.json" with { type: "json" };
 import statusSchema from "ovn-ic-tools/json-schema/status.json" with { type: "json" };
+import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { toPrintable } from "#core/util/printable";
 import { readTokenFile } from "#daemon/http-token";
+import { setCtlTargets } from "./format/ctl-target.ts";
 import type { MonitorSourceOptions } from "./monitor-options.ts";
 import type { DoctorResults, StatusResults } from "./results.ts";
 
@@ -31,7 +33,7 @@ const INCOMPATIBLE = "the server is not a monitor of a compatible version";
 /**
  * Returns the validated results of the monitor that `--from` names. Their texts are not escaped.
  *
- * @throws ProblemError if the URL or the token file is invalid, or if the monitor returns no current results
+ * @throws ProblemError if the URL, token file or config file is invalid, or if the monitor returns no current results
  */
 export async function askMonitor<Name extends keyof ResultsByCommand>(
   command: Name,
@@ -39,6 +41,8 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
 ): Promise<ResultsByCommand[Name]> {
   const url = buildUrl(command, options);
   const token = options.httpTokenFile === undefined ? null : readTokenFile(options.httpTokenFile);
+  // Only a name relates a configured zone to the monitor's results. The local IC databases may be other ones.
+  setCtlTargets({ zones: resolveDeploymentEndpoints(options, process.env).zones });
   const signal = AbortSignal.timeout(toTimeoutMs(options.timeout));
   const monitorOptions = token === null ? "--from" : "--from and --http-token-file";
   let hints = [`to read the databases instead, omit ${monitorOptions}`];

@@ -38,6 +38,7 @@ import {
   describeUntested,
   summarizeUntested,
 } from "../shared/format/coverage.ts";
+import { addCtlTarget } from "../shared/format/ctl-target.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { describeMonitorTimes, describeOnset } from "../shared/format/monitor-times.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
@@ -316,5 +317,8 @@ function formatCommand(fix: Fix, palette: TerminalPalette): string[] {
   const condition = fix.condition === undefined ? [] : [`if ${toPrintable(fix.condition)}`];
   const comment = [...listFixNotes(fix), ...condition].join(", ");
   const lines = comment === "" ? [] : palette.wrap(comment, "  # ".length).split("\n");
-  return [...lines.map((line) => palette.dim(`  # ${line.trim()}`)), `  ${formatCommandLine(fix)}`];
+  return [
+    ...lines.map((line) => palette.dim(`  # ${line.trim()}`)),
+    `  ${formatCommandLine(addCtlTarget(fix))}`,
+  ];
 }

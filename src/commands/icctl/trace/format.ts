@@ -11,6 +11,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import type { NameAnnotator } from "#deployment/names/neutron-names";
+import { addCtlTarget } from "../shared/format/ctl-target.ts";
 import { formatFailedComponents, formatNextSteps } from "../shared/format/failed-components.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import {
@@ -309,7 +310,7 @@ function suggestCommands(
     else if (zone !== null) where = `, in ${zone}`;
     const caveat = condition === undefined ? "" : `\n  Only if ${toPrintable(condition)}.`;
     return [
-      `${isInspection ? "Inspect" : "Next"}${toPrintable(where)}: ${formatCommandLine(first.fix)}${caveat}`,
+      `${isInspection ? "Inspect" : "Next"}${toPrintable(where)}: ${formatCommandLine(addCtlTarget(first.fix))}${caveat}`,
     ];
   });
 }

@@ -5,6 +5,7 @@ import { execFile } from "node:child_process";
 import type { TraceResult, ZoneSegment } from "#analysis/trace/index";
 import { CommandError } from "#commands/shared/index";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import { formatTlsArguments } from "../shared/format/ctl-target.ts";
 
 /** The predicted result and the result of ovn-trace(8) for one packet in one zone. */
 export interface OvnTraceComparison {
@@ -126,11 +127,6 @@ function listRouterReplySegments({ verdict, forward, return: back }: TraceResult
     const port = exit?.kind === "transit" ? exit.port : (exit?.row.name ?? null);
     return { ...segment, port, certain: exit !== undefined && exit.row.table !== "Logical_Router" };
   });
-}
-
-function formatTlsArguments({ tls: { privateKey, certificate, caCert } }: DatabaseEndpoint): string[] {
-  const files = { "private-key": privateKey, certificate, "ca-cert": caCert };
-  return Object.entries(files).flatMap(([name, file]) => (file === undefined ? [] : [`--${name}=${file}`]));
 }
 
 function execOvnTrace(

@@ -7,7 +7,7 @@ import { parseJsonOutput } from "#test/harness/json-output";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import type { ProgramResult } from "#test/harness/programs/ic-daemon";
 import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
-import { asLiveResult } from "#test/harness/programs/source-option";
+import { asLiveResult, maskRemotes } from "#test/harness/programs/source-option";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { startTestSandbox, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
 
@@ -125,7 +125,7 @@ test("doctor finds eight injected faults, and its fixes repair all but the filte
   await runProgram([...OVN_IC_COMMAND, "snapshot", "save", file], { ...process.env, ...sandbox.env });
   for (const args of [[], ["--json"]])
     expect(asLiveResult(await doctor(sandbox, "--from", file, ...args)), args.join()).toEqual(
-      await doctor(sandbox, ...args),
+      maskRemotes(await doctor(sandbox, ...args)),
     );
 
   expect((await applyFixes(sandbox)).match(/^\w+ IC\d+/gm)).toEqual(["warning IC0505", "note IC0504"]);

@@ -96,7 +96,7 @@ test("with schemas before 24.03, a silent peer is unknown only if it has respond
   expect(lost).toMatchObject({ status: 2, stdout: containing("# contact the operator of az2") });
   expect(lost.stdout).toMatch(/^.*az2 \(peer\) did not respond to the probe, and may have failed/);
 
-  expect(lost.stdout).not.toContain("ovn-ic-nbctl remove");
+  expect(lost.stdout).not.toMatch(/ovn-ic-nbctl (--db=\S+ )?remove/);
 
   const records = await sandbox.run("ovn-ic-nbctl", ["get", "IC_NB_Global", ".", "external_ids"]);
   const [key = ""] = /interconn-responder-[\w-]+/.exec(records) ?? [];

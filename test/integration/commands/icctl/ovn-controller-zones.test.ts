@@ -28,7 +28,7 @@ test("reports a filter that OVN's controller ignores, and the option on its help
   expect(stdout).toMatch(/has no effect: zone az1 runs OVN's ovn-ic 23\.03/);
   expect(stdout).not.toContain("IC0701");
   // The finding is a warning, so it suggests no command that filters a route.
-  expect(stdout.match(/ovn-nbctl \w+/g)).toEqual(["ovn-nbctl list"]);
+  expect([...stdout.matchAll(/ovn-nbctl --db=\S+ (\w+)/g)].map(([, verb]) => verb)).toEqual(["list"]);
   expect((await runOvnIc(sandbox, "doctor", "--explain=IC0511")).stdout).toContain("ic-route-blacklist");
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-route-blacklist=10.0.2.0/24"], "az1");
   await expectEventually(explain, "10.0.2.0/24 from az2/lr1 is not learned by az1/lr1: deny-list");

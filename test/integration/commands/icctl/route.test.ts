@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
-import { asLiveResult } from "#test/harness/programs/source-option";
+import { asLiveResult, maskRemotes } from "#test/harness/programs/source-option";
 import { startTwoZones } from "#test/harness/zones/zones";
 
 test("route shows where a route is filtered, and its fix lets the route through", async () => {
@@ -40,7 +40,7 @@ test("route shows where a route is filtered, and its fix lets the route through"
     const stored = await runProgram([...OVN_IC_COMMAND, ...args, "--from", file], {
       PATH: process.env["PATH"],
     });
-    expect(asLiveResult(stored)).toEqual(live);
+    expect(asLiveResult(stored)).toEqual(maskRemotes(live));
     if (args.includes("--json")) parseJsonOutput(live.stdout);
   }
 
@@ -50,7 +50,7 @@ test("route shows where a route is filtered, and its fix lets the route through"
     'ic-route-filter-learn="10.0.1.0/25,10.0.1.0/24"',
   ]) {
     const { stdout } = await runOvnIc(sandbox, ...asked);
-    const [, command = ""] = /^Next, in az2: ovn-nbctl (.*)$/m.exec(stdout) ?? [];
+    const [, command = ""] = /^Next, in az2: ovn-nbctl --db=\S+ (.*)$/m.exec(stdout) ?? [];
     expect(command).toContain(`options:${option}`);
     await nbctl("az2", ...command.replaceAll("'", "").split(" "));
     await settled();

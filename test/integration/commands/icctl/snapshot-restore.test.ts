@@ -53,7 +53,7 @@ test("restore preserves UUIDs and tunnel keys, never lowers the sequence number,
   expect(stderr).toContain("az1: cannot restore port ts1-az1 on ts1");
   expect(stderr).toContain("Applied, but manual steps remain:");
   expect(status).toBe(6);
-  for (const [, zone, command = ""] of stderr.matchAll(/run in (\w+): ovn-nbctl (.*)/g))
+  for (const [, zone, command = ""] of stderr.matchAll(/run in (\w+): ovn-nbctl --db=\S+ (.*)/g))
     await sandbox.run("ovn-nbctl", command.split(" "), zone);
   await settled();
   expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);

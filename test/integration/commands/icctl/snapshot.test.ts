@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
-import { asLiveResult } from "#test/harness/programs/source-option";
+import { asLiveResult, maskRemotes } from "#test/harness/programs/source-option";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
 test("a snapshot gives the same output as live databases and is readable only by its owner", async () => {
@@ -22,7 +22,7 @@ test("a snapshot gives the same output as live databases and is readable only by
     const stored = await runProgram([...OVN_IC_COMMAND, "status", "--from", file, ...args], {
       PATH: process.env["PATH"],
     });
-    expect(asLiveResult(stored), args.join(" ")).toEqual(live);
+    expect(asLiveResult(stored), args.join(" ")).toEqual(maskRemotes(live));
   }
   expect(parseJsonOutput((await runOvnIc(sandbox, "status", "-v", "--json")).stdout)).toMatchObject({
     version: 1,

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
-import { asLiveResult } from "#test/harness/programs/source-option";
+import { asLiveResult, maskRemotes } from "#test/harness/programs/source-option";
 import { startTwoZones } from "#test/harness/zones/zones";
 
 test("the suggested fix unblocks the path, and a snapshot gives the same result", async () => {
@@ -14,7 +14,7 @@ test("the suggested fix unblocks the path, and a snapshot gives the same result"
   expect(stopped.stdout).toMatch(
     /^az1\/lr1 \(10\.0\.1\.1\) cannot reach az2\/lr1 \(10\.0\.2\.1\): in az1, port lr1-ts1 of router lr1 on ts1: /,
   );
-  const steps = [...stopped.stdout.matchAll(/^(?:Next|Then), in (\w+): ovn-nbctl (.*)$/gm)];
+  const steps = [...stopped.stdout.matchAll(/^(?:Next|Then), in (\w+): ovn-nbctl --db=\S+ (.*)$/gm)];
   expect(stopped.stdout.match(/^Next/gm)).toHaveLength(1);
   expect(steps.map(([, zone]) => zone)).toEqual(["az1", "az2"]);
   for (const [, zone = "", command = ""] of steps) await nbctl(zone, ...command.split(" "));
@@ -31,7 +31,7 @@ test("the suggested fix unblocks the path, and a snapshot gives the same result"
     expect(live).toMatchObject({ status, stderr: "" });
     if (more.includes("--json")) expect(parseJsonOutput(live.stdout)).toMatchObject({ verdict });
     const saved = [...OVN_IC_COMMAND, ...asked, ...more, "--from", file];
-    expect(asLiveResult(await runProgram(saved, { PATH: process.env["PATH"] }))).toEqual(live);
+    expect(asLiveResult(await runProgram(saved, { PATH: process.env["PATH"] }))).toEqual(maskRemotes(live));
   }
 
   // The output explains a missing route.
@@ -42,7 +42,9 @@ test("the suggested fix unblocks the path, and a snapshot gives the same result"
   expect(stdout).toMatch(
     /^Route: 10\.0\.2\.1 \(10\.0\.2\.0\/24\) .* is not learned by az1\/lr1: deny-list /m,
   );
-  expect(stdout).toMatch(/^Next, in az1: ovn-nbctl remove NB_Global \. options ic-route-denylist$/m);
+  expect(stdout).toMatch(
+    /^Next, in az1: ovn-nbctl --db=unix:\S+ remove NB_Global \. options ic-route-denylist$/m,
+  );
 
   // A stopped controller is named as the reason why the route does not return.
   await az1.close();

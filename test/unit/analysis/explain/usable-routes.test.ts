@@ -18,7 +18,9 @@ test.each([
   expect(formatRouteVerdict(found)).toBe(
     `10.0.2.0/24 from az2/lr2 is not learned by az1/lr1: transit-port-disabled (${table} ${name}).`,
   );
-  expect(suggestRouteCommands(found)).toEqual([`Next, in az1: ovn-nbctl set ${table} ${name} enabled=true`]);
+  expect(suggestRouteCommands(found)).toEqual([
+    `Next, in az1: ovn-nbctl --db=<REMOTE> set ${table} ${name} enabled=true`,
+  ]);
 });
 
 test("suggests doctor for a transit port without a gateway", () => {

@@ -209,7 +209,7 @@ test("missing routes count against the zone whose option is off, unless a policy
 test("the next step for a policy that breaks some traffic shows a path and the policy", async () => {
   const policy = { match: "ip4.dst == 10.0.2.0/25", action: "reroute", nexthops: ["10.0.1.99"] };
   expect(await format(addPolicy(createDeploymentWithVms(), policy))).toMatch(
-    /^Next, for az1 .*\n {2}ovn-icctl trace .*\n {2}# inspection, in az1\n {2}ovn-nbctl list Logical_Router_Policy /m,
+    /^Next, for az1 .*\n {2}ovn-icctl trace .*\n {2}# inspection, in az1\n {2}ovn-nbctl --db=<REMOTE> list Logical_Router_Policy /m,
   );
 });
 

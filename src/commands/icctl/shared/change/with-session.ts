@@ -7,6 +7,7 @@ import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { IcTableSelection } from "#operations/pipeline/index";
 import { ChangeSession, listWaivedZones } from "#operations/pipeline/index";
 import { setUpV8 } from "#platform/v8-tuning";
+import { setCtlTargets } from "../format/ctl-target.ts";
 import type { WriteOptions } from "./options.ts";
 
 /** The part of a deployment that a command needs. */
@@ -40,6 +41,7 @@ export async function withChangeSession<T>(
     ...part,
   });
   try {
+    setCtlTargets(endpoints, session.deployment());
     return await work(session);
   } catch (error) {
     throw error instanceof OvsdbError ? new CommandError(error.message) : error;

@@ -11,6 +11,7 @@ import { needInterconnection, readDeployment } from "#deployment/reader/index";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { setUpV8 } from "#platform/v8-tuning";
+import { setCtlTargets } from "../format/ctl-target.ts";
 import { readDumpFiles } from "./dump-files.ts";
 import type { ScopeOptions } from "./scope-options.ts";
 import { toDomainSelector } from "./scope-options.ts";
@@ -54,6 +55,7 @@ export async function openSource(
   setUpV8();
   showProgress("Reading the databases");
   const { from, liveness, diagnosesSplit, verbose = false } = options;
+  setCtlTargets({ zones: [] });
   if (from !== undefined) return { dumps: await readDumpFiles(from, verbose, loader), loader };
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   return { endpoints, ...getReadLimits(options), liveness, diagnosesSplit };
@@ -74,6 +76,7 @@ export async function readSelected(
 ): Promise<DeploymentState> {
   const source = await openSource(options, new IncrementalLoader());
   const deployment = await readDeployment({ ...source, before }, need);
+  if ("endpoints" in source) setCtlTargets(source.endpoints, deployment);
   showProgress("Analyzing the deployment");
   return deployment;
 }

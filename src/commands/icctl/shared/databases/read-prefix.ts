@@ -15,6 +15,7 @@ import { resolveRouterSelector } from "#deployment/names/router-selector";
 import type { Need } from "#deployment/reader/index";
 import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { setCtlTargets } from "../format/ctl-target.ts";
 import type { DeploymentOptions } from "./read-deployment.ts";
 import { openSource, readSelected } from "./read-deployment.ts";
 import { toDomainSelector } from "./scope-options.ts";
@@ -51,6 +52,7 @@ export async function readDeploymentForPrefix(
   const domains = { routers, isInterconnection: !query.to?.router };
   const need = widenUntilAnswered({ domains, routePrefixes }, query);
   const deployment = await readDeployment({ ...source, before }, need);
+  if ("endpoints" in source) setCtlTargets(source.endpoints, deployment);
   showProgress("Analyzing the deployment");
   return { deployment, knownPrefixes: stored.destinations };
 }

@@ -12,10 +12,11 @@ import type {
 import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#analysis/explain/index";
 import { describeRouteTag, networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
+import { formatCommandLine, toPrintable } from "#core/util/printable";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import type { RouterSelector } from "#deployment/names/router-selector";
+import { addCtlTarget } from "./ctl-target.ts";
 import type { SelectionOptions } from "./selection.ts";
 import { formatFollowUp } from "./selection.ts";
 
@@ -255,7 +256,7 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 
 function formatRouteFix(zone: string, { command, admits }: NonNullable<RuleResult["fix"]>): string {
   const effect = admits === undefined ? "" : `\n  This admits ${toPrintable(admits)}.`;
-  return `Next, in ${toPrintable(zone)}: ${shellQuote(command)}${effect}`;
+  return `Next, in ${toPrintable(zone)}: ${formatCommandLine(addCtlTarget({ zone, argv: command }))}${effect}`;
 }
 
 function suggestAttach({ zone, router }: RouterSelector): string[] {

@@ -4,13 +4,14 @@ import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { nameZone } from "#deployment/state/deployment-state";
+import { addCtlTarget } from "./ctl-target.ts";
 
 /**
  * Formats a command so that it can be pasted into a shell. A trailing comment states where to run the
  * command. A comment on the preceding line states when to run the command.
  */
 export function formatFixLines(fix: Fix, palette: TerminalPalette): string[] {
-  const command = formatCommandLine(fix) + formatComment(fix, palette);
+  const command = formatCommandLine(addCtlTarget(fix)) + formatComment(fix, palette);
   return fix.condition === undefined
     ? [command]
     : [palette.dim(`# if ${toPrintable(fix.condition)}:`), command];
@@ -26,11 +27,13 @@ export function formatContactLines({ zone, message }: PeerContact, palette: Term
 
 /** Formats a ctl command line with a continuation line for each `--`. */
 export function formatTransaction(fix: Omit<Fix, "condition">): string {
+  const { argv, placeholders } = addCtlTarget(fix);
   const commands: string[][] = [[]];
-  for (const word of fix.argv)
+  for (const word of argv)
     if (word === "--") commands.push([]);
     else commands.at(-1)?.push(word);
-  return commands.map(shellQuote).join(" \\\n    -- ") + formatComment(fix, PLAIN_PALETTE);
+  const lines = commands.map((words) => formatCommandLine({ argv: words, placeholders }));
+  return lines.join(" \\\n    -- ") + formatComment(fix, PLAIN_PALETTE);
 }
 
 /** Returns the phrases of the comment on a command, such as "inspection", "on gw1" and "in az1". */

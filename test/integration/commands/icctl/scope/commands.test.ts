@@ -6,7 +6,7 @@ import { joinCtlCommands } from "#sandbox/command-line";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { asLiveResult } from "#test/harness/programs/source-option";
+import { asLiveResult, maskRemotes } from "#test/harness/programs/source-option";
 import { waitUntil } from "#test/harness/wait";
 import { PUBLIC_NETWORK_COMMANDS } from "./tenant-changes.ts";
 
@@ -122,7 +122,7 @@ describe.sequential("16 tenants", () => {
       "route explain 10.2.0.0/24 --to az1/vpc-t1",
       "route explain 10.2.0.0/24 --to az1/vpc-t99",
     ])
-      expect(await run(...command.split(" ")), command).toEqual(
+      expect(maskRemotes(await run(...command.split(" "))), command).toEqual(
         asLiveResult(await run(...command.split(" "), from)),
       );
   });

@@ -19,7 +19,7 @@ import {
   runOvnIc,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
-import { asLiveResult, omitSourceOption } from "#test/harness/programs/source-option";
+import { asLiveResult, maskRemotes, omitSourceOption } from "#test/harness/programs/source-option";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { buildUnattachedTenants } from "#test/harness/zones/unattached-tenants";
@@ -138,7 +138,7 @@ describe.sequential("3 attached and 200 other tenants", () => {
   ])("%s answers as from a snapshot, without reading other tenants", async (line) => {
     snapshot ??= await takeSnapshot("initial");
     const stored = asLiveResult(await run(...line.split(" "), `--from=${snapshot}`));
-    const live = await run(...line.split(" "));
+    const live = maskRemotes(await run(...line.split(" ")));
     // The order of equivalent rows depends on the request.
     const sortWords = (text: string) => text.split(/[\s,.]+/).sort();
     expect(sortWords(live.stdout), live.stdout).toEqual(sortWords(stored.stdout));
@@ -224,7 +224,7 @@ describe.sequential("3 attached and 200 other tenants", () => {
     for (const target of ["203.0.113.9", "az1/203.0.113.2"]) {
       const stored = asLiveResult(await run("trace", "t3-az1-vm1", target, from));
       expect(stored.stdout).toContain("vpc-u4");
-      expect(await run("trace", "t3-az1-vm1", target)).toEqual(stored);
+      expect(maskRemotes(await run("trace", "t3-az1-vm1", target))).toEqual(stored);
     }
   });
 
@@ -243,7 +243,7 @@ describe.sequential("3 attached and 200 other tenants", () => {
       const trace = ["trace", source, vip, "--tcp=80"];
       const stored = asLiveResult(await run(...trace, `--from=${await takeSnapshot(name)}`));
       expect(stored.stdout).toMatch(/vpc-u8|up2/);
-      expect(await run(...trace)).toEqual(stored);
+      expect(maskRemotes(await run(...trace))).toEqual(stored);
     },
   );
 
@@ -320,7 +320,7 @@ describe.sequential("3 attached and 200 other tenants", () => {
     expect(hasReadBystander()).toBe(false);
 
     const listLosses = async (...options: string[]) =>
-      (await run("doctor", `--baseline=${baseline}`, "--check=IC0655", ...options)).stdout;
+      maskRemotes(await run("doctor", `--baseline=${baseline}`, "--check=IC0655", ...options)).stdout;
     await waitUntil(
       async () => !(await nbctl("lr-route-list vpc-u1")).includes("learned"),
       "the routes are removed",

@@ -111,7 +111,7 @@ test("a narrow terminal wraps the text but not the commands", async () => {
 error IC0403 example
   az1: port ts1-az1 has
   no gateway
-    ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1  # in az1
+    ovn-nbctl --db=<REMOTE> lrp-set-gateway-chassis lr1-ts1 gw1  # in az1
 
 Next: ovn-icctl doctor --explain IC0403
 `);
@@ -120,7 +120,7 @@ Next: ovn-icctl doctor --explain IC0403
 test("a condition is printed on its own line above the command", () => {
   const fix = [{ zone: "az1", argv: ["ovn-nbctl", "lrp-del", "lr1-ts1"], condition: "the port is unused" }];
   expect(format([{ ...FINDING, fix }])).toContain(
-    "\n    # if the port is unused:\n    ovn-nbctl lrp-del lr1-ts1  # in az1\n",
+    "\n    # if the port is unused:\n    ovn-nbctl --db=<REMOTE> lrp-del lr1-ts1  # in az1\n",
   );
 });
 

@@ -1,0 +1,61 @@
+// Adds the database to the ctl commands that are printed on the terminal. Without `--db`, a pasted command changes
+// the default database of the shell, which can belong to another zone.
+
+import { CTL_PROGRAMS } from "#analysis/fixes/fixes";
+import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
+import type { DatabaseName } from "#core/util/default-remotes";
+import { DATABASE_NAMES, getDefaultRemote } from "#core/util/default-remotes";
+import type { Fix } from "#core/util/problem";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+type CtlTargets = Partial<DeploymentEndpoints> & Pick<DeploymentEndpoints, "zones">;
+
+/** A process runs one command, so this is a property of the process. It stays empty if the command reads files. */
+let targets: CtlTargets = { zones: [] };
+
+/**
+ * Sets the databases that later commands name.
+ *
+ * @param deployment the state that was read from `endpoints`. Commands use its zone names, which can differ from the labels.
+ */
+export function setCtlTargets(endpoints: CtlTargets, deployment?: DeploymentState): void {
+  const names = new Map(
+    [...(deployment?.zones.keys() ?? [])].map((name) => [deployment?.getConfigIndex(name), name]),
+  );
+  const zones = endpoints.zones.map((zone, i) => ({ ...zone, name: names.get(i) ?? zone.name }));
+  targets = { ...endpoints, zones };
+}
+
+/** Adds the connection options to a ctl command, or `--db=REMOTE` with a placeholder. Other commands are unchanged. */
+export function addCtlTarget<T extends Fix>(fix: T): T {
+  const [program = "", ...args] = fix.argv;
+  const database = DATABASE_NAMES.find((name) => CTL_PROGRAMS[name] === program);
+  if (database === undefined) return fix;
+  const endpoint = findEndpoint(database, fix.zone);
+  // OVN's programs cannot connect through a command, and the command may contain secrets.
+  if (!endpoint || endpoint.commands !== undefined)
+    return {
+      ...fix,
+      argv: [program, "--db=REMOTE", ...args],
+      placeholders: [...(fix.placeholders ?? []), "REMOTE"],
+    };
+  const isDefault = targets.zones.length <= 1 && endpoint.remotes === getDefaultRemote(database, process.env);
+  const db = isDefault ? [] : [`--db=${endpoint.remotes}`];
+  return { ...fix, argv: [program, ...db, ...formatTlsArguments(endpoint), ...args] };
+}
+
+function findEndpoint(database: DatabaseName, zone: string | null): DatabaseEndpoint | null | undefined {
+  if (database === "icNb" || database === "icSb") return targets[database];
+  return zone === null ? null : targets.zones.find(({ name }) => name === zone)?.[database];
+}
+
+/** Returns the options with which OVN's programs find the TLS files of an endpoint, if it uses TLS. */
+export function formatTlsArguments({ remotes, tls }: DatabaseEndpoint): string[] {
+  if (!/(^|,)\s*p?ssl:/.test(remotes)) return [];
+  const files = {
+    "private-key": tls.privateKey,
+    certificate: tls.certificate,
+    "ca-cert": tls.caCert ?? tls.bootstrapCaCert,
+  };
+  return Object.entries(files).flatMap(([name, file]) => (file === undefined ? [] : [`--${name}=${file}`]));
+}
