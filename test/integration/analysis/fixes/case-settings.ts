@@ -101,3 +101,21 @@ export const INTENDED_LOSSES: Readonly<Record<string, readonly string[]>> = {
   // The other zone has stopped advertising.
   "IC0701/2": [...BYSTANDER_PATHS, ...TENANT_PATHS],
 };
+
+/** The cases whose fault blocks paths, and those paths. A fix must not open any other path. */
+export const OWN_PATHS: readonly (readonly [cases: string, paths: readonly string[]])[] = [
+  [
+    `IC0212/1 IC0401/1 IC0403/1 IC0404/1 IC0405/2 IC0406/1 IC0407/1 IC0410/1 IC0411/1 IC0412/1 IC0412/2 IC0412/3
+    IC0414/1 IC0415/1 IC0415/2 IC0416/1`,
+    TENANT_PATHS,
+  ],
+  // These faults affect a whole zone, or a gateway that both tenants use.
+  [
+    "IC0104/1 IC0204/1 IC0211/4 IC0416/3 IC0506/5 IC0601/1 IC0601/2 IC0656/1 IC0808/1 IC0808/2",
+    [...BYSTANDER_PATHS, ...TENANT_PATHS],
+  ],
+  ["IC0601/7", [...BYSTANDER_PATHS, ...TENANT_PATHS, "lr1 10.0.1.0/24 > lr2 10.9.0.0/16"]],
+  ["IC0601/8", [...BYSTANDER_PATHS, ...TENANT_PATHS, "lr2 10.0.2.0/24 > lr1 10.9.0.0/16"]],
+  ["IC0206/1", ["lr1 10.0.7.0/24 > lr2 10.0.2.0/24", "lr2 10.0.2.0/24 > lr1 10.0.7.0/24"]],
+  ["IC0701/1 IC0701/3 IC0701/4", ["lr1 10.0.1.0/24 > lr2 10.0.9.0/24", "lr2 10.0.9.0/24 > lr1 10.0.1.0/24"]],
+];

@@ -1,10 +1,14 @@
 /** Loads doctor test cases into real servers, and runs suggested commands on them. */
 
+import { readFileSync } from "node:fs";
 import type { JsonValue } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
+import { setCtlTargets } from "#commands/icctl/shared/format/ctl-target";
+import { formatFixLines } from "#commands/icctl/shared/format/shell-command";
+import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { findRedirectBinding } from "#core/model/gateways/chassis";
 import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
@@ -27,7 +31,7 @@ import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
-import { OVN_ICCTL_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { runProgram } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { getEndpoints } from "#test/harness/zones/endpoints";
 import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
@@ -134,23 +138,48 @@ export class FixTestbed {
     return this.read();
   }
 
-  /** Runs a suggested command in its zone, and confirms the plan if the command has one. */
-  async run({ zone, argv }: Fix): Promise<void> {
+  /**
+   * Runs a suggested command as it is printed, and confirms the plan if the command has one. The default databases
+   * of the shell are those of another zone, which the command must not change.
+   *
+   * @param diagnosed the state for which the command was suggested
+   */
+  async run(fix: Fix, diagnosed: DeploymentState): Promise<void> {
+    const { zone, argv, host } = fix;
     const isChange = argv[0] === "ovn-icctl" && argv[1] !== "sync";
     if (isChange) await this.converge();
     // A drain waits until the port has moved.
     const stopClaiming = isChange ? await followGatewayPriorities(this.#lab.sandbox, "az1") : undefined;
     const { env, azs } = this.#lab.sandbox;
-    const place = azs.get(zone ?? "");
-    const command = argv[0] === "ovn-icctl" ? [...OVN_ICCTL_COMMAND, ...argv.slice(1)] : argv;
-    const { stdout, stderr, status } = await runProgram(isChange ? [...command, "--yes"] : command, {
+    const [own, other] =
+      diagnosed.getConfigIndex(zone ?? "") === 1 ? (["az2", "az1"] as const) : (["az1", "az2"] as const);
+    // A command for a host uses the control sockets of that host.
+    const place = azs.get(host === undefined ? other : own);
+    setCtlTargets(getEndpoints(this.#lab.sandbox), diagnosed);
+    const script = formatFixLines(isChange ? { ...fix, argv: [...argv, "--yes"] } : fix, PLAIN_PALETTE).join(
+      "\n",
+    );
+    const earlier = this.#listCtlTransactions(other);
+    const { stdout, stderr, status } = await runProgram(["sh", "-c", script], {
       ...process.env,
       ...env,
       ...(place && getZoneEnv(place)),
       PATH: `${BIN_DIRECTORY}:${env["PATH"]}`,
     });
     await stopClaiming?.();
-    expect(status, `${argv.join(" ")}\n${stdout}${stderr}`).toBe(0);
+    expect(status, `${script}\n${stdout}${stderr}`).toBe(0);
+    const added = this.#listCtlTransactions(other).filter((record) => !earlier.includes(record));
+    expect(added, `the changes in ${other} by ${script}`).toEqual([]);
+  }
+
+  /**
+   * Lists the records that ctl programs have written to a zone's database files. A comparison of rows would also
+   * report the controller's reaction to a fix in the other zone.
+   */
+  #listCtlTransactions(zone: "az1" | "az2"): string[] {
+    return (["nb", "sb"] as const)
+      .flatMap((database) => readFileSync(this.#databases.file(`${zone}.${database}`), "utf8").split("\n"))
+      .filter((record) => /"_comment":"[^"]*ovn-[ns]bctl/.test(record));
   }
 
   /**

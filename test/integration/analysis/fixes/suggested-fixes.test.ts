@@ -13,6 +13,7 @@ import {
   CHECKS_WITHOUT_RUNNABLE_FIX,
   CUT_OFF_CASES,
   INTENDED_LOSSES,
+  OWN_PATHS,
   PREPARATIONS,
   SKIPPED_CASES,
   UNCONVERGED_CASES,
@@ -49,8 +50,9 @@ test("every check either has a case that runs its fix, or is listed with the rea
 
 test("every setting belongs to a case with a runnable command", () => {
   const titles = [SKIPPED_CASES, PREPARATIONS, INTENDED_LOSSES].flatMap(Object.keys);
+  const opening = OWN_PATHS.flatMap(([cases]) => cases.split(/\s+/));
   expect(RUNNABLE_CASES.map(({ title }) => title)).toEqual(
-    expect.arrayContaining([...titles, ...UNCONVERGED_CASES, ...CUT_OFF_CASES]),
+    expect.arrayContaining([...titles, ...opening, ...UNCONVERGED_CASES, ...CUT_OFF_CASES]),
   );
 });
 
@@ -96,7 +98,7 @@ function listBystanderPaths(deployment: DeploymentState): string[] {
 }
 
 test.each(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES)))(
-  "the fix for $title clears the finding, loses no path, and adds none to another tenant",
+  "the fix for $title runs from a shell of another zone, clears the finding, and loses or opens no other path",
   async ({ title, code, mutate }) => {
     const checks = DOCTOR_CHECKS.filter((check) => check.code === code);
     const diagnose = (deployment: DeploymentState) =>
@@ -111,7 +113,7 @@ test.each(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES)))(
     );
     expect(commands, "the suggested commands").not.toEqual([]);
 
-    for (const command of commands) await testbed.run(command);
+    for (const command of commands) await testbed.run(command, before);
     if (isPending) {
       // A change can now be pending in the other zone, but that is another finding.
       const fixed = diagnose(before).map(({ id }) => id);
@@ -124,7 +126,8 @@ test.each(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES)))(
     const after = await testbed.converge();
 
     expect(diagnose(after), "the findings after convergence").toEqual([]);
-    const lost = compareReachability(before, after).filter(
+    const changes = compareReachability(before, after);
+    const lost = changes.filter(
       (change) =>
         change.effect === "lost" ||
         (change.effect === "unknown" && change.after !== "reachable" && change.after !== null),
@@ -132,6 +135,12 @@ test.each(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES)))(
     if (title in INTENDED_LOSSES)
       expect(commands.filter(({ condition }) => condition === undefined)).toEqual([]);
     expect(lost.flatMap(listPaths).sort(), "the lost paths").toEqual(INTENDED_LOSSES[title] ?? []);
+    const opened = changes.filter(({ effect }) => effect === "gained");
+    const own = OWN_PATHS.find(([titles]) => titles.split(/\s+/).includes(title))?.[1] ?? [];
+    expect(
+      opened.flatMap(listPaths).filter((path) => !own.includes(path)),
+      "the other opened paths",
+    ).toEqual([]);
     expect(listBystanderPaths(after), "the paths of the bystander").toEqual(
       CUT_OFF_CASES.includes(title) ? [] : BYSTANDER_PATHS,
     );
