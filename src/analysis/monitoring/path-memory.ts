@@ -2,15 +2,16 @@
  * Keeps the states in which lost paths last worked, so that the monitor needs no snapshot.
  *
  * When a shard has a new result, its previous rows become a baseline, unless all of their paths are known to work. The
- * baseline is kept for as long as it shows a loss that no older baseline shows.
+ * baseline is kept for as long as it shows a loss that no older baseline shows. The old values of a changed row come
+ * from the newest baseline that shows the loss, because the changes before it may have been intended.
  */
 
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import { isStopped } from "../doctor/checks/routes/path-lost.ts";
-import type { PathLoss } from "../doctor/framework/baseline/comparison.ts";
+import type { LossCause, PathLoss } from "../doctor/framework/baseline/comparison.ts";
 import type { PathGroup } from "../paths/paths.ts";
-import { countPaths, LOSS_GRADES } from "../paths/paths.ts";
+import { countPaths, getCauseKey, LOSS_GRADES } from "../paths/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
 import { KeptBaseline } from "./kept-baseline.ts";
 import { PathDivider } from "./path-divider.ts";
@@ -21,13 +22,15 @@ import type { Shard, ShardResult } from "./shard.ts";
 export const LOSS_RETENTION_MS = 24 * 3_600_000;
 
 /**
- * Each baseline costs one comparison after each change of its domains. A further baseline is needed only for paths that
- * started to work after the previous one, and are lost again.
+ * Each baseline costs one comparison after each change of its domains. A further baseline is needed to detect a loss only
+ * for paths that started to work after the previous one, and are lost again.
  */
 const MAX_BASELINES_PER_SHARD = 8;
 
 interface TrackedLoss extends LostPaths {
   readonly baseline: KeptBaseline;
+  /** The last state in which the paths worked. Undefined once it has exceeded `MAX_BASELINES_PER_SHARD`. */
+  readonly lastWorking: KeptBaseline | undefined;
   /** The same time as `since`. */
   readonly startedAt: number;
   /** Whether the paths have been closed or removed since that time. */
@@ -108,6 +111,8 @@ export class PathMemory {
       .flatMap((baseline) => baseline.result?.losses.map((loss) => ({ ...loss, baseline })) ?? [])
       .sort((left, right) => LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade));
     const earlier = new PathDivider(this.#tracked);
+    const getIndex = ({ baseline }: (typeof all)[number]) => this.baselines.indexOf(baseline);
+    const newest = new PathDivider(all.toSorted((left, right) => getIndex(right) - getIndex(left)));
     const assigned = new PathDivider<PathLoss>([]);
     const fresh = { since: new Date().toISOString(), startedAt: now, wasStopped: false };
     const tracked: TrackedLoss[] = [];
@@ -115,8 +120,15 @@ export class PathMemory {
       yield;
       for (const { match, ...paths } of assigned.subtract(loss).flatMap((part) => earlier.divide(part))) {
         if (loss.grade === "retired" && match?.grade !== "retired") this.retiredCount += countPaths(paths);
-        const { since, startedAt, wasStopped } = match && continuesLoss(match, loss) ? match : fresh;
-        tracked.push({ ...loss, ...paths, since, startedAt, wasStopped: wasStopped || isStopped(loss) });
+        const continued = match && continuesLoss(match, loss) ? match : undefined;
+        const { since, startedAt, wasStopped } = continued ?? fresh;
+        const history = { since, startedAt, wasStopped: wasStopped || isStopped(loss) };
+        const isEvicted = continued && !this.baselines.some((kept) => kept === continued.lastWorking);
+        for (const { match: latest, ...part } of newest.divide(paths)) {
+          const source = isEvicted ? undefined : latest;
+          const causes = loss.causes.map((cause) => explainFrom(source, cause));
+          tracked.push({ ...loss, ...part, ...history, causes, lastWorking: source?.baseline });
+        }
       }
       assigned.add(loss);
     }
@@ -126,7 +138,8 @@ export class PathMemory {
 
   /**
    * Selects the baselines that show the given losses, up to `MAX_BASELINES_PER_SHARD` for each shard.
-   * Baselines with more severe losses are preferred, and then those with more recent losses.
+   * Baselines with more severe losses are preferred, and then those with more recent losses. Those that only supply
+   * old values come last.
    */
   #selectBaselines(losses: readonly TrackedLoss[]): Set<KeptBaseline> {
     const ranked = losses.toSorted(
@@ -135,6 +148,7 @@ export class PathMemory {
         right.startedAt - left.startedAt,
     );
     const needed = new Set(ranked.map(({ baseline }) => baseline));
+    for (const { lastWorking } of ranked) if (lastWorking) needed.add(lastWorking);
     const byShard = groupByKeys(needed, ({ seeds }) => [seeds?.switches?.[0]]);
     return new Set([...byShard.values()].flatMap((own) => own.slice(0, MAX_BASELINES_PER_SHARD)));
   }
@@ -146,6 +160,12 @@ export class PathMemory {
  */
 function continuesLoss(earlier: TrackedLoss, { grade }: PathLoss): boolean {
   return grade === earlier.grade || (earlier.wasStopped && (grade === "unknown" || isStopped({ grade })));
+}
+
+/** Replaces the change that explains a cause with the one in `latest`. Without `latest`, the change has no undo. */
+function explainFrom(latest: PathLoss | undefined, cause: LossCause): LossCause {
+  if (latest === undefined) return { ...cause, changed: cause.changed && { ...cause.changed, undo: [] } };
+  return latest.causes.find((other) => getCauseKey(other) === getCauseKey(cause)) ?? cause;
 }
 
 function listGroups({ paths }: HealthSummary): PathGroup[] {

@@ -52,8 +52,8 @@ export function listLossDisagreements(before: DeploymentState, after: Deployment
   ];
 }
 
-/** Returns a sharded monitor that has evaluated both states, and has confirmed its findings. */
-export function followChange(before: DeploymentState, after: DeploymentState): IncrementalHealth {
+/** Returns a sharded monitor that has evaluated the states in order, and has confirmed its findings. */
+export function followChange(first: DeploymentState, ...later: DeploymentState[]): IncrementalHealth {
   let now = 0;
   const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
   const monitor = new IncrementalHealth(TIMEOUT_MS, 1);
@@ -63,10 +63,12 @@ export function followChange(before: DeploymentState, after: DeploymentState): I
     while (monitor.dueAt <= now);
   };
   try {
-    evaluate(before);
-    markChangedRows(monitor, before, after);
-    evaluate(after);
-    evaluate(after);
+    evaluate(first);
+    for (const [i, after] of later.entries()) {
+      markChangedRows(monitor, later[i - 1] ?? first, after);
+      evaluate(after);
+      evaluate(after);
+    }
     return monitor;
   } finally {
     clock.mockRestore();

@@ -835,3 +835,39 @@ test("a filter for all routes keeps the explanation of its warning, and gets an 
   expect(zone).toMatchObject({ state: "failed", code: "IC0508" });
   expect(zone?.fix?.map(isUndoFix)).toEqual([false, false, true]);
 });
+
+test("a loss that two changed rows can explain lists both, and has no undo", () => {
+  const now = readdress().set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { other: "1" } });
+  expect(listUndos(now)).toEqual([]);
+  expect(findLosses(now).findings).toMatchObject([
+    {
+      text: expect.stringMatching(/lr2-ts1 was changed.*other possible causes: .*lr2-ls1 was changed in az2/),
+    },
+  ]);
+});
+
+test("a new ECMP route to a new VM that has not started lists both rows, and has no undo", () => {
+  const now = withRoutedNetwork()
+    .add("az2.nb", "Logical_Switch_Port", { name: "vm3", addresses: ["aa:aa:aa:aa:02:11 10.0.2.11"] })
+    .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "vm3"] })
+    .add("az2.sb", "Port_Binding", { logical_port: "vm3", datapath: "ls2", tunnel_key: 3, chassis: null })
+    .add("az2.nb", "Logical_Router_Static_Route", {
+      _uuid: "new",
+      ip_prefix: "172.16.1.0/24",
+      nexthop: "10.0.2.11",
+    })
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "172.16.1.0/24", "new"] });
+  expect(listUndos(now, withRoutedNetwork())).toEqual([]);
+  expect(findLosses(now, withRoutedNetwork()).findings).toMatchObject([
+    { text: expect.stringMatching(/vm3 was added.*Static_Route 172.16.1.0\/24.* was added/) },
+  ]);
+});
+
+test("the monitor's undo for a policy that was added and later widened restores its match", () => {
+  const narrow = "ip4.dst == 172.16.1.0/24";
+  const drop = (match: string) => toState(addPolicy(withRoutedNetwork(), { match, action: "drop" }));
+  const { findings } = followChange(toState(withRoutedNetwork()), drop(narrow), drop("ip4")).health;
+  expect(findings.flatMap(({ fix }) => fix.filter(isUndoFix))).toMatchObject([
+    { argv: ["ovn-nbctl", "set", "Logical_Router_Policy", expect.any(String), `match="${narrow}"`] },
+  ]);
+});

@@ -19,6 +19,7 @@ import { groupByKeys, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
 import type { Severity } from "#core/util/severity";
+import { formatNameList } from "#core/util/summarize-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const pathLost = defineCheck({
@@ -95,7 +96,8 @@ export function reportLosses(
   losses: readonly PathLoss[],
   options: ReportOptions,
 ): Finding[] {
-  const reasons = losses.flatMap((loss): LossReason[] => {
+  const newestFirst = losses.toSorted((left, right) => (right.startedAt ?? 0) - (left.startedAt ?? 0));
+  const reasons = newestFirst.flatMap((loss): LossReason[] => {
     const { grade } = loss;
     if (!isReportedGrade(grade)) return [];
     return loss.causes
@@ -130,9 +132,11 @@ function toFinding(
 ): Finding {
   const { changed } = cause;
   const sets = [...new Set(all.map((reason) => reason.loss))];
-  // Each set of paths can depend on other values of the row.
-  const values = describeValueChanges(all.flatMap((reason) => reason.cause.changed?.values ?? []));
-  const undo = all.flatMap((reason) => reason.cause.changed?.undo ?? []);
+  // Each set of paths can depend on other values of the row. An earlier loss may have been intended, so only the
+  // latest change is shown and undone.
+  const latest = all.filter((reason) => reason.loss.startedAt === loss.startedAt);
+  const values = describeValueChanges(latest.flatMap((reason) => reason.cause.changed?.values ?? []));
+  const undo = latest.flatMap((reason) => reason.cause.changed?.undo ?? []);
   const inspection = changed?.row ? [showRowFix(changed.zone, changed.row)] : [];
   const paths = summarizeBrokenPaths(sets, { isTotalLoss: false, trace: cause.trace ?? [] });
   const zone = changed
@@ -144,6 +148,7 @@ function toFinding(
   const location = zone === null || zone === (cause.zone ?? zone) ? "" : ` in ${zone}`;
   const reasons = [
     ...(changed ? [changed.text + location + (values && ` (${values})`)] : []),
+    ...(changed?.alternatives ? [`other possible causes: ${formatNameList(changed.alternatives)}`] : []),
     ...(changed && cause.cause === "no-path" ? [] : [describeCause(cause)]),
   ];
   // A path that has disappeared has no obstacle. Its remaining ports link it to the findings of other checks.

@@ -14,6 +14,7 @@ import type { DecidingRow, RowRef } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
 import { formatPrefix } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
+import { selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -45,6 +46,8 @@ export interface ChangedRow {
   readonly values?: readonly ValueChange[];
   /** The writes that undo the change. There are none if it cannot be undone in full. */
   readonly undo?: readonly NbWrite[];
+  /** The other changes that can explain the loss. If there are any, `undo` is empty. */
+  readonly alternatives?: readonly string[];
 }
 
 /** Lost paths, one of their obstacles, and the states before and after the loss. */
@@ -74,11 +77,11 @@ export function findChangedRow(
   // A missing route is reported on the router's row, although the reason is often another row, such as a
   // deleted route. A changed router is therefore only the fallback, unless the cause names one of its
   // options.
-  if (own !== undefined && (row?.table !== "Logical_Router" || "option" in row)) return own;
-  const removed = findRemovedPort(loss);
+  const isObstacle = own !== undefined && (row?.table !== "Logical_Router" || "option" in row);
+  const removed = isObstacle ? undefined : findRemovedPort(loss);
   if (removed !== undefined) return removed;
   const changes = states
-    .flatMap((state) => listCandidates(state, paths, cause))
+    .flatMap((state) => listCandidates(state, paths, cause, own))
     .flatMap(({ zone: name, row: candidate }) =>
       compareRow(loss, name, candidate).map((change) => ({
         change,
@@ -86,7 +89,13 @@ export function findChangedRow(
       })),
     );
   if (cause.cause === "no-path") changes.sort((left, right) => left.rank - right.rank);
-  return changes[0]?.change ?? own;
+  const ranked = [isObstacle ? own : undefined, ...changes.map(({ change }) => change), own];
+  const [first, ...others] = selectDistinct(
+    ranked.filter((change) => change !== undefined),
+    (change) => change.row?.uuid ?? change.key.join(),
+  );
+  if (first === undefined || others.length === 0) return first;
+  return { ...first, undo: [], alternatives: others.map((other) => `${other.text} in ${other.zone}`) };
 }
 
 /**
@@ -99,10 +108,15 @@ function rankForMissingPath({ table }: RowRef, change: ChangedRow): number {
 }
 
 /**
- * Lists the rows whose change can explain why a packet now stops at an obstacle that has not changed itself,
- * the most likely first. For example, a packet reaches an old drop ACL after an allow ACL was deleted.
+ * Lists the rows whose change can explain why a packet now stops at an obstacle, the most likely first.
+ * For example, a packet reaches an old drop ACL after an allow ACL was deleted.
  */
-function listCandidates(deployment: DeploymentState, paths: AttachedPaths, obstacle: PathCause) {
+function listCandidates(
+  deployment: DeploymentState,
+  paths: AttachedPaths,
+  obstacle: PathCause,
+  own?: ChangedRow,
+) {
   const { zone, row } = obstacle;
   const routers = listUsedRouters(deployment, paths);
   const local = routers.filter((router) => router.zone === zone);
@@ -110,6 +124,8 @@ function listCandidates(deployment: DeploymentState, paths: AttachedPaths, obsta
     selected.flatMap((router) => list(router, paths).map((found) => ({ zone: router.zone, row: found })));
   if (row?.table === "ACL") return collect(local, listAclRows);
   if (row?.table === "Logical_Router_Policy") return collect(local, listPolicyRows);
+  // A switch port can have changed together with the route that leads to it.
+  if (own?.row?.table === "Logical_Switch_Port") return collect(local, listRoutingRows);
   // These categories name the place where a packet ends, although the change is often in another row.
   if (isFaultCause(obstacle) && !isInCategory(obstacle.cause, "missing-route", "router-address")) return [];
   return [
@@ -210,6 +226,8 @@ function matchesMembers(node: MatchNode, set: string): boolean {
 function listUndoWrites(loss: LossContext, zones: ZoneVersions, ref: RowRef, changes?: ValueChange[]) {
   if (zones.some(({ view }) => isControllerRow(view, ref))) return [];
   if (changes) return changes.every(({ undo }) => undo) ? changes.flatMap(({ undo }) => undo ?? []) : [];
+  // A new port belongs with its peer, its VM or a route, which an undo would leave behind.
+  if (ref.table === "Logical_Switch_Port" || ref.table === "Logical_Router_Port") return [];
   const routers = listUsedRouters(loss.states[1], loss.paths).map(({ router }) => router._uuid);
   return prefer(restoreReferences(zones, ref.table, ref.uuid), ({ record }) => routers.includes(record));
 }

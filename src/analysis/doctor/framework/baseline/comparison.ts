@@ -33,6 +33,8 @@ export interface PathLoss extends PathSet {
   readonly transits: readonly string[];
   readonly attachments: readonly UsedAttachment[];
   readonly causes: readonly LossCause[];
+  /** When the monitor first saw the loss. Losses with different times can have different baselines. */
+  readonly startedAt?: number;
 }
 
 /** An earlier state, and the losses since then. */
