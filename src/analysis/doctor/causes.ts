@@ -6,11 +6,12 @@
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { findFaultRow, isFaultOfKind } from "#core/model/diagnostics/faults";
 import { joinKey } from "#core/model/index";
-import { groupByKeys, selectDistinct } from "#core/util/group-by";
+import { groupByKeys } from "#core/util/group-by";
 import type { PortOutage } from "#deployment/gateways/port-outages";
 import { findPortOutages } from "#deployment/gateways/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isUndoFix } from "../fixes/undo.ts";
+import { mergeLossFixes } from "./framework/baseline/loss-fixes.ts";
 import { mergeBrokenPaths } from "./framework/broken-paths.ts";
 import { getAssertionKind } from "./framework/check.ts";
 import type { DoctorFinding } from "./framework/doctor-finding.ts";
@@ -173,7 +174,6 @@ function mergeFindings(members: CauseGroup, findCause: CauseFinder): DoctorFindi
   const rows = [head, ...members].flatMap((member) => member.rows);
   // A loss names the change, which no other finding does.
   const losses = members.filter((member) => member !== head && isLossCode(member.code));
-  const undo = losses.flatMap(({ fix }) => fix.filter(isUndoFix));
   const examples = [...new Set([...losses, ...members])]
     .filter((member) => member.text !== text)
     .slice(0, MAX_EXAMPLES)
@@ -183,7 +183,7 @@ function mergeFindings(members: CauseGroup, findCause: CauseFinder): DoctorFindi
     severity: worst.severity,
     ...(degrades && { degrades }),
     text,
-    fix: [...head.fix, ...selectDistinct(undo, ({ argv }) => argv.join())],
+    fix: mergeLossFixes(head, losses),
     rows: [...new Map(rows.map((row) => [row.uuid, row])).values()],
     ...(paths && { paths }),
     ...(head.contact && {

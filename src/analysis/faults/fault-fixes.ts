@@ -182,7 +182,8 @@ export function enableRowFixes({ name: zone, view }: LoadedZone, { table, uuid, 
     table === "Logical_Router"
       ? setColumn(table, uniqueNameOrUuid({ _uuid: uuid, name }, view.nb.Logical_Router), "enabled", "true")
       : nbCommand(table === "Logical_Router_Port" ? "lrp-set-enabled" : "lsp-set-enabled", [name, "enabled"]);
-  return [{ ...nbctlFix(zone, [write]), condition: "the port or router was disabled by mistake" }];
+  const condition = "the port or router was disabled by mistake";
+  return [{ ...nbctlFix(zone, [{ ...write, column: "enabled" }]), condition }];
 }
 
 /**

@@ -11,6 +11,8 @@ import { findView } from "#deployment/state/deployment-state";
 export interface UsedAttachment {
   readonly zone: string;
   readonly transit: string;
+  /** The name of the attached router, if there is one. */
+  readonly router: string | undefined;
   /** The port on the transit switch or transit router, followed by the port that it is connected to. */
   readonly ports: readonly RowRef[];
 }
@@ -29,7 +31,8 @@ export function listUsedAttachments(
     const view = findView(deployment.zones.get(zone));
     if (view === undefined) return [];
     const ports = [port, ...listConnectedPorts(view, port)].flatMap((name) => findPort(view, name) ?? []);
-    return ports.length === 0 ? [] : { zone, transit, ports };
+    const router = view.nbIndexes.routerByPort.get(ports.at(-1)?.uuid)?.name;
+    return ports.length === 0 ? [] : { zone, transit, router, ports };
   });
 }
 

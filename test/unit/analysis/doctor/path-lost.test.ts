@@ -1,6 +1,6 @@
 /** Tests which differences from a baseline are lost paths, and how they are reported. */
 import { expect, test } from "vitest";
-import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, groupByCause, runChecks } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { isUndoFix } from "#analysis/fixes/undo";
 import { compareReachability } from "#analysis/reachability/index";
@@ -815,7 +815,7 @@ test.each([
   expect(listUndos(build(now), build(old))).toEqual([`${verb} Address_Set UUID addresses 10.0.1.10`]);
 });
 
-test("a tenant keeps the explanation and the fix of its check, followed by the undo", () => {
+test("a disabled router keeps the explanation and the fix of its check, without the equivalent undo", () => {
   const { router } = getTenantNames(1, 1);
   const now = toState(buildTenantFixture(2).set("az1.nb", "Logical_Router", router, { enabled: false }));
   const findFault = (options = {}) => computeStatus(now, options).transits.find(({ code }) => code);
@@ -823,7 +823,7 @@ test("a tenant keeps the explanation and the fix of its check, followed by the u
   expect(findFault({ baseline: toState(buildTenantFixture(2)) })).toMatchObject({
     code,
     text,
-    fix: [...fix, { condition: "the change was a mistake" }],
+    fix,
   });
 });
 
@@ -870,4 +870,37 @@ test("the monitor's undo for a policy that was added and later widened restores 
   expect(findings.flatMap(({ fix }) => fix.filter(isUndoFix))).toMatchObject([
     { argv: ["ovn-nbctl", "set", "Logical_Router_Policy", expect.any(String), `match="${narrow}"`] },
   ]);
+});
+
+/** Lists the commands for a change, as `doctor --baseline` and the monitor show them. */
+function listShownFixes(fixture: DeploymentFixture) {
+  const [baseline, now] = [toState(createDeploymentWithVms()), toState(fixture)];
+  return [runChecks(now, DOCTOR_CHECKS, { baseline }), followChange(baseline, now).health].map(
+    ({ findings }) => groupByCause(now, findings).flatMap(({ fix }) => fix),
+  );
+}
+
+test("a disabled transit port has one command that enables it", () => {
+  const now = createDeploymentWithVms().set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false });
+  for (const fixes of listShownFixes(now))
+    expect(fixes.filter(({ argv }) => argv[0] === "ovn-nbctl")).toMatchObject([
+      { argv: ["ovn-nbctl", "lrp-set-enabled", "lr1-ts1", "enabled"] },
+    ]);
+});
+
+test.each([
+  [
+    "router port",
+    createDeploymentWithVms()
+      .drop("az1.nb", "Logical_Router_Port", "lr1-ts1")
+      .drop("az1.nb", "Gateway_Chassis")
+      .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1"] }),
+  ],
+  ["transit switch", withoutSwitchPort().drop("ic.nb", "Transit_Switch")],
+])("the fix for a deleted %s has the former names instead of placeholders", (_, now) => {
+  for (const fixes of listShownFixes(now)) {
+    const attach = fixes.find(({ argv }) => argv[1] === "attach");
+    expect(attach?.argv.slice(-2)).toEqual(["az1/lr1", "ts1"]);
+    expect(fixes.filter(({ placeholders }) => placeholders)).toEqual([]);
+  }
 });

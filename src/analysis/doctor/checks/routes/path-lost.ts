@@ -1,5 +1,7 @@
 import type { LossCause, PathLoss } from "#analysis/doctor/framework/baseline/comparison";
 import { isReportedGrade } from "#analysis/doctor/framework/baseline/comparison";
+import type { LossEvidence } from "#analysis/doctor/framework/baseline/loss-fixes";
+import { USED_ATTACHMENTS } from "#analysis/doctor/framework/baseline/loss-fixes";
 import { listAttachmentPorts, listPathRouters } from "#analysis/doctor/framework/baseline/path-rows";
 import { describeValueChanges } from "#analysis/doctor/framework/baseline/value-changes";
 import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
@@ -129,7 +131,7 @@ function toFinding(
   { loss, grade, cause, key }: LossReason,
   all: readonly LossReason[],
   { cutOffZones, since }: ReportOptions,
-): Finding {
+): Finding & LossEvidence {
   const { changed } = cause;
   const sets = [...new Set(all.map((reason) => reason.loss))];
   // Each set of paths can depend on other values of the row. An earlier loss may have been intended, so only the
@@ -174,6 +176,7 @@ function toFinding(
     rows: selectDistinct(rows, ({ uuid }) => uuid),
     key,
     isShared: true,
+    [USED_ATTACHMENTS]: sets.flatMap(({ attachments }) => attachments),
     paths,
     ...(causedBy.length > 0 && { causedBy }),
     fix: [
