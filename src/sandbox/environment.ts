@@ -44,11 +44,13 @@ export function getZoneEnv(zone: SandboxZone): Record<string, string> {
 const DAEMON_ENV_VARS = ["OVN_NB_DAEMON", "OVN_SB_DAEMON"];
 
 /**
- * The environment variables to unset if a sandbox has several zones. Such a sandbox has no default zone, and
- * inherited values could point to a real zone. A controller would then connect the real zone to the sandbox's
- * IC databases and remove that zone's learned routes.
+ * Returns the variables that select no zone, for a sandbox with several zones. Inherited values and OVN's default
+ * run directory could both lead to a real zone, which a plain `ovn-nbctl` would then change. The sandbox's own
+ * directory has no database sockets, so such a command fails.
  */
-const UNSET_ZONE_ENV = { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR: undefined };
+function getNoZoneEnv({ dir }: SandboxLayout): Record<string, string | undefined> {
+  return { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR: dir };
+}
 
 /** Returns the variables that name the restricted listeners and each zone's credentials. */
 function getRbacEnv(layout: SandboxLayout): Record<string, string> {
@@ -89,7 +91,7 @@ export function getSandboxEnv(layout: SandboxLayout): Record<string, string | un
       env[`${name}_${toShellName(zone.name)}`] = value;
   }
   const [only, ...others] = layout.azs;
-  Object.assign(env, only !== undefined && others.length === 0 ? getZoneEnv(only) : UNSET_ZONE_ENV);
+  Object.assign(env, only !== undefined && others.length === 0 ? getZoneEnv(only) : getNoZoneEnv(layout));
   // Clear variables such as OVN_NB_DAEMON, which would take precedence over database variables such as
   // OVN_NB_DB.
   for (const name of DAEMON_ENV_VARS) env[name] = "";

@@ -5,7 +5,7 @@ import type { ZoneOptions } from "#core/sync/controller/options";
 import { DEFAULT_SYNC_TIMEOUT_MS } from "#core/sync/pass/sync-zone";
 import { omitUndefined } from "#core/util/arguments";
 import type { Environment } from "#core/util/default-remotes";
-import { getDefaultRemote } from "#core/util/default-remotes";
+import { getDefaultSocket } from "#core/util/default-remotes";
 import { parseRemotesOption } from "../shared/connection-options.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions, toDatabaseOptions } from "../shared/databases/endpoints.ts";
@@ -95,7 +95,7 @@ export function resolveSyncZone(
   };
   const { remotes } = resolveEndpoints(zoneOptions, environment);
   const unlessDefault = (database: "nb" | "sb") =>
-    remotes[database] === getDefaultRemote(database, {}) ? undefined : remotes[database];
+    remotes[database] === `unix:${getDefaultSocket(database, environment)}` ? undefined : remotes[database];
   requireSandboxZone(environment, unlessDefault("nb"), unlessDefault("sb"));
   return { zoneOptions, remotes };
 }

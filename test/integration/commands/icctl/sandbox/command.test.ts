@@ -289,6 +289,18 @@ test("sandbox commands ignore ctl daemons of other databases", async () => {
   ).toMatchObject({ status: 0, stdout: "ts1\na\n" });
 });
 
+test.for(["nb", "sb"])(
+  "a plain ovn-%sctl in a sandbox with two zones fails at a socket in the sandbox",
+  async (database) => {
+    const dir = createTestDirectory();
+    const options = ["--dir", dir, "--no-northd", "--zone", "a", "--zone", "b"];
+    expect(await runSandbox(...options, "--", `ovn-${database}ctl`, "show")).toMatchObject({
+      stderr: expect.stringContaining(`unix:${dir}/ovn${database}_db.sock: database connection failed`),
+      status: 1,
+    });
+  },
+);
+
 test("a controller in a sandbox requires a zone and ignores an inherited one", async () => {
   const env = { ...process.env, OVN_NB_DB: "unix:/nix", OVN_SB_DB: "unix:/nix", OVN_RUNDIR: "/nix" };
   const program = programShellCommand("ovn-ic");
