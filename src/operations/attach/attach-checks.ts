@@ -1,8 +1,10 @@
 // Finds the settings of an attachment that would not have the intended effect.
 
-import { AGGREGATE_OPTION, TAG_RULES_OPTION } from "#core/schema/keys/index";
+import { ADVERTISE_OPTION, AGGREGATE_OPTION, LEARN_OPTION, TAG_RULES_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
+import { summarizeNames } from "#core/util/summarize-names";
+import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import {
   describeController,
   detectController,
@@ -10,6 +12,7 @@ import {
   supportsOption,
 } from "#deployment/state/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
+import { findView } from "#deployment/state/deployment-state";
 import type { AttachmentContext } from "./attachment-context.ts";
 import type { AttachRouterSpec } from "./router-spec.ts";
 
@@ -25,6 +28,43 @@ export function findRouterAggregateWarnings(
   const text = `removing the aggregates changes only the port, and router ${router.name} still has ${AGGREGATE_OPTION.name}=${value}`;
   return [
     { zone, text, hints: [{ text: `to remove the router's aggregates, run in ${zone}`, argv: command }] },
+  ];
+}
+
+/**
+ * Reports the unset route options that a new attachment must not enable. They apply to the whole zone, and would
+ * change the routes of the other attached routers.
+ */
+export async function findRouteOptionWarnings({
+  session,
+  zone,
+  nb,
+  router,
+}: AttachmentContext): Promise<Problem[]> {
+  const [global] = nb.table("NB_Global");
+  const unset = [ADVERTISE_OPTION.name, LEARN_OPTION.name].filter((option) => !global?.options.has(option));
+  if (unset.length === 0) return [];
+  // The other routers can belong to any routing domain.
+  const state = (await session.refresh({ isInterconnection: true })).zones.get(zone);
+  const view = state && findView(state);
+  const others =
+    view &&
+    [...view.nb.Logical_Router].filter(
+      (row) => row.name !== router && listInterconnectionPorts(view, row).length > 0,
+    );
+  if (others?.length === 0) return [];
+  const [names = "any other attached router"] = summarizeNames(
+    "router",
+    others?.map(({ name }) => name).sort() ?? [],
+  );
+  const text = `routes will not be exchanged, because the zone does not set ${unset.join(" and ")}`;
+  const argv = ["ovn-nbctl", "set", "NB_Global", ".", ...unset.map((option) => `options:${option}=true`)];
+  return [
+    {
+      zone,
+      text,
+      hints: [{ text: `to exchange the routes of ${router} and also of ${names}, run in ${zone}`, argv }],
+    },
   ];
 }
 

@@ -16,7 +16,12 @@ import type { ChangeRequest } from "../pipeline/index.ts";
 import { chooseAddresses } from "./addresses.ts";
 import type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
 import { ensureAttachment, ensureLocalSwitch } from "./attach.ts";
-import { findChassisGroupErrors, findRouterAggregateWarnings, findTagRuleErrors } from "./attach-checks.ts";
+import {
+  findChassisGroupErrors,
+  findRouteOptionWarnings,
+  findRouterAggregateWarnings,
+  findTagRuleErrors,
+} from "./attach-checks.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
 import { buildReservationEdit, getReservationOwner, readAttachment } from "./attachment-context.ts";
 import { getDefaultPortNames } from "./port-names.ts";
@@ -51,6 +56,7 @@ export async function planSwitchAttach(
       : (existing?.networks ??
         chooseAddresses(context, pool, { transitSwitch: ts, owner: getReservationOwner(context) }));
   const isUnchanged = existing !== undefined && datumEquals([...networks].sort(), existing.networks);
+  const routeWarnings = routes && ports === undefined ? await findRouteOptionWarnings(context) : [];
   const desired: AttachmentSpec = {
     router: router.name,
     transitSwitch: ts,
@@ -62,7 +68,7 @@ export async function planSwitchAttach(
     gateways: gateways.length > 0 ? gateways : null,
     suggested: session.suggestGateways(zone),
     options: buildRouteOptions(options),
-    routes,
+    routes: routes && routeWarnings.length === 0,
   };
   const attachEdit: DatabaseEdit<"nb"> = {
     database: "nb",
@@ -82,7 +88,7 @@ export async function planSwitchAttach(
       desired.options.get(TAG_RULES_OPTION.name),
     ),
   ];
-  const warnings = findRouterAggregateWarnings(zone, router, options);
+  const warnings = [...routeWarnings, ...findRouterAggregateWarnings(zone, router, options)];
   if (isUnchanged) return { edits: [attachEdit], errors, warnings };
   const kept = allPorts.flatMap((other) => (other === ports ? [] : other.router.networks));
   // Reserve the addresses first, so that a concurrent command cannot allocate them.

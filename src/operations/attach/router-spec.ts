@@ -49,7 +49,10 @@ export interface AttachRouterSpec extends RouterLink {
    * rule. The zone must run ovn-ic-tools, or OVN 26.09 or later.
    */
   readonly learnTags?: readonly string[] | null;
-  /** Whether a new attachment enables `ic-route-adv` and `ic-route-learn`, unless the zone sets them. Default: true. */
+  /**
+   * Whether a new attachment enables `ic-route-adv` and `ic-route-learn`, unless the zone sets them or has another
+   * attached router. Default: true.
+   */
   readonly routes?: boolean | undefined;
   /**
    * Rejects a transit router, because the caller will wait for routes.

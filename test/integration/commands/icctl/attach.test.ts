@@ -1,10 +1,12 @@
 import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
-import { runOvnIc } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import {
   addRouter,
@@ -244,6 +246,31 @@ test("attach creates the same rows as OVN's tutorial", async () => {
   );
   await settle(sandbox, controller);
   expect(await all()).toEqual(byHand);
+});
+
+test("attach and apply leave the route options unset if another routing domain has an attached router", async () => {
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  await nbctl(
+    "az1",
+    ...joinCtlCommands("remove NB_Global . options ic-route-adv ic-route-learn", "lr-add blue", "lr-add red"),
+  );
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await settled();
+  const { stderr, status } = await runOvnIc(sandbox, "attach", "az1/blue", "ts2", "--yes");
+  expect(stderr).toContain(
+    "routes will not be exchanged, because the zone does not set ic-route-adv and ic-route-learn",
+  );
+  expect(stderr).toMatch(
+    /also of router lr1.*set NB_Global . options:ic-route-adv=true options:ic-route-learn=true/s,
+  );
+  expect(status).toBe(0);
+  const manifest = join(createTempDirectory(), "red.yaml");
+  writeFileSync(
+    manifest,
+    "version: 1\nname: red\nzones: { az1: { routers: { red: { transit_switches: { ts2: {} } } } } }\n",
+  );
+  expect(await runOvnIc(sandbox, "apply", manifest, "--yes")).toMatchObject({ status: 0 });
+  expect(await nbctl("az1", "get", "NB_Global", ".", "options")).not.toMatch(/ic-route-(adv|learn)=/);
 });
 
 test("concurrently attached routers get distinct addresses, and switches get distinct subnets", async () => {
