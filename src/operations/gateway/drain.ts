@@ -212,8 +212,9 @@ function buildUndrainRequest(session: ChangeSession, name: string, allow: readon
       ...findResetWarnings(zone, chassis, "keeping the values that the other client set"),
       ...findMoveWarnings(zone, chassis, false),
     ],
-    // A zone that never followed the drain already uses the gateway.
-    isOptional: (component) => component.kind !== "gateway" && !following.has(component.zone),
+    // A zone that never followed the drain already uses the gateway. So may a sender without ovn-controller.
+    isOptional: ({ kind, zone, isSender = false }) =>
+      isSender || (kind !== "gateway" && !following.has(zone)),
     scopes: listScopes(zone, chassis),
     findPendingReason: (deployment) =>
       describePendingUndrain(deployment, zone.name, chassis, listWaivedZones(allow)),

@@ -16,6 +16,8 @@ export interface Component {
   readonly kind: "controller" | "northd" | "gateway";
   /** The name of the gateway. */
   readonly chassis?: string;
+  /** Whether the gateway sends traffic to a moved port. Any other gateway receives a port. */
+  readonly isSender?: boolean;
 }
 
 /** A component of a configured zone. */

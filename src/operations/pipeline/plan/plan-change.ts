@@ -172,7 +172,7 @@ export async function planChange(
     domainJoins = await findJoinsWithoutDrains([before, after], isAffected, recovering);
   const affected = listAffectedZones(deployment, steps, diff);
   const unknown = affected.filter((zone) => !isLoaded(zone) && !retiredZones.includes(zone.name));
-  const busy = listBusyComponents(steps, work, request.awaitedControllers);
+  const busy = listBusyComponents(deployment, steps, work, request.awaitedControllers);
   return {
     steps,
     domainJoins,

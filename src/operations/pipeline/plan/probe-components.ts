@@ -152,9 +152,11 @@ export function describeFault(fault: Probed): Problem {
   const problem = describeComponent(fault, fault.liveness);
   const consequence = !isBlockingFault(fault)
     ? "the change cannot be fully verified"
-    : fault.kind === "gateway"
-      ? "the gateway cannot take over a port"
-      : "the change would not take effect in this zone";
+    : fault.isSender
+      ? "the gateway would keep sending traffic to the previous gateway of a moved port"
+      : fault.kind === "gateway"
+        ? "the gateway cannot take over a port"
+        : "the change would not take effect in this zone";
   const text = `${problem.text}; ${consequence}`;
   return {
     ...problem,

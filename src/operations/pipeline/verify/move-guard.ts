@@ -85,7 +85,8 @@ export class MoveGuard {
     for (const { zone } of cronRisks) this.#cronZones.add(zone);
 
     // Testing the previous gateways can take a whole timeout, so it is done only if it can avoid a refusal.
-    const isAvoidable = (fault: Probed) => fault.kind !== "gateway" && isBlockingFault(fault);
+    const isAvoidable = (fault: Probed) =>
+      (fault.kind !== "gateway" || fault.isSender) && isBlockingFault(fault);
     const mayBeRefused =
       faults.some(isAvoidable) || risks.some(({ zone }) => !this.#waivedZones.includes(zone));
     const working = isUndo ? [] : mayBeRefused ? await this.#selectWorkingMoves(moves, faults) : moves;

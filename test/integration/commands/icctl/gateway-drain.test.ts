@@ -211,6 +211,29 @@ test("a port does not move away from the gateway that a zone without a controlle
   await expectRefusal("gateway drain gw1 --dry-run", "error: az1: the controller is stopped or paused");
 });
 
+test("an unresponsive gateway of another zone blocks a drain, but not an undrain or a move off a failed gateway", async () => {
+  const { run, sbctl, readRemoteGateway } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
+  const silent = /^gateway gw2:/;
+  const fault = "az2: ovn-controller on gateway gw2 is not responding";
+  const warned = { stderr: expect.stringContaining(`warning: ${fault}`), status: 0 };
+  await sbctl("az2", "create", "Chassis_Private", "name=gw2");
+  expect(await run("gateway drain gw1 --yes", silent)).toMatchObject({
+    stderr: expect.stringMatching(`error: ${fault}.*would keep sending traffic to the previous gateway`),
+    status: 1,
+  });
+  expect(await readRemoteGateway()).toBe("gw1");
+
+  const waived = await run("gateway drain gw1 --yes --allow IC0108", silent);
+  expect(waived).toMatchObject(warned);
+  expect(waived.stderr).toContain("Applied, but not fully verified");
+  expect(await run("gateway undrain gw1 --yes", silent)).toMatchObject(warned);
+  expect(await readRemoteGateway()).toBe("gw1");
+
+  await sbctl("az1", "create", "Chassis_Private", "name=gw1");
+  expect(await run("gateway drain gw1 --yes", silent, SILENT_GW1)).toMatchObject(warned);
+  expect(await readRemoteGateway()).toBe("gwb");
+});
+
 test("a drain is rolled back if a zone that has not followed becomes unreadable, and reports no loss there", async () => {
   const { sandbox, az2, readPriorities } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
   const limits = createExpiringLimits(
