@@ -1,5 +1,6 @@
 // `--switch` and `--router`, and the commands that select a routing domain on their own.
 
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { joinCtlCommands } from "#sandbox/command-line";
@@ -150,11 +151,19 @@ describe.sequential("16 tenants", () => {
     expect(await nbctl("az2", "lr-route-list vpc-t9")).toContain("10.1.0.0/24");
   });
 
-  test("an attach that enables advertising in the zone shows the effect on the other tenants", async () => {
+  test("attach does not enable advertising for the other tenants, and a manifest that does shows the effect on them", async () => {
     await nbctl("az1", "remove NB_Global . options ic-route-adv");
     const isWithdrawn = async () => !(await nbctl("az2", "lr-route-list vpc-t16")).includes("10.1.0.0/24");
     await waitUntil(isWithdrawn, "the routes are withdrawn");
-    const { stdout } = await run("attach", "az1/spare", "ts-t7", "--dry-run", "--json");
+    const attached = await run("attach", "az1/spare", "ts-t7", "--dry-run");
+    expect(listTenants(attached.stdout)).toEqual(["t7"]);
+    expect(attached.stderr).toContain("the zone does not set ic-route-adv\n");
+    const manifest = join(createTempDirectory(), "options.yaml");
+    writeFileSync(
+      manifest,
+      "version: 1\nname: options\nzones: { az1: { options: { ic-route-adv: true } } }\n",
+    );
+    const { stdout } = await run("apply", manifest, "--dry-run", "--json");
     expect(listTenants(stdout)).toContain("t16");
   });
 });
