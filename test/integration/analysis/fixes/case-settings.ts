@@ -105,7 +105,7 @@ export const INTENDED_LOSSES: Readonly<Record<string, readonly string[]>> = {
 /** The cases whose fault blocks paths, and those paths. A fix must not open any other path. */
 export const OWN_PATHS: readonly (readonly [cases: string, paths: readonly string[]])[] = [
   [
-    `IC0212/1 IC0401/1 IC0403/1 IC0404/1 IC0405/2 IC0406/1 IC0407/1 IC0410/1 IC0411/1 IC0412/1 IC0412/2 IC0412/3
+    `IC0212/1 IC0401/1 IC0403/1 IC0404/1 IC0405/2 IC0406/1 IC0407/1 IC0410/1 IC0412/1 IC0412/2 IC0412/3
     IC0414/1 IC0415/1 IC0415/2 IC0416/1`,
     TENANT_PATHS,
   ],
