@@ -477,3 +477,6 @@ export function deleteMacBindingFixes({ name, view }: LoadedZone, { table, uuid 
     ? [sbctlFix(name, "--if-exists", "destroy", table, uuid)]
     : [nbctlFix(name, [nbCommand("static-mac-binding-del", [fixed.logical_port, fixed.ip])])];
 }
+
+/** The condition for enabling a route option in NB_Global, which affects more than the router of a finding. */
+export const ZONE_OPTION_CONDITION = "the option should apply to every router of the zone";

@@ -68,8 +68,10 @@ export function formatHintLines(hints: readonly Hint[], indent = ""): string[] {
 /**
  * Returns the message of a thrown value, followed by one line for each hint. The result has no final newline and
  * is not escaped. Call this function only to produce output.
+ *
+ * @param prepareHint adapts each hint to the place where it is printed
  */
-export function formatError(error: unknown): string {
+export function formatError(error: unknown, prepareHint = (hint: Hint) => hint): string {
   const message = error instanceof Error ? error.message : String(error);
-  return [message, ...formatHintLines(getErrorHints(error))].join("\n");
+  return [message, ...formatHintLines(getErrorHints(error).map((hint) => prepareHint(hint)))].join("\n");
 }

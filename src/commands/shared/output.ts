@@ -1,6 +1,7 @@
 // The exit statuses, output functions and error reporting that subcommands use.
 
 import { Option } from "commander";
+import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
@@ -99,6 +100,13 @@ export function printJson(command: string, body: object): void {
   writeEscaped(1, formatJsonOutput(command, { ...body, ...remarks }));
 }
 
+let prepareHint: ((hint: Hint) => Hint) | undefined;
+
+/** Sets how `runSubcommand` adapts the hints of an error. This layer does not know the command's databases. */
+export function prepareErrorHintsWith(prepare: (hint: Hint) => Hint): void {
+  prepareHint = prepare;
+}
+
 /** Runs a subcommand and sets the exit status. Prints a `ProblemError` and its hints on standard error. */
 export async function runSubcommand(name: string, work: () => Promise<number>): Promise<void> {
   closingNotes.clear();
@@ -109,7 +117,7 @@ export async function runSubcommand(name: string, work: () => Promise<number>): 
   } catch (error) {
     if (!(error instanceof ProblemError)) throw error;
     recordFailure("failed", error);
-    writeEscaped(2, `ovn-icctl ${name}: ${formatError(error)}\n`);
+    writeEscaped(2, `ovn-icctl ${name}: ${formatError(error, prepareHint)}\n`);
     process.exitCode = EXIT_STATUS.unknown;
   } finally {
     hideProgress();

@@ -1,7 +1,8 @@
 /** Errors for names that do not exist, with suggestions. */
 import type { ErrorCode } from "./error-code.ts";
 import { findClosestMatch } from "./nearest.ts";
-import { shellQuote, toPrintable } from "./printable.ts";
+import { toPrintable } from "./printable.ts";
+import type { Fix, Hint } from "./problem.ts";
 import { ProblemError } from "./problem.ts";
 
 /**
@@ -57,13 +58,13 @@ export function createUnknownNameError(
 }
 
 /**
- * Formats the hint for a missing object. The name may be misspelled, so the hint asks to check it before it gives the
+ * Builds the hint for a missing object. The name may be misspelled, so the hint asks to check it before it gives the
  * command that creates the object.
  */
-export function formatCreationHint(name: string, known: Iterable<string>, create: readonly string[]): string {
+export function buildCreationHint(name: string, known: Iterable<string>, create: Fix): Hint {
   const closest = findIntendedName(name, known);
   const check = closest === undefined ? "check the name." : `did you mean "${toPrintable(closest)}"?`;
-  return `${check} To create ${toPrintable(name)} instead, run ${shellQuote(create)}`;
+  return { ...create, text: `${check} To create ${toPrintable(name)} instead, run` };
 }
 
 /**

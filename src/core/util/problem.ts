@@ -38,7 +38,13 @@ export interface OptionReference {
  */
 export type Hint =
   | string
-  | { readonly text?: string; readonly argv: readonly string[]; readonly placeholders?: readonly string[] }
+  | {
+      readonly text?: string;
+      readonly argv: readonly string[];
+      readonly placeholders?: readonly string[];
+      /** The zone whose databases the command uses. Default: the zone of the problem, if any. */
+      readonly zone?: string | null;
+    }
   | { readonly parts: readonly (string | OptionReference)[] };
 
 /** One command of a suggested fix. */

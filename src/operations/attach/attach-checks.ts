@@ -33,29 +33,21 @@ export function findRouterAggregateWarnings(
 
 /**
  * Reports the unset route options that a new attachment must not enable. They apply to the whole zone, and would
- * change the routes of the other attached routers.
+ * change the routes of the existing attachments, including those of the same router.
  */
-export async function findRouteOptionWarnings({
-  session,
-  zone,
-  nb,
-  router,
-}: AttachmentContext): Promise<Problem[]> {
+export async function findRouteOptionWarnings({ session, zone, nb }: AttachmentContext): Promise<Problem[]> {
   const [global] = nb.table("NB_Global");
   const unset = [ADVERTISE_OPTION.name, LEARN_OPTION.name].filter((option) => !global?.options.has(option));
   if (unset.length === 0) return [];
-  // The other routers can belong to any routing domain.
+  // The attached routers can belong to any routing domain.
   const state = (await session.refresh({ isInterconnection: true })).zones.get(zone);
   const view = state && findView(state);
-  const others =
-    view &&
-    [...view.nb.Logical_Router].filter(
-      (row) => row.name !== router && listInterconnectionPorts(view, row).length > 0,
-    );
-  if (others?.length === 0) return [];
-  const [names = "any other attached router"] = summarizeNames(
+  const attached =
+    view && [...view.nb.Logical_Router].filter((row) => listInterconnectionPorts(view, row).length > 0);
+  if (attached?.length === 0) return [];
+  const [names = "any attached router"] = summarizeNames(
     "router",
-    others?.map(({ name }) => name).sort() ?? [],
+    attached?.map(({ name }) => name).sort() ?? [],
   );
   const text = `routes will not be exchanged, because the zone does not set ${unset.join(" and ")}`;
   const argv = ["ovn-nbctl", "set", "NB_Global", ".", ...unset.map((option) => `options:${option}=true`)];
@@ -63,7 +55,12 @@ export async function findRouteOptionWarnings({
     {
       zone,
       text,
-      hints: [{ text: `to exchange the routes of ${router} and also of ${names}, run in ${zone}`, argv }],
+      hints: [
+        {
+          text: `to exchange the routes of this attachment and also of ${names} on every transit switch, run in ${zone}`,
+          argv,
+        },
+      ],
     },
   ];
 }

@@ -3,7 +3,7 @@
 import { findRoutersByName, formatReservationKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
-import { formatCreationHint } from "#core/util/known-names";
+import { buildCreationHint } from "#core/util/known-names";
 import { listLocalNames } from "#core/util/local-names";
 import { resolveRouterName } from "#deployment/names/neutron-names";
 import { requireAddressPool } from "../ipam/reservations.ts";
@@ -177,7 +177,7 @@ export function buildReservationEdit(
 export function readAttachment({ nb, zone, router }: AttachmentContext, ts: string): RouterAttachment {
   const known = [...nb.table("Logical_Router")].map(({ name }) => name);
   if (!known.includes(router)) {
-    const hint = formatCreationHint(router, known, ["ovn-nbctl", "lr-add", router]);
+    const hint = buildCreationHint(router, known, { zone, argv: ["ovn-nbctl", "lr-add", router] });
     throw new PreconditionError(`unknown router "${router}" in zone ${zone}`, {
       code: "unknown-router",
       hints: [hint],

@@ -51,7 +51,7 @@ export interface AttachRouterSpec extends RouterLink {
   readonly learnTags?: readonly string[] | null;
   /**
    * Whether a new attachment enables `ic-route-adv` and `ic-route-learn`, unless the zone sets them or has another
-   * attached router. Default: true.
+   * attachment. Default: true.
    */
   readonly routes?: boolean | undefined;
   /**

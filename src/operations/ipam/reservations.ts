@@ -7,7 +7,7 @@ import { PreconditionError } from "#core/model/tables/database-edit";
 import { clearHostBits, compareAddresses, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import { is, requireArguments } from "#core/util/arguments";
-import { formatCreationHint } from "#core/util/known-names";
+import { buildCreationHint } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import type {
   ChangeOptions,
@@ -37,7 +37,7 @@ export function requireAddressPool(
   const ts = icNb.table("Transit_Switch").index(["name"]).get(name);
   if (ts === undefined) {
     const known = [...icNb.table("Transit_Switch")].map((row) => row.name);
-    const hint = formatCreationHint(name, known, ["ovn-ic-nbctl", "ts-add", name]);
+    const hint = buildCreationHint(name, known, { zone: null, argv: ["ovn-ic-nbctl", "ts-add", name] });
     throw new PreconditionError(`unknown transit switch "${name}"`, {
       code: "unknown-transit-switch",
       hints: [hint],
@@ -119,7 +119,9 @@ function requireNextAddresses(name: string, pool: AddressPool): string[] {
   if (pool.networks.length === 0)
     throw new PreconditionError(`${toPrintable(name)} has no subnet`, {
       code: "failed-precondition",
-      hints: [`ovn-ic-nbctl set Transit_Switch ${toPrintable(name)} other_config:subnet=169.254.100.0/24`],
+      hints: [
+        { argv: ["ovn-ic-nbctl", "set", "Transit_Switch", name, "other_config:subnet=169.254.100.0/24"] },
+      ],
     });
   const next = pool.nextFreeAddresses();
   const full = pool.networks.filter((_, i) => next[i] === null);

@@ -148,8 +148,11 @@ function applyTransits(
       if (existingPort !== undefined && !portUuids.has(existingPort._uuid))
         throw new ManifestError(
           [...location, "ports", portName],
-          `port ${portName} already exists but is not on ${name}; remove it with: ovn-ic-nbctl ${deleteCommand} ${portName}`,
-          { code: "already-exists" },
+          `port ${portName} already exists but is not on ${name}`,
+          {
+            code: "already-exists",
+            hints: [{ text: "remove it", argv: ["ovn-ic-nbctl", deleteCommand, portName] }],
+          },
         );
       const parent = table === "Transit_Router" ? { tr_uuid: uuid } : {};
       const port =

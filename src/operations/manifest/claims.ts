@@ -129,6 +129,7 @@ function requireOwnPort(
         {
           text: `to transfer it instead, remove it from "${owner}", and run this command`,
           argv: [program, "remove", table, port.name, getRecordColumn(table), CREATOR_KEY.name],
+          zone,
         },
         { parts: ["to complete the transfer, apply with ", { option: "adopt" }] },
       ],

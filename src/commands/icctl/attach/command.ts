@@ -56,7 +56,7 @@ export function attachCommand(): Command {
     )
     .option("--router-port <NAME>", "Router port name (default: lrp-ROUTER-TS; ic-ROUTER-TS for Neutron)")
     .option("--switch-port <NAME>", "Switch port name (default: lsp-TS-ZONE-ROUTER)")
-    .option("--no-routes", "Do not enable ic-route-adv and ic-route-learn in the zone")
+    .option("--no-routes", "Do not enable ic-route-adv and ic-route-learn for a zone's first attachment")
     .option("--wait", "Also wait until the routes are usable, and report how each one propagated");
   return addWriteOptions(command).action((router: string, ts: string, options: AttachOptions) =>
     runSubcommand("attach", () => runAttach(router, ts, options)),

@@ -14,6 +14,7 @@ import { applyFixes } from "#operations/repair/apply-fixes";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runOperation } from "../shared/change/run-change.ts";
 import { withChangeSession } from "../shared/change/with-session.ts";
+import { addHintTarget } from "../shared/format/ctl-target.ts";
 
 const MAX_LISTED_FINDINGS = 10;
 
@@ -56,7 +57,7 @@ export function runFixes(spec: RepairSpec, options: WriteOptions): Promise<FixRe
       (error: unknown) => {
         // Report the findings even if the change failed, because part of the change may have been written.
         if (!(error instanceof ProblemError) || change === undefined) throw error;
-        writeEscaped(2, `ovn-icctl doctor: ${formatError(error)}\n`);
+        writeEscaped(2, `ovn-icctl doctor: ${formatError(error, addHintTarget)}\n`);
         return EXIT_STATUS.unknown;
       },
     );

@@ -62,6 +62,7 @@ Without COMMAND, the sandbox runs until interrupted. To use one from this shell:
   in_az1 ovn-nbctl show
   ovn-icctl sandbox --stop "$OVN_IC_SANDBOX"
 
+With several zones, ovn-nbctl and ovn-sbctl need the prefix in_ZONE.
 Sockets and logs are in DIR/ZONE and DIR/ic. Stopping the sandbox removes them.
 If the sandbox was killed, clean up with --stop DIR.`;
 

@@ -9,6 +9,7 @@ import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints
 import { CommandError } from "#commands/shared/index";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { toPrintable } from "#core/util/printable";
+import { ProblemError } from "#core/util/problem";
 import { readTokenFile } from "#daemon/http-token";
 import { setCtlTargets } from "./format/ctl-target.ts";
 import type { MonitorSourceOptions } from "./monitor-options.ts";
@@ -33,7 +34,7 @@ const INCOMPATIBLE = "the server is not a monitor of a compatible version";
 /**
  * Returns the validated results of the monitor that `--from` names. Their texts are not escaped.
  *
- * @throws ProblemError if the URL, token file or config file is invalid, or if the monitor returns no current results
+ * @throws ProblemError if the URL or token file is invalid, or if the monitor returns no current results
  */
 export async function askMonitor<Name extends keyof ResultsByCommand>(
   command: Name,
@@ -42,7 +43,7 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
   const url = buildUrl(command, options);
   const token = options.httpTokenFile === undefined ? null : readTokenFile(options.httpTokenFile);
   // Only a name relates a configured zone to the monitor's results. The local IC databases may be other ones.
-  setCtlTargets({ zones: resolveDeploymentEndpoints(options, process.env).zones });
+  setCtlTargets({ zones: listConfiguredZones(options) });
   const signal = AbortSignal.timeout(toTimeoutMs(options.timeout));
   const monitorOptions = token === null ? "--from" : "--from and --http-token-file";
   let hints = [`to read the databases instead, omit ${monitorOptions}`];
@@ -59,6 +60,16 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
   } catch (error) {
     const reason = signal.aborted ? `no response within ${options.timeout} s` : describeFailure(error);
     throw new CommandError(toPrintable(`no results from the monitor at ${url.origin}: ${reason}`), { hints });
+  }
+}
+
+/** The monitor's results do not depend on the local configuration, so an invalid one counts as empty. */
+function listConfiguredZones(options: MonitorSourceOptions) {
+  try {
+    return resolveDeploymentEndpoints(options, process.env).zones;
+  } catch (error) {
+    if (error instanceof ProblemError) return [];
+    throw error;
   }
 }
 

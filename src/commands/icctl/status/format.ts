@@ -288,7 +288,7 @@ function suggestCommands(
   if (zones.length === 0 && unreadIc.length === 0)
     return [
       heading("Next: set the zone's name and run its controller:"),
-      "  ovn-nbctl set NB_Global . name=az1",
+      ...formatCommand({ zone: null, argv: ["ovn-nbctl", "set", "NB_Global", ".", "name=az1"] }, palette),
       `  ${suggestCommand("sync")}`,
     ];
   const fixes = listRepairSteps(status, maxItems).flatMap(({ text, fix, contact }) => [
@@ -301,7 +301,10 @@ function suggestCommands(
   if (fixes.length > 0 || unreadIc.length > 0) return fixes;
   // A zone need not take part in the selected routing domains.
   if (hasSelection(selection)) return [];
-  if (ic.transitSwitches + ic.transitRouters === 0) return [heading("Next: ovn-ic-nbctl ts-add ts1")];
+  if (ic.transitSwitches + ic.transitRouters === 0) {
+    const create = addCtlTarget({ zone: null, argv: ["ovn-ic-nbctl", "ts-add", "ts1"] });
+    return [palette.heading(`Next: ${formatCommandLine(create)}`)];
+  }
   const unattached = zones.find(({ mode }) => mode === "unattached");
   return unattached === undefined
     ? []

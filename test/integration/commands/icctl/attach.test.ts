@@ -58,7 +58,7 @@ test("two attached routers learn each other's routes, and attach is idempotent",
   expect(planned.stdout).toContain("--id=@new1 create Logical_Router_Port name=lrp-lr1-ts2");
   expect((await runOvnIc(sandbox, "attach", "az1/lr11", "ts2")).stderr).toBe(
     'ovn-icctl attach: unknown router "lr11" in zone az1\n' +
-      'hint: did you mean "lr1"? To create lr11 instead, run ovn-nbctl lr-add lr11\n',
+      `hint: did you mean "lr1"? To create lr11 instead, run: ovn-nbctl --db=${sandbox.azs.get("az1")?.nb} lr-add lr11\n`,
   );
   expect((await runOvnIc(sandbox, "attach", "az1/lr1", "ts11")).stderr).toContain(
     'hint: did you mean "ts1"?',
@@ -185,7 +185,7 @@ test("an invalid request prints a one-line error and writes nothing", async () =
   // The zone is inferred if only one zone has the router.
   for (const router of ["lr1", "az1/lr1"])
     expect(await output("attach", router, "ts1", "--yes")).toMatch(
-      /^ovn-icctl attach: unknown transit switch "ts1"\nhint: check the name\. To create ts1 instead, run ovn-ic-nbctl ts-add ts1\n$/,
+      /^ovn-icctl attach: unknown transit switch "ts1"\nhint: check the name\. To create ts1 instead, run: ovn-ic-nbctl --db=\S+ ts-add ts1\n$/,
     );
   expect(await output("attach", "lr9", "ts1")).toBe(
     'ovn-icctl attach: unknown router "lr9"\nhint: searched zones az1, az2\n',
@@ -270,6 +270,16 @@ test("attach and apply leave the route options unset if another routing domain h
     "version: 1\nname: red\nzones: { az1: { routers: { red: { transit_switches: { ts2: {} } } } } }\n",
   );
   expect(await runOvnIc(sandbox, "apply", manifest, "--yes")).toMatchObject({ status: 0 });
+  expect(await nbctl("az1", "get", "NB_Global", ".", "options")).not.toMatch(/ic-route-(adv|learn)=/);
+});
+
+test("attaching a zone's only attached router to a second switch leaves the route options unset", async () => {
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  await nbctl("az1", "remove", "NB_Global", ".", "options", "ic-route-adv", "ic-route-learn");
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await settled();
+  const { stderr } = await runOvnIc(sandbox, "attach", "az1/lr1", "ts2", "--yes");
+  expect(stderr).toContain("also of router lr1 on every transit switch");
   expect(await nbctl("az1", "get", "NB_Global", ".", "options")).not.toMatch(/ic-route-(adv|learn)=/);
 });
 

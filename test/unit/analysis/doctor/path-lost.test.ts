@@ -904,3 +904,19 @@ test.each([
     expect(fixes.filter(({ placeholders }) => placeholders)).toEqual([]);
   }
 });
+
+test.each([
+  ["ip4.dst == 10.0.2.0/24", 0],
+  ["ip4.dst == 192.0.2.0/24", 1],
+])("a new drop policy that hides another one for %s has %i undos", (match, count) => {
+  const now = createDeploymentWithVms()
+    .add("az2.nb", "Logical_Router_Policy", {
+      _uuid: "first",
+      priority: 100,
+      match: "ip4.src == 10.0.1.0/24",
+      action: "drop",
+    })
+    .add("az2.nb", "Logical_Router_Policy", { _uuid: "second", priority: 90, match, action: "drop" })
+    .set("az2.nb", "Logical_Router", "lr2", { policies: ["first", "second"] });
+  expect(listUndos(now)).toHaveLength(count);
+});

@@ -7,7 +7,7 @@ import {
   listMissingReturnRoutes,
 } from "#analysis/doctor/shared/route-exchange";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
-import { inspectionFix, setOptionFix, undrainFix } from "#analysis/fixes/fixes";
+import { inspectionFix, setOptionFix, undrainFix, ZONE_OPTION_CONDITION } from "#analysis/fixes/fixes";
 import { hasStaticTransitRoute } from "#analysis/routing/static-routing";
 import { isDrained, nbGlobalRef, routerRef } from "#core/model/index";
 import type { ZoneOption } from "#core/schema/keys/index";
@@ -74,11 +74,10 @@ const findDisabledOptions = reportRejectedRoutes({
       : `${option} is not enabled`;
   },
   fix: ({ reason, decidedBy }, zone) => {
-    const fix =
-      reason === "advertising-off" && isDrained(zone.view)
-        ? undrainFix(zone.name)
-        : setOptionFix(zone, nbGlobalRef(zone.view), decidedBy?.option ?? "", "true");
-    return [{ ...fix, condition: "the routes are needed" }];
+    if (reason === "advertising-off" && isDrained(zone.view))
+      return [{ ...undrainFix(zone.name), condition: "the routes are needed" }];
+    const fix = setOptionFix(zone, nbGlobalRef(zone.view), decidedBy?.option ?? "", "true");
+    return [{ ...fix, condition: ZONE_OPTION_CONDITION }];
   },
 });
 

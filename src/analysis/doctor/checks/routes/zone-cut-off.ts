@@ -1,6 +1,6 @@
 import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { explainRouteFix, setOptionFix } from "#analysis/fixes/fixes";
+import { explainRouteFix, setOptionFix, ZONE_OPTION_CONDITION } from "#analysis/fixes/fixes";
 import type { PathGroup } from "#analysis/paths/paths";
 import { listEndZones } from "#analysis/paths/paths";
 import { sortPathSets } from "#analysis/paths/summary";
@@ -68,7 +68,7 @@ export const zoneCutOff = defineCheck({
     const enable = [ADVERTISE_OPTION, LEARN_OPTION]
       .filter((option) => !option.get(view))
       .map((option) => setOptionFix(zone, global, option.name, "true"))
-      .map((fix) => ({ ...fix, condition: "the routes are needed" }));
+      .map((fix) => ({ ...fix, condition: ZONE_OPTION_CONDITION }));
     yield {
       zone: name,
       text: `zone ${name} is cut off: it learns none of the other zones' routes, such as ${offered}`,

@@ -26,6 +26,7 @@ import {
   createRef,
   listAclRows,
   listAttachmentPorts,
+  listDropRows,
   listPolicyRows,
   listRoutingRows,
   listUsedRouters,
@@ -89,13 +90,24 @@ export function findChangedRow(
       })),
     );
   if (cause.cause === "no-path") changes.sort((left, right) => left.rank - right.rank);
-  const ranked = [isObstacle ? own : undefined, ...changes.map(({ change }) => change), own];
+  const ranked = [isObstacle ? own : undefined, ...changes.map(({ change }) => change), own].filter(
+    (change) => change !== undefined,
+  );
   const [first, ...others] = selectDistinct(
-    ranked.filter((change) => change !== undefined),
+    ranked.length === 0 ? [] : [...ranked, ...listChangedDropRules(loss)],
     (change) => change.row?.uuid ?? change.key.join(),
   );
   if (first === undefined || others.length === 0) return first;
   return { ...first, undo: [], alternatives: others.map((other) => `${other.text} in ${other.zone}`) };
+}
+
+/** A packet stops at the first drop rule, which hides the other new rules that would drop it. */
+function listChangedDropRules(loss: LossContext): ChangedRow[] {
+  const { states, paths, cause } = loss;
+  if (cause.row?.table !== "ACL" && cause.row?.table !== "Logical_Router_Policy") return [];
+  return listUsedRouters(states[1], paths).flatMap((router) =>
+    listDropRows(router, paths).flatMap((row) => compareRow(loss, router.zone, row)),
+  );
 }
 
 /**

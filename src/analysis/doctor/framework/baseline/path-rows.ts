@@ -4,6 +4,8 @@ import type { PathSet } from "#analysis/paths/paths";
 import { listEnds } from "#analysis/paths/paths";
 import type { UsedAttachment } from "#analysis/reachability/index";
 import { findPort } from "#analysis/reachability/index";
+import type { MatchNode } from "#analysis/routing/match-parser";
+import { parseMatch } from "#analysis/routing/match-parser";
 import { listSwitchAcls, toAclRule } from "#analysis/routing/switch-acls";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -20,6 +22,7 @@ import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import { parsePrefix, parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";
 import { ADVERTISE_OPTION } from "#core/schema/keys/index";
+import type { LogicalRouterPolicy } from "#core/schema/nb";
 import { selectDistinct } from "#core/util/group-by";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -81,27 +84,60 @@ export function listRoutingRows({ view, router }: ZoneRouter, paths: PathSet): R
 
 /** Lists the policies of a router that let packets pass, and the address sets of all of its policies. */
 export function listPolicyRows({ view, router }: ZoneRouter): RowRef[] {
-  return view.nb.Logical_Router_Policy.follow(router.policies).flatMap(
-    ({ _uuid, priority, match, action }) => [
-      ...(action === "drop" ? [] : [createRef("Logical_Router_Policy", _uuid, `${priority} ${match}`)]),
-      ...listAddressSetRefs(view, match),
-    ],
-  );
+  return view.nb.Logical_Router_Policy.follow(router.policies).flatMap((policy) => [
+    ...(isDropRule(policy) ? [] : [policyRef(policy)]),
+    ...listAddressSetRefs(view, policy.match),
+  ]);
 }
 
 /** Like `listPolicyRows`, for the ACLs on the switches of the paths. An ACL for a port group affects no path. */
-export function listAclRows({ view, router }: ZoneRouter, paths: AttachedPaths): RowRef[] {
+export function listAclRows(router: ZoneRouter, paths: AttachedPaths): RowRef[] {
+  return listPathAcls(router, paths).flatMap((acl) => [
+    ...(isDropRule(acl) ? [] : [toAclRule(acl).row]),
+    ...listAddressSetRefs(router.view, acl.match),
+  ]);
+}
+
+/** Lists the policies and ACLs that drop packets, except for those that match only other networks. */
+export function listDropRows(zoneRouter: ZoneRouter, paths: AttachedPaths): RowRef[] {
+  const { view, router } = zoneRouter;
+  const overlaps = createOverlapTest(paths);
+  const listAddresses = (constant: string) =>
+    constant.startsWith("$")
+      ? listNamedAddressSets(view, constant).flatMap((set) => set.addresses)
+      : constant;
+  const canMatch = (node: MatchNode): boolean => {
+    if ("operands" in node) return node.operands[node.kind === "and" ? "every" : "some"](canMatch);
+    if (node.kind === "not" || node.relation !== "==" || !/^ip[46]\.(src|dst)$/.test(node.field)) return true;
+    return node.constants.flatMap(listAddresses).some(overlaps);
+  };
+  const canDrop = (rule: Rule) => isDropRule(rule) && canMatch(parseMatch(rule.match).root);
+  return [
+    ...view.nb.Logical_Router_Policy.follow(router.policies).filter(canDrop).map(policyRef),
+    ...listPathAcls(zoneRouter, paths)
+      .filter(canDrop)
+      .map((acl) => toAclRule(acl).row),
+  ];
+}
+
+type Rule = Pick<LogicalRouterPolicy, "match"> & { readonly action: string };
+
+function isDropRule({ action }: Rule): boolean {
+  return action === "drop" || action === "reject";
+}
+
+function policyRef({ _uuid, priority, match }: LogicalRouterPolicy): RowRef {
+  return createRef("Logical_Router_Policy", _uuid, `${priority} ${match}`);
+}
+
+function listPathAcls({ view, router }: ZoneRouter, paths: AttachedPaths) {
   const isRelevant = createOverlapTest(paths);
   const attached = paths.attachments.flatMap(({ ports }) => ports.map(({ name }) => name));
   return listRouterPorts(view, router)
     .filter(({ name, networks }) => attached.includes(name) || networks.some(isRelevant))
     .flatMap((port) => findAttachedSwitch(view, port) ?? [])
     .flatMap((ls) => listSwitchAcls(view, ls))
-    .filter(({ match }) => !match.includes("@"))
-    .flatMap((acl) => [
-      ...(acl.action === "drop" || acl.action === "reject" ? [] : [toAclRule(acl).row]),
-      ...listAddressSetRefs(view, acl.match),
-    ]);
+    .filter(({ match }) => !match.includes("@"));
 }
 
 /** Lists the rows of NB that a match refers to as `$NAME`. */

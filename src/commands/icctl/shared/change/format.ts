@@ -22,7 +22,7 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
-import { addCtlTarget } from "../format/ctl-target.ts";
+import { addHintTarget } from "../format/ctl-target.ts";
 import { formatTransaction } from "../format/shell-command.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
 import type { WriteOptions } from "./options.ts";
@@ -161,7 +161,7 @@ function formatProblem(
   const line = `${zone === null ? "" : `${zone}: `}${text}${label === undefined ? "" : ` (${label})`}`;
   const printableHints = hints.map((hint) =>
     typeof hint === "object" && "argv" in hint
-      ? toPrintable(formatCommandHint(addCtlTarget({ ...hint, zone })), Number.POSITIVE_INFINITY)
+      ? toPrintable(formatCommandHint(addHintTarget(hint, zone)), Number.POSITIVE_INFINITY)
       : toPrintable(formatCommandHint(hint)),
   );
   return [

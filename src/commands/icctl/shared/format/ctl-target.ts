@@ -2,10 +2,11 @@
 // the default database of the shell, which can belong to another zone.
 
 import { CTL_PROGRAMS } from "#analysis/fixes/fixes";
+import { prepareErrorHintsWith } from "#commands/shared/output";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import type { DatabaseName } from "#core/util/default-remotes";
 import { DATABASE_NAMES, getDefaultRemote } from "#core/util/default-remotes";
-import type { Fix } from "#core/util/problem";
+import type { Fix, Hint } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 type CtlTargets = Partial<DeploymentEndpoints> & Pick<DeploymentEndpoints, "zones">;
@@ -24,6 +25,7 @@ export function setCtlTargets(endpoints: CtlTargets, deployment?: DeploymentStat
   );
   const zones = endpoints.zones.map((zone, i) => ({ ...zone, name: names.get(i) ?? zone.name }));
   targets = { ...endpoints, zones };
+  prepareErrorHintsWith(addHintTarget);
 }
 
 /** Adds the connection options to a ctl command, or `--db=REMOTE` with a placeholder. Other commands are unchanged. */
@@ -39,9 +41,17 @@ export function addCtlTarget<T extends Fix>(fix: T): T {
       argv: [program, "--db=REMOTE", ...args],
       placeholders: [...(fix.placeholders ?? []), "REMOTE"],
     };
-  const isDefault = targets.zones.length <= 1 && endpoint.remotes === getDefaultRemote(database, process.env);
+  // The shell that runs the command can have the variables of this process, or lack them.
+  const isDefault =
+    targets.zones.length <= 1 &&
+    [{}, process.env].every((environment) => endpoint.remotes === getDefaultRemote(database, environment));
   const db = isDefault ? [] : [`--db=${endpoint.remotes}`];
   return { ...fix, argv: [program, ...db, ...formatTlsArguments(endpoint), ...args] };
+}
+
+/** Like `addCtlTarget`, for a hint. `zone` applies unless the hint has its own. */
+export function addHintTarget(hint: Hint, zone: string | null = null): Hint {
+  return typeof hint === "object" && "argv" in hint ? addCtlTarget({ zone, ...hint }) : hint;
 }
 
 function findEndpoint(database: DatabaseName, zone: string | null): DatabaseEndpoint | null | undefined {
