@@ -5,6 +5,7 @@
  */
 
 import { skipsLoadBalancerReplies } from "#analysis/routing/forced-snat";
+import type { LogicalPorts } from "#analysis/routing/packet";
 import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listRouterPorts, memoizePerPass, routerRef } from "#core/model/index";
@@ -128,7 +129,7 @@ export function translateOnEgress(
   );
   const ports = { outport: port.name, ...(from === null ? {} : { inport: from.name }) };
   const { trace: selected, rule } = selectNatRule(restored, candidates, "source", ports);
-  if (rule === undefined) return trackInboundConnection(selected, router, from);
+  if (rule === undefined) return trackInboundConnection(selected, router, from, ports);
   const trace = checkTranslation(selected, router);
   const translation = { row: rule.row, packet: { ...trace.packet, source: rule.external } };
   if (rule.isStateless) return translatePacket(trace, translation);
@@ -221,17 +222,24 @@ function checkStatelessConflict(trace: TraceState, rules: readonly NatRule[]): T
 /**
  * Tracks a connection that enters through a distributed gateway port, if its destination is an SNAT rule's
  * logical address. The connection tracking entry exempts the replies from SNAT (lr_out_post_snat).
+ * ovn-northd copies a rule's `match` to this flow without reversing it, so a match on the remote network's
+ * `ip4.dst` leaves the connection untracked.
  */
 function trackInboundConnection(
   trace: TraceState,
   router: LogicalRouter,
   from: LogicalRouterPort | null,
+  ports: LogicalPorts,
 ): TraceState {
   if (isGatewayRouter(router) || isOldRelease(trace.zone.view)) return trace;
   const rules = lookupNatRules(trace, router, from, "logical", "destination").filter(hasStatefulSnat);
-  if (rules.length === 0) return trace;
+  const unconditional = rules.find(({ nat }) => nat.match === "");
+  const selected = unconditional
+    ? { trace, rule: unconditional }
+    : selectNatRule(trace, rules, "destination", ports);
+  if (selected.rule === undefined) return selected.trace;
   const kind = rules.some(({ nat }) => nat.type === "dnat_and_snat") ? "dnat" : "snat";
-  return commitConnection(trace, getConnectionTable(trace, router._uuid, kind));
+  return commitConnection(selected.trace, getConnectionTable(trace, router._uuid, kind));
 }
 
 /**

@@ -589,6 +589,17 @@ test.each([
   expect([found.verdict, found.return.paths[0]?.obstacles[0]?.text]).toEqual([verdict, text]);
 });
 
+test.each([
+  ["ip4.dst == 10.0.2.0/24", "unreachable"],
+  ["ip4.dst == 10.0.2.0/24 || ip4.src == 10.0.2.0/24", "reachable"],
+  ["ip4.dst == 192.0.2.0/24", "reachable"],
+])("a TCP connection to a VM behind SNAT with the match %s is %s", (match, verdict) => {
+  const snat = { type: "snat", external_ip: "10.0.1.200", logical_ip: "10.0.1.0/24", match };
+  const fixture = addNat(createDeploymentWithVms(), snat);
+  fixture.set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: "26.03.1" } });
+  expect(runTrace(fixture.dumps, "vm2", "vm1", { protocol: "tcp", port: 80 }).verdict).toBe(verdict);
+});
+
 test("a translated reply to a client behind SNAT names the server's NAT rule, and not the client's router", () => {
   const snat = { type: "snat", external_ip: "10.0.1.200", logical_ip: "10.0.1.0/24" };
   const clientSnat = { type: "snat", external_ip: "10.8.0.1", logical_ip: "10.0.2.0/24" };
