@@ -166,7 +166,7 @@ export function runProbe(
         !path.steps.some(seeksHost) &&
         assessRequest(path).every((cause) => cause !== null && isIntended(cause)),
     );
-  const traced = tracePacket(
+  const complete = tracePacket(
     deployment,
     { ...from, usesHostAcls: checkEnd !== undefined },
     to,
@@ -174,7 +174,8 @@ export function runProbe(
     lookups,
     (paths) => !isStoppedEarly(paths),
   );
-  if (traced === null) return createFailure();
+  if (complete === null) return createFailure();
+  const traced = omitLocalBackends(complete);
   // The route that a peer takes is inferred from the routers of the destination's zone.
   const isStoppedAtSource = source.peer === undefined && isStoppedEarly(traced.forward.paths);
   const branches = traced.forward.paths.map(assessRequest);
@@ -228,6 +229,27 @@ export function runProbe(
       possibleDrops: countPossibleDrops(paths),
     }),
   };
+}
+
+/**
+ * Omits the backends that a request reaches without leaving the client's switch, because such a branch is not a path
+ * between zones. If the VIP has no other backend, they remain, so that a working service does not appear to be lost.
+ */
+function omitLocalBackends(traced: TraceResult): TraceResult {
+  const local = traced.forward.paths
+    .filter(
+      ({ steps }) =>
+        steps.at(-1)?.kind === "delivery" &&
+        !steps.some(({ kind }) => kind === "router" || kind === "transit"),
+    )
+    .flatMap(({ backend }) => backend ?? []);
+  const isRemote = ({ backend }: PacketPath) => backend === undefined || !local.includes(backend);
+  if (local.length === 0 || !traced.forward.paths.some(isRemote)) return traced;
+  const omit = (direction: TraceResult["forward"]) => ({
+    ...direction,
+    paths: direction.paths.filter(isRemote),
+  });
+  return { ...traced, forward: omit(traced.forward), return: omit(traced.return) };
 }
 
 /**

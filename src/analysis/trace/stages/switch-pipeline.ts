@@ -103,8 +103,9 @@ export function traverseSwitch(
       vip === null ? branch : checkEstablishedRequests(branch, ls, branch.isAnyHost ? ANY_HOST_PORT : port);
     const allowed = applyPortFilters(checked, ls, "after-lb", port);
     const returned = translateHairpin(allowed, port, vip, entered.packet.destination);
-    return returned === null
-      ? forwardOnSwitch(deployment, allowed, ls, port, nexthop)
+    if (returned === null) return forwardOnSwitch(deployment, allowed, ls, port, nexthop);
+    return port._uuid === ANY_HOST_PORT._uuid
+      ? deliverToAnyHost(applyPortFilters(returned, ls, "to-lport", port, port), ls)
       : leaveSwitchPort(returned, ls, port, returned.packet.destination, port);
   });
 }
@@ -207,7 +208,6 @@ function deliverToNetwork(
 ): NextStage[] {
   const { view, name: zone } = before.zone;
   const { target, packet } = before;
-  const row = switchRef(ls);
   // On a switch that has no VM yet, a missing host is not an outage.
   const isAnyHost = (target !== null && isSameAddress(nexthop, target.address)) || !hasVmPort(view, ls);
   const neighbor = isAnyHost ? undefined : resolveNeighbor(deployment, view, ls, nexthop, gateway);
@@ -236,11 +236,18 @@ function deliverToNetwork(
         chassis === null
           ? updateTrace(left, { chassis, binding: undefined })
           : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, undefined);
-      const there = applyConnection(moved, getConnectionTable(moved, ANY_HOST_PORT._uuid, "dnat"));
-      const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
-      return endTrace(updateTrace(arrived, { deliveredTo: row, requestPort: gateway }));
+      return deliverToAnyHost(updateTrace(moved, { requestPort: gateway }), ls);
     }),
   );
+}
+
+/** Ends a trace at the switch, on the packet's current chassis. The host has no port whose binding could be checked. */
+function deliverToAnyHost(trace: TraceState, ls: LogicalSwitch): NextStage[] {
+  const { zone, chassis } = trace;
+  const row = switchRef(ls);
+  const there = applyConnection(trace, getConnectionTable(trace, ANY_HOST_PORT._uuid, "dnat"));
+  const arrived = addSteps(there, { kind: "delivery", zone: zone.name, row, chassis: chassis?.name ?? null });
+  return endTrace(updateTrace(arrived, { deliveredTo: row }));
 }
 
 const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>

@@ -1,12 +1,12 @@
 /** Tests which VIPs lose packets because of a backend in another zone. */
 import { expect, test } from "vitest";
 import { findBackendLosses } from "#analysis/reachability/backends";
-import { predictReachability } from "#analysis/reachability/index";
+import { analyzeReachability, predictReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addShop, addShopHealthCheck, drainFixtureZone } from "../doctor/cases/load-balancers.ts";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
-import { addAcl } from "./fixtures.ts";
+import { addAcl, formatPaths, setRoutes } from "./fixtures.ts";
 
 function listLosses({ dumps }: DeploymentFixture): string[] {
   const losses = findBackendLosses(new DeploymentState(dumps));
@@ -120,3 +120,22 @@ test("a remote backend that is probed and offline is not a loss", () => {
   const fixture = addShopHealthCheck(addShop(createDeploymentWithVms()));
   expect(listLosses(fixture.add("az1.sb", "Service_Monitor", monitor))).toEqual([]);
 });
+
+test.each([
+  ["10.0.1.2:80,10.0.2.10:80", "enabled", "reachable"],
+  ["10.0.1.2:80", "enabled", "reachable"],
+  ["10.0.1.2:80,10.0.2.10:80", "disabled", "broken"],
+])(
+  "from the network of the first backend of %s, with the remote transit port %s, the VIP is %s",
+  (backends, state, verdict) => {
+    const fixture = addShop(createDeploymentWithVms(), backends)
+      .set("az1.nb", "Logical_Switch_Port", "vm1", { addresses: ["0a:00:00:00:01:02 10.0.1.2"] })
+      .add("az2.nb", "Load_Balancer", { name: "shop", vips: { "10.9.9.9:80": backends } })
+      .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["shop"] })
+      .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { enabled: state === "enabled" });
+    setRoutes(fixture, "keep", { ip_prefix: "10.9.9.9", nexthop: "169.254.100.2" });
+    const { groups } = analyzeReachability(new DeploymentState(fixture.dumps));
+    const toVip = groups.filter((group) => formatPaths(group).includes("> 10.9.9.9"));
+    expect(toVip.map((group) => group.verdict)).toEqual([verdict]);
+  },
+);
