@@ -920,3 +920,15 @@ test.each([
     .set("az2.nb", "Logical_Router", "lr2", { policies: ["first", "second"] });
   expect(listUndos(now)).toHaveLength(count);
 });
+
+test("a loss through a long route filter shows only the entries that have changed", () => {
+  const withFilter = (last: string) =>
+    createDeploymentWithVms().set("az1.nb", "Logical_Router", "lr1", {
+      options: { "ic-route-filter-learn": `10.7.0.0/24,10.8.0.0/24,10.9.0.0/24,${last}` },
+    });
+  const { findings } = findLosses(setRoutes(withFilter("10.0.3.0/24"), "drop"), withFilter("10.0.2.0/24"));
+  expect(findings[0]?.text).toContain(
+    'options:ic-route-filter-learn lost "10.0.2.0/24" and gained "10.0.3.0/24"',
+  );
+  expect(findings[0]?.text).not.toContain(" -> ");
+});

@@ -61,10 +61,34 @@ export function listValueChanges(
       if (!old || !now) return text === '""' || text === "0" ? [] : { label, key, text, undo: undefined };
       const isDangling = type.refTable !== null && from !== undefined && !follow(zones[1], from);
       const undo = isDangling ? undefined : restoreValue(table, now._uuid, column, key, from);
-      if (kind !== "set") return { label, key, text: `${oldText} -> ${newText}`, undo };
+      const entries = kind === "map" ? describeChangedEntries(from, to) : undefined;
+      if (kind !== "set") return { label, key, text: entries ?? `${oldText} -> ${newText}`, undo };
       return { label: `${from === undefined ? "added to" : "removed from"} ${label}:`, key, text, undo };
     });
   });
+}
+
+/** A comma-separated list with more entries is not printed in full. */
+const MAX_SHORT_LIST_ENTRIES = 3;
+
+/**
+ * Describes a change of a long comma-separated list, such as the backends of a VIP or a route filter. Returns undefined
+ * for other values, and if only the order has changed.
+ * @example describeChangedEntries("a,b,c,d", "a,b,c,e"); // 'lost "d" and gained "e"'
+ */
+function describeChangedEntries(from: Atom | undefined, to: Atom | undefined): string | undefined {
+  if (typeof from !== "string" || typeof to !== "string") return undefined;
+  const [before, after] = [from.split(","), to.split(",")];
+  if (Math.max(before.length, after.length) <= MAX_SHORT_LIST_ENTRIES) return undefined;
+  const describe = (verb: string, own: string[], other: string[]) => {
+    const entries = own
+      .filter((entry) => entry !== "" && !other.includes(entry))
+      .map((entry) => JSON.stringify(entry));
+    return entries.length === 0 ? [] : [`${verb} ${formatNameList(entries)}`];
+  };
+  return (
+    [...describe("lost", before, after), ...describe("gained", after, before)].join(" and ") || undefined
+  );
 }
 
 /**
