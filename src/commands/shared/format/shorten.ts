@@ -69,8 +69,8 @@ export function splitAtLimit<T>(
   { verbose, maxItems, noun, advice = "use -v" }: LineLimit,
 ): [shown: readonly T[], rest: string[]] {
   const omitted = items.length - maxItems;
-  // A single item takes no more space than the line that would replace it.
-  if (verbose === true || omitted <= 1) return [items, []];
+  // The line that counts the omitted items takes space too, so omitting two items would save only one line.
+  if (verbose === true || omitted <= 2) return [items, []];
   return [items.slice(0, maxItems), [`... and ${omitted} more ${noun} (${advice})`]];
 }
 
