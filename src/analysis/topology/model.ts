@@ -32,6 +32,8 @@ export interface PortGateway extends Pick<TopologyGateway, "name" | "drained"> {
    * chassis. For a standby gateway, IC-SB must list the chassis as a gateway.
    */
   readonly published: boolean;
+  /** Set if the chassis is down or unreachable, or if its ovn-controller is not working. */
+  readonly failed?: true;
 }
 
 /** A zone, with its health and its gateways. */

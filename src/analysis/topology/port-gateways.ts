@@ -13,8 +13,12 @@ export function isPortBound({ gateway, active }: TopologyPort): boolean {
 }
 
 /** Formats a gateway's name with its remarks, such as `gw1 (drained)`. */
-export function formatPortGateway({ name, drained, published }: PortGateway): string {
-  const remarks = [...(drained === true ? ["drained"] : []), ...(published ? [] : ["not in IC-SB"])];
+export function formatPortGateway({ name, drained, published, failed }: PortGateway): string {
+  const remarks = [
+    ...(failed ? ["not working"] : []),
+    ...(drained === true ? ["drained"] : []),
+    ...(published ? [] : ["not in IC-SB"]),
+  ];
   return remarks.length === 0 ? name : `${name} (${remarks.join(", ")})`;
 }
 
@@ -23,8 +27,10 @@ export function describeActiveGateway({ active }: TopologyPort): string {
   return active === null ? NO_ACTIVE_GATEWAY : `active ${formatPortGateway(active)}`;
 }
 
-/** Returns a label such as `standby gw2, gw3`. */
+/** Returns a label such as `standby gw2, gw3`, or `no standby; gw2 (not working)`. */
 export function describeStandbyGateways({ standby }: TopologyPort): string {
   if (standby === null) return "standby unknown";
-  return standby.length === 0 ? "no standby" : `standby ${standby.map(formatPortGateway).join(", ")}`;
+  const usable = standby.filter(({ failed }) => !failed).map(formatPortGateway);
+  const others = standby.filter(({ failed }) => failed).map(formatPortGateway);
+  return [usable.length === 0 ? "no standby" : `standby ${usable.join(", ")}`, ...others].join("; ");
 }

@@ -3,6 +3,8 @@ import type { ZoneView } from "#core/model/index";
 import { getNeutronRouterName, hasGatewayDrainRecord } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
+import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
+import { listFailedComponents } from "#deployment/liveness/zone-components";
 import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
 import { resolveRegisteredPort } from "#deployment/ports/resolved-ports";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
@@ -22,7 +24,7 @@ export function buildTransits(deployment: DeploymentState, findingIndex: Finding
     const resolved = resolveRegisteredPort(deployment, binding);
     if (getTenantSelection(deployment)?.excludesPort(resolved.zone?.name ?? null, resolved.name)) continue;
     const key = transitKey(resolved.kind === "Transit_Router_Port" ? "router" : "switch", resolved.transit);
-    getOrCreate(ports, key, () => []).push(buildPort(resolved, binding, findingIndex));
+    getOrCreate(ports, key, () => []).push(buildPort(deployment, resolved, binding, findingIndex));
   }
   const views = [...deployment.loadedZones.values()].map(({ view }) => view);
   const make = (kind: TransitDatapath["kind"], name: string): TransitDatapath => {
@@ -71,6 +73,7 @@ function findLocalDatapathUuids(
 }
 
 function buildPort(
+  deployment: DeploymentState,
   port: ResolvedTransitPort,
   binding: PortBinding,
   findingIndex: FindingIndex,
@@ -80,10 +83,12 @@ function buildPort(
   // The routers behind declared ports exchange no routes, so the diagrams omit them.
   const behind = port.kind === "router" ? port : undefined;
   const neutronName = behind?.router && getNeutronRouterName(behind.router);
+  const failed = [...(zone ? listFailedComponents(zone) : []), ...listDownGateways(deployment)];
   const describe = (chassis: string, isPublished: boolean): PortGateway => ({
     name: chassis,
     drained: view === undefined ? null : hasGatewayDrainRecord(view, chassis),
     published: isPublished,
+    ...(failed.some((other) => other.zone === zone?.name && other.chassis === chassis) && { failed: true }),
   });
   const others =
     view && behind?.routerPort ? listOtherGateways(resolvePortGateways(view, behind.routerPort)) : [];

@@ -1,5 +1,5 @@
 /** Renders doctor findings with their suggested fixes and help pages. */
-import type { DoctorFinding } from "#analysis/topology/model";
+import type { DoctorFinding, NextStep } from "#analysis/topology/model";
 import { groupByKeys } from "#core/util/group-by";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
@@ -9,16 +9,40 @@ import { renderMarkdown } from "./markdown.ts";
 /** The number of findings shown for each check while the check's group of findings is collapsed. */
 const MAX_VISIBLE_FINDINGS = 10;
 
-/** Renders a list of findings, grouped by severity and check. Returns null if there are no findings. */
+/**
+ * Renders a list of findings, grouped by severity and check. Returns null if there are no findings.
+ * @param nextSteps the next steps of a detail page, which prints each fix once. Without it, each finding has its fix.
+ */
 export function renderFindings(
   findings: readonly DoctorFinding[],
   title: string,
-  open = false,
+  { open = false, nextSteps }: { readonly open?: boolean; readonly nextSteps?: readonly NextStep[] },
 ): HTMLElement | null {
   if (findings.length === 0) return null;
-  const groups = groupByKeys(findings, ({ severity, code }) => [`${severity} ${code}`]);
+  const groups = groupByKeys(
+    nextSteps ? omitRepeatedFixes(findings, nextSteps) : findings,
+    ({ severity, code }) => [`${severity} ${code}`],
+  );
   const kinds = [...groups.values()].map((group) => renderFindingGroup(group, open));
   return h("section", { class: "findings" }, h("h2", {}, title), ...kinds);
+}
+
+/** Removes a finding's fix only if all of its commands are printed earlier, because a part of a fix would mislead. */
+function omitRepeatedFixes(
+  findings: readonly DoctorFinding[],
+  nextSteps: readonly NextStep[],
+): DoctorFinding[] {
+  const listKeys = ({ fix, contact }: Pick<NextStep, "fix" | "contact">) => [
+    ...fix.map(({ zone, host, argv }) => JSON.stringify([zone, host, argv])),
+    ...(contact === undefined ? [] : [JSON.stringify([contact.zone, contact.message])]),
+  ];
+  const printed = new Set(nextSteps.flatMap(listKeys));
+  return findings.map((finding) => {
+    const keys = listKeys(finding);
+    if (keys.every((key) => printed.has(key))) return { ...finding, fix: [], contact: undefined };
+    for (const key of keys) printed.add(key);
+    return finding;
+  });
 }
 
 /** Renders the count and the examples of a finding that stands for several. Returns null for any other finding. */

@@ -13,8 +13,14 @@ export function describeGatewayRole(
 ): string {
   const ports = index.getPorts(zone.name).map(({ port }) => port);
   const active = ports.filter((port) => port.active?.name === name).length;
-  const standby = ports.filter((port) => port.standby?.some((gateway) => gateway.name === name)).length;
+  const standby = ports.filter((port) =>
+    port.standby?.some((gateway) => gateway.name === name && !gateway.failed),
+  ).length;
+  const isFailed = ports.some((port) =>
+    [port.active, ...(port.standby ?? [])].some((gateway) => gateway?.name === name && gateway.failed),
+  );
   const roles = [
+    ...(isFailed ? ["not working"] : []),
     ...(drained === true ? ["drained"] : []),
     ...(active === 0 ? [] : [`active for ${formatQuantity(active, "port")}`]),
     ...(standby === 0 ? [] : [`standby for ${formatQuantity(standby, "port")}`]),

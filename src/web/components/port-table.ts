@@ -1,4 +1,4 @@
-import { formatPortGateway } from "#analysis/topology/port-gateways";
+import { describeStandbyGateways, formatPortGateway } from "#analysis/topology/port-gateways";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
@@ -40,9 +40,8 @@ export function renderPortTable(
         active === null ? h("span", { class: "none" }, "not bound") : formatPortGateway(active),
     },
     {
-      title: "Standby gateways",
-      cell: ({ port: { standby } }) =>
-        standby === null ? "unknown" : standby.map(formatPortGateway).join(", ") || "none",
+      title: "Other gateways",
+      cell: ({ port }) => describeStandbyGateways(port),
     },
     { title: "Routes", kind: "number", cell: ({ port }) => index.countAdvertisedRoutes(port.name) },
   ];

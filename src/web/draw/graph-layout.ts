@@ -24,6 +24,7 @@ export const BOX_KINDS = [
   "standby",
   "badge",
   "transit",
+  "failed-transit",
 ] as const;
 export type BoxKind = (typeof BOX_KINDS)[number];
 
@@ -100,8 +101,12 @@ export function layoutScene(
   const transits = [...new Set(all.map((attached) => attached.transit))];
   const widths = measureCards(all, options);
   const card = Math.min(Math.max(widths.card, limits.minCard), limits.maxCard);
+  const getState = ({ kind, name }: AttachedPort["transit"]) =>
+    index.findTenant(kind, name)?.verdict.state ?? "unknown";
+  const getLabel = (datapath: AttachedPort["transit"]) =>
+    getState(datapath) === "healthy" ? datapath.name : `${datapath.name} (${getState(datapath)})`;
   const transit = Math.min(
-    Math.max(limits.minTransit, ...transits.map(({ name }) => measure("transit", name))),
+    Math.max(limits.minTransit, ...transits.map((datapath) => measure("transit", getLabel(datapath)))),
     limits.maxTransit,
   );
   const sides = second.length === 0 ? 1 : 2;
@@ -120,8 +125,8 @@ export function layoutScene(
   const nodes = transits.map(
     (datapath, i): SceneBox => ({
       id: `t${i}`,
-      kind: "transit",
-      label: datapath.name,
+      kind: getState(datapath) === "failed" ? "failed-transit" : "transit",
+      label: getLabel(datapath),
       x: card + gap + transit / 2,
       y: top + i * pitch,
       width: transit,

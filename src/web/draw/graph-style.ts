@@ -26,6 +26,15 @@ const BASE_BOX_STYLE = {
 
 export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
   const { surface, line, muted, foreground, accent, background, danger } = palette;
+  const transit: BoxStyle = {
+    fill: accent,
+    border: accent,
+    foreground: palette["on-accent"],
+    radius: 19,
+    weight: 600,
+    size: 13.5,
+    align: "middle",
+  };
   const styles: Readonly<Record<BoxKind, BoxStyle>> = {
     card: { ...BASE_BOX_STYLE, fill: surface, border: line, foreground, radius: 9 },
     zone: { ...BASE_BOX_STYLE, foreground, weight: 600, size: 13.5 },
@@ -44,15 +53,8 @@ export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
       size: 10,
       align: "middle",
     },
-    transit: {
-      fill: accent,
-      border: accent,
-      foreground: palette["on-accent"],
-      radius: 19,
-      weight: 600,
-      size: 13.5,
-      align: "middle",
-    },
+    transit,
+    "failed-transit": { ...transit, fill: danger, border: danger, foreground: background },
   };
   return styles[kind];
 }

@@ -15,6 +15,6 @@ export function buildFindingsView({ topology }: TopologyIndex, code: string | nu
     title: all.length === 0 ? "No findings" : formatQuantity(all.length, "finding"),
     facts: code === null ? [] : [code],
     diagram: null,
-    sections: [renderFindings(all, "By check", code !== null)],
+    sections: [renderFindings(all, "By check", { open: code !== null })],
   };
 }

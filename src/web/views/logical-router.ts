@@ -19,7 +19,7 @@ export function buildRouterView(index: TopologyIndex, zone: string, router: stri
     facts: [formatQuantity(ports.length, "port")],
     diagram: createPortDiagram(index, ports, name),
     sections: [
-      renderFindings(index.getFindings(...ports.map(({ port }) => port)), "Findings"),
+      renderFindings(index.getFindings(...ports.map(({ port }) => port)), "Findings", { nextSteps: [] }),
       renderPortTable(index, ports, "zone"),
       renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), "router"),
       renderIncomingRoutes(index, index.getIncomingRoutes(ports), "router"),

@@ -51,7 +51,9 @@ export function buildTransitDatapathView(
     sections: [
       renderPathTable("Paths", paths),
       kind === "switch" ? renderTagTenants(index, name) : null,
-      renderFindings(index.getFindings(transit, ...ownPorts), "Findings"),
+      renderFindings(index.getFindings(transit, ...ownPorts), "Findings", {
+        nextSteps: tenant?.nextSteps ?? [],
+      }),
       ports.length === 0 ? null : renderPortTable(index, ports, "transit"),
       renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), "transit"),
     ],

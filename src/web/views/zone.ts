@@ -45,7 +45,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
       renderZoneChecks(zone),
       renderComponentTable(zone),
       renderGatewayTable(index, zone),
-      renderFindings(index.getFindings(zone), "Findings"),
+      renderFindings(index.getFindings(zone), "Findings", { nextSteps: zone.nextSteps }),
       ports.length === 0 ? null : renderPortTable(index, ports, "zone"),
       renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), "zone"),
       renderIncomingRoutes(index, index.getIncomingRoutes(ports), "zone"),

@@ -159,6 +159,10 @@ test("a tenant's page has its own state, paths and routes, and blocked paths pre
   await open("#/switch/ts-t27", "ts-t27 has failed");
   expect(await listVerdicts()).toEqual(["broken", "broken"]);
   expect(await listOnScreen(page.locator(".next-step code"))).toEqual([`ovn-nbctl ${enable}`]);
+  expect(await page.locator(".command code", { hasText: enable }).count()).toBe(1);
+  await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+  expect(await page.locator("svg text").allTextContents()).toContain("ts-t27 (failed)");
+  await page.evaluate(() => dispatchEvent(new Event("afterprint")));
 
   await open("#/switch/ts-t30", "ts-t30 is healthy");
   expect(await listVerdicts()).toEqual(["blocked", "blocked"]);

@@ -204,7 +204,7 @@ test.each(["", "#/switch/backbone", "#/route/10.6.16.0%2F24"])(
         return { text: text.textContent, left, right, top: top + 2, bottom: bottom - 2 };
       }),
     );
-    expect(boxes.map(({ text }) => text)).toEqual(expect.arrayContaining(["ams1", "backbone"]));
+    expect(boxes.map(({ text }) => text)).toEqual(expect.arrayContaining(["ams1", "backbone (failed)"]));
     const overlaps = boxes.flatMap((box, i) =>
       boxes
         .slice(i + 1)

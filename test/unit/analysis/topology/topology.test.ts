@@ -138,6 +138,15 @@ describe("the gateways of a port", () => {
     expect(describeGateways(addGateway())).toEqual(["active gw1", "standby gw3 (not in IC-SB)"]);
   });
 
+  it("do not count a gateway as a standby if the port has bypassed it", () => {
+    const fixture = addGateway().add("ic.sb", "Gateway", {
+      name: "gw3",
+      availability_zone: "az1",
+      encaps: [],
+    });
+    expect(describeGateways(fixture)).toEqual(["active gw1", "no standby; gw3 (not working)"]);
+  });
+
   it("include no standby if the router is pinned", () => {
     const fixture = addGateway()
       .set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } })
