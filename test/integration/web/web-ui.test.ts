@@ -204,7 +204,9 @@ test.each(["", "#/switch/backbone", "#/route/10.6.16.0%2F24"])(
         return { text: text.textContent, left, right, top: top + 2, bottom: bottom - 2 };
       }),
     );
-    expect(boxes.map(({ text }) => text)).toEqual(expect.arrayContaining(["ams1", "backbone (failed)"]));
+    // The overview is a matrix, whose labels have no state.
+    const transit = hash === "" ? "backbone" : "backbone (failed)";
+    expect(boxes.map(({ text }) => text)).toEqual(expect.arrayContaining(["ams1", transit]));
     const overlaps = boxes.flatMap((box, i) =>
       boxes
         .slice(i + 1)
