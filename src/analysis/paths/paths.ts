@@ -132,14 +132,11 @@ export const EFFECTS_BY_SEVERITY: readonly ReachabilityEffect[] = [
 export const LOSS_GRADES = ["closed", "removed", "unknown", "narrowed", "retired"] as const;
 
 /**
- * The extent of a loss. A path gets the first grade that applies:
+ * The extent of a loss. `ovn-icctl doctor --explain IC0655` has the exact rules.
  *
  * - `retired`: a zone at one end is drained or decommissioned, or the switch, VIP or VM at one end was deleted.
- *   A VIP with an empty list of backends counts as deleted.
- * - `removed`: an attachment, a router interface, a router's load balancer or the route that defines a network was removed.
- *   A route whose next-hop VM has stopped counts as removed.
- * - `closed`: all TCP traffic or all UDP traffic is lost, for the network or for one of its VMs. A failure on one
- *   chassis or ECMP route counts as such a loss, unless the destination is a VIP with several backends.
+ * - `removed`: a connection between the ends was deleted, or a next hop or the last backend of a VIP is not running.
+ * - `closed`: all TCP traffic or all UDP traffic is lost, for the network or for one of its VMs.
  * - `unknown`: some traffic can no longer be evaluated, or a peer has withdrawn the network.
  * - `narrowed`: any smaller loss.
  */

@@ -8,7 +8,7 @@ import type { RowRef } from "#core/model/index";
 import { listLoadBalancers, loadBalancerRef, memoizeByIdentity } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import type { Address, Prefix } from "#core/net/prefix";
-import { formatAddress, formatSupernet } from "#core/net/prefix";
+import { formatAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";
 import type { LoadBalancer } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
@@ -25,6 +25,7 @@ import type { PacketPath, TraceObstacle } from "../trace/index.ts";
 import { createNetworkEndpoint, listUnprobedBackends, tracePacket } from "../trace/index.ts";
 import type { DomainRouter, DomainState } from "./ends/domains.ts";
 import { groupDomains } from "./ends/domains.ts";
+import { createNetworkLookup } from "./ends/network-lookup.ts";
 import type { LocatedNetwork } from "./ends/networks.ts";
 import { isConnected, listNetworkEnds } from "./ends/networks.ts";
 import { decodeAddress } from "./packets/encoding.ts";
@@ -67,9 +68,6 @@ interface VipTrace {
   /** Equal for the clients of one router that have the same losses. null if the trace is inconclusive. */
   readonly outcome: string | null;
 }
-
-/** Returns the networks with the longest prefix that contains an address. */
-type NetworkLookup<T> = (address: Address) => readonly T[];
 
 /** The transit switches and routers of the domains that a change can affect, by simulated state. */
 const changedTransits = new WeakMap<DeploymentState, ReadonlySet<string>>();
@@ -180,17 +178,6 @@ function listSwitchLoadBalancers({ view, router }: DomainRouter, network: string
   const port = getEdgeNetworks(view, router).get(network)?.port;
   const ls = port && findAttachedSwitch(view, port);
   return ls === undefined ? [] : listLoadBalancers(view, ls);
-}
-
-function createNetworkLookup<T extends Pick<LocatedNetwork, "key" | "prefix">>(
-  networks: readonly T[],
-): NetworkLookup<T> {
-  const byKey = groupByKeys(networks, ({ key }) => [key]);
-  const lengths = [...new Set(networks.map(({ prefix }) => prefix.length))].sort(
-    (left, right) => right - left,
-  );
-  return (address) =>
-    lengths.map((length) => byKey.get(formatSupernet(address, length))).find((found) => found) ?? [];
 }
 
 const getDomainHosts = memoizeByIdentity((domain: DomainState) => {

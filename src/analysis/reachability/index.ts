@@ -33,11 +33,11 @@ export { analyzeReachability, analyzeReachabilityInSteps } from "./reachability.
 
 // The comparison with an earlier state.
 
+export { findInterface } from "./ends/network-lookup.ts";
 export type { UsedAttachment } from "./losses/attachments.ts";
 export { findPort, listMissingPorts, listUsedAttachments } from "./losses/attachments.ts";
 export type { ComparedStates } from "./losses/compared-states.ts";
 export { withMemoizationInBoth } from "./losses/compared-states.ts";
-export { findInterface } from "./losses/ends.ts";
 export { compareReachability, compareReachabilityInSteps } from "./reachability.ts";
 
 // The effects of a planned change or of a failover.

@@ -11,6 +11,7 @@ import type { DomainState } from "./domains.ts";
 import { listHostEnds } from "./hosts.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { listNetworkEnds } from "./networks.ts";
+import { markStoppedVips } from "./stopped-vips.ts";
 
 /** The router at one end of a path. */
 export type PathRouter = RouterMember & {
@@ -128,8 +129,11 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
       gateways.has(key) && key,
       fault?.row?.uuid,
     ].join();
-  const groups = groupByKeys([...listNetworkEnds(domains), ...hosts], ({ states, tenantGroup }) => [
-    [tenantGroup, ...states.map((state) => state && describe(state))].join(";"),
-  ]);
+  const groups = groupByKeys(
+    [...markStoppedVips(listNetworkEnds(domains)), ...hosts],
+    ({ states, tenantGroup }) => [
+      [tenantGroup, ...states.map((state) => state && describe(state))].join(";"),
+    ],
+  );
   return [...groups.values()].flatMap((ends) => (ends[0] === undefined ? [] : new EndGroup(ends[0], ends)));
 }

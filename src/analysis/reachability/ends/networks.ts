@@ -4,6 +4,7 @@ import type { PathNetwork } from "#analysis/paths/paths";
 import { findIntendedPort, getEdgeNetworks } from "#analysis/routing/edge-networks";
 import type { TraceService } from "#analysis/routing/packet";
 import type { Fault } from "#core/model/diagnostics/faults";
+import type { RowRef } from "#core/model/index";
 import {
   groupByKeys,
   joinKey,
@@ -98,6 +99,17 @@ export interface Host {
 /** A network with the zones that use the same prefix locally, so that they cannot route to this network. */
 export interface LocatedNetwork extends NetworkState {
   readonly localZones: readonly string[];
+  /** The VIPs of this address that have lost their last running backend since the earlier state of a comparison. */
+  readonly stoppedVips?: readonly Vip[];
+}
+
+export interface Vip {
+  /** The key in `Load_Balancer.vips`. */
+  readonly text: string;
+  /** null if the VIP accepts all protocols and ports. */
+  readonly service: TraceService | null;
+  readonly backends: readonly Prefix[];
+  readonly loadBalancer: RowRef;
 }
 
 /** An end of paths, in all states of the deployment. */

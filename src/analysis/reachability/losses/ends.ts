@@ -14,7 +14,7 @@ import {
   routerPortRef,
   staticRouteRef,
 } from "#core/model/index";
-import { findAttachedSwitch, isOnRouterLink } from "#core/model/routing/next-hops";
+import { isOnRouterLink } from "#core/model/routing/next-hops";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { prefixContains } from "#core/net/prefix";
@@ -26,6 +26,7 @@ import { listLinkedRouters, listNearestTransits } from "#deployment/domains/tena
 import { listRunningVms } from "#deployment/ports/running-vms";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
+import { findInterface } from "../ends/network-lookup.ts";
 import type { NetworkState } from "../ends/networks.ts";
 import { groupServiceAddresses } from "../ends/networks.ts";
 import { listHostAddresses } from "../ends/stranded-hosts.ts";
@@ -222,13 +223,6 @@ function listDetachedLoadBalancers(owner: ZoneRouter, { view, router }: LaterOwn
   return listLoadBalancers(owner.view, owner.router)
     .flatMap(({ _uuid }) => view.nb.Load_Balancer.get(_uuid) ?? [])
     .filter((loadBalancer) => !attached.has(loadBalancer));
-}
-
-/** Finds the router port and the switch of a network. A VIP and the network of a peer have neither. */
-export function findInterface({ owner, key }: NetworkState) {
-  if (owner === null) return {};
-  const port = getEdgeNetworks(owner.view, owner.router).get(key)?.port;
-  return { port, ls: port && findAttachedSwitch(owner.view, port) };
 }
 
 /** Lists the addresses of the VMs on the switch of a network. */

@@ -14,6 +14,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { EndGroup } from "../ends/end-groups.ts";
 import type { PathEnd } from "../ends/networks.ts";
+import { isStoppedVip } from "../ends/stopped-vips.ts";
 import { mayDropMore } from "../probes/compare-probes.ts";
 import type { ProbedPair, ProbedPaths } from "../probes/pair-results.ts";
 import { isUnknown } from "../probes/probes.ts";
@@ -23,6 +24,37 @@ import type { ComparedStates } from "./compared-states.ts";
 import type { EndState, Removal } from "./ends.ts";
 import { assessEnd } from "./ends.ts";
 import { divideByExtent, mayRemain } from "./extent.ts";
+
+/** The facts about some lost paths that decide their grade. */
+interface LossFacts {
+  /** The source or the destination is out of service. */
+  readonly isEndRetired: boolean;
+  /** Both ends still exist, but a connection between them was deleted. */
+  readonly isConnectionRemoved: boolean;
+  /** The lost traffic, or the state of an end, cannot be evaluated. */
+  readonly isUnknown: boolean;
+  /** Some hosts have lost all of their TCP traffic, or all of their UDP traffic. */
+  readonly losesProtocol: boolean;
+  /** The only causes are next hops or backends whose VMs are not running. */
+  readonly lacksRunningVm: boolean;
+  /** Some of the traffic that is not known to be lost cannot be evaluated. */
+  readonly isRemainderUnknown: boolean;
+}
+
+/** The first row that applies gives the grade. The table in `docs/troubleshooting.md` has the same rows. */
+export const LOSS_RULES: readonly (readonly [applies: (facts: LossFacts) => boolean, grade: LossGrade])[] = [
+  [(facts) => facts.isEndRetired, "retired"],
+  [(facts) => facts.isConnectionRemoved, "removed"],
+  [(facts) => facts.isUnknown, "unknown"],
+  [(facts) => facts.losesProtocol && facts.lacksRunningVm, "removed"],
+  [(facts) => facts.losesProtocol, "closed"],
+  [(facts) => facts.isRemainderUnknown, "unknown"],
+  [() => true, "narrowed"],
+];
+
+function selectGrade(facts: LossFacts): LossGrade {
+  return LOSS_RULES.find(([applies]) => applies(facts))?.[1] ?? "unknown";
+}
 
 /** Grades the changes of one comparison, and assesses each end only once. */
 export class LossGrader {
@@ -41,27 +73,29 @@ export class LossGrader {
     const isTotal = remaining.length === 0;
     const { removal, isDamaged } = this.#assessAttachments(change, isTotal);
     const closingCauses = selectClosingCauses(pair, paths, change);
-    const close = (part: ReachabilityChange): ReachabilityChange => ({
-      ...part,
-      grade: endsAtStoppedVms(this.#states, closingCauses) ? "removed" : "closed",
-      causes: closingCauses,
-    });
+    const lacksRunningVm = endsAtStoppedVms(this.#states, closingCauses);
     const gradeEnds = (sources: PathEnd[], destinations: PathEnd[], states: readonly EndState[]) => {
-      const whole = restrictChange(change, sources, destinations);
-      const withGrade = (grade: LossGrade, part = whole): ReachabilityChange => ({ ...part, grade });
-      if (states.includes("retired")) return [withGrade("retired")];
       const removed = removal ?? states.find((state) => typeof state === "object");
-      if (removed) return [withGrade("removed", { ...whole, causes: [describeRemoval(removed)] })];
-      // If a needed attachment has lost a port, the loss is certain even if the state of an end in a peer is
-      // unknown.
-      if (change.effect === "unknown" || (states.includes("unknown") && !isDamaged))
-        return [withGrade("unknown")];
-      if (isTotal) return [close(whole)];
-      const smaller = remaining.some(isUnknown) ? "unknown" : "narrowed";
-      if (pair.partialLoss === undefined) return [withGrade(smaller)];
-      return divideByExtent(pair.partialLoss, sources, destinations).map((extent) => {
-        const part = restrictChange(change, extent.sources, extent.destinations);
-        return extent.isClosed ? close(part) : withGrade(smaller, part);
+      const facts = {
+        isEndRetired: states.includes("retired"),
+        isConnectionRemoved: removed !== undefined,
+        // If a needed attachment has lost a port, the loss is certain even if an end in a peer is unknown.
+        isUnknown: change.effect === "unknown" || (states.includes("unknown") && !isDamaged),
+        lacksRunningVm,
+        isRemainderUnknown: remaining.some(isUnknown),
+      };
+      const gradeExtent = (losesProtocol: boolean) => selectGrade({ ...facts, losesProtocol });
+      const parts =
+        isTotal || pair.partialLoss === undefined || gradeExtent(true) === gradeExtent(false)
+          ? [{ sources, destinations, isClosed: isTotal }]
+          : divideByExtent(pair.partialLoss, sources, destinations);
+      return parts.map((part): ReachabilityChange => {
+        const graded = {
+          ...restrictChange(change, part.sources, part.destinations),
+          grade: gradeExtent(part.isClosed),
+        };
+        if (graded.grade !== "closed" && graded.grade !== "removed") return graded;
+        return { ...graded, causes: removed ? [describeRemoval(removed)] : closingCauses };
       });
     };
     const hasLostOnlyVips = change.causes.every(({ cause }) => cause === "no-service");
@@ -109,20 +143,21 @@ export class LossGrader {
 const indexEnds = memoizeByIdentity(({ ends }: EndGroup) => new Map(ends.map((end) => [end.network, end])));
 
 /**
- * Checks whether traffic is lost only because the VMs that are its next hops have stopped. Stopping such a VM must not
- * be more severe than deleting its route. A port that was renamed or pinned to another chassis has lost its binding
- * through that change.
+ * Checks whether traffic is lost only because its next hops or its backends are VMs that are not running. Stopping
+ * such a VM must not be more severe than deleting its route. A port that was renamed or pinned to another chassis has
+ * lost its binding through that change.
  */
 function endsAtStoppedVms(states: ComparedStates, causes: readonly PathCause[]): boolean {
-  const isStoppedVm = ({ cause, zone, row }: PathCause) => {
-    const [old, port] = states.map(({ loadedZones }) =>
+  const isStoppedNexthop = ({ cause, zone, row }: PathCause) => {
+    const [earlier, port] = states.map(({ loadedZones }) =>
       loadedZones.get(zone)?.view.nb.Logical_Switch_Port.get(row?.uuid),
     );
-    if (cause !== "port-not-bound" || port?.type !== "" || port.name !== old?.name) return false;
+    if (cause !== "port-not-bound" || port?.type !== "") return false;
+    const old = earlier ?? port;
     const requested = REQUESTED_CHASSIS_OPTION.get(port);
-    return !requested || requested === REQUESTED_CHASSIS_OPTION.get(old);
+    return port.name === old.name && (!requested || requested === REQUESTED_CHASSIS_OPTION.get(old));
   };
-  return causes.length > 0 && causes.every(isStoppedVm);
+  return causes.length > 0 && causes.every((cause) => isStoppedNexthop(cause) || isStoppedVip(cause));
 }
 
 /**

@@ -20,6 +20,7 @@ import { isConnected } from "../ends/networks.ts";
 import { isRowOfPort } from "../ends/port-traits.ts";
 import type { ShadowedHost } from "../ends/shadowed-hosts.ts";
 import { explainShadowedHost, findDiversion } from "../ends/shadowed-hosts.ts";
+import { findStoppedVip } from "../ends/stopped-vips.ts";
 import { decodeAddress, encodeAddress } from "../packets/encoding.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
 import { mayRouteTo } from "./configured-routes.ts";
@@ -137,6 +138,8 @@ export function runProbe(
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return { ...createFailure(skipped), isStoppedAtSource: true };
+  const stopped = findStoppedVip(destination, probe.service);
+  if (stopped !== null) return createFailure(stopped);
   const faults = [source, destination].flatMap(({ fault }) => fault ?? []);
   if (faults.length > 0) {
     const separation =

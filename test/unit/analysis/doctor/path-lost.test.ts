@@ -1,9 +1,12 @@
 /** Tests which differences from a baseline are lost paths, and how they are reported. */
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, groupByCause, runChecks } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { isUndoFix } from "#analysis/fixes/undo";
+import { LOSS_GRADES } from "#analysis/paths/paths";
 import { compareReachability } from "#analysis/reachability/index";
+import { LOSS_RULES } from "#analysis/reachability/losses/grader";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { computeStatus } from "#analysis/status/status";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
@@ -124,6 +127,19 @@ test.each([
   expect(findLosses(now, build()).findings).toMatchObject([{ grade }]);
 });
 
+/** Adds a VM to az2's switch. It runs if it has a chassis. */
+const addVm = (fixture: DeploymentFixture, chassis: string | null) =>
+  fixture
+    .add("az2.nb", "Logical_Switch_Port", { name: "vm3", addresses: ["aa:aa:aa:aa:02:11 10.0.2.11"] })
+    .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "vm3"] })
+    .add("az2.sb", "Port_Binding", { logical_port: "vm3", datapath: "ls2", tunnel_key: 3, chassis });
+
+test("a route whose new next-hop VM has not started is removed", () => {
+  expect(findLosses(addVm(setNexthop("10.0.2.11"), null), withRoutedNetwork()).findings).toMatchObject([
+    { severity: "warning", grade: "removed", text: expect.stringContaining("vm3 is not bound") },
+  ]);
+});
+
 test("a route whose next-hop VM has a disabled port is closed", () => {
   const now = withRoutedNetwork().set("az2.nb", "Logical_Switch_Port", "vm2", { enabled: false });
   expect(findLosses(now, withRoutedNetwork()).findings).toMatchObject([{ grade: "closed" }]);
@@ -143,10 +159,7 @@ test("a VIP that loses UDP but not TCP because a next-hop VM has stopped is remo
   const vips = { "10.0.8.1:53": "10.0.2.10:53,172.16.1.5:53" };
   const route = { _uuid: "via vm3", ip_prefix: "172.16.1.0/24", nexthop: "10.0.2.11" };
   const build = (chassis: string | null) =>
-    withStaticRoutes({ ip_prefix: "10.0.0.0/16", nexthop: "169.254.100.2" })
-      .add("az2.nb", "Logical_Switch_Port", { name: "vm3", addresses: ["aa:aa:aa:aa:02:11 10.0.2.11"] })
-      .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "vm3"] })
-      .add("az2.sb", "Port_Binding", { logical_port: "vm3", datapath: "ls2", tunnel_key: 3, chassis })
+    addVm(withStaticRoutes({ ip_prefix: "10.0.0.0/16", nexthop: "169.254.100.2" }), chassis)
       .add(
         "az2.nb",
         "Load_Balancer",
@@ -518,6 +531,41 @@ test("a VIP whose only backend fails its health check is closed", () => {
 
 const withBackends = (backends: string) =>
   withLoadBalancer([80]).set("az2.nb", "Load_Balancer", "web", { vips: { "10.0.8.1:80": backends } });
+
+const stopVm = (fixture: DeploymentFixture) =>
+  fixture.set("az2.sb", "Port_Binding", "vm2", { chassis: null });
+
+test.each([
+  ["has stopped", stopVm(withLoadBalancer([80])), "10.0.2.10"],
+  ["is mistyped within its network", withBackends("10.0.2.33:80"), "10.0.2.33"],
+  ["is mistyped as an address of no network", withBackends("192.0.2.9:80"), "192.0.2.9"],
+])("a VIP whose only backend %s is removed", (_, now, backend) => {
+  const text = `no backend of 10.0.8.1:80 in load balancer web is a running VM: ${backend}`;
+  expect(findLosses(now, withLoadBalancer([80])).findings).toMatchObject([
+    { zone: "az2", severity: "warning", grade: "removed", text: expect.stringContaining(text) },
+  ]);
+});
+
+test("a VIP loses nothing if one of two backends stops, or if its backend was not running before", () => {
+  const withTwo = () => addVm(withBackends("10.0.2.10:80,10.0.2.11:80"), "gw2");
+  expect(findLosses(stopVm(withTwo()), withTwo())).toMatchObject(NO_LOSS);
+  expect(findLosses(stopVm(withLoadBalancer([80])), stopVm(withLoadBalancer([80])))).toMatchObject(NO_LOSS);
+});
+
+test("a VIP whose backend moves behind a router outside OVN is not removed", () => {
+  const route = { _uuid: "default", ip_prefix: "0.0.0.0/0", nexthop: "10.0.2.10" };
+  const build = (backends: string) =>
+    withBackends(backends)
+      .add("az2.nb", "Logical_Router_Static_Route", route)
+      .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "default"] });
+  expect(findLosses(build("172.16.1.5:80"), build("10.0.2.10:80")).losses).toMatchObject({ removed: 0 });
+});
+
+test("the guide's table of grades has the rows of the decision table", () => {
+  const guide = readFileSync(new URL("../../../../docs/troubleshooting.md", import.meta.url), "utf8");
+  const grades = guide.match(new RegExp(`(?<=^\\| )(${LOSS_GRADES.join("|")})(?= \\|)`, "gm"));
+  expect(grades).toEqual(LOSS_RULES.map(([, grade]) => grade));
+});
 
 test("a VIP with two backends is closed if one chassis of the clients reaches neither", () => {
   const build = (type: "geneve" | "vxlan") =>

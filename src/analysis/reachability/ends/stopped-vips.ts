@@ -1,0 +1,135 @@
+/**
+ * Finds the VIPs that have lost their last running backend. A probe stands for any host of a backend's network, so
+ * only a comparison of two states shows this loss.
+ */
+
+import { showRowFix } from "#analysis/fixes/fixes";
+import type { PathCause } from "#analysis/paths/paths";
+import type { TraceService } from "#analysis/routing/packet";
+import {
+  groupByKeys,
+  joinKey,
+  listLoadBalancers,
+  loadBalancerRef,
+  memoizeByIdentity,
+} from "#core/model/index";
+import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
+import type { Prefix } from "#core/net/prefix";
+import { formatAddress, formatPrefix, parsePrefix } from "#core/net/prefix";
+import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";
+import { selectDistinct } from "#core/util/group-by";
+import { formatNameList } from "#core/util/summarize-names";
+import { listRunningVms } from "#deployment/ports/running-vms";
+import type { DomainRouter } from "./domains.ts";
+import { createNetworkLookup, findInterface } from "./network-lookup.ts";
+import type { LocatedNetwork, NetworkState, PathEnd, Vip } from "./networks.ts";
+import { listOwnNetworks } from "./networks.ts";
+
+/** A backend is `unknown` if it can be a host that OVN does not bind, or is in a zone that was not read. */
+type BackendState = "running" | "not-running" | "unknown";
+
+/** Sets `stoppedVips` in the later state of each VIP that had a running VM as a backend, and now lists none that runs. */
+export function markStoppedVips(ends: readonly PathEnd[]): PathEnd[] {
+  const tenants = groupByKeys(ends, ({ tenantGroup }) => [tenantGroup]);
+  const getLookups = memoizeByIdentity(
+    (own: readonly PathEnd[]) => [createBackendLookup(own, 0), createBackendLookup(own, 1)] as const,
+  );
+  return ends.map((end) => {
+    const [before, after] = end.states;
+    if (before?.kind !== "service" || after?.kind !== "service") return end;
+    const [getOldState, getState] = getLookups(tenants.get(end.tenantGroup) ?? []);
+    const wasRunning = ({ text, service }: Vip) =>
+      listVips(before)
+        .filter((old) => old.text === text && old.service?.protocol === service?.protocol)
+        .some(({ backends }) => backends.some((backend) => getOldState(backend) === "running"));
+    const stoppedVips = listVips(after)
+      .filter(
+        ({ backends }) =>
+          backends.length > 0 && backends.every((backend) => getState(backend) === "not-running"),
+      )
+      .filter(wasRunning);
+    return stoppedVips.length === 0 ? end : { ...end, states: [before, { ...after, stoppedVips }] };
+  });
+}
+
+/** Returns a cause if a request is for a VIP in `stoppedVips`. */
+export function findStoppedVip(
+  { zone, stoppedVips }: LocatedNetwork,
+  request: TraceService | null,
+): PathCause | null {
+  const vip = stoppedVips?.find(
+    ({ service }) =>
+      service === null || (service.protocol === request?.protocol && service.port === request.port),
+  );
+  if (vip === undefined) return null;
+  const { loadBalancer: row } = vip;
+  const backends = formatNameList(vip.backends.map(formatAddress));
+  const text = `no backend of ${vip.text} in load balancer ${row.name} is a running VM: ${backends}`;
+  // A trace from a network ignores the state of single VMs, so it would not show this cause.
+  return {
+    verdict: "not-connected",
+    cause: "no-backend",
+    zone,
+    row,
+    text,
+    fix: showRowFix(zone, row),
+    trace: null,
+  };
+}
+
+/** Checks whether a cause is from `findStoppedVip`. Backends that fail their health checks break a path instead. */
+export function isStoppedVip({ verdict, cause }: PathCause): boolean {
+  return cause === "no-backend" && verdict === "not-connected";
+}
+
+/** Returns a function that finds the state of a backend among the networks of one tenant, in one state. */
+function createBackendLookup(ends: readonly PathEnd[], index: number): (backend: Prefix) => BackendState {
+  const networks = ends.flatMap(({ states }) => states[index] ?? []);
+  // A route to an uplink is not an end of paths, but can lead to a backend.
+  const routed = selectDistinct(networks, ({ zone, owner }) => joinKey(zone, owner?.key ?? ""))
+    .flatMap(({ domain, owner }) => (owner === null ? [] : listOwnNetworks(domain, owner)))
+    .filter(({ kind }) => kind === "routed");
+  const findNetworks = createNetworkLookup([...networks, ...routed]);
+  return (backend) => {
+    const states = findNetworks(backend).map((network) =>
+      network.kind === "connected" && network.owner !== null
+        ? indexHosts(network).get(formatPrefix(backend))
+        : "unknown",
+    );
+    if (states.includes("running")) return "running";
+    return states.includes("unknown") ? "unknown" : "not-running";
+  };
+}
+
+function listVips({ owner, key }: NetworkState): readonly Vip[] {
+  return (owner && indexVips(owner).get(key)) ?? [];
+}
+
+const indexVips = memoizeByIdentity(({ view, router }: DomainRouter) => {
+  const vips = listLoadBalancers(view, router).flatMap((loadBalancer) =>
+    Array.from(loadBalancer.vips, ([text, backends]): Vip => {
+      const port = parseVipPort(text);
+      const protocol = loadBalancer.protocol === "udp" ? "udp" : "tcp";
+      return {
+        text,
+        service: port === null ? null : { protocol, port },
+        loadBalancer: loadBalancerRef(loadBalancer),
+        backends: splitBackends(backends).flatMap((backend) => parseVip(backend) ?? []),
+      };
+    }),
+  );
+  return groupByKeys(vips, ({ text }) => [parseVip(text) ?? []].flat().map(formatPrefix));
+});
+
+/** Returns the states of the addresses on a network of VMs. */
+const indexHosts = memoizeByIdentity((network: NetworkState) => {
+  const hosts = new Map<string, BackendState>();
+  const { ls } = findInterface(network);
+  if (network.owner === null || ls === undefined) return hosts;
+  const { view } = network.owner;
+  for (const port of listSwitchPorts(view, ls).filter(({ type }) => type !== ""))
+    for (const prefix of listPortAddresses(port).flatMap((text) => parsePrefix(text) ?? []))
+      hosts.set(formatPrefix(prefix), "unknown");
+  for (const { key } of listRunningVms(view, ls)) hosts.set(key, "running");
+  return hosts;
+});
