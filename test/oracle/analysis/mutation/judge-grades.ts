@@ -6,6 +6,7 @@ import type { MutationRecording } from "./record-mutation.ts";
 import {
   hasDynamicEnd,
   hasIdleVip,
+  hasLostLastBackend,
   hasRemovedAttachment,
   hasRemovedEnd,
   hasRetiredEnd,
@@ -22,6 +23,7 @@ export function getRequiredGrade(
   const { before, after, narrowed } = recording;
   if (hasRetiredEnd(before, after, flow) || hasIdleVip(after, flow)) return "retired";
   if (narrowed.includes(flow)) return "narrowed";
+  if (hasLostLastBackend(before, after, flow)) return "removed";
   // A routing protocol can withdraw a route without an operator, so that is not a removal.
   const isWithdrawn = hasDynamicEnd(before, flow) && !hasDynamicEnd(after, flow);
   return (hasRemovedEnd(before, after, flow) && !isWithdrawn) || hasRemovedAttachment(before, after)

@@ -83,11 +83,28 @@ export function hasRedirectedEnd(
 }
 
 /** Checks whether a flow goes to a VIP without backends, which ovn-kubernetes writes for a service without endpoints. */
-export function hasIdleVip(after: DeploymentState, { flow, server }: WorkingFlow): boolean {
-  const backends = [...findView(after, server).nb.Load_Balancer]
+export function hasIdleVip(after: DeploymentState, flow: WorkingFlow): boolean {
+  const lists = listBackendLists(after, flow);
+  return lists.length > 0 && lists.every((list) => list === "");
+}
+
+/** Checks whether a flow goes to a VIP whose backends included a VM, and now include none. */
+export function hasLostLastBackend(
+  before: DeploymentState,
+  after: DeploymentState,
+  flow: WorkingFlow,
+): boolean {
+  const hasVmBackend = (deployment: DeploymentState) =>
+    listBackendLists(deployment, flow)
+      .flatMap((list) => list.split(",").map(omitPort))
+      .some((address) => [...deployment.loadedZones.values()].some(({ view }) => hasVm(view, address)));
+  return hasVmBackend(before) && !hasVmBackend(after) && listBackendLists(after, flow).length > 0;
+}
+
+function listBackendLists(deployment: DeploymentState, { flow, server }: WorkingFlow): string[] {
+  return [...findView(deployment, server).nb.Load_Balancer]
     .flatMap(({ vips }) => [...vips])
-    .filter(([vip]) => omitPort(vip) === flow.to);
-  return backends.length > 0 && backends.every(([, list]) => list === "");
+    .flatMap(([vip, list]) => (omitPort(vip) === flow.to ? list : []));
 }
 
 /**
