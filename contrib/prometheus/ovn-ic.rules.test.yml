@@ -8,7 +8,6 @@ tests:
       - { series: 'ovn_ic_status{zone="az1", instance="a"}', values: "1x10" }
       - { series: 'ovn_ic_status{zone="az1", instance="b"}', values: "0x10" }
       - { series: 'ovn_ic_nb_connection_status{zone="az1", instance="a"}', values: "1x10" }
-      - { series: 'ovn_ic_az_config_lag{az="az1", instance="a"}', values: "0 1 0 2 0x6" }
       - { series: 'up{job="ovn-ic", zone="az1", instance="a"}', values: "1x10" }
       - { series: 'up{job="ovn-ic", zone="az1", instance="b"}', values: "1x10" }
     alert_rule_test:
@@ -17,7 +16,6 @@ tests:
       - { eval_time: 9m, alertname: OvnIcNoActiveInstance, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcSeveralActive, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcDatabaseUnreachable, exp_alerts: [] }
-      - { eval_time: 9m, alertname: OvnIcZoneLags, exp_alerts: [] }
   - name: each failure fires its alert
     interval: 1m
     input_series:
@@ -27,7 +25,6 @@ tests:
       - { series: 'ovn_ic_status{zone="az2", instance="c"}', values: "1x10" }
       - { series: 'ovn_ic_ic_sb_connection_status{instance="a"}', values: "0x10" }
       - { series: 'ovn_ic_problems{instance="a"}', values: "3x10" }
-      - { series: 'ovn_ic_az_config_lag{az="az1", instance="b"}', values: "2x10" }
       - { series: 'ovn_ic_txn_error_total{instance="a"}', values: "0+60x20" }
     alert_rule_test:
       - eval_time: 9m
@@ -65,13 +62,6 @@ tests:
             exp_annotations:
               summary: "3 objects fail to reconcile on a: see the ovn-ic log"
               runbook_url: docs/runbook.md#ovnicobjectsrefused
-      - eval_time: 9m
-        alertname: OvnIcZoneLags
-        exp_alerts:
-          - exp_labels: { severity: warning, az: az1 }
-            exp_annotations:
-              summary: "zone az1 has not acknowledged the last 2 changes: ovn-ic-nbctl --wait=sb will block"
-              runbook_url: docs/runbook.md#ovniczonelags
       - eval_time: 18m
         alertname: OvnIcTransactionsFail
         exp_alerts:

@@ -294,15 +294,6 @@ groups:
           summary: "{{ $value }} {{ if eq $value 1.0 }}object fails{{ else }}objects fail{{ end }} to reconcile on {{ $labels.instance }}: see the ovn-ic log"
           runbook_url: docs/runbook.md#ovnicobjectsrefused
 
-      - alert: OvnIcZoneLags
-        expr: max by (az) (ovn_ic_az_config_lag) > 0
-        for: 2m
-        labels:
-          severity: warning
-        annotations:
-          summary: "zone {{ $labels.az }} has not acknowledged the last {{ if eq $value 1.0 }}change{{ else }}{{ $value }} changes{{ end }}: ovn-ic-nbctl --wait=sb will block"
-          runbook_url: docs/runbook.md#ovniczonelags
-
       - alert: OvnIcTransactionsFail
         expr: rate(ovn_ic_txn_error_total[5m]) > 0.1
         for: 10m
