@@ -13,7 +13,7 @@ import type { LossCause, PathLoss } from "../doctor/framework/baseline/compariso
 import type { PathGroup } from "../paths/paths.ts";
 import { countPaths, getCauseKey, LOSS_GRADES } from "../paths/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
-import { KeptBaseline } from "./kept-baseline.ts";
+import { KeptBaseline, listUndos } from "./kept-baseline.ts";
 import { PathDivider } from "./path-divider.ts";
 import { mayHaveLostTraffic } from "./possible-losses.ts";
 import type { Shard, ShardResult } from "./shard.ts";
@@ -54,6 +54,8 @@ export class PathMemory {
   /** The current result of each shard, and how long its evaluation took. */
   #results = new Map<ShardResult, number>();
   #tracked: readonly TrackedLoss[] = [];
+  /** `#tracked` when all shards were last current. A baseline can show an undo before its shard does. */
+  #settled: readonly TrackedLoss[] = [];
   /** The results of the baselines that `#tracked` includes. */
   readonly #merged = new WeakSet<object>();
 
@@ -78,6 +80,7 @@ export class PathMemory {
     const kept = this.#selectBaselines(this.#tracked.filter((loss) => isOpen(loss) || loss.hasDrainedEnd));
     this.baselines = this.baselines.filter((baseline) => baseline.result === null || kept.has(baseline));
     this.#tracked = this.#tracked.filter(({ baseline }) => kept.has(baseline));
+    if (!shards.some(({ hasChange, result }) => hasChange && result?.saved)) this.#settled = this.#tracked;
     const open = this.#tracked.filter(isOpen);
     // A pending change of the rows may have ended the loss.
     const confirmed = open.filter(
@@ -95,11 +98,14 @@ export class PathMemory {
     this.#results = new Map(shards.flatMap(({ result, duration }) => (result ? [[result, duration]] : [])));
     const added = [...this.#results.keys()].filter((result) => !earlier.has(result));
     const current = added.flatMap(({ health }) => listGroups(health));
+    let undos: ReadonlySet<string> | undefined;
     for (const [result, duration] of earlier) {
       if (this.#results.has(result) || result.saved === null) continue;
       yield;
-      if (mayHaveLostTraffic(listGroups(result.health), current))
-        this.baselines = [...this.baselines, new KeptBaseline(result.saved, duration)];
+      const groups = listGroups(result.health);
+      if (!mayHaveLostTraffic(groups, current)) continue;
+      undos ??= listUndos([...this.#settled, ...this.#tracked]);
+      this.baselines = [...this.baselines, new KeptBaseline(result.saved, groups, undos, duration)];
     }
   }
 

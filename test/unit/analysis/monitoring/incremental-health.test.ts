@@ -437,6 +437,43 @@ test("a path that closes while its zone cannot be read is reported afterwards", 
   expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
 });
 
+describe("a policy is edited, so that it opens TCP and closes UDP", () => {
+  const buildPolicy = (match: string, ...others: FixtureMutation[]) =>
+    buildTenants(dropTraffic(2, match), ...others);
+  const followEdit = () => {
+    const follower = new Follower(buildPolicy("tcp")).advance(TIMEOUT_MS);
+    expect(follower.change(buildPolicy("udp")).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
+    return follower;
+  };
+
+  test("the undo is not a loss, and a repetition of the edit is", () => {
+    const follower = followEdit().change(buildPolicy("tcp")).advance(TIMEOUT_MS);
+    expect(follower.report.health.lostPaths).toEqual([]);
+    expect(follower.change(buildPolicy("udp")).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
+  });
+
+  test("another edit that closes TCP is a loss", () => {
+    const follower = followEdit().change(buildPolicy("ip4 && tcp"));
+    expect(follower.advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
+  });
+
+  test("the undo is a loss after the first loss has been forgotten", () => {
+    const follower = followEdit().advance(DAY_MS).change(buildPolicy("tcp"));
+    expect(follower.advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
+  });
+
+  test("a revert that also closes the paths of a later change reports only these paths", () => {
+    const follower = new Follower(buildPolicy("tcp", dropTraffic(1))).advance(TIMEOUT_MS);
+    for (const state of [
+      buildPolicy("udp", dropTraffic(1)),
+      buildPolicy("udp"),
+      buildPolicy("tcp", dropTraffic(1)),
+    ])
+      follower.change(state).advance(TIMEOUT_MS);
+    expect(follower.report.health.lostPaths.flatMap(({ transits }) => transits)).toEqual(["ts1", "ts1"]);
+  });
+});
+
 test("a finding does not clear while the NB at either end of its paths cannot be read", () => {
   const follower = followLoss(dropTraffic(2));
   const tracker = new FindingTracker(({ code }) => code === "IC0655");

@@ -13,10 +13,13 @@ import { REDACTED } from "#deployment/state/redact";
 
 /** A column with one value, a key of a map or a member of a set that differs between two versions of a row. */
 export interface ValueChange {
+  readonly column: string;
   /** @example "enabled", "options:chassis", "added to addresses:" */
   readonly label: string;
   /** The key or the member. It is empty for a column with one value. */
   readonly key: string;
+  readonly from: Atom | undefined;
+  readonly to: Atom | undefined;
   /** @example '"gw1" -> "gw2"' */
   readonly text: string;
   /** Undefined if the old value refers to a row that no longer exists. */
@@ -57,13 +60,14 @@ export function listValueChanges(
       const label = kind === "map" ? `${name}:${key}` : name;
       const [oldText, newText] = [format(zones[0], from), format(zones[1], to)];
       const text = from === undefined ? newText : oldText;
+      const change = { column: name, label, key, from, to, text };
       // An empty string and 0 are the defaults, which would only lengthen the description of a whole row.
-      if (!old || !now) return text === '""' || text === "0" ? [] : { label, key, text, undo: undefined };
+      if (!old || !now) return text === '""' || text === "0" ? [] : { ...change, undo: undefined };
       const isDangling = type.refTable !== null && from !== undefined && !follow(zones[1], from);
       const undo = isDangling ? undefined : restoreValue(table, now._uuid, column, key, from);
       const entries = kind === "map" ? describeChangedEntries(from, to) : undefined;
-      if (kind !== "set") return { label, key, text: entries ?? `${oldText} -> ${newText}`, undo };
-      return { label: `${from === undefined ? "added to" : "removed from"} ${label}:`, key, text, undo };
+      if (kind !== "set") return { ...change, text: entries ?? `${oldText} -> ${newText}`, undo };
+      return { ...change, label: `${from === undefined ? "added to" : "removed from"} ${label}:`, undo };
     });
   });
 }

@@ -4,9 +4,12 @@ import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { startProxy } from "#client/test/fixtures/proxy";
 import { attachRouter, openSession } from "#operations/index";
 import { joinCtlCommands } from "#sandbox/command-line";
+import type { Sandbox } from "#sandbox/index";
 import { addTenantSwitch, describeTenant } from "#sandbox/layouts/tenants";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes } from "#test/harness/databases/names";
+import type { RunningMonitor } from "#test/harness/icctl/monitor";
+import { startMonitor } from "#test/harness/icctl/monitor";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { IS_NATIVE } from "#test/harness/programs/built-programs";
 import { OVN_IC_COMMAND } from "#test/harness/programs/ic-daemon";
@@ -165,6 +168,59 @@ test("a session stops requesting the names that its earlier operations have used
   const names = requests.findLast((text) => text.includes("planned-"))?.match(/planned-\d/g);
   expect(names).toContain("planned-4");
   expect(names).not.toContain("planned-1");
+});
+
+/** Reads the metrics that show whether a monitor remembers a loss. */
+function readStates(monitor: RunningMonitor) {
+  const names = [...COMPARED_METRICS, "lost_paths", "fault"];
+  return Promise.all(names.map((name) => monitor.read(`ovn_ic_${name}`)));
+}
+
+const startImpatientMonitor = ({ env }: Sandbox) => startMonitor(env, "--interval=1", "--timeout=3");
+
+async function expectResultsOfNewMonitor(sandbox: Sandbox, aged: RunningMonitor, reachable: number) {
+  const fresh = await startImpatientMonitor(sandbox);
+  await waitUntil(async () => {
+    const paths = await aged.read("ovn_ic_paths");
+    return paths.reachable === reachable && paths.unknown === undefined;
+  }, "the paths have recovered");
+  // A loss is reported after a delay. Once a later loss is reported, any earlier one is too.
+  await sandbox.run("ovn-nbctl", ["lr-policy-add", "vpc-t1", "901", "udp", "drop"], "az2");
+  await waitUntil(async () => "closed" in (await aged.read("ovn_ic_lost_paths")), "the loss is reported");
+  await sandbox.run("ovn-nbctl", ["lr-policy-del", "vpc-t1", "901"], "az2");
+  await expect
+    .poll(async () => {
+      const [actual, expected] = await Promise.all([readStates(aged), readStates(fresh)]);
+      expect(actual).toEqual(expected);
+      return actual[0];
+    })
+    .toMatchObject({ reachable });
+}
+
+test("after a mistaken route has been deleted, a monitor has the results of a new one", async () => {
+  const sandbox = await getSandbox();
+  const aged = await startImpatientMonitor(sandbox);
+  await nbctl("az1", "lr-route-add vpc-t1 10.2.0.0/25 10.1.0.11");
+  await expectEventually(() => aged.read("ovn_ic_lost_paths"), { closed: 2 });
+  await nbctl("az1", "lr-route-del vpc-t1 10.2.0.0/25");
+  await expectResultsOfNewMonitor(sandbox, aged, 2 * PERMANENT_TENANTS);
+});
+
+const getThreeZones = shareTenants({ tenants: 1, vms: 1, azs: ["az1", "az2", "az3"] });
+
+test("after an outage of a zone's NB, a monitor has the results of a new one", async () => {
+  const sandbox = await getThreeZones();
+  // A destination that may be a VIP makes the monitor compare the state during the outage with the next one.
+  await sandbox.run("ovn-nbctl", ["lr-route-add", "vpc-t1", "10.9.0.1/32", "10.2.0.11"], "az2");
+  // The paths of az3 never work, and are unknown during the outage.
+  await sandbox.run("ovn-nbctl", ["lr-policy-add", "vpc-t1", "900", "ip4", "drop"], "az3");
+  const aged = await startImpatientMonitor(sandbox);
+  await waitUntil(async () => (await aged.read("ovn_ic_paths")).reachable === 3, "the route is learned");
+  const server = sandbox.processes.get("az3/nb");
+  await server?.stop();
+  await waitUntil(async () => "unknown" in (await aged.read("ovn_ic_paths")), "the paths are unknown");
+  await server?.start();
+  await expectResultsOfNewMonitor(sandbox, aged, 3);
 });
 
 // The executable does not run on Node.js, so it cannot load the heap probe.
