@@ -163,6 +163,7 @@ export class WebApp {
       this.#isDisconnected
         ? {
             ...topology,
+            state: "unknown",
             verdict: DISCONNECTED_VERDICT,
             causes: [],
             violatedAssertions: [],

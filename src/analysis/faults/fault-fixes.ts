@@ -78,11 +78,7 @@ export function claimPortFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[]
     .filter(({ canClaim }) => canClaim)
     .map(({ chassis }) => liveness.gateways.find((gateway) => gateway.name === chassis)?.liveness);
   const usesBfd = states.length > 1;
-  if (
-    usesBfd &&
-    states.every((gatewayState) => gatewayState?.state === "working" && gatewayState.evidence === "response")
-  )
-    return [showBfd];
+  if (usesBfd && states.every((gatewayState) => gatewayState?.state === "working")) return [showBfd];
   const fixes = recoverChassisFixes(name, assigned, "start");
   if (usesBfd && !states.some((gatewayState) => gatewayState?.state === "not-working"))
     fixes.push(addCondition(showBfd, "ovn-controller is running"));

@@ -1,6 +1,7 @@
 /** Derives the states of the zones, components and databases from the results of a `HealthMonitor`. */
 
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { SCHEMAS } from "#core/model/index";
 import { suggestCommand } from "#core/util/suggested-commands";
@@ -79,7 +80,7 @@ export function listDatabaseStates(deployment: DeploymentState): DatabaseState[]
 }
 
 function discountIfUnread(liveness: ComponentLiveness, wasRead: boolean): ComponentLiveness {
-  if (liveness.state !== "working" || wasRead) return liveness;
+  if (!isPresumedWorking(liveness) || wasRead) return liveness;
   return {
     state: "unknown",
     text: "was not tested: a database cannot be read",

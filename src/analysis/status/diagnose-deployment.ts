@@ -2,14 +2,16 @@ import { requireArguments } from "#core/util/arguments";
 import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
 import type { DeploymentState, UnavailableDatabase } from "#deployment/state/deployment-state";
-import { DEPLOYMENT, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { DEPLOYMENT } from "#deployment/state/deployment-state";
 import { groupByCause } from "../doctor/causes.ts";
 import type { BaselineOptions, DoctorReport } from "../doctor/run-checks.ts";
 import { BASELINE_OPTIONS, DOCTOR_CHECKS } from "../doctor/run-checks.ts";
 import { checkSelectedTenants } from "./attribution.ts";
+import type { StatusReport } from "./status.ts";
+import { deriveStatus, selectShownStatus } from "./status.ts";
 
 /** The result of `diagnoseDeployment`. */
-export interface DeploymentDiagnosis extends DoctorReport {
+export interface DeploymentDiagnosis extends DoctorReport, Pick<StatusReport, "state"> {
   /** The highest severity of the findings; null if there are none. */
   readonly severity: Severity | null;
   /** The databases that could not be read. */
@@ -19,10 +21,10 @@ export interface DeploymentDiagnosis extends DoctorReport {
 /** @internal Completes a report for output. Its findings must already be muted and selected. */
 export function toDiagnosis(
   report: DoctorReport,
-  unavailable: readonly UnavailableDatabase[],
+  { state, paths, unavailable }: StatusReport,
 ): DeploymentDiagnosis {
   const highest = SEVERITIES.findLast((level) => report.findings.some(({ severity }) => severity === level));
-  return { severity: highest ?? null, ...report, unavailable };
+  return { state, severity: highest ?? null, ...report, paths, unavailable };
 }
 
 /**
@@ -37,5 +39,8 @@ export function diagnoseDeployment(
   requireArguments(arguments, { deployment: DEPLOYMENT, options: BASELINE_OPTIONS });
   const report = checkSelectedTenants(deployment, DOCTOR_CHECKS, options);
   const findings = groupByCause(deployment, report.findings);
-  return toDiagnosis({ ...report, findings }, listUnavailableDatabases(deployment));
+  return toDiagnosis(
+    { ...report, findings },
+    selectShownStatus(deployment, deriveStatus(deployment, report)),
+  );
 }

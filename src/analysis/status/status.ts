@@ -30,6 +30,7 @@ import {
   isLoaded,
   listUnavailableDatabases,
 } from "#deployment/state/deployment-state";
+import { listSummarizedPaths } from "../doctor/framework/broken-paths.ts";
 import type {
   BaselineOptions,
   Degradation,
@@ -49,6 +50,7 @@ import {
 } from "../doctor/index.ts";
 import { BASELINE_OPTIONS } from "../doctor/run-checks.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
+import { countPaths } from "../paths/paths.ts";
 import type { LossCounts, PathCounts } from "../paths/summary.ts";
 import type { AssertionCounts } from "../reachability/index.ts";
 import type { AttributedFinding } from "./attribution.ts";
@@ -145,7 +147,10 @@ export interface DeploymentStatus {
   readonly transits: readonly TenantStatus[];
   /** The routers that have a fault of their own, and no connection to a transit switch or transit router. */
   readonly detachedRouters: readonly TenantStatus[];
-  /** The number of paths between all zones with each verdict; null if the paths could not be evaluated. */
+  /**
+   * The number of paths between all zones with each verdict; null if the paths could not be evaluated. A path that a
+   * finding reports as closed or removed counts as broken.
+   */
   readonly paths: PathCounts | null;
   /** The paths that deliver less than in the baseline. Absent without a baseline; null if no path could be evaluated. */
   readonly losses?: LossCounts | null;
@@ -322,11 +327,37 @@ export function deriveStatus(
     },
     transits: tenants.filter(({ kind }) => kind !== "router"),
     detachedRouters: tenants.filter(({ kind, cause }) => kind === "router" && cause === "tenant"),
-    paths,
+    paths: paths && countLossesAsBroken(deployment, paths, findings, tenants),
     ...(losses !== undefined && { losses }),
     ...(assertions && { assertions }),
     unavailable,
   };
+}
+
+/**
+ * Counts the paths that a finding reports as closed or removed as broken. Their verdict cannot show the outage if a
+ * filter, a policy or an ACL stops them, or if they no longer exist.
+ */
+function countLossesAsBroken(
+  deployment: DeploymentState,
+  verdicts: PathCounts,
+  findings: readonly DoctorFinding[],
+  tenants: readonly TenantStatus[],
+): PathCounts {
+  const stopped = findings.filter(({ grade }) => grade === "closed" || grade === "removed");
+  const names = new Set(tenants.map(({ name }) => name));
+  const counts = { ...verdicts };
+  for (const set of new Set(stopped.flatMap(({ paths }) => listSummarizedPaths(paths)))) {
+    // One finding can include the paths of tenants that are not selected.
+    const isInScope = deployment.scope === null || set.transits.some((name) => names.has(name));
+    if (!isInScope || getTenantSelection(deployment)?.excludesPaths(set) || set.after === "partly-broken")
+      continue;
+    // The monitor can have newer verdicts than losses.
+    const count = Math.min(countPaths(set), set.after ? counts[set.after] : Number.POSITIVE_INFINITY);
+    if (set.after) counts[set.after] -= count;
+    counts.broken += count;
+  }
+  return counts;
 }
 
 /** @internal The tenant, the zone or the IC databases against which a finding counts. */

@@ -60,7 +60,7 @@ const REASONS: Readonly<Record<Degradation, string | null>> = {
   "hypervisor-not-responding": "hypervisor not responding",
   // Another clause counts the broken paths.
   "paths-broken": null,
-  "paths-lost": "paths lost",
+  "paths-lost": null,
   "paths-waiting": "paths waiting for a change",
   "sync-overdue": "sync from cron overdue",
 };
@@ -179,12 +179,14 @@ function describeIcDatabases(status: DeploymentStatus): Clause[] {
 
 function describePaths({ paths }: DeploymentStatus): Clause[] {
   if (paths === null) return [];
-  const counts = { broken: paths.broken + paths["partly-broken"], unknown: paths.unknown };
-  return Object.entries(counts).flatMap(([verdict, count]) =>
-    count === 0
-      ? []
-      : { topic: "paths", text: `${formatCountedNoun(count, "path is", "paths are")} ${verdict}` },
-  );
+  const counts = { broken: paths.broken, "partly broken": paths["partly-broken"], unknown: paths.unknown };
+  const parts = Object.entries(counts)
+    .filter(([, count]) => count > 0)
+    .map(
+      ([verdict, count], i) =>
+        `${i === 0 ? formatCountedNoun(count, "path is", "paths are") : count} ${verdict}`,
+    );
+  return parts.length === 0 ? [] : [{ topic: "paths", text: parts.join(", ") }];
 }
 
 function describeZones({ zones }: DeploymentStatus, isSelected: boolean): Clause[] {

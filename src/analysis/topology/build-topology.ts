@@ -66,7 +66,8 @@ export function assembleTopology(
     const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
     return fault === undefined ? transit : { ...transit, fault };
   });
-  const judged = { ...status, zones: selectShownStatus(deployment, status).zones };
+  const shown = selectShownStatus(deployment, status);
+  const judged = { ...status, zones: shown.zones };
   const causes = listCauses(judged, findings, paths);
   const zones = status.zones.map((zone) => ({
     ...buildZone(deployment, zone, findingIndex),
@@ -75,6 +76,7 @@ export function assembleTopology(
   const { routes, ruleChains } = buildTransitRoutes(deployment, transits);
   const timestamps = [...iterateDumps(deployment.dumps)].map(([, dump]) => dump.timestamp).sort();
   return {
+    state: shown.state,
     timestamp: timestamps.at(-1) ?? null,
     verdict: summarizeStatus(judged),
     causes,
@@ -96,7 +98,7 @@ function summarizeZone(
   zone: ZoneStatus,
   transits: readonly TransitDatapath[],
   causes: readonly TopologyCause[],
-): Pick<TopologyZone, "verdict" | "nextSteps"> {
+): Pick<TopologyZone, "text" | "nextSteps"> {
   const attached = transits.filter(({ ports }) => ports.some((port) => port.zone === zone.zone));
   const names = new Set(attached.map(({ name }) => name));
   const own = {
@@ -111,14 +113,14 @@ function summarizeZone(
     affectedZones.includes(zone.zone) ? zones : [],
   );
   const others = status.zones.filter((other) => other !== zone && atFault.includes(other.zone));
-  return { verdict: summarizeStatus(own), nextSteps: listNextSteps({ ...own, zones: [zone, ...others] }) };
+  return { text: summarizeStatus(own).text, nextSteps: listNextSteps({ ...own, zones: [zone, ...others] }) };
 }
 
 function buildZone(
   deployment: DeploymentState,
   { zone: name, steps, ...health }: ZoneStatus,
   findingIndex: FindingIndex,
-): Omit<TopologyZone, "verdict" | "nextSteps"> {
+): Omit<TopologyZone, "text" | "nextSteps"> {
   const { icSb, icSbIndexes } = deployment.ic;
   const zone = deployment.zones.get(name);
   const row = zone?.row;

@@ -6,7 +6,7 @@ import type { DoctorFinding } from "../doctor/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
 import type { PathNetwork, PathVerdict } from "../paths/paths.ts";
 import type { NextStep } from "../status/next-steps.ts";
-import type { HealthState, StageResult } from "../status/status.ts";
+import type { HealthState, StageResult, StatusReport } from "../status/status.ts";
 import type { DeploymentVerdict } from "../status/verdict.ts";
 
 /** The members that all elements of a `Topology` have. */
@@ -45,9 +45,9 @@ export interface TopologyZone extends TopologyElement {
   readonly peer?: true;
   /** `affected`: the zone is healthy, but a fault elsewhere breaks its paths. */
   readonly state: HealthState | "affected";
-  /** The health of the zone and of the transit datapaths on which it has ports. */
-  readonly verdict: DeploymentVerdict;
-  /** The next steps for that verdict, and for the faults of other zones that break the zone's paths. */
+  /** Describes the health of the zone and of the transit datapaths on which it has ports. */
+  readonly text: string;
+  /** The next steps for their faults, and for the faults of other zones that break the zone's paths. */
   readonly nextSteps: readonly NextStep[];
   /** The zone's stages; see `computeStatus`. */
   readonly steps: readonly StageResult[];
@@ -189,7 +189,7 @@ export interface ViolatedAssertion {
 }
 
 /** The zones, transit switches, transit routers and routes of a deployment. See json-schema/topology.json. */
-export interface Topology {
+export interface Topology extends Pick<StatusReport, "state"> {
   /** Time of the latest dump, ISO 8601; null if no database was read. */
   readonly timestamp: string | null;
   /** The health of the whole deployment. Filters do not change it. */

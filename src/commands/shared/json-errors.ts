@@ -1,6 +1,7 @@
 // Prints the document of json-schema/error.json if a command fails before it has printed a result.
 
-import { getErrorHints } from "#core/util/problem";
+import type { ErrorCode } from "#core/util/error-code";
+import { getErrorHints, ProblemError } from "#core/util/problem";
 import { onNextOutput, writeStdio } from "#daemon/stdio";
 import { formatInternalError } from "./errors.ts";
 import { formatCommandHint } from "./hints.ts";
@@ -9,6 +10,7 @@ import { getSignalNumber, TERMINATION_SIGNALS } from "./termination-signals.ts";
 
 interface CommandFailure {
   readonly kind: "usage" | "failed" | "interrupted";
+  readonly code: ErrorCode;
   readonly message: string;
   readonly hints: readonly string[];
 }
@@ -18,7 +20,8 @@ let failure: CommandFailure | undefined;
 /** Records the thrown value or the message for the error document. The caller reports it on standard error. */
 export function recordFailure(kind: CommandFailure["kind"], error: unknown): void {
   const message = error instanceof Error ? error.message : String(error);
-  failure = { kind, message, hints: getErrorHints(error).map(formatCommandHint) };
+  const code = error instanceof ProblemError ? error.code : "failed";
+  failure = { kind, code, message, hints: getErrorHints(error).map(formatCommandHint) };
 }
 
 /** Checks whether the arguments request JSON. Unlike the parser, this function also works on invalid arguments. */

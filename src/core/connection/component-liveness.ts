@@ -1,22 +1,21 @@
 /**
  * The state of one process or database.
  *
- * - `working`: with `response` evidence, the component responded during the probe. With `passive` evidence,
- *   it holds its lock and has acknowledged all earlier sequence numbers, but could be frozen.
+ * - `working`: the component responded during the probe.
+ * - `not-tested`: it holds its lock and has acknowledged all earlier sequence numbers, but could be frozen.
  * - `not-working`: `text` is the cause.
  * - `unknown`: `text` is the reason, and `hint` states what is needed to find out.
  *
  * An `unknown` state can have these details:
  * - `isUntestable`: the probe succeeded, but the component offers no evidence. Another probe would have the
  *   same result.
- * - `isOffline`: the state was read from database files. The component counts as not tested, as it does with
- *   passive evidence.
+ * - `isOffline`: the state was read from database files. The component counts as not tested.
  * - `cause`: the component responded to an earlier probe, but not to this one. That does not prove a failure.
  *
  * `text` is a phrase that follows the name of the component, as in "ovn-northd is stopped or paused".
  */
 export type ComponentLiveness =
-  | { readonly state: "working"; readonly evidence: "response" | "passive"; readonly text: string }
+  | { readonly state: "working" | "not-tested"; readonly text: string }
   | { readonly state: "not-working"; readonly cause: LivenessCause; readonly text: string }
   | {
       readonly state: "unknown";
@@ -35,6 +34,13 @@ export type ComponentLiveness =
  * - `impaired`: it runs, but cannot do its work.
  */
 export type LivenessCause = "stopped" | "unresponsive" | "impaired";
+
+/** Checks whether a component is `working` or `not-tested`. */
+export function isPresumedWorking(
+  liveness: ComponentLiveness | null | undefined,
+): liveness is Extract<ComponentLiveness, { state: "working" | "not-tested" }> {
+  return liveness?.state === "working" || liveness?.state === "not-tested";
+}
 
 /** Checks whether a component has no evidence only because the state was read from database files. */
 export function isOffline(liveness: ComponentLiveness): boolean {

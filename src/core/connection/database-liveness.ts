@@ -105,7 +105,7 @@ function describeAvailableDatabase(
   { total, up, spare }: Readonly<Record<"total" | "up" | "spare", number>>,
 ): ComponentLiveness {
   // A server that responds to reads may still be unable to write.
-  const working = (text: string) => ({ state: "working", evidence: "passive", text }) as const;
+  const working = (text: string) => ({ state: "working", text }) as const;
   if (facts.model !== "clustered") return working(`is up (${facts.model ?? "unknown service model"})`);
   if (listMembers(facts, "leader").length === 0)
     return {

@@ -1,6 +1,7 @@
 /** Probes the interconnection controller of one zone. */
 
 import type { ComponentLiveness, LivenessCause } from "#core/connection/component-liveness";
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import { LeaderError } from "#core/connection/leader-error";
 import type { ChallengeState } from "#core/connection/lock-probes";
@@ -137,7 +138,7 @@ class ControllerProbe {
     // The standby is silent, but the locks do not show whether it holds the zone lock or waits behind OVN's
     // controller. If the zone acknowledges a new `nb_ic_cfg`, a working controller holds the lock.
     const { liveness } = (await this.#observeAcknowledgement()) ?? {};
-    if (liveness?.state === "working" && liveness.evidence === "response") return null;
+    if (liveness?.state === "working") return null;
     const frozen =
       "an instance that holds or waits for the zone lock is frozen, overloaded or on a dead host";
     if (liveness?.state !== "not-working") {
@@ -203,7 +204,7 @@ class ControllerProbe {
    */
   async #observePeerWithoutResponder(): Promise<LivenessObservation> {
     const acknowledgement = await this.#observeAcknowledgement();
-    if (acknowledgement?.liveness.state === "working") return acknowledgement;
+    if (isPresumedWorking(acknowledgement?.liveness)) return acknowledgement;
     const [request, history] = await Promise.all([this.#context.request, readPeerHistory(this.#context)]);
     // A peer stays marked as running from cron after its job stops or OVN's controller replaces it. By
     // default, the mark therefore does not excuse a peer that has failed to acknowledge nb_ic_cfg.
@@ -268,9 +269,7 @@ class ControllerProbe {
     const acknowledgement = await this.#observeAcknowledgement();
     if (!this.#icSbChallenge.isAnswered) return null;
     const unfinished = await this.#observeUnfinishedWork(acknowledgement);
-    return (
-      unfinished ?? { liveness: { state: "working", evidence: "response", text: "responded through IC-SB" } }
-    );
+    return unfinished ?? { liveness: { state: "working", text: "responded through IC-SB" } };
   }
 
   /**
@@ -307,8 +306,7 @@ class ControllerProbe {
     this.activeController = "ovn";
     const acknowledgement = await this.#observeAcknowledgement();
     if (acknowledgement !== null && (increment || acknowledgement.isPending)) return acknowledgement;
-    if (!increment)
-      return { liveness: { state: "working", evidence: "passive", text: "holds the zone lock" } };
+    if (!increment) return { liveness: { state: "not-tested", text: "holds the zone lock" } };
     const requested = await request;
     if (requested instanceof LeaderError) return { liveness: observeLeaderError(requested).liveness };
     const release = getRelease(CONTROLLER_BEHAVIORS["sequence-numbers"].since[0]);

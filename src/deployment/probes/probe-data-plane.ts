@@ -1,6 +1,7 @@
 /** Probes the processes that turn a zone's NB into flows: ovn-northd, and ovn-controller on each chassis. */
 
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import { LeaderError } from "#core/connection/leader-error";
 import { isLockHeld } from "#core/connection/lock-probes";
@@ -52,7 +53,7 @@ export async function probeDataPlane(
   const northd = settle(`northd ${options.zone}`, [nb, sb], options, async () => {
     const acknowledgement = await observe();
     const { liveness } = acknowledgement;
-    if (liveness.state === "working" && increment) return acknowledgement;
+    if (isPresumedWorking(liveness) && increment) return acknowledgement;
     // Without SB, a missing acknowledgement is still evidence of a fault.
     const stopped = await observeStoppedProcess(sb, NORTHD_LOCK).catch((error: unknown) => {
       if (liveness.state === "not-working" && error instanceof LeaderError) return null;
@@ -62,14 +63,14 @@ export async function probeDataPlane(
   });
   // A new sequence number reaches the gateways only through ovn-northd. This includes an earlier number that
   // ovn-northd acknowledges during the probe, so the gateways are always probed afterwards.
-  const isForwarded = (await northd).state === "working" && increment;
+  const isForwarded = isPresumedWorking(await northd) && increment;
   const [gateways, lateChassis] =
     earlier instanceof LeaderError ? [[], []] : await probeChassis(nb, sb, isForwarded, options);
   return {
     northd: await northd,
     gateways: gateways.map(({ name, liveness }) => ({
       name,
-      liveness: increment && !isForwarded && liveness.state === "working" ? BEHIND_NORTHD : liveness,
+      liveness: increment && !isForwarded && isPresumedWorking(liveness) ? BEHIND_NORTHD : liveness,
     })),
     ...(lateChassis.length > 0 && { lateChassis }),
   };

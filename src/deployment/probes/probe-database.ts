@@ -58,7 +58,7 @@ export async function testDatabaseWrite<D extends IcDatabaseName>(
     return { ...probed, liveness: { state: "unknown", text: `was not tested: ${result.message}`, hint } };
   }
   if (result.outcome === "passed")
-    return { ...probed, writeTest: "passed", liveness: { state: "working", evidence: "response", text } };
+    return { ...probed, writeTest: "passed", liveness: { state: "working", text } };
   if (result.outcome === "not-tested")
     return {
       ...probed,

@@ -68,8 +68,8 @@ export function observeAcknowledgement(
     return { liveness: { state: "not-working", cause: "unresponsive", text }, isPending: true };
   }
   return isNew
-    ? { liveness: { state: "working", evidence: "response", text: `acknowledged ${column}` } }
-    : { liveness: { state: "working", evidence: "passive", text: `has no pending ${column}` } };
+    ? { liveness: { state: "working", text: `acknowledged ${column}` } }
+    : { liveness: { state: "not-tested", text: `has no pending ${column}` } };
 }
 
 /**

@@ -195,8 +195,7 @@ function decodeCronJob(json: JsonValue | undefined): CronJob {
 function decodeComponentLiveness(json: JsonValue | undefined): ComponentLiveness {
   const state = getString(json, "state");
   const text = getString(json, "text") ?? "has no valid entry in the snapshot";
-  const evidence = getChoice(json, "evidence", ["response", "passive"]);
-  if (state === "working" && evidence !== null) return { state, evidence, text };
+  if (state === "working" || state === "not-tested") return { state, text };
   const cause = getChoice(json, "cause", ["stopped", "unresponsive", "impaired"]);
   if (state === "not-working" && cause !== null) return { state, cause, text };
   const unknown = { state: "unknown", text, hint: getString(json, "hint") ?? "save a new snapshot" } as const;

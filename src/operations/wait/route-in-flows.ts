@@ -1,6 +1,8 @@
 /** Extends a wait for a route in NB until ovn-northd has added the route to the logical flows. */
+
 import { setTimeout as delay } from "node:timers/promises";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import type { Clock } from "#core/util/clock";
 import { describeZoneComponent } from "#deployment/liveness/zone-components";
 import type { FlowBarrier } from "../pipeline/verify/flow-barrier.ts";
@@ -44,7 +46,7 @@ export function requireLogicalFlows(
       if (!isCurrent()) return;
       own.northd = northd;
       listener();
-      if (northd.state === "working") return;
+      if (isPresumedWorking(northd)) return;
       await delay(RETRY_INTERVAL_MS, undefined, { ref: false });
     }
   };
@@ -69,7 +71,7 @@ export function requireLogicalFlows(
     evaluate(): WaitResult {
       const result = inNb.evaluate();
       const liveness = current?.northd;
-      if (result.state !== "reached" || liveness?.state === "working") return result;
+      if (result.state !== "reached" || isPresumedWorking(liveness)) return result;
       if (liveness?.state === "unknown") {
         const reason = describeZoneComponent({ zone, kind: "northd", chassis: null, liveness });
         return { state: "unknown", text: `${result.text}, but ${reason}` };

@@ -3,6 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { dryRunZone } from "#analysis/doctor/framework/zone-dry-run";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
@@ -177,7 +178,7 @@ export class ZoneReadiness implements ZoneResults {
         this.#publish(peer, result);
       } else if (peer.increment?.activeController !== liveness.activeController) {
         if (performance.now() >= peer.nextIncrementAt) due.push(peer);
-        else if (liveness.controller.state === "working")
+        else if (isPresumedWorking(liveness.controller))
           this.#publish(peer, judgePeer(peer.name, liveness.controller));
       }
     }
@@ -285,7 +286,7 @@ function scheduleNextIncrement(zone: AwaitedZone): void {
  */
 function judgePeer(zone: string, liveness: ComponentLiveness): WaitResult {
   const text = `peer ${zone} is registered; its NB and SB were not checked`;
-  if (liveness.state === "working") return { state: "reached", text: `${text}; its controller responded` };
+  if (isPresumedWorking(liveness)) return { state: "reached", text: `${text}; its controller responded` };
   const silence = describeZoneComponent({ zone, kind: "controller", chassis: null, liveness });
   if (liveness.cause === undefined) return { state: "reached", text, warning: silence };
   return { state: liveness.state === "unknown" ? "unknown" : "missing", text: silence };
@@ -300,7 +301,7 @@ function isAwaitingResponses({ controller, northd }: ZoneLiveness): boolean {
   return [controller, northd].every((liveness) =>
     liveness.state === "not-working"
       ? liveness.cause === "unresponsive"
-      : liveness.state === "working" || isUntestable(liveness),
+      : isPresumedWorking(liveness) || isUntestable(liveness),
   );
 }
 
@@ -331,7 +332,7 @@ function describeReadyZone(name: string, liveness: ZoneLiveness, increment: Zone
   const { controller } = increment;
   const isCron = activeController === "cron";
   const isTested = !isCron && controller.state !== "unknown";
-  const tested = gateways.filter((gateway) => gateway.liveness.state === "working").length;
+  const tested = gateways.filter((gateway) => isPresumedWorking(gateway.liveness)).length;
   const responders = [
     ...(isTested ? ["the controller"] : []),
     "ovn-northd",

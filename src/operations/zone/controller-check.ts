@@ -1,3 +1,4 @@
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import type { Problem } from "#core/util/problem";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
@@ -36,7 +37,7 @@ export function createControllerCheck(
 
   const judge = ({ activeController, controller }: ZoneLiveness): ControllerProblems => {
     if (activeController === "cron") return warn("it runs ovn-icctl sync from cron; remove that job first");
-    if (activeController !== null || controller.state === "working")
+    if (activeController !== null || isPresumedWorking(controller))
       return fail("its controller is running", "stop the controller first");
     if (controller.state === "not-working")
       return controller.cause === "stopped"

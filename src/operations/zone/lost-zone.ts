@@ -1,5 +1,6 @@
 /** Drains a zone whose controller can no longer withdraw its routes. */
 
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import { normalizeRouteName } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Route } from "#core/schema/ic-sb";
@@ -39,7 +40,7 @@ export async function isControllerResponding(
       awaitedGateways: [],
     },
   );
-  return zones.some(({ controller }) => controller.state === "working");
+  return zones.some(({ controller }) => isPresumedWorking(controller));
 }
 
 /** Plans the deletion of a zone's routes from IC-SB. The zone keeps its ports, tunnel keys and addresses. */

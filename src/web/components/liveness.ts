@@ -64,7 +64,7 @@ export function withdrawZoneStates(zones: Topology["zones"]): Topology["zones"] 
   return zones.map((zone) => ({
     ...zone,
     state: "unknown",
-    verdict: { state: "unknown", text: `Status of ${zone.name} unknown: not connected to the monitor` },
+    text: `Status of ${zone.name} unknown: not connected to the monitor`,
     nextSteps: [],
     steps: zone.steps.map(({ stage }) => ({ stage, state: "unknown", text: "not connected" })),
     components: zone.components.map((component) => ({ ...component, liveness })),

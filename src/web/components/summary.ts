@@ -64,8 +64,8 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
   const finding = cause.finding === undefined ? undefined : topology.findings[cause.finding];
   const details = [
     ...zones.map((zone) => renderLink({ view: "zone", zone }, zone)),
-    // The paths of a loss may be blocked or no longer exist, so they are not necessarily broken.
-    finding?.paths && formatQuantity(finding.paths.count, "affected path"),
+    finding?.paths &&
+      formatQuantity(finding.paths.count, `${finding.grade === "narrowed" ? "affected" : "broken"} path`),
     since && h("time", { datetime: since }, `since ${formatUtcDate(since)}`),
     finding && renderLink({ view: "findings", code: finding.code }, finding.code),
   ];

@@ -1,4 +1,4 @@
-import type { TopologyZone } from "#analysis/topology/model";
+import type { TopologyCause, TopologyZone } from "#analysis/topology/model";
 import { renderFindings } from "../components/findings.ts";
 import { renderGatewayTable } from "../components/gateways.ts";
 import { renderComponentTable } from "../components/liveness.ts";
@@ -24,12 +24,11 @@ const MAX_DIAGRAM_PORTS = 6;
 export function buildZoneView(index: TopologyIndex, name: string): WebView {
   const zone = index.zones.get(name);
   if (zone === undefined) return buildNotFoundView(`zone ${name}`);
-  const { gateways, verdict } = zone;
+  const { gateways, text } = zone;
   const ports = index.getPorts(name);
-  const summary = renderZoneSummary(index, zone);
-  const state = verdict.state === "healthy" && zone.state === "affected" ? zone.state : verdict.state;
-  // Append the zone's name if the verdict lacks it, as a verdict about the faults of tenants does.
-  const title = verdict.text.includes(name) ? verdict.text : `${verdict.text} (zone ${name})`;
+  const { state, summary } = summarizeZone(index, zone);
+  // Append the zone's name if the text lacks it, as a text about the faults of tenants does.
+  const title = text.includes(name) ? text : `${text} (zone ${name})`;
   return {
     kind: "Availability zone",
     title,
@@ -57,28 +56,36 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
  * Renders the summary of a zone. It lists a cause in any of these cases:
  * - The cause is in this zone, or affects its paths.
  * - The cause concerns a faulty transit switch or transit router on which the zone has a port.
- * - The cause belongs to no zone, like a fault of an IC database, and this zone is not healthy.
+ * - The cause belongs to no zone, like a fault of an IC database, and to no other tenant.
  */
-function renderZoneSummary(
+function summarizeZone(
   index: TopologyIndex,
-  { name, verdict, nextSteps }: TopologyZone,
-): HTMLElement | null {
+  { name, state, nextSteps }: TopologyZone,
+): Pick<WebView, "state" | "summary"> {
   const transits = index.getPorts(name).map(({ transit }) => transit);
-  const withFault = transits.filter(({ fault }) => fault !== undefined);
-  const ofTenants = new Set(
-    withFault.flatMap((transit) => [transit, ...transit.ports]).flatMap(({ findings }) => findings),
-  );
-  const causes = index.topology.causes.filter(
-    ({ zones, affectedZones, finding }) =>
-      zones.includes(name) ||
-      affectedZones.includes(name) ||
-      (finding !== undefined && ofTenants.has(finding)) ||
-      (zones.length === 0 && verdict.state !== "healthy"),
-  );
+  const listFindings = (own: typeof index.topology.transits) =>
+    new Set<number | undefined>(
+      own
+        .flatMap((transit) => (transit.fault ? [transit, ...transit.ports] : []))
+        .flatMap(({ findings }) => findings),
+    );
+  const [ofTenants, ofAllTenants] = [listFindings(transits), listFindings(index.topology.transits)];
+  const isOwn = ({ zones, finding }: TopologyCause) =>
+    zones.includes(name) || ofTenants.has(finding) || (zones.length === 0 && !ofAllTenants.has(finding));
+  const causes = index.topology.causes.filter((cause) => isOwn(cause) || cause.affectedZones.includes(name));
+  // The title includes the faults of tenants and of the IC databases, which the zone's state omits.
+  const faults = [
+    ...causes.filter((cause) => state === "healthy" || isOwn(cause)),
+    ...transits.flatMap(({ fault }) => fault ?? []),
+  ];
+  const states = [state, ...faults.map((fault) => fault.state)];
   const violatedAssertions = index.topology.violatedAssertions.filter(({ transitSwitch }) =>
     transits.some((transit) => transit.name === transitSwitch),
   );
-  return renderSummary(index, { ...index.topology, causes, violatedAssertions, nextSteps });
+  return {
+    state: (["failed", "unknown", "degraded"] as const).find((worst) => states.includes(worst)) ?? state,
+    summary: renderSummary(index, { ...index.topology, causes, violatedAssertions, nextSteps }),
+  };
 }
 
 /**

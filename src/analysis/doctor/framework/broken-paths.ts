@@ -2,14 +2,15 @@
 
 import type { BrokenPaths } from "#analysis/fixes/finding";
 import { describePathSet } from "#analysis/paths/descriptions";
-import type { PathGroup } from "#analysis/paths/paths";
+import type { PathGroup, ReachabilityChange } from "#analysis/paths/paths";
 import { listEndZones } from "#analysis/paths/paths";
 import { countAllPaths } from "#analysis/paths/summary";
 
 /** A symbol keeps the paths, which can be many thousands, out of JSON. */
 const GROUPS = Symbol("groups");
 
-type TransitPaths = Pick<PathGroup, "sources" | "destinations" | "transits">;
+type TransitPaths = Pick<PathGroup, "sources" | "destinations" | "transits"> &
+  Partial<Pick<ReachabilityChange, "after">>;
 
 interface TrackedPaths extends BrokenPaths {
   readonly [GROUPS]?: readonly TransitPaths[];

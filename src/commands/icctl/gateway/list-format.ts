@@ -2,6 +2,7 @@ import type { GatewayList, ListedGateway, ListedTransitPort } from "#analysis/st
 import type { TerminalPalette } from "#commands/shared/colors";
 import { shortenList } from "#commands/shared/format/shorten";
 import { wrapText } from "#commands/shared/format/wrap";
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
@@ -130,7 +131,7 @@ function formatGateway(
     ...(liveness?.state === "not-working" ? [`ovn-controller ${liveness.text}`] : []),
     ...(drain === "unknown" ? ["drain state, IPsec and standby ports unknown"] : []),
   ];
-  const inService = liveness?.state === "working" ? "in service" : "in service (ovn-controller not tested)";
+  const inService = isPresumedWorking(liveness) ? "in service" : "in service (ovn-controller not tested)";
   const field = (label: string, text: string) => formatField(label, text, palette);
   return [
     palette.heading(toPrintable(`${name} in zone ${zone}`)),

@@ -4,13 +4,13 @@ import { Command } from "commander";
 import { formatDuration } from "ovsdb-client-ts/internal";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { toDiagnosis } from "#analysis/status/diagnose-deployment";
+import { deriveStatus, selectShownStatus } from "#analysis/status/status";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { runSubcommand } from "#commands/shared/output";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { callUnixctl } from "#daemon/unixctl-client";
 import { needInterconnection, readDeployment } from "#deployment/reader/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
-import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { redactBundle } from "#deployment/state/redact";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import type { SaveSnapshotOptions, SnapshotContents } from "../shared/databases/save-snapshot.ts";
@@ -36,7 +36,10 @@ async function buildBundle(unredacted: DeploymentDumps): Promise<SnapshotContent
   // The checks run on the redacted rows, because findings can quote values.
   const deployment = await readDeployment({ dumps }, needInterconnection());
   const report = runChecks(deployment, DOCTOR_CHECKS);
-  const doctor = formatJsonOutput("doctor", toDiagnosis(report, listUnavailableDatabases(deployment)));
+  const doctor = formatJsonOutput(
+    "doctor",
+    toDiagnosis(report, selectShownStatus(deployment, deriveStatus(deployment, report))),
+  );
   return { dumps, reports: new Map([["doctor", doctor], ...reports]) };
 }
 

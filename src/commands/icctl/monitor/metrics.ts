@@ -13,6 +13,7 @@ import { getShownState, HEALTH_STATES, SHOWN_STATES } from "#analysis/status/sta
 import type { BoundedMetrics } from "#commands/shared/metrics/bounded-metrics";
 import { countByState } from "#commands/shared/metrics/bounded-metrics";
 import type { Exporter } from "#commands/shared/metrics/exporter";
+import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { groupByKeys } from "#core/util/group-by";
 import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 
@@ -97,6 +98,11 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
   };
 }
 
+/** Counts `not-tested` as `working`, because the monitor's probes increment no sequence number. */
+function toMetricState({ state }: Pick<ComponentLiveness, "state">) {
+  return { state: state === "not-tested" ? "working" : state } as const;
+}
+
 function registerInfrastructureMetrics(series: MonitorSeries, read: () => MonitorReport): void {
   series.gauge("ovn_ic_zone_state", ["az", "state"], () =>
     listZoneStates(read()).flatMap((status) =>
@@ -111,7 +117,7 @@ function registerInfrastructureMetrics(series: MonitorSeries, read: () => Monito
       countByState(
         { az: component.zone, component: component.kind, chassis: component.chassis ?? "" },
         LIVENESS_STATES,
-        [component.liveness],
+        [toMetricState(component.liveness)],
       ),
     ),
   );
@@ -123,6 +129,7 @@ function registerInfrastructureMetrics(series: MonitorSeries, read: () => Monito
   const listDatabases = () =>
     listDatabaseStates(read().deployment).map((database) => ({
       ...database,
+      ...toMetricState(database),
       labels: { az: database.zone ?? "", database: database.name },
     }));
   series.gauge("ovn_ic_database_state", ["az", "database", "state"], () =>

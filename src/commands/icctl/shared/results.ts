@@ -94,5 +94,5 @@ export function buildDoctorResults(
   const { deployment, mutes } = diagnosed;
   const { report, status } = selectZones(diagnosed, names);
   const findings = verbose ? report.findings : groupByCause(deployment, report.findings);
-  return { status, doctor: { ...toDiagnosis({ ...report, findings }, status.unavailable), mutes } };
+  return { status, doctor: { ...toDiagnosis({ ...report, findings }, status), mutes } };
 }

@@ -2,6 +2,7 @@
 
 import { identifyComponentFault } from "#analysis/doctor/index";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
@@ -112,15 +113,15 @@ export class ComponentProbe {
       probeComponents(this.#session, outdated, { ...this.#options, increment: false }),
     ]);
     if (isOutdated) this.#probedAt = performance.now();
-    // Ignore the result `working` from a repeated probe. That probe increments no sequence number, so it can
+    // Ignore a repeated probe that finds no fault. That probe increments no sequence number, so it can
     // reveal a new fault, but cannot prove that a component works.
-    for (const probed of [...first, ...repeated.filter(({ liveness }) => liveness.state !== "working")]) {
+    for (const probed of [...first, ...repeated.filter(({ liveness }) => !isPresumedWorking(liveness))]) {
       const { liveness, runsFromCron, isIcSbFault } = probed;
       this.#results.set(getKey(probed), { liveness, runsFromCron, isIcSbFault });
     }
     return components.flatMap((component) => {
       const result = this.#results.get(getKey(component));
-      if (result === undefined || result.liveness.state === "working") return [];
+      if (result === undefined || isPresumedWorking(result.liveness)) return [];
       const isIgnored = component.kind === "gateway" && result.liveness.state === "unknown";
       return isIgnored ? [] : { ...component, ...result };
     });

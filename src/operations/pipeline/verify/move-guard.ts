@@ -10,6 +10,7 @@
  */
 
 import { OvsdbError } from "ovsdb-client-ts";
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Hint, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
@@ -249,7 +250,7 @@ export class MoveGuard {
     return new Map(
       zones.flatMap((zone) => {
         const controller = probed.zones.find((liveness) => liveness.zone === zone)?.controller;
-        if (controller?.state === "working") return [];
+        if (isPresumedWorking(controller)) return [];
         return [[zone, controller?.text ?? "was not tested: IC-SB cannot be read"] as const];
       }),
     );

@@ -176,9 +176,7 @@ async function omitRecoveredControllers(
       timeout: session.pool.allowForDistance(STALL_PROBE_TIMEOUT_MS),
       signal,
     });
-    impaired = probed.filter(
-      ({ liveness }) => liveness.state !== "working" || liveness.evidence !== "response",
-    );
+    impaired = probed.filter(({ liveness }) => liveness.state !== "working");
   }
   return [...faults.filter((fault) => !isImpaired(fault)), ...impaired];
 }

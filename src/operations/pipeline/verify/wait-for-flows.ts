@@ -1,5 +1,6 @@
 // Waits until ovn-northd has translated a change into logical flows.
 
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import type { Problem } from "#core/util/problem";
 import type { InvolvedComponent } from "../plan/change.ts";
 import type { Probed } from "../plan/probe-components.ts";
@@ -39,7 +40,7 @@ export async function waitForFlows(
     const hasFailed = fault?.liveness.state === "not-working";
     const waitMs = Math.max(hasFailed ? 0 : timeout, session.pool.allowForDistance(MIN_FLOW_WAIT_MS));
     const liveness = await createFlowBarrier(nb, { pool: session.pool, timeout: waitMs, signal })();
-    if (liveness.state === "working") return [];
+    if (isPresumedWorking(liveness)) return [];
     const problem = describeComponent(component, hasFailed ? fault.liveness : liveness);
     if (liveness.state === "unknown") return { isPending: false, problem };
     const text = `the logical flows have not been updated: ${problem.text}`;

@@ -60,6 +60,7 @@ test("a new filter is an error in every mode until it is muted", async () => {
     findings: [{ id, zone: "az1", severity: "error", paths: { count: 2, transits: ["ts1"] } }],
   });
   expect(await compare(`doctor mute ${id}`)).toMatchObject({ status: 0 });
+  expect.soft((await compare("status")).stdout).toContain("Paths between zones: 2 blocked");
   for (const line of ["status", "doctor --switch ts1"])
     expect.soft(await compare(line), line).toMatchObject({ status: 0 });
   expect.soft((await run("doctor")).stdout).toContain(`${id} is muted for --baseline and the monitor.`);
@@ -79,7 +80,7 @@ test("a deleted switch port is one error for both routers, and the last detached
   await settled();
   expect(await compare("status")).toMatchObject({
     status: 2,
-    stdout: expect.stringMatching(/^az1 has failed; az2 is affected/),
+    stdout: expect.stringMatching(/^az1 has failed; 2 paths are broken/),
   });
   expect(await compare("status --switch ts1")).toMatchObject({
     status: 0,
@@ -87,11 +88,32 @@ test("a deleted switch port is one error for both routers, and the last detached
   });
 });
 
+test("paths whose routes are no longer exchanged have one count and one state in all outputs", async () => {
+  const { nbctl, settled, run, compare } = await startDeployment();
+  await nbctl("az1", "remove", "NB_Global", ".", "options", "ic-route-adv", "ic-route-learn");
+  await settled();
+  const { stdout } = await compare("status");
+  expect(stdout).toMatch(/^az1 has failed; 2 paths are broken\./);
+  expect(stdout).toContain("Paths between zones: 2 broken;");
+  expect(stdout).toContain("Paths that worked earlier: 2 broken (2 closed, 0 removed)");
+  expect((await compare("doctor")).stdout).toMatch(/^az1 has failed; 2 paths are broken\./);
+  for (const command of ["status", "doctor"])
+    expect(parseJsonOutput((await compare(`${command} --json`)).stdout)).toMatchObject({
+      state: "failed",
+      paths: { broken: 2, "not-connected": 0 },
+    });
+  const [status, topology] = [await run("status --json"), await run("topology --json")];
+  expect(status.stdout).toContain('"northd":{"state":"not-tested"');
+  for (const result of [status, topology])
+    expect(parseJsonOutput(result.stdout)).toMatchObject({ state: "failed" });
+  expect(parseJsonOutput(topology.stdout)).not.toHaveProperty("zones.0.verdict");
+});
+
 test("a policy for one port is a note that doctor shows by default, and that both commands count", async () => {
   const { nbctl, settled, compare } = await startDeployment();
   await nbctl("az1", "lr-policy-add", "lr1", "9", "tcp.dst == 23", "drop");
   await settled();
-  const counts = "Paths that worked earlier: 0 closed, 0 removed, 0 unknown, 2 narrowed, 0 retired.";
+  const counts = "Paths that worked earlier: 0 broken, 0 unknown, 2 narrowed, 0 retired.";
   const [status, doctor] = [await compare("status"), await compare("doctor")];
   for (const result of [status, doctor])
     expect(result).toMatchObject({ status: 0, stdout: expect.stringContaining(counts) });

@@ -84,7 +84,7 @@ test("a cron zone is healthy after a probe, and a change that waits for its next
   expect(await runSyncCommand(sandbox, "--once", "--cron")).toMatchObject({ status: 0 });
   const readZone = async (...args: string[]) =>
     parseJsonOutput((await runOvnIc(sandbox, "status", "--zone=az1", "--json", ...args)).stdout);
-  const northd = { state: "working", evidence: "response" };
+  const northd = { state: "working" };
   expect(await readZone("--probe")).toMatchObject({
     zones: [{ liveness: { activeController: "cron", northd } }],
   });

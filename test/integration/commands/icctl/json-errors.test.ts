@@ -56,6 +56,13 @@ test.each([
   expect(stderr).toContain(message);
 });
 
+test.each([
+  ["az drain --json", "invalid-argument"],
+  ["detach az1/lr1 ts1 --ic-nb-db=unix:/missing --json", "unreachable"],
+])("%s reports the error code %s", async (line, code) => {
+  expect(parseJsonError((await run(line)).stdout)).toMatchObject({ error: { code } });
+});
+
 test("a failure after a result adds no second document", async () => {
   const { stdout, status } = await run("status --json --ic-nb-db=unix:/missing --ic-sb-db=unix:/missing");
   expect(status).toBe(1);

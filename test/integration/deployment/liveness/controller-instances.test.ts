@@ -17,7 +17,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"
 afterEach(() => void vi.useRealTimers());
 
 /** Probes the controller of az1. A probe with a short timeout is repeated until its result has the given cause or text. */
-async function probeUntil(sandbox: Sandbox, cause: LivenessCause | "working" | RegExp) {
+async function probeUntil(sandbox: Sandbox, cause: LivenessCause | "working" | "not-tested" | RegExp) {
   const remotes = getRemotes(sandbox);
   const target = (name: DatabaseName) => ({ remotes: remotes[name], tls: {} });
   const zones = [{ name: "az1", nb: target("nb"), sb: target("sb") }];
@@ -40,7 +40,7 @@ it("a standby that is granted the zone lock while it is frozen is not taken for 
   onTestFinished(() => zoneProxies.stop());
   await startInstance(sandbox, { remotes: zoneProxies.remotes });
   await startInstance(sandbox);
-  expect(await probeUntil(sandbox, "working")).toMatchObject({ activeController: "ovn" });
+  expect(await probeUntil(sandbox, "not-tested")).toMatchObject({ activeController: "ovn" });
 
   zoneProxies.proxies.sb.stall();
   // The locks do not show whether the frozen standby still waits behind a working controller.

@@ -144,7 +144,7 @@ test("the write test leaves no key behind, and a read-only server is not a fault
   });
   const probe = async (remotes: string) =>
     (await probeLiveness(toEndpoints(icNb.remote, remotes), { timeout, increment: true })).icSb;
-  expect(await probe(icSb.remote)).toMatchObject({ writeTest: "passed", liveness: { evidence: "response" } });
+  expect(await probe(icSb.remote)).toMatchObject({ writeTest: "passed", liveness: { state: "working" } });
   const select = { op: "select", table: "IC_SB_Global", where: [], columns: ["external_ids"] };
   expect(await transact(icSb.remote, icSb.database, select)).toEqual([
     { rows: [{ external_ids: ["map", []] }] },

@@ -38,9 +38,9 @@ test("a probe that loses the leader after its deadline continues on the new lead
       }
       await client.select("IC_SB_Global");
     });
-    return { liveness: { state: "working", evidence: "response", text: "responded" } };
+    return { liveness: { state: "working", text: "responded" } };
   });
-  expect(result).toEqual({ state: "working", evidence: "response", text: "responded" });
+  expect(result).toEqual({ state: "working", text: "responded" });
 });
 
 /** Connects to the servers. `ageResponses` makes the next refresh send an echo request. */

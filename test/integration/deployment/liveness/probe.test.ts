@@ -25,7 +25,7 @@ import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones, writeDatabase } from "#test/harness/zones/zones";
 
 const timeout = WAIT_TIMEOUT_MS;
-const RESPONDED = { state: "working", evidence: "response" };
+const RESPONDED = { state: "working" };
 const toTarget = (remotes: string) => ({ remotes, tls: {} });
 
 function getTargets({ icNb, icSb, azs }: Sandbox) {
@@ -51,7 +51,7 @@ test("more concurrent probes than response locks all get a response, and write n
   const zone = {
     activeController: "ovn-ic-tools",
     controller: RESPONDED,
-    northd: { state: "working", evidence: "passive" },
+    northd: { state: "not-tested" },
   };
   for (const { zones } of await Promise.all(probes)) expect(zones).toMatchObject([zone, zone]);
   expect(readSizes()).toEqual(sizes);
@@ -228,8 +228,7 @@ test("the zone lock is found on the leader of a clustered SB, and is unknown wit
   );
   await (await openSb(remotes)).lock(ZONE_LOCK).acquire();
   expect(await probe(remotes, createExpiringLimits(/^northd az1:/))).toMatchObject({
-    state: "working",
-    evidence: "passive",
+    state: "not-tested",
   });
   expect(await probe(followers[0] ?? "")).toMatchObject({ state: "unknown" });
 });

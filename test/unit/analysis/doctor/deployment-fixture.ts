@@ -162,7 +162,7 @@ function buildIcTables(): { readonly icNb: Tables; readonly icSb: Tables } {
 
 type ZoneComponents = Omit<ZoneLiveness, "zone" | "configIndex">;
 
-export const WORKING = { state: "working", evidence: "response", text: "responded" } as const;
+export const WORKING = { state: "working", text: "responded" } as const;
 export const STOPPED = { state: "not-working", cause: "stopped", text: "is stopped or paused" } as const;
 export const UNRESPONSIVE = {
   state: "not-working",

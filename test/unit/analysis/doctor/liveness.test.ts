@@ -9,7 +9,7 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture, UNRESPONSIVE, WORKING } from "./deployment-fixture.ts";
 
 const UNKNOWN = { state: "unknown", text: "was not tested", hint: "retry" } as const;
-const PASSIVE = { ...WORKING, evidence: "passive" } as const;
+const PASSIVE = { ...WORKING, state: "not-tested" } as const;
 
 const diagnose = ({ dumps }: DeploymentFixture) =>
   runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).findings;

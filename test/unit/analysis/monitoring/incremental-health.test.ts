@@ -400,7 +400,7 @@ test("a policy that blocks a working path fails its tenant after the timeout, un
   expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS - 1).losses).toEqual([]);
   expect(follower.advance(1).losses).toEqual(["IC0655 az1"]);
   const { verdict, causes, nextSteps } = buildMonitorTopology(follower.report);
-  expect(verdict.text).toBe("1 of 2 transit switches has failed: ts2");
+  expect(verdict.text).toBe("1 of 2 transit switches has failed: ts2; 2 paths are broken");
   expect(causes).toMatchObject([
     { text: expect.stringMatching(/^2 paths lost \(closed\): .*policy/), since: expect.any(String) },
   ]);

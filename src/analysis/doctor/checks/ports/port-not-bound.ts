@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportPortFaults, toFinding } from "#analysis/doctor/framework/report-port-faults";
+import { isPresumedWorking } from "#core/connection/component-liveness";
 import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways/gateways";
 import { findUnreadPortFault } from "#deployment/gateways/port-outages";
 import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
@@ -21,6 +22,6 @@ export const portNotBound = defineCheck({
     const port = view.nb.Logical_Router_Port.get(row.uuid);
     const preferred = port && findPreferredGateway(resolvePortGateways(view, port));
     const gateway = liveness.gateways.find(({ name }) => name === preferred?.chassis);
-    return gateway?.liveness.state === "working" ? {} : { pending: [] };
+    return isPresumedWorking(gateway?.liveness) ? {} : { pending: [] };
   }),
 });

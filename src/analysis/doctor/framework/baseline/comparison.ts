@@ -1,7 +1,7 @@
 /** Finds the paths that deliver less than in an earlier state, and the changes that explain it. */
 
 import type { ReportedGrade } from "#analysis/fixes/finding";
-import type { LossGrade, PathCause, PathSet } from "#analysis/paths/paths";
+import type { LossGrade, PathCause, PathSet, PathVerdict } from "#analysis/paths/paths";
 import { listEndZones } from "#analysis/paths/paths";
 import { sortPathSets } from "#analysis/paths/summary";
 import type { ComparedStates, UsedAttachment } from "#analysis/reachability/index";
@@ -28,6 +28,8 @@ export interface LossCause extends PathCause {
 /** Paths between two routers that have one grade. A loss refers to no state, so the monitor can keep it. */
 export interface PathLoss extends PathSet {
   readonly grade: LossGrade;
+  /** The current verdict; null if the paths no longer exist. */
+  readonly after: PathVerdict | null;
   readonly hasDrainedEnd: boolean;
   /** The transit switches and routers that the traffic used. */
   readonly transits: readonly string[];
@@ -48,14 +50,21 @@ export function* compareWithBaseline(...states: ComparedStates): Steps<BaselineC
   const drained = [...loadedZones.values()].filter(({ view }) => isDrained(view)).map(({ name }) => name);
   const graded = (yield* compareReachabilityInSteps(...states)).filter(({ grade }) => grade !== undefined);
   const losses = withMemoizationInBoth(states, () =>
-    sortPathSets(graded).map(({ sources, destinations, grade = "unknown", causes, removedCrossings }) => {
-      const attachments = listUsedAttachments(baseline, removedCrossings);
-      const transits = [...new Set(removedCrossings.map(({ transit }) => transit))];
-      const paths = { sources, destinations, grade, transits, attachments };
-      const explain = (cause: PathCause) => ({ ...cause, changed: findChangedRow(states, paths, cause) });
-      const hasDrainedEnd = listEndZones(paths).some((zone) => drained.includes(zone));
-      return { ...paths, hasDrainedEnd, causes: isReportedGrade(grade) ? causes.map(explain) : causes };
-    }),
+    sortPathSets(graded).map(
+      ({ sources, destinations, grade = "unknown", after, causes, removedCrossings }) => {
+        const attachments = listUsedAttachments(baseline, removedCrossings);
+        const transits = [...new Set(removedCrossings.map(({ transit }) => transit))];
+        const paths = { sources, destinations, grade, transits, attachments };
+        const explain = (cause: PathCause) => ({ ...cause, changed: findChangedRow(states, paths, cause) });
+        const hasDrainedEnd = listEndZones(paths).some((zone) => drained.includes(zone));
+        return {
+          ...paths,
+          after,
+          hasDrainedEnd,
+          causes: isReportedGrade(grade) ? causes.map(explain) : causes,
+        };
+      },
+    ),
   );
   return { baseline, losses };
 }

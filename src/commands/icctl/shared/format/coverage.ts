@@ -1,7 +1,7 @@
 // The lines in which `status` and `doctor` state the evidence for their verdict.
 
 import type { PathVerdict } from "#analysis/paths/paths";
-import { LOSS_GRADES, PATH_VERDICTS } from "#analysis/paths/paths";
+import { PATH_VERDICTS } from "#analysis/paths/paths";
 import type { LossCounts, PathCounts } from "#analysis/paths/summary";
 import type { AssertionCounts } from "#analysis/reachability/index";
 import { ASSERTION_STATES } from "#analysis/reachability/index";
@@ -48,12 +48,17 @@ export function describeUnknownPeers({ paths, unavailable }: DeploymentStatus): 
 /**
  * Returns a sentence with the number of paths that have each grade, or none without a baseline or a monitor.
  *
- * @example describeLossCounts(counts); // ["Paths that worked earlier: 2 closed, 0 removed, 0 unknown, 1 narrowed, 0 retired."]
+ * @example describeLossCounts(counts); // ["Paths that worked earlier: 0 broken, 0 unknown, 1 narrowed, 0 retired."]
  */
 export function describeLossCounts(counts: LossCounts | null | undefined): string[] {
   if (counts === undefined) return [];
-  const parts = counts === null ? ["unknown"] : LOSS_GRADES.map((grade) => `${counts[grade]} ${grade}`);
-  return [`Paths that worked earlier: ${parts.join(", ")}.`];
+  if (counts === null) return ["Paths that worked earlier: unknown."];
+  const { closed, removed, unknown, narrowed, retired } = counts;
+  const broken =
+    closed + removed === 0 ? "0 broken" : `${closed + removed} broken (${closed} closed, ${removed} removed)`;
+  return [
+    `Paths that worked earlier: ${broken}, ${unknown} unknown, ${narrowed} narrowed, ${retired} retired.`,
+  ];
 }
 
 /**
@@ -161,9 +166,8 @@ export function nameController(active: ActiveController): string {
   return active === "ovn" ? "OVN's ovn-ic" : "controller";
 }
 
-/** Checks whether a component counts as working although it did not have to respond. */
 function isPassive(liveness: ComponentLiveness): boolean {
-  return liveness.state === "working" && liveness.evidence === "passive";
+  return liveness.state === "not-tested";
 }
 
 /** Checks whether a component did not have to respond, and shows no sign of a failure. */

@@ -62,7 +62,7 @@ Not tested: 2 peers, the underlay (use -v).
 });
 
 test("-v names the components that the short line counts", () => {
-  const northd = { state: "working", evidence: "passive", text: "holds its lock" } as const;
+  const northd = { state: "not-tested", text: "holds its lock" } as const;
   const fixture = new DeploymentFixture().setLiveness("az1", { northd });
   expect(diagnose(fixture)).toMatch(/\nNot tested: 1 component, the underlay \(use -v\)\.\n$/);
   expect(diagnose(fixture, true)).toMatch(

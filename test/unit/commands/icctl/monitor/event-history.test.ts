@@ -12,6 +12,7 @@ function createTopology(text: string): Topology {
     causes: [],
     violatedAssertions: [],
     nextSteps: [],
+    state: "unknown",
     verdict: { state: "unknown", text },
   };
 }
