@@ -299,7 +299,7 @@ function comparePaths({
       destinations,
       effect,
       before: before && getVerdict(before),
-      after: after && getVerdict(after),
+      after: after && getVerdict(after.map((result) => result.traced ?? result)),
       causes,
       removedCrossings: subtractCrossings(oldCrossings, newCrossings),
       addedCrossings: subtractCrossings(newCrossings, oldCrossings),

@@ -3,7 +3,6 @@
  * only a comparison of two states shows this loss.
  */
 
-import { showRowFix } from "#analysis/fixes/fixes";
 import type { PathCause } from "#analysis/paths/paths";
 import type { TraceService } from "#analysis/routing/packet";
 import {
@@ -72,7 +71,6 @@ export function findStoppedVip(
     zone,
     row,
     text,
-    fix: showRowFix(zone, row),
     trace: null,
   };
 }

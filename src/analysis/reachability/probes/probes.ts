@@ -52,6 +52,8 @@ export interface ProbeResult {
   readonly nexthops?: string;
   /** If a branch is unknown, the number of obstacles that may stop the traffic. `causes` has only the first ones. */
   readonly possibleDrops?: number;
+  /** If only the comparison with an earlier state shows the failure, the result of the trace. */
+  readonly traced?: ProbeResult;
 }
 
 function getServiceKey(service: TraceService | null): string {
@@ -138,8 +140,6 @@ export function runProbe(
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return { ...createFailure(skipped), isStoppedAtSource: true };
-  const stopped = findStoppedVip(destination, probe.service);
-  if (stopped !== null) return createFailure(stopped);
   const faults = [source, destination].flatMap(({ fault }) => fault ?? []);
   if (faults.length > 0) {
     const separation =
@@ -256,7 +256,8 @@ function omitLocalBackends(traced: TraceResult): TraceResult {
 }
 
 /**
- * Like `runProbe`, but also handles a shadowed VM, whose address is within another, more specific network.
+ * Like `runProbe`, but also handles a VIP whose backends have stopped, and a shadowed VM, whose address is within
+ * another, more specific network.
  *
  * If the probe of such a VM fails, it is repeated with another address of the VM's network. If the
  * configuration stops that address on purpose, the shadowing is not reported, because separate tenants may
@@ -270,6 +271,8 @@ export function runPathProbe(
   lookups: Lookup[],
 ): ProbeResult {
   const result = runProbe(deployment, source, destination, probe, lookups);
+  const stopped = findStoppedVip(destination, probe.service);
+  if (stopped !== null) return { ...createFailure(stopped), traced: result };
   const hosts = [
     ...listHostsAt(probe.from, probe.source),
     ...listHostsAt(probe.to, probe.destination),
@@ -525,5 +528,6 @@ export function getResultKey(result: ProbeResult): string {
     cutsOffHosts,
     nexthops,
     possibleDrops,
+    result.traced && getResultKey(result.traced),
   ]);
 }

@@ -546,6 +546,13 @@ test.each([
   ]);
 });
 
+test("status counts the path to a VIP whose backend has stopped as broken, not as reachable", () => {
+  const count = (now: DeploymentFixture) =>
+    computeStatus(toState(now), { baseline: toState(withLoadBalancer([80])) }).paths;
+  const { reachable = 0 } = count(withLoadBalancer([80])) ?? {};
+  expect(count(stopVm(withLoadBalancer([80])))).toMatchObject({ reachable: reachable - 1, broken: 1 });
+});
+
 test("a VIP loses nothing if one of two backends stops, or if its backend was not running before", () => {
   const withTwo = () => addVm(withBackends("10.0.2.10:80,10.0.2.11:80"), "gw2");
   expect(findLosses(stopVm(withTwo()), withTwo())).toMatchObject(NO_LOSS);
