@@ -20,27 +20,40 @@ import { listSeeds } from "./shard.ts";
 
 type Losses = Pick<BaselineComparison, "losses">;
 
+/** The reversal of a change that has opened a loss. */
+export interface Undo {
+  /** The results of `identifyChange`. */
+  readonly changes: ReadonlySet<string>;
+  /** The paths that worked just after the change. A path that started to work later is lost by the undo. */
+  readonly paths: PathDivider<PathGroup>;
+}
+
 /**
  * Compares a saved state with the current rows. The baseline selects these rows itself instead of using those
  * of its shard, because a router or switch leaves the shard when it is disconnected.
  */
 export class KeptBaseline extends EvaluationUnit<Losses> {
   override seeds: DomainSelector | null;
+  /** When the next state was evaluated, on the clock of `performance.now`. */
+  readonly endedAt = performance.now();
   readonly #saved: SavedState;
+  readonly #transits: ReadonlySet<string>;
+  readonly #nextPaths = new PathDivider<PathGroup>([]);
   /** If a database was unreadable, the paths that worked without it. The state is no baseline for other paths. */
   readonly #knownPaths: PathDivider<PathGroup> | null;
-  readonly #undos: ReadonlySet<string>;
+  readonly #undos: readonly Undo[];
 
   /**
    * @param groups the paths of the saved state
-   * @param undos the result of `listUndos` for the losses that the saved state had
+   * @param undos the reversals of the losses that the saved state had
    * @param duration an estimate for the first comparison
    */
-  constructor(saved: SavedState, groups: readonly PathGroup[], undos: ReadonlySet<string>, duration: number) {
+  constructor(saved: SavedState, groups: readonly PathGroup[], undos: readonly Undo[], duration: number) {
     super();
     const state = saved.restore();
     this.seeds = state.scope && { ...selectAttached(state), switches: listSeeds(state).switches.toSorted() };
     this.#saved = saved;
+    this.#transits = new Set(groups.flatMap(({ transits }) => transits));
     const isPartial = listUnavailableDatabases(state).length > 0;
     this.#knownPaths = isPartial ? new PathDivider(groups.filter(isKnownToWork)) : null;
     this.#undos = undos;
@@ -52,8 +65,28 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
       omitIgnoredOptions(this.#saved.restore().withOptionalIc()),
       omitIgnoredOptions(omitInconsistentZones(deployment.withOptionalIc())),
     );
-    const isUndone = ({ causes }: PathLoss) => causes.length > 0 && causes.every((own) => this.#isUndo(own));
-    return { losses: losses.flatMap((loss) => (isUndone(loss) ? [] : this.#selectKnown(loss))) };
+    return {
+      losses: losses.flatMap((loss) => this.#selectKnown(loss)).flatMap((loss) => this.#omitUndone(loss)),
+    };
+  }
+
+  /** Records the paths of a state that the change after the saved state has produced. */
+  addNextPaths(groups: readonly PathGroup[]): void {
+    for (const group of groups)
+      if (deliversAny(group) && group.transits.some((name) => this.#transits.has(name)))
+        this.#nextPaths.add(group);
+  }
+
+  /** Describes the reversal of the change that has caused some losses since the saved state. */
+  describeUndo(losses: readonly PathLoss[]): Undo {
+    const reverse = ({ changed }: LossCause) =>
+      changed?.values?.flatMap((value) =>
+        identifyChange(changed, { ...value, from: value.to, to: value.from }),
+      ) ?? [];
+    return {
+      changes: new Set(losses.flatMap(({ causes }) => causes.flatMap(reverse))),
+      paths: this.#nextPaths,
+    };
   }
 
   #selectKnown(loss: PathLoss): PathLoss[] {
@@ -61,23 +94,23 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
     return parts?.flatMap(({ match, ...paths }) => (match ? { ...loss, ...paths } : [])) ?? [loss];
   }
 
-  /**
-   * Checks whether a cause only reverses a change that had opened a loss. If its paths also worked before that change,
-   * the older baseline shows them.
-   */
-  #isUndo({ changed }: LossCause): boolean {
-    if (!changed?.values?.length || changed.alternatives) return false;
-    return changed.values.every((value) => identifyChange(changed, value).some((id) => this.#undos.has(id)));
+  /** Omits the paths that an undo has closed. If they also worked before the change, an older baseline shows them. */
+  #omitUndone(loss: PathLoss): PathLoss[] {
+    const { causes } = loss;
+    const undo = this.#undos.find(
+      (candidate) => causes.length > 0 && causes.every((own) => isUndo(candidate, own)),
+    );
+    return (
+      undo?.paths.subtract(loss).map(({ sources, destinations }) => ({ ...loss, sources, destinations })) ?? [
+        loss,
+      ]
+    );
   }
 }
 
-/** Identifies the changes of values that would reverse the causes of some losses. */
-export function listUndos(losses: readonly PathLoss[]): Set<string> {
-  const reverse = ({ changed }: LossCause) =>
-    changed?.values?.flatMap((value) =>
-      identifyChange(changed, { ...value, from: value.to, to: value.from }),
-    ) ?? [];
-  return new Set(losses.flatMap(({ causes }) => causes.flatMap(reverse)));
+function isUndo({ changes }: Undo, { changed }: LossCause): boolean {
+  if (!changed?.values?.length || changed.alternatives) return false;
+  return changed.values.every((value) => identifyChange(changed, value).some((id) => changes.has(id)));
 }
 
 /** Returns two identities, because an edit can change a row's natural key, and a recreated row has another UUID. */

@@ -13,7 +13,8 @@ import type { LossCause, PathLoss } from "../doctor/framework/baseline/compariso
 import type { PathGroup } from "../paths/paths.ts";
 import { countPaths, getCauseKey, LOSS_GRADES } from "../paths/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
-import { KeptBaseline, listUndos } from "./kept-baseline.ts";
+import type { Undo } from "./kept-baseline.ts";
+import { KeptBaseline } from "./kept-baseline.ts";
 import { PathDivider } from "./path-divider.ts";
 import { mayHaveLostTraffic } from "./possible-losses.ts";
 import type { Shard, ShardResult } from "./shard.ts";
@@ -71,7 +72,7 @@ export class PathMemory {
 
   /** Must be called after each evaluation of shards or baselines. */
   *update(shards: readonly Shard[], now: number): Steps<void> {
-    yield* this.#addBaselines(shards);
+    yield* this.#addBaselines(shards, now);
     if (this.baselines.some(({ result }) => result !== null && !this.#merged.has(result)))
       yield* this.#mergeLosses(now);
     const isOpen = ({ grade, startedAt }: TrackedLoss) =>
@@ -93,12 +94,12 @@ export class PathMemory {
       .reduce((due, time) => (time > now ? Math.min(due, time) : due), Number.POSITIVE_INFINITY);
   }
 
-  *#addBaselines(shards: readonly Shard[]): Steps<void> {
+  *#addBaselines(shards: readonly Shard[], now: number): Steps<void> {
     const earlier = this.#results;
     this.#results = new Map(shards.flatMap(({ result, duration }) => (result ? [[result, duration]] : [])));
     const added = [...this.#results.keys()].filter((result) => !earlier.has(result));
     const current = added.flatMap(({ health }) => listGroups(health));
-    let undos: ReadonlySet<string> | undefined;
+    let undos: readonly Undo[] | undefined;
     for (const [result, duration] of earlier) {
       if (this.#results.has(result) || result.saved === null) continue;
       yield;
@@ -107,6 +108,9 @@ export class PathMemory {
       undos ??= listUndos([...this.#settled, ...this.#tracked]);
       this.baselines = [...this.baselines, new KeptBaseline(result.saved, groups, undos, duration)];
     }
+    // A change can take several transactions, for example until another zone has learned a route.
+    for (const baseline of this.baselines)
+      if (now < baseline.endedAt + this.#timeout) baseline.addNextPaths(current);
   }
 
   /** Gives each path its worst grade among the baselines. The losses are then sorted by grade. */
@@ -172,6 +176,11 @@ function continuesLoss(earlier: TrackedLoss, { grade }: PathLoss): boolean {
 function explainFrom(latest: PathLoss | undefined, cause: LossCause): LossCause {
   if (latest === undefined) return { ...cause, changed: cause.changed && { ...cause.changed, undo: [] } };
   return latest.causes.find((other) => getCauseKey(other) === getCauseKey(cause)) ?? cause;
+}
+
+function listUndos(losses: readonly TrackedLoss[]): Undo[] {
+  const byBaseline = groupByKeys(losses, ({ lastWorking }) => (lastWorking ? [lastWorking] : []));
+  return Array.from(byBaseline, ([baseline, own]) => baseline.describeUndo(own));
 }
 
 function listGroups({ paths }: HealthSummary): PathGroup[] {

@@ -52,15 +52,16 @@ export function markStoppedVips(ends: readonly PathEnd[]): PathEnd[] {
 }
 
 /** Returns a cause if a request is for a VIP in `stoppedVips`. */
-export function findStoppedVip(
-  { zone, stoppedVips }: LocatedNetwork,
-  request: TraceService | null,
-): PathCause | null {
-  const vip = stoppedVips?.find(
-    ({ service }) =>
-      service === null || (service.protocol === request?.protocol && service.port === request.port),
-  );
-  if (vip === undefined) return null;
+export function findStoppedVip(network: LocatedNetwork, request: TraceService | null): PathCause | null {
+  const { zone, stoppedVips } = network;
+  if (stoppedVips === undefined) return null;
+  const vips = listVips(network);
+  // A VIP with a port takes precedence over one without.
+  const vip =
+    vips.find(
+      ({ service }) => service && service.protocol === request?.protocol && service.port === request.port,
+    ) ?? vips.find(({ service }) => service === null);
+  if (vip === undefined || !stoppedVips.includes(vip)) return null;
   const { loadBalancer: row } = vip;
   const backends = formatNameList(vip.backends.map(formatAddress));
   const text = `no backend of ${vip.text} in load balancer ${row.name} is a running VM: ${backends}`;
@@ -90,9 +91,7 @@ function createBackendLookup(ends: readonly PathEnd[], index: number): (backend:
   const findNetworks = createNetworkLookup([...networks, ...routed]);
   return (backend) => {
     const states = findNetworks(backend).map((network) =>
-      network.kind === "connected" && network.owner !== null
-        ? indexHosts(network).get(formatPrefix(backend))
-        : "unknown",
+      network.kind === "connected" && network.owner !== null ? getHostLookup(network)(backend) : "unknown",
     );
     if (states.includes("running")) return "running";
     return states.includes("unknown") ? "unknown" : "not-running";
@@ -104,7 +103,9 @@ function listVips({ owner, key }: NetworkState): readonly Vip[] {
 }
 
 const indexVips = memoizeByIdentity(({ view, router }: DomainRouter) => {
-  const vips = listLoadBalancers(view, router).flatMap((loadBalancer) =>
+  // No probe uses SCTP.
+  const loadBalancers = listLoadBalancers(view, router).filter(({ protocol }) => protocol !== "sctp");
+  const vips = loadBalancers.flatMap((loadBalancer) =>
     Array.from(loadBalancer.vips, ([text, backends]): Vip => {
       const port = parseVipPort(text);
       const protocol = loadBalancer.protocol === "udp" ? "udp" : "tcp";
@@ -119,15 +120,18 @@ const indexVips = memoizeByIdentity(({ view, router }: DomainRouter) => {
   return groupByKeys(vips, ({ text }) => [parseVip(text) ?? []].flat().map(formatPrefix));
 });
 
-/** Returns the states of the addresses on a network of VMs. */
-const indexHosts = memoizeByIdentity((network: NetworkState) => {
-  const hosts = new Map<string, BackendState>();
+/** Returns a function that finds the state of an address on a network of VMs. */
+const getHostLookup = memoizeByIdentity((network: NetworkState): ((address: Prefix) => BackendState) => {
   const { ls } = findInterface(network);
-  if (network.owner === null || ls === undefined) return hosts;
+  if (network.owner === null || ls === undefined) return () => "not-running";
   const { view } = network.owner;
-  for (const port of listSwitchPorts(view, ls).filter(({ type }) => type !== ""))
+  const ports = listSwitchPorts(view, ls);
+  const hosts = new Map<string, BackendState>();
+  for (const port of ports)
     for (const prefix of listPortAddresses(port).flatMap((text) => parsePrefix(text) ?? []))
-      hosts.set(formatPrefix(prefix), "unknown");
+      hosts.set(formatPrefix(prefix), port.type === "" ? "not-running" : "unknown");
   for (const { key } of listRunningVms(view, ls)) hosts.set(key, "running");
-  return hosts;
+  // A port with the address `unknown` can have further hosts behind it, such as nested guests.
+  const unlisted = ports.some(({ addresses }) => addresses.includes("unknown")) ? "unknown" : "not-running";
+  return (address) => hosts.get(formatPrefix(address)) ?? unlisted;
 });

@@ -559,6 +559,22 @@ test("a VIP loses nothing if one of two backends stops, or if its backend was no
   expect(findLosses(stopVm(withLoadBalancer([80])), stopVm(withLoadBalancer([80])))).toMatchObject(NO_LOSS);
 });
 
+test("a VIP whose backend moves behind a port with the address unknown is not removed", () => {
+  const build = (backends: string) =>
+    withBackends(backends).set("az2.nb", "Logical_Switch_Port", "vm2", {
+      addresses: ["aa:aa:aa:aa:02:10 10.0.2.10", "unknown"],
+    });
+  expect(findLosses(build("10.0.2.51:80"), build("10.0.2.10:80")).losses).toMatchObject({ removed: 0 });
+});
+
+test("a stopped SCTP VIP does not remove the TCP VIP that has its address and port", () => {
+  const build = (backend: string) =>
+    withLoadBalancer([80])
+      .add("az2.nb", "Load_Balancer", { name: "sctp", protocol: "sctp", vips: { "10.0.8.1:80": backend } })
+      .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["sctp", "web"] });
+  expect(findLosses(build("10.0.2.33:80"), build("10.0.2.10:80"))).toMatchObject(NO_LOSS);
+});
+
 test("a VIP whose backend moves behind a router outside OVN is not removed", () => {
   const route = { _uuid: "default", ip_prefix: "0.0.0.0/0", nexthop: "10.0.2.10" };
   const build = (backends: string) =>

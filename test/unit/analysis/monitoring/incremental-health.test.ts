@@ -28,6 +28,7 @@ import { forgetRoutes, setZoneOptions } from "../doctor/cases/mutations.ts";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames, releasePort } from "../doctor/tenant-fixture.ts";
+import { addPolicy, addRoutedNetworks } from "../reachability/fixtures.ts";
 import { addVms, createDeploymentWithVms } from "../trace/fixtures.ts";
 
 const TIMEOUT_MS = 10_000;
@@ -472,6 +473,20 @@ describe("a policy is edited, so that it opens TCP and closes UDP", () => {
       follower.change(state).advance(TIMEOUT_MS);
     expect(follower.report.health.lostPaths.flatMap(({ transits }) => transits)).toEqual(["ts1", "ts1"]);
   });
+});
+
+test("the undo of a policy's edit loses the path to a network that was added after the edit", () => {
+  const build = (blocked: string, ...networks: string[]) => {
+    const fixture = addRoutedNetworks(createDeploymentWithVms(), networks);
+    return new DeploymentState(addPolicy(fixture, { match: `ip4.dst == ${blocked}`, action: "drop" }).dumps);
+  };
+  const added = "172.16.1.0/24";
+  const follower = new Follower(build(added)).advance(TIMEOUT_MS);
+  for (const state of [build("10.0.2.0/24"), build("10.0.2.0/24", added), build(added, added)])
+    follower.change(state).advance(TIMEOUT_MS).advance(TIMEOUT_MS);
+  expect(follower.report.health.lostPaths).toMatchObject([
+    { grade: "closed", destinations: [{ prefix: added }] },
+  ]);
 });
 
 test("a finding does not clear while the NB at either end of its paths cannot be read", () => {
