@@ -114,7 +114,7 @@ test("shows a gateway failover, a stopped ovn-northd, and an unknown status afte
   await waitForLabel("no active gateway");
   await run("ovn-sbctl", "lsp-bind cr-lr1-ts1 gw3");
   await waitForLabel("active gw3");
-  await waitForLabel("standby gw1");
+  await waitForLabel("no standby; gw1 (not working)");
 
   // The exit of ovn-northd changes no row, so only the next probe can find it.
   const components = page.getByRole("table", { name: "Components" });
