@@ -61,7 +61,7 @@ export const DEFECTS: readonly Defect[] = [
   {
     title: "an unknown result for every path",
     file: "src/analysis/reachability/probes/probes.ts",
-    original: "if (traced === null) return createFailure();",
+    original: "if (complete === null) return createFailure();",
     replacement:
       'return createFailure({ verdict: "unknown", cause: "address-unknown", zone: null, text: "", trace: null });',
     caughtBy: "unknown-flows",
@@ -76,8 +76,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     title: "a closed path that is graded as narrowed",
     file: "src/analysis/reachability/losses/grader.ts",
-    original: '"removed" : "closed"',
-    replacement: '"removed" : "narrowed"',
+    original: 'facts.losesProtocol, "closed"',
+    replacement: 'facts.losesProtocol, "narrowed"',
     caughtBy: "underrated",
   },
   {
