@@ -36,8 +36,8 @@ run in_az1 ovn-nbctl set Logical_Router lr1 options:ic-route-deny-learn=10.0.0.0
 settle
 found ovn-icctl status --baseline "$baseline"
 rm -r "${baseline%/*}"
-expect "ovn-icctl status --baseline" "$output" "az1 has failed" "Paths that worked earlier: 3 closed" \
-  "if the change was a mistake"
+expect "ovn-icctl status --baseline" "$output" "az1 has failed" \
+  "Paths that worked earlier: 3 broken (3 closed, 0 removed)" "if the change was a mistake"
 found ovn-icctl route explain 10.0.2.0/24
 expect "ovn-icctl route explain" "$output" "10.0.2.0/24 from az2/lr2 is not learned by az1/lr1" \
   "Next, in az1: ovn-nbctl remove Logical_Router lr1 options ic-route-deny-learn"
