@@ -21,11 +21,15 @@ found() {
   ((status == 2)) || fail "$*: exit status $status, not 2"
 }
 
+# nbctl_for ZONE: prints the start of a suggested command for the zone's NB.
+nbctl_for() { printf 'ovn-nbctl --db=unix:%s/%s/ovnnb_db.sock' "$OVN_IC_SANDBOX" "$1"; }
+
 title "Fault 1: az2 stops advertising routes. Find the zone and the fix"
 run in_az2 ovn-nbctl remove NB_Global . options ic-route-adv
 settle
 found ovn-icctl status --fail-on=warning
-expect "ovn-icctl status" "$output" "az2 is degraded" "ovn-nbctl set NB_Global . options:ic-route-adv=true"
+expect "ovn-icctl status" "$output" "az2 is degraded" \
+  "$(nbctl_for az2) set NB_Global . options:ic-route-adv=true"
 run in_az2 ovn-nbctl set NB_Global . options:ic-route-adv=true
 settle
 
@@ -40,7 +44,7 @@ expect "ovn-icctl status --baseline" "$output" "az1 has failed" \
   "Paths that worked earlier: 3 broken (3 closed, 0 removed)" "if the change was a mistake"
 found ovn-icctl route explain 10.0.2.0/24
 expect "ovn-icctl route explain" "$output" "10.0.2.0/24 from az2/lr2 is not learned by az1/lr1" \
-  "Next, in az1: ovn-nbctl remove Logical_Router lr1 options ic-route-deny-learn"
+  "Next, in az1: $(nbctl_for az1) remove Logical_Router lr1 options ic-route-deny-learn"
 run in_az1 ovn-nbctl remove Logical_Router lr1 options ic-route-deny-learn
 settle
 
@@ -48,6 +52,6 @@ title "Fault 3: a transit port is disabled. List the finding and its fix"
 run in_az1 ovn-nbctl lrp-set-enabled lr1-ts1 disabled
 settle
 found ovn-icctl doctor
-expect "ovn-icctl doctor" "$output" "az1 has failed" "ovn-nbctl lrp-set-enabled lr1-ts1 enabled"
+expect "ovn-icctl doctor" "$output" "az1 has failed" "$(nbctl_for az1) lrp-set-enabled lr1-ts1 enabled"
 run in_az1 ovn-nbctl lrp-set-enabled lr1-ts1 enabled
 settle
