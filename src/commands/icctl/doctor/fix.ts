@@ -14,7 +14,7 @@ import { applyFixes } from "#operations/repair/apply-fixes";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runOperation } from "../shared/change/run-change.ts";
 import { withChangeSession } from "../shared/change/with-session.ts";
-import { addHintTarget } from "../shared/format/ctl-target.ts";
+import { addHintTarget } from "../shared/databases/ctl-target.ts";
 
 const MAX_LISTED_FINDINGS = 10;
 

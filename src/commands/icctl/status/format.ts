@@ -29,6 +29,7 @@ import type { Fix } from "#core/util/problem";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
 import { isAbsentDatabase } from "#deployment/state/database-dump";
+import { addCtlTarget } from "../shared/databases/ctl-target.ts";
 import {
   describeAssertionCounts,
   describeLossCounts,
@@ -38,7 +39,6 @@ import {
   describeUntested,
   summarizeUntested,
 } from "../shared/format/coverage.ts";
-import { addCtlTarget } from "../shared/format/ctl-target.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { describeMonitorTimes, describeOnset } from "../shared/format/monitor-times.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";

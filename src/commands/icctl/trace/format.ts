@@ -11,7 +11,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import type { NameAnnotator } from "#deployment/names/neutron-names";
-import { addCtlTarget } from "../shared/format/ctl-target.ts";
+import { addCtlTarget } from "../shared/databases/ctl-target.ts";
 import { formatFailedComponents, formatNextSteps } from "../shared/format/failed-components.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import {

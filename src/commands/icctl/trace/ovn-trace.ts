@@ -5,7 +5,7 @@ import { execFile } from "node:child_process";
 import type { TraceResult, ZoneSegment } from "#analysis/trace/index";
 import { CommandError } from "#commands/shared/index";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
-import { formatTlsArguments } from "../shared/format/ctl-target.ts";
+import { formatTlsArguments } from "../shared/databases/ctl-target.ts";
 
 /** The predicted result and the result of ovn-trace(8) for one packet in one zone. */
 export interface OvnTraceComparison {

@@ -8,8 +8,8 @@ import {
 } from "../../schema/keys/index.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
 import type { Chassis, PortBinding } from "../../schema/sb.ts";
+import { getBoundChassisUuid } from "../tables/bound-chassis.ts";
 import { isLocalChassis } from "../transit/transit-ports.ts";
-import { getBoundChassisUuid } from "../workloads/port-bindings.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
 import { formatRedirectPortName } from "./gateway-ports.ts";
 

@@ -14,7 +14,7 @@ import {
   TRANSIT_SWITCH_KEY,
   TRANSIT_SWITCH_PORT_OPTION,
 } from "../../schema/keys/index.ts";
-import { getBoundChassisUuid } from "../workloads/port-bindings.ts";
+import { getBoundChassisUuid } from "./bound-chassis.ts";
 import type { CountedTables } from "./counted-tables.ts";
 import type { Schemas } from "./databases.ts";
 import { isLearnedRoute, joinKey, prefixKey } from "./keys.ts";

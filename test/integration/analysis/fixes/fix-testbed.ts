@@ -6,7 +6,7 @@ import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
-import { setCtlTargets } from "#commands/icctl/shared/format/ctl-target";
+import { setCtlTargets } from "#commands/icctl/shared/databases/ctl-target";
 import { formatFixLines } from "#commands/icctl/shared/format/shell-command";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { findRedirectBinding } from "#core/model/gateways/chassis";

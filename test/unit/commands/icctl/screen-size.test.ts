@@ -89,17 +89,17 @@ const OUTAGES: Readonly<Record<string, Outage>> = {
     status: { zones: createZones(() => ({})), transits: createTenants((n) => toFailure(createFinding(n))) },
     report: { findings: repeat(TENANTS, createFinding) },
     firstWords:
-      "1000 of 1000 transit switches have failed: ts-t1, ts-t2, ts-t3 and 997 more; 2000 paths are broken",
+      "1000 of 1000 transit switches have failed: ts-t1, ts-t2, ts-t3 and 997 more; 1990 paths are broken, 10 partly broken",
   },
   "the same finding in each zone": {
     status: { zones: createZones((n) => toFailure(createFinding(n))) },
     report: { findings: repeat(ZONES, createFinding) },
-    firstWords: "All 50 zones have failed; 2000 paths are broken",
+    firstWords: "All 50 zones have failed; 1990 paths are broken, 10 partly broken",
   },
   "one finding that names each tenant, in the last zone": {
     status: { zones: createZones((n) => (n === ZONES ? toFailure(LONG_FINDING) : { isAffected: true })) },
     report: { findings: [LONG_FINDING] },
-    firstWords: "az50 has failed; 2000 paths are broken",
+    firstWords: "az50 has failed; 1990 paths are broken, 10 partly broken",
   },
   "a failure next to drained gateways and advice": {
     status: {
@@ -117,7 +117,7 @@ const OUTAGES: Readonly<Record<string, Outage>> = {
         ),
       ],
     },
-    firstWords: "az1 has failed; 2000 paths are broken",
+    firstWords: "az1 has failed; 1990 paths are broken, 10 partly broken",
   },
   "unknown paths in each tenant": {
     status: {

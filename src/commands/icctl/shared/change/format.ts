@@ -22,7 +22,7 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
-import { addHintTarget } from "../format/ctl-target.ts";
+import { addHintTarget } from "../databases/ctl-target.ts";
 import { formatTransaction } from "../format/shell-command.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
 import type { WriteOptions } from "./options.ts";

@@ -7,7 +7,7 @@ import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { IcTableSelection } from "#operations/pipeline/index";
 import { ChangeSession, listWaivedZones } from "#operations/pipeline/index";
 import { setUpV8 } from "#platform/v8-tuning";
-import { setCtlTargets } from "../format/ctl-target.ts";
+import { setCtlTargets } from "../databases/ctl-target.ts";
 import type { WriteOptions } from "./options.ts";
 
 /** The part of a deployment that a command needs. */

@@ -11,7 +11,7 @@ import { needInterconnection, readDeployment } from "#deployment/reader/index";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { setUpV8 } from "#platform/v8-tuning";
-import { setCtlTargets } from "../format/ctl-target.ts";
+import { setCtlTargets } from "./ctl-target.ts";
 import { readDumpFiles } from "./dump-files.ts";
 import type { ScopeOptions } from "./scope-options.ts";
 import { toDomainSelector } from "./scope-options.ts";

@@ -15,7 +15,7 @@ import { resolveRouterSelector } from "#deployment/names/router-selector";
 import type { Need } from "#deployment/reader/index";
 import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { setCtlTargets } from "../format/ctl-target.ts";
+import { setCtlTargets } from "./ctl-target.ts";
 import type { DeploymentOptions } from "./read-deployment.ts";
 import { openSource, readSelected } from "./read-deployment.ts";
 import { toDomainSelector } from "./scope-options.ts";

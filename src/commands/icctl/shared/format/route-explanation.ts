@@ -16,7 +16,7 @@ import { formatCommandLine, toPrintable } from "#core/util/printable";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import type { RouterSelector } from "#deployment/names/router-selector";
-import { addCtlTarget } from "./ctl-target.ts";
+import { addCtlTarget } from "../databases/ctl-target.ts";
 import type { SelectionOptions } from "./selection.ts";
 import { formatFollowUp } from "./selection.ts";
 

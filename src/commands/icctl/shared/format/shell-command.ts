@@ -4,7 +4,7 @@ import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { nameZone } from "#deployment/state/deployment-state";
-import { addCtlTarget } from "./ctl-target.ts";
+import { addCtlTarget } from "../databases/ctl-target.ts";
 
 /**
  * Formats a command so that it can be pasted into a shell. A trailing comment states where to run the

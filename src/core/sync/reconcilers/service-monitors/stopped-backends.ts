@@ -1,5 +1,5 @@
 import type { ZoneView } from "#core/model/index";
-import { getBoundChassisUuid } from "#core/model/workloads/port-bindings";
+import { getBoundChassisUuid } from "#core/model/tables/bound-chassis";
 import type { ServiceMonitor } from "#core/schema/ic-sb";
 import { backendKey, getMonitorIndexes } from "./tables.ts";
 

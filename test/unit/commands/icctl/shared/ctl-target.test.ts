@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { addCtlTarget, setCtlTargets } from "#commands/icctl/shared/format/ctl-target";
+import { addCtlTarget, setCtlTargets } from "#commands/icctl/shared/databases/ctl-target";
 import { askMonitor } from "#commands/icctl/shared/monitor-client";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { getDefaultRemote } from "#core/util/default-remotes";
