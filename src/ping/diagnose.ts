@@ -1,5 +1,6 @@
 // Derives a verdict, and the next things to check, from the measurements.
 
+import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import { addressKey } from "#core/model/tables/keys";
 import { shellQuote } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
@@ -23,6 +24,11 @@ export interface PingDiagnosis {
   readonly hints: readonly string[];
 }
 
+/** A diagnosis with the cause that the watcher records. Only a failed path has a cause. */
+export interface DiagnosisWithCause extends PingDiagnosis {
+  readonly cause?: TunnelCause;
+}
+
 /** The facts about this gateway that help to explain a measurement. */
 export interface PingContext {
   readonly gateway: Pick<LocalGateway, "name" | "hasFlowBasedTunnels" | "tunnels">;
@@ -36,36 +42,41 @@ export interface PingContext {
   readonly measurements: readonly PingMeasurement[];
 }
 
+/** Returns the worst verdict, or `unknown` if there are no paths. */
+export function getWorstVerdict(paths: readonly PingDiagnosis[]): PingDiagnosis["verdict"] {
+  return PING_VERDICTS.find((verdict) => paths.some((path) => path.verdict === verdict)) ?? "unknown";
+}
+
 function suggestDoctor(): string {
   return `run \`${suggestCommand("doctor")}\``;
 }
 
 /** Interprets a measurement. Only a target that replied to every request can be healthy. */
-export function diagnosePing(measurement: PingMeasurement, context: PingContext): PingDiagnosis {
+export function diagnosePing(measurement: PingMeasurement, context: PingContext): DiagnosisWithCause {
   const { target, tunnel, sent, received, mtu } = measurement;
   const { remotePort, gateway: remote } = target;
   const local = context.gateway.name;
   if (!target.isInSb)
-    return diagnosis(
-      "failed",
+    return failure(
+      "port-not-in-sb",
       `port ${remotePort} is in IC-SB but not in this zone's SB`,
       "check that this zone's ovn-ic and ovn-northd are running",
       suggestDoctor(),
     );
   if (remote === null)
-    return diagnosis("failed", `port ${remotePort} is not bound to a gateway`, suggestDoctor());
+    return failure("port-not-bound", `port ${remotePort} is not bound to a gateway`, suggestDoctor());
   if (tunnel === null && context.gateway.hasFlowBasedTunnels)
     return diagnosis("unknown", "not tested: flow-based tunnels are not supported");
   if (tunnel === null)
-    return diagnosis(
-      "failed",
+    return failure(
+      "no-tunnel-port",
       `no tunnel port to ${remote}`,
       `check that ovn-controller is running on ${local}`,
       `check that ${local} and ${remote} have a common ovn-encap-type and matching ovn-transport-zones`,
     );
   if (tunnel.ofport === null)
-    return diagnosis(
-      "failed",
+    return failure(
+      "tunnel-port-down",
       `tunnel port ${tunnel.name} is down: ${tunnel.error ?? "the interface was not created"}`,
       `check the log of ovs-vswitchd on ${local}`,
     );
@@ -91,11 +102,12 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
   if (received === 0) {
     const host = context.hostStates.get(tunnel);
     const facts = host === undefined ? "" : ` (${describeRoute(host, tunnel)}; ${describeIpsec(host)})`;
-    return diagnosis("failed", `no reply${facts}`, ...listNoReplyHints(measurement, tunnel, context));
+    const { cause, hints } = explainNoReply(measurement, tunnel, context);
+    return failure(cause, `no reply${facts}`, ...hints);
   }
   if (measurement.dropsReplies === true)
-    return diagnosis(
-      "failed",
+    return failure(
+      "replies-dropped",
       `the tunnel works, but ${local} drops the replies before they reach the router`,
       `check that ${target.local.routerPort.logical_port} is enabled, and that no ACL on ${target.local.transitSwitch} drops ICMP`,
       suggestDoctor(),
@@ -129,48 +141,76 @@ function describeIpsec({ securityAssociation: association }: TunnelHostState): s
   }
 }
 
-function listNoReplyHints({ target }: PingMeasurement, tunnel: TunnelPort, context: PingContext): string[] {
+/** A possible cause of a missing reply, and the things to check for it. */
+interface Explanation {
+  readonly cause: TunnelCause;
+  readonly hints: readonly string[];
+}
+
+function explainNoReply({ target }: PingMeasurement, tunnel: TunnelPort, context: PingContext): Explanation {
   const { gateway, hostAddresses, measurements } = context;
   const { transitSwitch, switchKey, routerPort, publishedGateway } = target.local;
   if (publishedGateway !== null && publishedGateway !== gateway.name)
-    return [
-      `other zones do not reply to ${gateway.name}, because IC-SB binds ${routerPort.logical_port} to ${publishedGateway || "no gateway"}`,
-      suggestDoctor(),
-    ];
+    return {
+      cause: "gateway-not-published",
+      hints: [
+        `other zones do not reply to ${gateway.name}, because IC-SB binds ${routerPort.logical_port} to ${publishedGateway || "no gateway"}`,
+        suggestDoctor(),
+      ],
+    };
   const filters = `check that ICMP is not dropped by an ACL on ${transitSwitch} or by a policy on the remote router`;
   if (!canCarryDatapathKey(tunnel.type, switchKey))
-    return [
-      `the tunnel key of ${transitSwitch} (${switchKey}) is too large for VXLAN; use Geneve on both gateways`,
-    ];
+    return {
+      cause: "key-too-large",
+      hints: [
+        `the tunnel key of ${transitSwitch} (${switchKey}) is too large for VXLAN; use Geneve on both gateways`,
+      ],
+    };
   if (measurements.some((other) => other.tunnel === tunnel && (other.received ?? 0) > 0))
-    return [`the tunnel works for other addresses; ${filters}`, suggestDoctor()];
+    return {
+      cause: "no-reply",
+      hints: [`the tunnel works for other addresses; ${filters}`, suggestDoctor()],
+    };
   // The address can be missing for a valid reason, such as NAT in the underlay, so the other hints still apply.
   const addressHints = listEncapIps(tunnel)
     .filter((ip) => !hostAddresses.includes(ip))
     .map((ip) => `check external_ids:ovn-encap-ip on ${gateway.name}: ${ip} is not an address of this host`);
-  const hostHints = [...listRouteHints(tunnel, context), ...listIpsecHints(tunnel, context)];
-  if (hostHints.length > 0) return [...addressHints, ...hostHints];
+  const addressCause = addressHints.length > 0 ? "encap-ip-not-local" : null;
+  const route = explainRoute(tunnel, context);
+  const hostHints = [...(route?.hints ?? []), ...listIpsecHints(tunnel, context)];
+  // A wrong route or address also prevents a security association, so IPsec is the last cause.
+  if (hostHints.length > 0)
+    return {
+      cause: route?.cause ?? addressCause ?? "no-ipsec-association",
+      hints: [...addressHints, ...hostHints],
+    };
   // This host shows no fault, which leaves the underlay and the remote zone.
-  return [
+  const hints = [
     ...addressHints,
     formatFirewallHint(tunnel),
     `check that ${tunnel.chassis} has the address ${tunnel.remoteIp}, and runs ovs-vswitchd and ovn-controller; run \`ovn-icctl gateway ping\` there`,
     filters,
     `${suggestDoctor()} to check that both zones use the same tunnel keys, MAC addresses and IPsec setting`,
   ];
+  return { cause: addressCause ?? "no-reply", hints };
 }
 
-function listRouteHints(tunnel: TunnelPort, { gateway, hostAddresses, hostStates }: PingContext): string[] {
+function explainRoute(
+  tunnel: TunnelPort,
+  { gateway, hostAddresses, hostStates }: PingContext,
+): Explanation | null {
   const route = hostStates.get(tunnel)?.route;
-  if (route?.state === "absent") return [`add a route to ${tunnel.remoteIp} on ${gateway.name}`];
+  if (route?.state === "absent")
+    return { cause: "no-route", hints: [`add a route to ${tunnel.remoteIp} on ${gateway.name}`] };
   const encapIps = listEncapIps(tunnel);
-  if (route?.state !== "present" || encapIps.includes(route.source)) return [];
+  if (route?.state !== "present" || encapIps.includes(route.source)) return null;
   // Behind NAT, the source address is expected to differ.
-  if (!encapIps.some((ip) => hostAddresses.includes(ip))) return [];
-  return [
+  if (!encapIps.some((ip) => hostAddresses.includes(ip))) return null;
+  const hints = [
     `the route to ${tunnel.remoteIp} selects the source address ${route.source}, but ${tunnel.chassis} accepts only the ovn-encap-ip ${tunnel.localIp}`,
     `correct the route, or run on ${gateway.name}: ovs-vsctl set Open_vSwitch . external_ids:ovn-set-local-ip=true`,
   ];
+  return { cause: "wrong-source-address", hints };
 }
 
 function listIpsecHints(tunnel: TunnelPort, { gateway, hostStates }: PingContext): string[] {
@@ -225,6 +265,10 @@ function diagnoseMtu(
     `or increase the underlay MTU between ${tunnel.localIp} and ${tunnel.remoteIp}`,
     `if the remote port has gateway_mtu, check that no ACL on ${target.local.transitSwitch} drops its ICMP errors`,
   );
+}
+
+function failure(cause: TunnelCause, reason: string, ...hints: string[]): DiagnosisWithCause {
+  return { verdict: "failed", cause, reason, hints };
 }
 
 function diagnosis(

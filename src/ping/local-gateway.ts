@@ -81,8 +81,8 @@ export interface TunnelPort {
   /** The OpenFlow port number, or null if ovs-vswitchd has not created the interface. */
   readonly ofport: number | null;
   readonly error: string | null;
-  /** Whether the port has a BFD session that is not up. */
-  readonly isBfdDown: boolean;
+  /** The state of the port's BFD session, or null if it has none. Every state other than up counts as down. */
+  readonly bfd: "up" | "down" | null;
 }
 
 /** The interconnection gateway on which this process runs. */
@@ -196,6 +196,7 @@ export function listHostAddresses(): string[] {
 /** @param chassisId the port's `ovn-chassis-id`, which has the form `CHASSIS@ADDRESSES` */
 function toTunnelPort(row: VswitchRow<"Interface">, chassisId: string, encapIp: string): TunnelPort {
   const { name, type, options, ofport, error } = row;
+  const bfdState = BFD_STATE_KEY.get(row) === "up" ? "up" : "down";
   return {
     name,
     chassis: chassisId.replace(/@[^@]*$/, ""),
@@ -207,7 +208,7 @@ function toTunnelPort(row: VswitchRow<"Interface">, chassisId: string, encapIp: 
     ipsec: IPSEC_OPTIONS.some((key) => key.has(row)),
     ofport: Number(ofport) > 0 ? Number(ofport) : null,
     error: error ?? null,
-    isBfdDown: (BFD_STATE_KEY.get(row) ?? "up") !== "up",
+    bfd: BFD_STATE_KEY.has(row) ? bfdState : null,
   };
 }
 

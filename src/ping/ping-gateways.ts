@@ -8,6 +8,8 @@ import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { readHostStates } from "./host-state.ts";
+import type { HypervisorSessions } from "./hypervisor-sessions.ts";
+import { countHypervisorSessions } from "./hypervisor-sessions.ts";
 import type { LocalGateway } from "./local-gateway.ts";
 import { createSbUnreadableError, listHostAddresses, readLocalGateway } from "./local-gateway.ts";
 import { pingTargets } from "./measure.ts";
@@ -63,7 +65,7 @@ export async function pingRemoteGateways(
 ): Promise<PingReport> {
   const { timeout, testsMtu = false, signal = new AbortController().signal, reporter } = options;
   const gateway = await readLocalGateway(timeout);
-  const { targets, untestedZones } = await withPool(options, (pool) =>
+  const { targets, untestedZones, hypervisorSessions } = await withPool(options, (pool) =>
     selectTargets(pool, icSb, gateway, options),
   );
   reporter?.onSending?.();
@@ -72,7 +74,10 @@ export async function pingRemoteGateways(
     const measurements = await pingTargets(gateway, prober, targets, { testsMtu, signal });
     const hostStates = await readHostStates(gateway, prober.connection, measurements);
     const hostAddresses = listHostAddresses();
-    return buildPingReport({ gateway, hostAddresses, hostStates, measurements, untestedZones });
+    return buildPingReport(
+      { gateway, hostAddresses, hostStates, measurements, untestedZones },
+      hypervisorSessions,
+    );
   } finally {
     await prober.close();
   }
@@ -88,7 +93,11 @@ async function selectTargets(
   icSb: DatabaseEndpoint,
   gateway: LocalGateway,
   { zones = [], timeout, sbTls, reporter }: GatewayPingOptions,
-): Promise<{ targets: PingTarget[]; untestedZones: string[] | null }> {
+): Promise<{
+  targets: PingTarget[];
+  untestedZones: string[] | null;
+  hypervisorSessions: HypervisorSessions;
+}> {
   let directory = null;
   try {
     directory = buildZoneDirectory(await replicateZones(pool.open("icSb", icSb)).synced({ timeout }));
@@ -104,10 +113,12 @@ async function selectTargets(
     reporter?.onIcSbUnreadable?.(error.message);
   }
   let targets: PingTarget[] | null;
+  let hypervisorSessions: HypervisorSessions;
   try {
     const sb = { ...gateway.sb, tls: { ...gateway.sb.tls, ...sbTls } };
     const replica = await replicateTransitPorts(pool.open("sb", sb)).synced({ timeout });
     targets = findPingTargets(replica, gateway, directory);
+    hypervisorSessions = countHypervisorSessions(replica, gateway);
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     throw createSbUnreadableError(error.message);
@@ -138,9 +149,10 @@ async function selectTargets(
       hints: [`run \`${suggestCommand("status")}\``],
     });
   if (zones.length === 0)
-    return { targets, untestedZones: directory && listUntestedZones(directory, targets) };
+    return { targets, untestedZones: directory && listUntestedZones(directory, targets), hypervisorSessions };
   return {
     targets: targets.filter(({ zone }) => zone !== null && zones.includes(zone)),
     untestedZones: [],
+    hypervisorSessions,
   };
 }

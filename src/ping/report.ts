@@ -1,7 +1,9 @@
 import { formatAddress } from "#core/net/prefix";
 import type { PingContext, PingDiagnosis } from "./diagnose.ts";
-import { diagnosePing, PING_VERDICTS } from "./diagnose.ts";
+import { diagnosePing, getWorstVerdict } from "./diagnose.ts";
 import type { TunnelHostState } from "./host-state.ts";
+import type { HypervisorSessions } from "./hypervisor-sessions.ts";
+import { isCutOffFromHypervisors } from "./hypervisor-sessions.ts";
 import type { TunnelPort } from "./local-gateway.ts";
 
 /** The result for one pair of transit addresses. `json-schema/gateway-ping.json` describes the fields. */
@@ -25,19 +27,21 @@ export interface PingResult extends PingDiagnosis {
 /** The output of `gateway ping`. */
 export interface PingReport {
   readonly gateway: string;
-  /** The worst verdict of all paths. */
+  /** The worst verdict of all paths, or `failed` if all BFD sessions with hypervisors are down. */
   readonly verdict: PingDiagnosis["verdict"];
   readonly paths: readonly PingResult[];
   readonly untestedZones: PingContext["untestedZones"];
-  /** The other ends of this gateway's BFD sessions that are not up. They do not affect the verdict. */
+  /** The other ends of this gateway's BFD sessions that are not up. */
   readonly downBfdSessions: readonly Pick<TunnelPort, "chassis" | "remoteIp">[];
+  readonly hypervisorSessions: HypervisorSessions;
 }
 
 /** Diagnoses all measurements. */
-export function buildPingReport(context: PingContext): PingReport {
+export function buildPingReport(context: PingContext, hypervisorSessions: HypervisorSessions): PingReport {
   const paths = context.measurements.map((measurement): PingResult => {
     const { target, tunnel, sent, received, mtu, gatewayMtu } = measurement;
     const host = tunnel !== null && received === 0 && context.hostStates.get(tunnel);
+    const { verdict, reason, hints } = diagnosePing(measurement, context);
     return {
       zone: target.zone,
       gateway: target.gateway,
@@ -57,17 +61,19 @@ export function buildPingReport(context: PingContext): PingReport {
       received,
       ...(mtu && { pathMtu: mtu.path, answeredSize: mtu.answered }),
       ...(gatewayMtu !== undefined && { gatewayMtu }),
-      ...diagnosePing(measurement, context),
+      verdict,
+      reason,
+      hints,
     };
   });
-  const verdict = PING_VERDICTS.find((candidate) => paths.some((path) => path.verdict === candidate));
   return {
     gateway: context.gateway.name,
-    verdict: verdict ?? "unknown",
+    verdict: isCutOffFromHypervisors(hypervisorSessions) ? "failed" : getWorstVerdict(paths),
     paths,
     untestedZones: context.untestedZones,
     downBfdSessions: context.gateway.tunnels
-      .filter(({ isBfdDown }) => isBfdDown)
+      .filter(({ bfd }) => bfd === "down")
       .map(({ chassis, remoteIp }) => ({ chassis, remoteIp })),
+    hypervisorSessions,
   };
 }

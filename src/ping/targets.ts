@@ -89,13 +89,17 @@ const REPLICATED_PORT_TYPES = ["patch", "l3gateway", "chassisredirect", "remote"
 const TRANSIT_PORT_TABLES = {
   Chassis: { columns: ["name"] },
   Datapath_Binding: {},
+  HA_Chassis_Group: { columns: ["ref_chassis"] },
   Port_Binding: { where: REPLICATED_PORT_TYPES.map((type) => ["type", "==", type] as const) },
 } as const;
 
 /** A replica of the chassis, datapaths and transit ports in a zone's SB. */
-type TransitPortReplica = Replica<Schemas["sb"], MonitoredSchema<Schemas["sb"], typeof TRANSIT_PORT_TABLES>>;
+export type TransitPortReplica = Replica<
+  Schemas["sb"],
+  MonitoredSchema<Schemas["sb"], typeof TRANSIT_PORT_TABLES>
+>;
 
-/** Replicates the rows that `findPingTargets` reads. VM ports are excluded. */
+/** Replicates the rows that `findPingTargets` and `countHypervisorSessions` read. VM ports are excluded. */
 export function replicateTransitPorts(sb: OvsdbClient<Schemas["sb"]>): TransitPortReplica {
   return sb.replica(TRANSIT_PORT_TABLES);
 }

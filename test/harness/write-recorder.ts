@@ -20,12 +20,16 @@ export class WriteRecorder {
     return proxy.remote;
   }
 
-  /** Asserts that the program has monitored every database through its proxy, and has requested no write. */
-  expectNoWrites(): void {
+  /**
+   * Asserts that the program has monitored every database through its proxy, and has requested no write.
+   *
+   * @param allowedKey a map key whose writes are ignored
+   */
+  expectNoWrites(allowedKey?: string): void {
     for (const [target, requests] of this.#requests) {
       expect(requests, target).toContainEqual(expect.stringContaining('"method":"monitor'));
       expect(
-        requests.filter((text) => WRITE_PATTERN.test(text)),
+        requests.filter((text) => WRITE_PATTERN.test(text) && !(allowedKey && text.includes(allowedKey))),
         target,
       ).toEqual([]);
     }

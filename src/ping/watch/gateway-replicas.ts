@@ -4,6 +4,8 @@ import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
 import { ProblemError } from "#core/util/problem";
 import { getUnavailableReason } from "#deployment/reader/index";
+import type { HypervisorSessions } from "../hypervisor-sessions.ts";
+import { countHypervisorSessions } from "../hypervisor-sessions.ts";
 import type { LocalGateway } from "../local-gateway.ts";
 import {
   createSbUnreadableError,
@@ -13,6 +15,7 @@ import {
 } from "../local-gateway.ts";
 import type { PingTarget, ZoneDirectory } from "../targets.ts";
 import { buildZoneDirectory, findPingTargets, replicateTransitPorts, replicateZones } from "../targets.ts";
+import { RecordStore } from "./record-store.ts";
 
 /** Limits the wait for the first load. A database that takes longer is unreadable until it has loaded. */
 const INITIAL_LOAD_TIMEOUT_MS = 2000;
@@ -35,22 +38,26 @@ export interface GatewayView {
   readonly directory: ZoneDirectory | null;
   /** Null on a standby gateway. */
   readonly targets: readonly PingTarget[] | null;
+  readonly hypervisorSessions: HypervisorSessions;
 }
 
 /** Replicas of the Open vSwitch database, the zone's SB and IC-SB. They reconnect until they are closed. */
 export class GatewayReplicas {
+  readonly recordStore: RecordStore;
   readonly #pool: ConnectionPool;
   readonly #clients;
   readonly #replicas;
   #sbRemotes: string;
   #view: GatewayView | null = null;
 
-  constructor({ sb }: LocalGateway, options: GatewayReplicaOptions) {
+  constructor({ name, sb }: LocalGateway, options: GatewayReplicaOptions) {
     this.#pool = new ConnectionPool({ ...options, timeout: DEFAULT_TIMEOUT_MS });
     const settings = { retry: true, probeInterval: INACTIVITY_PROBE_INTERVAL_MS };
     this.#sbRemotes = sb.remotes;
+    const sbEndpoint = { ...sb, tls: { ...sb.tls, ...options.sbTls } };
+    this.recordStore = new RecordStore(this.#pool, sbEndpoint, name, INACTIVITY_PROBE_INTERVAL_MS);
     this.#clients = {
-      sb: this.#pool.open("sb", { ...sb, tls: { ...sb.tls, ...options.sbTls } }, settings),
+      sb: this.#pool.open("sb", sbEndpoint, settings),
       icSb: this.#pool.open("icSb", options.icSb, settings),
       vswitch: openVswitchDatabase(true),
     };
@@ -95,10 +102,16 @@ export class GatewayReplicas {
       });
     const gateway = resolveLocalGateway(vswitch);
     if (gateway.sb.remotes !== this.#sbRemotes) this.#setSbRemotes(gateway.sb.remotes);
+    this.recordStore.setChassis(gateway.name);
     const sbFailure = this.getFailure("sb");
     if (sbFailure !== null) throw createSbUnreadableError(sbFailure);
     const directory = icSb.complete ? buildZoneDirectory(icSb) : null;
-    this.#view = { gateway, directory, targets: findPingTargets(sb, gateway, directory) };
+    this.#view = {
+      gateway,
+      directory,
+      targets: findPingTargets(sb, gateway, directory),
+      hypervisorSessions: countHypervisorSessions(sb, gateway),
+    };
     return this.#view;
   }
 
@@ -110,6 +123,7 @@ export class GatewayReplicas {
   #setSbRemotes(remotes: string): void {
     try {
       this.#clients.sb.setRemotes(remotes);
+      this.recordStore.setRemotes(remotes);
       this.#sbRemotes = remotes;
     } catch (error) {
       throw error instanceof Error ? createSbUnreadableError(error.message) : error;

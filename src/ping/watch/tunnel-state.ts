@@ -1,13 +1,11 @@
 // Selects the probes for one tunnel, and derives the tunnel's state from their outcomes. It counts attempts
 // instead of time, so a pause of the watcher is never mistaken for packet loss.
 
+import type { RecordedTunnel, TunnelCause } from "#core/model/gateways/tunnel-record";
 import { groupByKeys } from "#core/util/group-by";
 import type { Hint } from "#core/util/problem";
-import type { PingDiagnosis } from "../diagnose.ts";
+import type { DiagnosisWithCause } from "../diagnose.ts";
 import type { PingTarget } from "../targets.ts";
-
-/** The states of a tunnel. */
-export const TUNNEL_STATES = ["up", "down", "unknown"] as const;
 
 /** The number of consecutive attempts without a reply after which a tunnel is no longer up. */
 const MAX_MISSES = 3;
@@ -34,6 +32,11 @@ export interface WatchStatus<State> {
   readonly hints: readonly Hint[];
 }
 
+interface TunnelStatus extends WatchStatus<RecordedTunnel["state"]> {
+  /** Present if the state is `down`. */
+  readonly cause?: TunnelCause | undefined;
+}
+
 /**
  * The responses to a small and a large echo request. If only the small request gets a response, the cause is
  * a size limit. If neither does, the cause can be a filter.
@@ -49,7 +52,7 @@ export class WatchedTunnel {
   readonly remoteGateway: string;
   /** The last known zone of the remote gateway, or null if IC-SB has never been readable. */
   zone: string | null = null;
-  status: WatchStatus<(typeof TUNNEL_STATES)[number]> = { state: "unknown", reason: null, hints: [] };
+  status: TunnelStatus = { state: "unknown", reason: null, hints: [] };
   /** The number of echo requests, including retries. */
   sent = 0;
   received = 0;
@@ -132,7 +135,7 @@ export class WatchedTunnel {
   }
 
   /** Records an attempt without a reply, given the diagnosis of each of its targets. */
-  recordMiss(outcomes: readonly (PingDiagnosis & { readonly target: PingTarget })[]): void {
+  recordMiss(outcomes: readonly (DiagnosisWithCause & { readonly target: PingTarget })[]): void {
     const failure = outcomes.find(({ verdict }) => verdict === "failed");
     // Keep a target that can be tested, or the state would alternate between down and unknown.
     if (failure !== undefined) this.#prefer(failure.target);
@@ -144,7 +147,7 @@ export class WatchedTunnel {
     const next = this.#failures >= limit ? "down" : "unknown";
     // Keep the first reason for a state, because the reason can differ for each alternate target.
     if (this.#misses >= limit && (next !== state || this.status.reason === null))
-      this.status = { state: next, reason, hints };
+      this.status = { state: next, reason, hints, cause: next === "down" ? failure?.cause : undefined };
   }
 
   /**
@@ -165,7 +168,7 @@ export class WatchedTunnel {
     this.#restart({ state: "unknown", reason: null, hints: [] });
   }
 
-  #restart(status: WatchedTunnel["status"]): void {
+  #restart(status: TunnelStatus): void {
     this.status = status;
     this.#misses = 0;
     this.#failures = 0;

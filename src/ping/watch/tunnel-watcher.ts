@@ -19,6 +19,8 @@ import type { PingTarget } from "../targets.ts";
 import type { GatewayReplicaOptions, GatewayView } from "./gateway-replicas.ts";
 import { GatewayReplicas } from "./gateway-replicas.ts";
 import { sendSizeTest } from "./size-test.ts";
+import type { WatchResults } from "./tunnel-recorder.ts";
+import { TunnelRecorder } from "./tunnel-recorder.ts";
 import type { WatchStatus } from "./tunnel-state.ts";
 import { WatchedTunnel } from "./tunnel-state.ts";
 
@@ -34,7 +36,7 @@ const MIN_REPLY_WAIT_MS = 250;
 /** Limits how long a frozen ovs-vswitchd can keep an outdated state in the metrics. */
 const SWITCH_RESPONSE_TIMEOUT_MS = 5000;
 
-/** Follows the active remote gateways, and maintains the state of the tunnel to each. It writes to no database. */
+/** Follows the active remote gateways, and maintains the state of the tunnel to each. It records the states in SB. */
 export class TunnelWatcher {
   /** The last known settings of this host. */
   gateway: LocalGateway;
@@ -43,6 +45,7 @@ export class TunnelWatcher {
   icSbFailure: string | null = null;
   /** The tunnels that should be probed, by remote gateway. */
   readonly tunnels = new Map<string, WatchedTunnel>();
+  #recorder: TunnelRecorder | null = null;
   #view: GatewayView | null = null;
   #prober: Prober | null = null;
   /**
@@ -57,13 +60,20 @@ export class TunnelWatcher {
     this.gateway = gateway;
   }
 
+  /** The reason why the last write of the record failed, or null. */
+  get recordFailure(): string | null {
+    return this.#recorder?.failure ?? null;
+  }
+
   /**
-   * Probes until the signal is aborted, and then removes the temporary flows.
+   * Probes until the signal is aborted, and then removes the temporary flows and the record.
    *
    * @param onUpdate called whenever a state may have changed
    */
   async run(options: GatewayReplicaOptions, signal: AbortSignal, onUpdate: () => void): Promise<void> {
     const replicas = new GatewayReplicas(this.gateway, options);
+    const recorder = new TunnelRecorder(replicas.recordStore);
+    this.#recorder = recorder;
     try {
       await replicas.waitForLoad();
       for (let round = 0; !signal.aborted; round++) {
@@ -82,11 +92,29 @@ export class TunnelWatcher {
           await this.#stopProbing();
           onUpdate();
         }
+        // A slow SB must not delay the probes.
+        if (this.#view !== null) void recorder.update(this.#collectResults(this.#view), performance.now());
         await delay(Math.max(MIN_REPLY_WAIT_MS, deadline - performance.now()));
       }
     } finally {
-      await Promise.all([this.#stopProbing(), replicas.close()]);
+      await Promise.all([this.#stopProbing(), recorder.close().finally(() => replicas.close())]);
+      onUpdate();
     }
+  }
+
+  /** Returns the results to record, or null on a standby. */
+  #collectResults({ targets, hypervisorSessions }: GatewayView): WatchResults | null {
+    if (targets === null) return null;
+    return {
+      tunnels: [...this.tunnels.values()].map(({ remoteGateway, status, dropsLargePackets }) => ({
+        gateway: remoteGateway,
+        state: status.state,
+        dropsLargePackets,
+        cause: status.cause ?? null,
+      })),
+      // While the watcher cannot probe, the view may be outdated.
+      bfd: this.status.state === "probing" ? hypervisorSessions : { sessions: 0, up: 0 },
+    };
   }
 
   /** Applies the database changes and the outcome of the previous round. Returns a connected prober. */

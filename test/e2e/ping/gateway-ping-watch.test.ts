@@ -5,6 +5,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { startProxy } from "#client/test/fixtures/proxy";
 import { PING_METRICS } from "#commands/icctl/gateway/ping-metrics";
+import { parseTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
 import type { DummyChassis } from "#test/harness/packets/dummy-chassis";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { transitCommands, twoZoneDeployment } from "#test/harness/packets/topology";
@@ -40,6 +41,15 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     `az${n} lrp-del-gateway-chassis lr${n}-ts${k} az${n}-gw${from}`,
     `az${n} lrp-set-gateway-chassis lr${n}-ts${k} az${n}-gw${to}`,
   ];
+
+  /** Returns the recorded state of each tunnel of az1-gw1, or null if there is no record. */
+  async function readRecord(): Promise<string[] | null> {
+    const args = ["--if-exists", "get", "Chassis_Private", "az1-gw1", `external_ids:${TUNNEL_RECORD_KEY}`];
+    const quoted = (await oracle.lab.sandbox.run("ovn-sbctl", args, "az1")).trim();
+    if (quoted === "") return null;
+    const tunnels = parseTunnelRecord(JSON.parse(quoted))?.tunnels ?? [];
+    return tunnels.map(({ gateway, state, cause }) => `${gateway} ${state}${cause ? " with a cause" : ""}`);
+  }
 
   async function startWatcher(chassis: DummyChassis, icSb = oracle.lab.sandbox.icSb): Promise<PingWatcher> {
     const started = await PingWatcher.start(chassis, icSb);
@@ -115,7 +125,19 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
       await waitForTunnel("up");
     });
 
-  scenario("writes to neither SB nor IC-SB", "sid", async () => {
+  scenario("records a cut and the recovery in SB, and removes the record on exit", "23.03.1", async () => {
+    await expectEventually(readRecord, ["az2-gw1 up"]);
+    const repair = underlay.cut("az1", "az2");
+    onTestFinished(repair);
+    await expectEventually(readRecord, ["az2-gw1 down with a cause"]);
+    repair();
+    await expectEventually(readRecord, ["az2-gw1 up"]);
+    await watcher.stop();
+    expect(await readRecord()).toBeNull();
+    expect(watcher.log).not.toContain("cannot update the record");
+  });
+
+  scenario("writes only its record to SB, and nothing to IC-SB", "sid", async () => {
     const recorder = new WriteRecorder();
     await watcher.stop();
     // ovn-controller follows ovn-remote too, and would write through the proxy. Its flows stay installed.
@@ -129,8 +151,9 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     watcher = await PingWatcher.start(gateway, await recorder.intercept(oracle.lab.sandbox.icSb));
     await waitForTunnel("up");
     await waitUntil(async () => (await watcher.scrape()).includes('remote_az="az2"'), "IC-SB is loaded");
+    await expectEventually(readRecord, ["az2-gw1 up"]);
     await watcher.stop();
-    recorder.expectNoWrites();
+    recorder.expectNoWrites(TUNNEL_RECORD_KEY);
   });
 
   scenario("stays up when only IPv6 of the second tenant works", "sid", async () => {
@@ -164,6 +187,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     );
     await standby.waitForStates("probing", { "az2-gw1": "up", "az2-gw2": "up" });
     await watcher.waitForStates("standby");
+    await expectEventually(readRecord, null);
     await watcher.waitForLog("tunnel to az2-gw1 in zone az2 is no longer probed");
   });
 

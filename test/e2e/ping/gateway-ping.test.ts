@@ -321,30 +321,43 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
     await watcher.waitForLog("is degraded");
   });
 
-  scenario("lists the BFD session to a standby that is powered off, and exits 0", "23.03.1", async () => {
-    await sandbox.run("ovn-sbctl", ["chassis-add", "gw9", "geneve", "192.168.100.9"], "az1");
-    onTestFinished(async () => void (await sandbox.run("ovn-sbctl", ["chassis-del", "gw9"], "az1")));
-    await changeNb(
-      "az1",
-      [
-        "lr-add lr9",
-        "lrp-add lr9 lrp9 aa:aa:aa:aa:09:01 10.0.9.1/24",
-        "ls-add ls9",
-        "lsp-add ls9 lsp9",
-        "set Logical_Switch_Port lsp9 type=router options:router-port=lrp9",
-        "lrp-set-gateway-chassis lrp9 gw1 2",
-        "lrp-set-gateway-chassis lrp9 gw9 1",
-      ],
-      ["lr-del lr9", "ls-del ls9"],
-    );
-    await waitUntil(
-      async () => (await gw1.vsctl("find", "Interface", "bfd_status:state=down")) !== "",
-      "BFD has started",
-    );
-    const { stdout, status } = await runPing();
-    expect(stdout).toContain("BFD sessions that are down: gw9 (192.168.100.9).");
-    expect(status).toBe(0);
-  });
+  scenario(
+    "exits 0 if BFD to a standby is down, and 2 if BFD to the only hypervisor is down",
+    "23.03.1",
+    async () => {
+      await sandbox.run("ovn-sbctl", ["chassis-add", "gw9", "geneve", "192.168.100.9"], "az1");
+      onTestFinished(async () => void (await sandbox.run("ovn-sbctl", ["chassis-del", "gw9"], "az1")));
+      await changeNb(
+        "az1",
+        [
+          "lr-add lr9",
+          "lrp-add lr9 lrp9 aa:aa:aa:aa:09:01 10.0.9.1/24",
+          "ls-add ls9",
+          "lsp-add ls9 lsp9",
+          "set Logical_Switch_Port lsp9 type=router options:router-port=lrp9",
+          "lrp-set-gateway-chassis lrp9 gw1 2",
+          "lrp-set-gateway-chassis lrp9 gw9 1",
+        ],
+        ["lr-del lr9", "ls-del ls9"],
+      );
+      await waitUntil(
+        async () => (await gw1.vsctl("find", "Interface", "bfd_status:state=down")) !== "",
+        "BFD has started",
+      );
+      const { stdout, status } = await runPing();
+      expect(stdout).toContain("BFD sessions that are down: gw9 (192.168.100.9).");
+      expect(status).toBe(0);
+      // A VM behind the router makes that chassis the gateway's only hypervisor.
+      await changeNb("az1", ["lsp-add ls9 vm9"], ["lsp-del vm9"]);
+      await sandbox.run(
+        "ovn-sbctl",
+        ["lsp-bind", "vm9", "gw9", "--", "set", "Port_Binding", "vm9", "up=true"],
+        "az1",
+      );
+      await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], "az1");
+      expect(await runPingJson()).toMatchObject({ status: 2, hypervisorSessions: { sessions: 1, up: 0 } });
+    },
+  );
 
   scenario("measures 1442 bytes on an underlay MTU of 1500", null, async () => {
     const healthy = { verdict: "healthy", pathMtu: 1442, gatewayMtu: null };

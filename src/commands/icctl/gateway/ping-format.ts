@@ -4,7 +4,8 @@ import { formatHintLines } from "#commands/shared/hints";
 import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
-import { PING_VERDICTS } from "#ping/diagnose";
+import { getWorstVerdict, PING_VERDICTS } from "#ping/diagnose";
+import { isCutOffFromHypervisors } from "#ping/hypervisor-sessions";
 import type { PingReport } from "#ping/report";
 
 /** Formats the summary, the table and the problems. Paths with the same problem share one explanation. */
@@ -45,12 +46,25 @@ export function formatPingReport(report: PingReport, palette: TerminalPalette): 
   });
   const sessions = report.downBfdSessions.map(({ chassis, remoteIp }) => `${chassis} (${remoteIp})`).sort();
   return [
+    ...(isCutOffFromHypervisors(report.hypervisorSessions) ? [formatCutOff(report)] : []),
     `${formatSummary(report)}\n`,
     formatTextTable(head, rows, palette),
     ...new Set(problems),
     ...(sessions.length === 0 ? [] : [`BFD sessions that are down: ${toPrintable(sessions.join(", "))}.\n`]),
     formatScope(report),
   ].join("\n");
+}
+
+function formatCutOff({ gateway }: PingReport): string {
+  const hints = [
+    `check that the hypervisors are running, and check the underlay between them and ${gateway}`,
+    `if a standby reaches them, run \`${suggestCommand("gateway", "drain", gateway)}\``,
+  ];
+  const lines = [
+    `Gateway ${gateway} has failed: all of its BFD sessions with hypervisors are down.`,
+    ...formatHintLines(hints, "  "),
+  ];
+  return `${lines.map((line) => toPrintable(line)).join("\n")}\n`;
 }
 
 function formatScope({ gateway, paths, untestedZones }: PingReport): string {
@@ -65,7 +79,8 @@ function formatScope({ gateway, paths, untestedZones }: PingReport): string {
   ].join("\n");
 }
 
-function formatSummary({ gateway, verdict, paths }: PingReport): string {
+function formatSummary({ gateway, paths }: PingReport): string {
+  const verdict = getWorstVerdict(paths);
   const from = `from ${toPrintable(gateway)}`;
   if (verdict === "healthy")
     return paths.length === 1

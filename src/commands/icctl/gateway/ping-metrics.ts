@@ -1,7 +1,7 @@
 import { countByState } from "#commands/shared/metrics/bounded-metrics";
 import type { Exporter } from "#commands/shared/metrics/exporter";
+import { TUNNEL_STATES } from "#core/model/gateways/tunnel-record";
 import type { WatchedTunnel } from "#ping/watch/tunnel-state";
-import { TUNNEL_STATES } from "#ping/watch/tunnel-state";
 import type { TunnelWatcher } from "#ping/watch/tunnel-watcher";
 import { WATCHER_STATES } from "#ping/watch/tunnel-watcher";
 

@@ -55,8 +55,9 @@ function createTransitionLogger(watcher: TunnelWatcher): () => void {
   const tunnelStates = new Map<WatchedTunnel, string>();
   let watcherKey = "";
   let wasIcSbReadable = true;
+  let wasRecording = true;
   return () => {
-    const { gateway, status, icSbFailure, tunnels } = watcher;
+    const { gateway, status, icSbFailure, recordFailure, tunnels } = watcher;
     if (wasIcSbReadable && icSbFailure !== null)
       log("IC-SB is unreadable", {
         reason: icSbFailure,
@@ -64,6 +65,13 @@ function createTransitionLogger(watcher: TunnelWatcher): () => void {
       });
     if (!wasIcSbReadable && icSbFailure === null) log("IC-SB is readable");
     wasIcSbReadable = icSbFailure === null;
+    if (wasRecording && recordFailure !== null)
+      log("cannot update the record in SB", {
+        reason: recordFailure,
+        hints: ["probing continues; if SB uses RBAC, pass the certificate of this host's ovn-controller"],
+      });
+    if (!wasRecording && recordFailure === null) log("updated the record in SB");
+    wasRecording = recordFailure === null;
     // The hints identify the failed component. The reason can change with each connection attempt.
     const key = JSON.stringify([status.state, status.hints]);
     if (key !== watcherKey) log(`${gateway.name} ${WATCHER_SUMMARIES[status.state]}`, status);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { formatPingReport } from "#commands/icctl/gateway/ping-format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
+import { diagnosePing } from "#ping/diagnose";
 import type { TunnelHostState } from "#ping/host-state";
 import type { TunnelPort } from "#ping/local-gateway";
 import type { PingMeasurement } from "#ping/measure";
@@ -38,7 +39,7 @@ const TUNNEL: TunnelPort = {
   udpPort: 6081,
   ofport: 1,
   error: null,
-  isBfdDown: false,
+  bfd: null,
 };
 const TARGET: PingTarget = {
   local: LOCAL,
@@ -50,19 +51,22 @@ const TARGET: PingTarget = {
 };
 
 function buildReport(...changes: (Partial<PingMeasurement> & { host?: TunnelHostState })[]) {
-  return buildPingReport({
-    gateway: { name: "gw1", hasFlowBasedTunnels: false, tunnels: [] },
-    untestedZones: ["az3"],
-    hostAddresses: ["192.0.2.1"],
-    hostStates: new Map(changes.flatMap(({ tunnel, host }) => (host ? [[tunnel ?? TUNNEL, host]] : []))),
-    measurements: changes.map((change) => ({
-      target: TARGET,
-      tunnel: TUNNEL,
-      sent: 5,
-      received: 5,
-      ...change,
-    })),
-  });
+  return buildPingReport(
+    {
+      gateway: { name: "gw1", hasFlowBasedTunnels: false, tunnels: [] },
+      untestedZones: ["az3"],
+      hostAddresses: ["192.0.2.1"],
+      hostStates: new Map(changes.flatMap(({ tunnel, host }) => (host ? [[tunnel ?? TUNNEL, host]] : []))),
+      measurements: changes.map((change) => ({
+        target: TARGET,
+        tunnel: TUNNEL,
+        sent: 5,
+        received: 5,
+        ...change,
+      })),
+    },
+    { sessions: 0, up: 0 },
+  );
 }
 
 /** Simulates a path with an MTU. The packet with the index `lost` is also dropped. */
@@ -116,7 +120,51 @@ describe("listUntestedZones", () => {
   });
 });
 
+const CONTEXT = {
+  gateway: { name: "gw1", hasFlowBasedTunnels: false, tunnels: [] },
+  untestedZones: [],
+  hostAddresses: ["192.0.2.1"],
+  hostStates: new Map(),
+  measurements: [{ target: TARGET, tunnel: TUNNEL, sent: 5, received: 5 }],
+};
+
+describe("diagnosePing", () => {
+  it.each([
+    ["no-reply", "192.0.2.1", "192.0.2.1", "present"],
+    ["no-route", "192.0.2.1", null, "absent"],
+    ["wrong-source-address", "192.0.2.1", "192.0.2.7", "absent"],
+    ["encap-ip-not-local", "192.0.2.7", "192.0.2.7", "absent"],
+    ["no-ipsec-association", "192.0.2.1", "192.0.2.1", "absent"],
+  ] as const)(
+    "finds %s with host address %s, source %s and association %s",
+    (cause, address, source, state) => {
+      const host: TunnelHostState = {
+        route: source === null ? { state: "absent" } : { state: "present", source },
+        securityAssociation: { state },
+      };
+      const context = {
+        ...CONTEXT,
+        hostAddresses: [address],
+        hostStates: new Map([[TUNNEL, host]]),
+        measurements: [],
+      };
+      expect(diagnosePing({ target: TARGET, tunnel: TUNNEL, sent: 5, received: 0 }, context).cause).toBe(
+        cause,
+      );
+    },
+  );
+});
+
 describe("buildPingReport", () => {
+  it.each([
+    [0, 2, "failed", /^Gateway gw1 has failed: .*gateway drain gw1.*The path from gw1 is healthy/s],
+    [1, 2, "healthy", /^The path from gw1 is healthy/],
+  ])("with %i of %i BFD sessions with hypervisors up, is %s", (up, sessions, verdict, text) => {
+    const report = buildPingReport(CONTEXT, { sessions, up });
+    expect(report.verdict).toBe(verdict);
+    expect(formatPingReport(report, PLAIN_PALETTE)).toMatch(text);
+  });
+
   const unsent = { sent: 0, received: null };
 
   it.each<[string, Partial<PingMeasurement>, string, string]>([
