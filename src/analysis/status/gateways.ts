@@ -371,7 +371,7 @@ function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
     return { state: "no-failover", text: `${obstacle.chassis} ${obstacle.problem ?? "is drained"}` };
   if (standby === undefined) {
     const [bypassed] = listBypassedGateways(gateways);
-    const text = bypassed && `${bypassed.chassis} has a higher priority, but has not claimed the port`;
+    const text = bypassed && `${bypassed.chassis} ranks higher, but has not claimed the port`;
     return { state: "no-failover", text: text ?? "no standby gateway" };
   }
   const liveness = findGatewayLiveness(zone, standby.chassis);

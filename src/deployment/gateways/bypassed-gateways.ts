@@ -1,4 +1,4 @@
-/** Finds the gateways that OVN cannot reach, because a gateway with a lower priority holds one of their ports. */
+/** Finds the gateways that OVN cannot reach, because a lower-ranked gateway holds one of their ports. */
 
 import { listBypassedGateways, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";

@@ -115,6 +115,13 @@ test.each<[string[], string]>([
   expect(rankDrainedGateway(resolve([assignMembers(...members), drain("gw1")]).gateways, "gw1")).toBe(rank);
 });
 
+test.each([
+  ["gw1", "last"],
+  ["gw3", "first"],
+])("drained gateway %s in a group with equal priorities ranks %s", (name, rank) => {
+  expect(rankDrainedGateway(resolve([assignGroup, drain(name)]).gateways, name)).toBe(rank);
+});
+
 test.each<[string, string, Mutation[]]>([
   ["the standby has taken over", "drained", [assign("gw3", "gw1"), bind("gw3"), publish, unbindInAz2]],
   ["only a member that no longer exists ranks higher", "reverted", [assignMembers("gw9", "gw1", "gw3")]],

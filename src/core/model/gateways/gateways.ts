@@ -73,6 +73,10 @@ export function compareGateways(a: GatewayPriority, b: GatewayPriority): number 
   return b.priority - a.priority || (a.chassis < b.chassis ? 1 : -1);
 }
 
+function outranks(a: GatewayPriority, b: GatewayPriority): boolean {
+  return compareGateways(a, b) < 0;
+}
+
 /**
  * Returns the chassis that NB assigns to a router port, in order of preference. ovn-northd ignores the
  * Gateway_Chassis rows of a port that has an HA chassis group.
@@ -139,14 +143,14 @@ export function findPreferredGateway({ candidates }: PortGateways): GatewayCandi
 }
 
 /**
- * Returns the usable gateways that have a higher priority than the active gateway. Such a gateway should have
+ * Returns the usable gateways that OVN prefers to the active gateway. Such a gateway should have
  * claimed the port, so either OVN cannot reach it or the port is about to move. The list is empty if the
  * active gateway is drained, because a move is then expected.
  */
 export function listBypassedGateways(gateways: PortGateways): GatewayCandidate[] {
   const active = gateways.candidates.find(({ chassis }) => chassis === gateways.active);
   if (active === undefined || active.isDrained) return [];
-  return listUsableStandbys(gateways).filter(({ priority }) => priority > active.priority);
+  return listUsableStandbys(gateways).filter((standby) => outranks(standby, active));
 }
 
 /** Omits the gateways that OVN cannot reach, because they cannot take over. */
@@ -196,7 +200,7 @@ export function predictFailover(gateways: PortGateways, gateway?: string): Failo
   const [standby] = listUsableStandbys(gateways, gateway);
   if (standby === undefined) return { standby, obstacle: others[0], isIsolated: false };
   const obstacle = others.find(
-    ({ canClaim, problem, priority }) => canClaim && problem !== null && priority >= standby.priority,
+    (other) => other.canClaim && other.problem !== null && outranks(other, standby),
   );
   const hasThirdGateway = others.some((other) => other !== standby && other.canClaim && !other.isDrained);
   const hasSession = hasThirdGateway || gateways.hasVmElsewhere;
@@ -204,9 +208,9 @@ export function predictFailover(gateways: PortGateways, gateway?: string): Failo
 }
 
 /**
- * Ranks a drained gateway by priority among the port's gateways that are in service. A drain makes the
- * gateway `last`, but a client that resets the priorities can undo that. The drained gateway wins a tie. For
- * example, if the others have the priorities 10 and 20, then 5 is `last`, 10 is `middle` and 20 is `first`.
+ * Ranks a drained gateway among the port's gateways that are in service. A drain makes the gateway `last`, but
+ * a client that resets the priorities can undo that. For example, if the others have the priorities 10 and 20,
+ * then 5 is `last`, 15 is `middle` and 25 is `first`.
  *
  * The result is also `last` if no gateway is in service, because no change of priorities could move the port.
  */
@@ -216,7 +220,7 @@ export function rankDrainedGateway(
 ): "first" | "middle" | "last" {
   const own = candidates.find(({ chassis }) => chassis === gateway);
   const inService = candidates.filter(({ canClaim, isDrained }) => canClaim && !isDrained);
-  const outranked = inService.filter(({ priority }) => own !== undefined && own.priority >= priority);
+  const outranked = inService.filter((other) => own !== undefined && outranks(own, other));
   if (outranked.length === 0) return "last";
   return outranked.length === inService.length ? "first" : "middle";
 }

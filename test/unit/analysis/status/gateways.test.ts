@@ -26,11 +26,9 @@ import { overrideLiveness } from "#test/unit/deployment/override-liveness";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
-const tieStandbys: Mutation[] = [
-  addChassis("gw4", "registered"),
-  assign("gw1", "gw3", "gw4"),
-  (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 7 }),
-];
+const preferInGroup: Mutation = (fixture) => fixture.set("az1.nb", "HA_Chassis", "gw1", { priority: 1 });
+const tieWithThird: Mutation = (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 7 });
+const tieStandbys: Mutation[] = [addChassis("gw4", "registered"), assign("gw1", "gw3", "gw4"), tieWithThird];
 
 function buildDeployment(...mutations: Mutation[]): DeploymentState {
   const fixture = new DeploymentFixture();
@@ -43,9 +41,19 @@ test.each<[string, Mutation[], string]>([
   [
     "a standby with a higher priority",
     [assign("gw3", "gw1")],
-    "no-failover: gw3 has a higher priority, but has not claimed the port",
+    "no-failover: gw3 ranks higher, but has not claimed the port",
   ],
-  ["an HA chassis group", [assign("gw1"), assignGroup], "redundant: can fail over to gw3"],
+  ["an HA chassis group", [assign("gw1"), assignGroup, preferInGroup], "redundant: can fail over to gw3"],
+  [
+    "a standby of equal priority whose name sorts last",
+    [assignGroup],
+    "no-failover: gw3 ranks higher, but has not claimed the port",
+  ],
+  [
+    "a hypervisor that loses a tie with the standby",
+    [addChassis("compute5", "hypervisor"), assign("gw1", "gw3", "compute5"), tieWithThird],
+    "redundant: can fail over to gw3",
+  ],
   ["a missing chassis before the standby", [assign("gw1", "gw9", "gw3")], "redundant: can fail over to gw3"],
   ["two standbys of equal priority", tieStandbys, "redundant: can fail over to gw4"],
   ["one gateway", [assign("gw1")], "no-failover: no standby gateway"],

@@ -9,7 +9,7 @@ export const gatewayBypassed = defineCheck({
   subject: "interconnection",
   severity: "warning",
   degrades: "redundancy-lost",
-  title: "a gateway with a lower priority holds a transit port",
+  title: "a lower-ranked gateway holds a transit port",
   requires: ["icSb"],
   stage: "gateways",
   // A lower-priority gateway also holds the port briefly after an undrain or a change of priorities, so allow
@@ -23,7 +23,7 @@ export const gatewayBypassed = defineCheck({
       const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
       yield {
         zone,
-        text: `gateway ${name} is down or unreachable: port ${port.name}${more} is on ${port.gateways.active}, which has a lower priority`,
+        text: `gateway ${name} is down or unreachable: port ${port.name}${more} is on ${port.gateways.active}, which ranks lower`,
         rows: [{ database: "sb", table: "Chassis", uuid: chassis._uuid, name }],
         causedBy: [createFaultId("gateway-not-working", zone, name)],
         fix: [{ zone: null, argv: suggestArgv("status", "--probe") }],
