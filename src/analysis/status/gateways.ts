@@ -207,9 +207,8 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
 function findFailover(port: ResolvedTransitPort): AssessedFailover | null {
   const { zone, router, routerPort } = port;
   if (!isLoaded(zone) || router === undefined || routerPort === undefined) return null;
-  const gateways = resolvePortGateways(zone.view, routerPort);
-  const { active } = gateways;
-  const { standby, isolation } = assessGatewayLoss(zone.view, router, gateways);
+  const { active } = resolvePortGateways(zone.view, routerPort);
+  const { standby, isolation } = assessGatewayLoss(zone, router, routerPort);
   if (active === null || standby === undefined) return null;
   return { port, active, standby: standby.chassis, isolation };
 }

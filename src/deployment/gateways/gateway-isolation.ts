@@ -1,13 +1,15 @@
 /** Decides whether an isolated standby (see `predictFailover`) deserves a warning. */
 
 import { findBoundChassis } from "#core/model/gateways/chassis";
-import type { GatewayCandidate, PortGateways } from "#core/model/gateways/gateways";
-import { omitBypassed, predictFailover } from "#core/model/gateways/gateways";
+import type { GatewayCandidate } from "#core/model/gateways/gateways";
+import { omitBypassed, predictFailover, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
 import { findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import type { LogicalRouter } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { listUnresponsiveChassis } from "../liveness/liveness.ts";
+import type { LoadedZone } from "../state/deployment-state.ts";
 
 /** The types of the switch ports that carry traffic although no chassis binds them. */
 const LINK_TYPES = new Set(["localnet", "router", "switch"]);
@@ -26,16 +28,18 @@ export type StandbyIsolation = "none" | "unused" | "unknown" | "isolated";
 
 /**
  * Predicts which standby takes over a port of `router` after the loss of a gateway, and whether it is isolated. A
- * bypassed gateway is unreachable, so it neither takes over nor provides a BFD session.
+ * bypassed gateway is unreachable, so it neither takes over nor provides a BFD session. Nor does a chassis that
+ * is known not to respond provide one.
  *
  * @param lost default: the active gateway
  */
 export function assessGatewayLoss(
-  view: ZoneView,
+  { view, liveness }: LoadedZone,
   router: LogicalRouter,
-  gateways: PortGateways,
+  port: LogicalRouterPort,
   lost?: string,
 ): { standby: GatewayCandidate | undefined; isolation: StandbyIsolation } {
+  const gateways = resolvePortGateways(view, port, listUnresponsiveChassis(liveness));
   const { standby, isIsolated } = predictFailover(omitBypassed(gateways), lost);
   if (isIsolated === false) return { standby, isolation: "none" };
   if (!isRouterInUse(view, router)) return { standby, isolation: "unused" };

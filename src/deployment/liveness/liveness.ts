@@ -39,6 +39,12 @@ export interface DeploymentLiveness {
   readonly zones: readonly ZoneLiveness[];
 }
 
+/** Lists the gateways and hypervisors of a zone whose `ovn-controller` is known not to work. */
+export function listUnresponsiveChassis({ gateways, lateChassis = [] }: ZoneLiveness): string[] {
+  const failed = gateways.filter(({ liveness }) => liveness.state === "not-working");
+  return [...failed.map(({ name }) => name), ...lateChassis];
+}
+
 /** Returns the liveness of a zone whose components were not probed. */
 export function createUnknownZoneLiveness(
   { zone, configIndex }: Pick<ZoneLiveness, "zone" | "configIndex">,

@@ -168,11 +168,12 @@ function hasConnectionState(view: ZoneView, { name, router }: AssignedPort): boo
  * @param unattached the result of `listUnattachedPorts`
  */
 export function findMoveWarnings(
-  { name: zone, view }: LoadedZone,
+  state: LoadedZone,
   chassis: string,
   isDrain: boolean,
   unattached: readonly string[] = [],
 ): Problem[] {
+  const { name: zone, view } = state;
   const ports = listAssignedPorts(view, chassis);
   const transitRows = new Set(ports.flatMap(({ isTransit, own }) => (isTransit ? own.row._uuid : [])));
   const willReturn = (port: AssignedPort) => port.own.isDrained && outranksActive(port);
@@ -187,8 +188,10 @@ export function findMoveWarnings(
   const stateful = new Set(
     moving.flatMap((port) => (hasConnectionState(view, port) ? port.router.name : [])),
   );
-  const isDependent = ({ isTransit, gateways, router }: AssignedPort) =>
-    isTransit && assessGatewayLoss(view, router, gateways, chassis).isolation === "isolated";
+  const isDependent = ({ isTransit, name, router }: AssignedPort) => {
+    const port = isTransit ? view.nbIndexes.routerPortByName.get(name) : undefined;
+    return port !== undefined && assessGatewayLoss(state, router, port, chassis).isolation === "isolated";
+  };
   const dependent = isDrain ? ports.filter(isDependent).map(({ name }) => name) : [];
   return [
     ...summarizeNames("port", sharing).map(

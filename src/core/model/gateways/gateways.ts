@@ -46,10 +46,12 @@ export interface PortGateways {
    */
   readonly candidates: readonly GatewayCandidate[];
   /**
-   * Whether a VM behind the port runs on a chassis that is not a candidate, and is not drained. Null if the port's HA
-   * chassis group in SB is missing or was not read.
+   * Whether a VM behind the port runs on a chassis that is not a candidate, drained or unresponsive. Null if the
+   * port's HA chassis group in SB is missing or was not read.
    */
   readonly hasVmElsewhere: boolean | null;
+  /** The chassis that are known not to respond. A failover cannot rely on a BFD session with them. */
+  readonly unresponsive: readonly string[];
 }
 
 /** The outcome if a port loses a gateway. The port needs a `standby` that is not isolated, and no `obstacle`. */
@@ -116,9 +118,14 @@ export function findActiveGateway(view: ZoneView, { _uuid, name }: LogicalRouter
 /**
  * Resolves the gateways of a router port from the zone's NB, SB and IC-SB.
  *
+ * @param unresponsive the chassis that are known not to respond; default: none
  * @example const { standby } = predictFailover(resolvePortGateways(view, port));
  */
-export function resolvePortGateways(view: ZoneView, port: LogicalRouterPort): PortGateways {
+export function resolvePortGateways(
+  view: ZoneView,
+  port: LogicalRouterPort,
+  unresponsive: readonly string[] = [],
+): PortGateways {
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   const pinnedTo = router === undefined ? null : getPinnedChassis(router);
   const candidates = pinnedTo === null ? listAssignedGateways(view, port) : [];
@@ -128,12 +135,14 @@ export function resolvePortGateways(view: ZoneView, port: LogicalRouterPort): Po
   const isElsewhere = (name = "") =>
     isLocalChassis(view, name) &&
     !hasGatewayDrainRecord(view, name) &&
+    !unresponsive.includes(name) &&
     candidates.every(({ chassis }) => chassis !== name);
   return {
     pinnedTo,
     active: findActiveGateway(view, port)?.name ?? null,
     candidates,
     hasVmElsewhere: group?.ref_chassis.some((uuid) => isElsewhere(view.sb.Chassis.get(uuid)?.name)) ?? null,
+    unresponsive,
   };
 }
 
@@ -202,7 +211,13 @@ export function predictFailover(gateways: PortGateways, gateway?: string): Failo
   const obstacle = others.find(
     (other) => other.canClaim && other.problem !== null && outranks(other, standby),
   );
-  const hasThirdGateway = others.some((other) => other !== standby && other.canClaim && !other.isDrained);
+  const hasThirdGateway = others.some(
+    (other) =>
+      other !== standby &&
+      other.canClaim &&
+      !other.isDrained &&
+      !gateways.unresponsive.includes(other.chassis),
+  );
   const hasSession = hasThirdGateway || gateways.hasVmElsewhere;
   return { standby, obstacle, isIsolated: hasSession === null ? null : !hasSession };
 }

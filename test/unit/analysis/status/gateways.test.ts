@@ -262,12 +262,31 @@ test.each<[string, string, Mutation[]]>([
 });
 
 test.each([
-  { third: "a working", order: ["gw1", "gw3", "gw4"], isIsolated: false },
-  { third: "a bypassed", order: ["gw4", "gw1", "gw3"], isIsolated: true },
-])("with $third third gateway, the list, doctor and a drain warn: $isIsolated", ({ order, isIsolated }) => {
-  const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
-  const chassis = [addChassis("gw3", "registered"), addChassis("gw4", "registered")];
-  for (const mutate of [...chassis, assign(...order), ownGroup("gw1")]) mutate(fixture);
+  { third: "a working gateway", order: ["gw1", "gw3", "gw4"], isIsolated: false },
+  { third: "a bypassed gateway", order: ["gw4", "gw1", "gw3"], isIsolated: true },
+  {
+    third: "an unresponsive gateway",
+    order: ["gw1", "gw3", "gw4"],
+    liveness: { gateways: [{ name: "gw4", liveness: SILENT }] },
+    isIsolated: true,
+  },
+  { third: "a working hypervisor", order: ["gw1", "gw3"], host: "hv5", isIsolated: false },
+  {
+    third: "a late hypervisor",
+    order: ["gw1", "gw3"],
+    host: "hv5",
+    liveness: { lateChassis: ["hv5"] },
+    isIsolated: true,
+  },
+])("if the third chassis is $third, the list, doctor and a drain warn: $isIsolated", (input) => {
+  const { order, host = "gw1", liveness = {}, isIsolated } = input;
+  const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis").setLiveness("az1", liveness);
+  const chassis = [
+    addChassis("gw3", "registered"),
+    addChassis("gw4", "registered"),
+    addChassis("hv5", "hypervisor"),
+  ];
+  for (const mutate of [...chassis, assign(...order), ownGroup(host)]) mutate(fixture);
   const deployment = new DeploymentState(fixture.dumps);
   const zone = deployment.loadedZones.get("az1");
   const warns = ({ text }: { text: string }) => text.includes("a third chassis");

@@ -1,10 +1,10 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { resolvePortGateways } from "#core/model/gateways/gateways";
-import type { ZoneView } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { summarizeNames } from "#core/util/summarize-names";
 import { assessGatewayLoss, ISOLATION_ADVICE } from "#deployment/gateways/gateway-isolation";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
+import type { LoadedZone } from "#deployment/state/deployment-state";
 
 export const failoverNeedsThirdChassis = defineCheck({
   code: "IC0426",
@@ -16,9 +16,10 @@ export const failoverNeedsThirdChassis = defineCheck({
   stage: "gateways",
   // The simulation of a change does not update the HA chassis groups in SB.
   inChange: { validation: "skip" },
-  *findIn({ name: zone, view }) {
+  *findIn(state) {
+    const { name: zone, view } = state;
     const ports = [...view.nb.Logical_Router].flatMap((router) =>
-      listInterconnectionPorts(view, router).filter((port) => dependsOnOneGateway(view, router, port)),
+      listInterconnectionPorts(view, router).filter((port) => dependsOnOneGateway(state, router, port)),
     );
     for (const names of summarizeNames("port", ports.map(({ name }) => name).sort())) {
       const text = `the loss of one gateway stops the traffic of ${names}, because the other gateway needs a BFD session with a third chassis; ${ISOLATION_ADVICE}`;
@@ -28,10 +29,9 @@ export const failoverNeedsThirdChassis = defineCheck({
 });
 
 /** The loss of a standby or of a drained gateway isolates the remaining gateway too. */
-function dependsOnOneGateway(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): boolean {
-  const gateways = resolvePortGateways(view, port);
-  return gateways.candidates.some(
+function dependsOnOneGateway(zone: LoadedZone, router: LogicalRouter, port: LogicalRouterPort): boolean {
+  return resolvePortGateways(zone.view, port).candidates.some(
     ({ chassis, canClaim }) =>
-      canClaim && assessGatewayLoss(view, router, gateways, chassis).isolation === "isolated",
+      canClaim && assessGatewayLoss(zone, router, port, chassis).isolation === "isolated",
   );
 }
