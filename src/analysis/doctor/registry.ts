@@ -9,6 +9,7 @@ export { filterWithoutEffect } from "./checks/filters/filter-without-effect.ts";
 export { optionInvalid } from "./checks/filters/option-invalid.ts";
 export { optionSuperseded } from "./checks/filters/option-superseded.ts";
 export { optionUnsupported } from "./checks/filters/option-unsupported.ts";
+export { chassisOutdated } from "./checks/gateways/chassis-outdated.ts";
 export { duplicateEncapIp } from "./checks/gateways/duplicate-encap-ip.ts";
 export { duplicateGatewayName } from "./checks/gateways/duplicate-gateway-name.ts";
 export { encapTypeMismatch } from "./checks/gateways/encap-type-mismatch.ts";

@@ -17,6 +17,7 @@ export type Degradation =
   | "backends-unreachable"
   | "vms-unreachable"
   | "hypervisor-not-responding"
+  | "chassis-outdated"
   | "paths-broken"
   | "paths-lost"
   | "paths-waiting"

@@ -58,6 +58,7 @@ const REASONS: Readonly<Record<Degradation, string | null>> = {
   "backends-unreachable": "load balancer backends unreachable",
   "vms-unreachable": "VMs unreachable",
   "hypervisor-not-responding": "hypervisor not responding",
+  "chassis-outdated": "chassis older than ovn-northd",
   // Another clause counts the broken paths.
   "paths-broken": null,
   "paths-lost": null,

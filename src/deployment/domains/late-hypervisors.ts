@@ -1,4 +1,6 @@
 /** Selects the hypervisors whose outdated flows can affect the paths between zones. */
+
+import type { ZoneView } from "#core/model/index";
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState, ZoneState } from "../state/deployment-state.ts";
@@ -17,12 +19,21 @@ export const LATE_HYPERVISOR = {
 export function listLateHypervisors(deployment: DeploymentState, zone: ZoneState): Chassis[] {
   if (!isLoaded(zone)) return [];
   const { view, liveness } = zone;
+  return (liveness.lateChassis ?? [])
+    .flatMap((name) => view.sbIndexes.chassisByName.get(name) ?? [])
+    .filter((chassis) => hostsInterconnectedVm(deployment, view, chassis));
+}
+
+/** Checks whether a chassis hosts a VM of a routing domain that has a transit switch or a transit router. */
+export function hostsInterconnectedVm(
+  deployment: DeploymentState,
+  view: ZoneView,
+  chassis: Chassis,
+): boolean {
   const isPathEnd = ({ type, _uuid: uuid, logical_port: name }: PortBinding) =>
     type === "" &&
     listRowDomains(deployment, { database: "sb", table: "Port_Binding", uuid, name }).some(hasTransit);
-  return (liveness.lateChassis ?? [])
-    .flatMap((name) => view.sbIndexes.chassisByName.get(name) ?? [])
-    .filter(({ _uuid }) => view.sbIndexes.portByChassis.find(_uuid).some(isPathEnd));
+  return view.sbIndexes.portByChassis.find(chassis._uuid).some(isPathEnd);
 }
 
 /** Returns one clause for all late hypervisors. */

@@ -3,13 +3,15 @@ import type { ZoneVariation } from "./layout.ts";
 
 /**
  * The features that ovn-controller announces. If a chassis lacks these features, ovn-northd generates
- * different flows.
+ * different flows. A simulated chassis is as new as any ovn-northd, which ignores the features of later releases.
  */
 const CHASSIS_FEATURES = [
   "ct-no-masked-label",
   "ovn-ct-lb-related",
   "mac-binding-timestamp",
   "port-up-notif",
+  "ct-next-zone",
+  "ct-state-save",
 ];
 
 /** Registers a chassis, as ovn-controller would. */

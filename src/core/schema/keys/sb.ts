@@ -15,6 +15,12 @@ export const IS_REMOTE_KEY = chassisConfig.boolean("is-remote");
 export const DATAPATH_TYPE_KEY = chassisConfig.string("datapath-type");
 /** The physical networks of the chassis, as `NETWORK:BRIDGE,...`. ovn-controller writes it. */
 export const BRIDGE_MAPPINGS_KEY = chassisConfig.string("ovn-bridge-mappings");
+/** A feature that ovn-controller announces in the releases up to 26.03. */
+export const PORT_UP_FEATURE_KEY = chassisConfig.boolean("port-up-notif");
+/** A feature that ovn-controller announces from 25.03. */
+export const CT_NEXT_ZONE_FEATURE_KEY = chassisConfig.boolean("ct-next-zone");
+/** A feature that ovn-controller announces from 25.09. */
+export const CT_STATE_SAVE_FEATURE_KEY = chassisConfig.boolean("ct-state-save");
 
 const encapOptions = defineColumn<Encap, "options">("options");
 /** Marks the preferred tunnel endpoint of a chassis. */

@@ -2,7 +2,7 @@
 
 import type { DeploymentFixture } from "../deployment-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
-import { nbUuid } from "./mutations.ts";
+import { nbUuid, setZoneOptions } from "./mutations.ts";
 
 /** Deletes the routes that az1 has learned. */
 export const loseLearnedRoutes = (fixture: DeploymentFixture) =>
@@ -22,7 +22,27 @@ export const limitKeysAfterUpgrade = (count: number) => (fixture: DeploymentFixt
     .set("az1.nb", "Logical_Switch", "ts1", { other_config: { "ic-vxlan_mode": "false" } });
 };
 
+/** Sets the version of az1's ovn-northd, and the features that one of its chassis announces. */
+export const announceFeatures =
+  (northd: string, features: readonly string[], chassis = "gw1") =>
+  (fixture: DeploymentFixture) =>
+    setZoneOptions({ northd_internal_version: `${northd}-21.8.0-85.13` })(fixture).set(
+      "az1.sb",
+      "Chassis",
+      chassis,
+      {
+        other_config: Object.fromEntries(features.map((feature) => [feature, "true"])),
+      },
+    );
+
 export const RELEASE_CASES: readonly CheckCase[] = [
+  {
+    code: "IC0199",
+    mutate: announceFeatures("26.03.1", ["port-up-notif", "ct-next-zone"]),
+    findings: ["IC0199 warning"],
+    fix: ["az1: ovn-controller --version"],
+    nearMiss: announceFeatures("26.03.1", ["port-up-notif", "ct-next-zone", "ct-state-save"]),
+  },
   {
     code: "IC0220",
     mutate: (fixture) =>
