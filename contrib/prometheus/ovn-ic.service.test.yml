@@ -183,6 +183,27 @@ tests:
               summary: "probes from g2 to g1 get no reply"
               description: "g1 to g2 in az2, g2 to g1 in az1"
               runbook_url: docs/runbook.md#ovnictunneldown
+  - name: a recorded tunnel has no alert of its own while its monitor is current
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_analysis_timestamp_seconds{instance="m2"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g2", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g3", instance="m2"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g4", instance="m1"}', values: "_x3 1x56" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g2", state="down"}', values: "0 0 1x58" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g3", state="down"}', values: "0 0 1x58" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g4", state="down"}', values: "_ _ 1x58" }
+      - { series: 'ovn_ic_tunnel_drops_large_packets{gateway="g1", remote_gateway="g2"}', values: "1x60" }
+    promql_expr_test:
+      - expr: &tunnel-alerts 'group without (alertstate) (ALERTS{alertstate="firing", alertname=~"OvnIcTunnel.*"})'
+        eval_time: 50s
+        exp_samples: &unrecorded
+          - { labels: '{alertname="OvnIcTunnelDown", severity="critical", gateway="g1", remote_gateway="g3"}', value: 1 }
+      - expr: *tunnel-alerts
+        eval_time: 4m
+        exp_samples: *unrecorded
   - name: tunnels that drop large packets raise one warning for their gateway
     interval: 10s
     input_series:

@@ -20,6 +20,7 @@ export { buildPeerContact } from "./framework/peer-contact.ts";
 export { getFindingState } from "./framework/severity.ts";
 export { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 export { findInconsistentZones } from "./inconsistent-zones.ts";
+export { applyTunnelMutes } from "./muted-tunnels.ts";
 export type { Mute, MutedDiagnosis, MuteState } from "./mutes.ts";
 export { applyMutes, isObsoleteMute, omitExpiredMutes } from "./mutes.ts";
 export type { BaselineOptions, DoctorReport } from "./run-checks.ts";

@@ -19,7 +19,10 @@ export { gatewayNotRegistered } from "./checks/gateways/gateway-not-registered.t
 export { gatewayNotResponding } from "./checks/gateways/gateway-not-responding.ts";
 export { gatewayWithoutTunnel } from "./checks/gateways/gateway-without-tunnel.ts";
 export { hypervisorNotResponding } from "./checks/gateways/hypervisor-not-responding.ts";
+export { hypervisorsUnreachable } from "./checks/gateways/hypervisors-unreachable.ts";
 export { ipsecMismatch } from "./checks/gateways/ipsec-mismatch.ts";
+export { tunnelDown } from "./checks/gateways/tunnel-down.ts";
+export { tunnelDropsLargePackets } from "./checks/gateways/tunnel-drops-large-packets.ts";
 export { datapathKeysExhausted } from "./checks/keys/datapath-keys-exhausted.ts";
 export { datapathKeysLimited } from "./checks/keys/datapath-keys-limited.ts";
 export { duplicateTunnelKey } from "./checks/keys/duplicate-tunnel-key.ts";

@@ -240,6 +240,13 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     text: "Two chassis have no encapsulation type, address family, destination port or transport zone in common, or an end of their tunnel is missing or has an unusable address.",
     fix: (zone, { table, name }) => (table === "Chassis" ? [showChassisSettingsFix(zone, name)] : []),
   },
+  "tunnel-down": {
+    verdict: "broken",
+    subject: "interconnection",
+    code: "IC0112",
+    text: "The probes between two gateways get no reply, according to the record of a gateway.",
+    fix: null,
+  },
   "vxlan-key-range": {
     verdict: "broken",
     subject: "interconnection",

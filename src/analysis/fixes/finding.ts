@@ -18,6 +18,7 @@ export type Degradation =
   | "vms-unreachable"
   | "hypervisor-not-responding"
   | "chassis-outdated"
+  | "large-packets-lost"
   | "paths-broken"
   | "paths-lost"
   | "paths-waiting"

@@ -8,7 +8,7 @@ import { exceedsSharedLimit } from "#deployment/scope/select-domains";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Mute } from "../doctor/index.ts";
-import { DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";
+import { applyTunnelMutes, DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";
 import type { EvaluationUnit } from "./evaluation-unit.ts";
 import type { HealthSummary } from "./health-summary.ts";
 import { mergeHealth, mergeWithOutdated, omitFaults } from "./health-summary.ts";
@@ -141,7 +141,8 @@ export class IncrementalHealth {
 
   /** Invalidates the results that a change can affect. */
   markChanged(database: DatabaseId, change: Change): void {
-    if (isHeartbeat(change)) return;
+    // The faults that the records show are a shared input, so a record that is only renewed changes nothing.
+    if (isHeartbeat(change) || change.table === "Chassis_Private") return;
     this.#needsAssignment = true;
     this.#remainder?.markChanged(database, change);
     for (const baseline of this.#memory.baselines)
@@ -162,11 +163,12 @@ export class IncrementalHealth {
    * @param maxDuration postpones the shards whose last evaluation took longer
    */
   *evaluate(
-    deployment: DeploymentState,
+    state: DeploymentState,
     mutes: readonly Mute[],
     maxDuration = Number.POSITIVE_INFINITY,
   ): Steps<void> {
     const now = performance.now();
+    const deployment = applyTunnelMutes(state, mutes);
     const inputs = describeSharedInputs(deployment, omitExpiredMutes(mutes, new Date()));
     if (inputs.key !== this.#inputs?.key) {
       this.#inputs = inputs;

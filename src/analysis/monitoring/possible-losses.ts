@@ -9,7 +9,12 @@ import { PathDivider } from "./path-divider.ts";
 export function mayHaveLostTraffic(before: readonly PathGroup[], after: readonly PathGroup[]): boolean {
   const working = new PathDivider(after.filter(deliversAll));
   const mayBeLost = (group: PathGroup) => mayEndAtVip(group) || working.subtract(group).length > 0;
-  return before.filter(deliversAny).some(mayBeLost) || hasNewSubnet(before, after);
+  return before.filter(mayDeliver).some(mayBeLost) || hasNewSubnet(before, after);
+}
+
+/** A comparison ignores the gateways' records, so it can find the loss of a path whose tunnel is down. */
+function mayDeliver(group: PathGroup): boolean {
+  return deliversAny(group) || group.causes.some(({ cause }) => cause === "tunnel-down");
 }
 
 /**

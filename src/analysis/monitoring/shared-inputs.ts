@@ -4,6 +4,7 @@ import type { FaultId } from "#core/model/diagnostics/faults";
 import { createFaultId, createLagId } from "#core/model/diagnostics/faults";
 import { listLateHypervisors } from "#deployment/domains/late-hypervisors";
 import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
+import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import { findPortOutages } from "#deployment/gateways/port-outages";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
@@ -17,11 +18,11 @@ export interface SharedInputs {
   readonly mutes: readonly Mute[];
   /** Identifies the databases that can be read. */
   readonly readable: string;
-  /** The faults of the components that are not working. */
+  /** The faults of the components and tunnels that are not working. */
   readonly failures: readonly FaultId[];
   /**
-   * Changes if `readable`, the mutes, the schemas, liveness, outages or certificates change. A new sequence
-   * number or another cluster leader does not change it.
+   * Changes if `readable`, the mutes, the schemas, liveness, outages, observed faults or certificates change. A new
+   * sequence number or another cluster leader does not change it.
    */
   readonly key: string;
 }
@@ -57,6 +58,7 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
     listZoneComponents(zone).map(({ chassis, liveness }) => [chassis, { ...liveness, text: "", hint: "" }]),
     listLateHypervisors(deployment, zone).map(({ name }) => name),
   ]);
+  const observed = listObservedFaults(deployment);
   const down = listDownGateways(deployment);
   const certificates = listCertificates(deployment).map(({ certificate: { from, until }, observedAt }) => [
     from !== undefined && Date.parse(from) > observedAt,
@@ -68,8 +70,8 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
   return {
     mutes,
     readable,
-    failures: [...deployment.zones.values()].flatMap(listFailures),
-    key: JSON.stringify([readable, servers, components, down, certificates, mutes, omitted]),
+    failures: [...[...deployment.zones.values()].flatMap(listFailures), ...observed.map(({ id }) => id)],
+    key: JSON.stringify([readable, servers, components, down, observed, certificates, mutes, omitted]),
   };
 }
 

@@ -186,5 +186,7 @@ export function bindToStandbys(deployment: DeploymentState, moves: readonly Port
     );
     zones[deployment.getConfigIndex(name)] = { nb: rows.nb, sb };
   }
-  return new DeploymentState(keepDownGateways(deployment), { icNb: deployment.rows.icNb, icSb, zones });
+  // A standby records nothing, so the state of its tunnels cannot be predicted.
+  const dumps = { ...keepDownGateways(deployment), observedFaults: [] };
+  return new DeploymentState(dumps, { icNb: deployment.rows.icNb, icSb, zones });
 }

@@ -21,6 +21,7 @@ import { selectDistinct } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
+import { omitObservedFaults } from "#deployment/gateways/observed-faults";
 import { DEPLOYMENT, DeploymentState, isPeer, listPeerZones } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { PathCause, PathGroup, PathVerdict, Reachability, ReachabilityChange } from "../paths/paths.ts";
@@ -103,7 +104,7 @@ export function buildReachability(
 /**
  * Lists the paths whose traffic differs between two states of a deployment. Both states are evaluated with the same
  * packets, so a loss is found even if it affects only a part of a network, or one protocol. Each loss has a
- * `grade`. A zone that is a peer in `after` is compared as a peer.
+ * `grade`. A zone that is a peer in `after` is compared as a peer. The gateways' records of their tunnels are ignored.
  *
  * @example
  * const lost = compareReachability(yesterday, today).filter(({ effect }) => effect === "lost");
@@ -118,7 +119,7 @@ export function* compareReachabilityInSteps(
   before: DeploymentState,
   after: DeploymentState,
 ): Steps<ReachabilityChange[]> {
-  const prepare = (state: DeploymentState) => omitIgnoredOptions(state.withOptionalIc());
+  const prepare = (state: DeploymentState) => omitObservedFaults(omitIgnoredOptions(state.withOptionalIc()));
   const states = [prepare(omitRowsOfPeers(before, after)), prepare(after)] as const;
   return listChanges(states, yield* probePairs(states));
 }

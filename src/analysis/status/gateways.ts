@@ -31,8 +31,10 @@ import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
 import type { StandbyIsolation } from "#deployment/gateways/gateway-isolation";
 import { assessGatewayLoss } from "#deployment/gateways/gateway-isolation";
 import { listIpsecMismatches } from "#deployment/gateways/ipsec";
+import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import { findPortTunnelFault } from "#deployment/gateways/tunnel-faults";
+import { listActiveGateways } from "#deployment/gateways/tunnel-observations";
 import { usesIpsec } from "#deployment/gateways/tunnels";
 import {
   describeZoneComponent,
@@ -195,7 +197,8 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
       if (row === null || listed.has(row.name)) continue;
       reportProgress();
       const own = { ...row, ...judgeActiveGateway(zone, row) };
-      const judged = { ...own, ...judgeAttachedZones(deployment, port, own) };
+      const configured = { ...own, ...judgeAttachedZones(deployment, port, own) };
+      const judged = { ...configured, ...judgeRecords(deployment, configured) };
       listed.set(row.name, {
         row: judged,
         failover: judged.state === "redundant" ? findFailover(port) : null,
@@ -233,6 +236,21 @@ function judgeActiveGateway(zone: ZoneState, { active, state }: ListedTransitPor
   const liveness = findGatewayLiveness(zone, active);
   if (state === "down" || liveness?.state !== "not-working") return null;
   return { state: "down", text: `ovn-controller on ${active} ${liveness.text}` };
+}
+
+/** Returns null unless the records show that a port's active gateway, or a tunnel that the port uses, has failed. */
+function judgeRecords(
+  deployment: DeploymentState,
+  { active, transit, state }: ListedTransitPort,
+): PortVerdict | null {
+  if (state === "down" || active === null) return null;
+  const isOnTransit = (name: string) =>
+    listActiveGateways(deployment).some((gateway) => gateway.name === name && gateway.transits.has(transit));
+  const fault = listObservedFaults(deployment).find(
+    ({ kind, isMuted, gateways }) =>
+      kind !== "large-packets-lost" && !isMuted && gateways.includes(active) && gateways.every(isOnTransit),
+  );
+  return fault === undefined ? null : { state: "down", text: fault.text };
 }
 
 /**

@@ -20,6 +20,7 @@ import { formatTenant, listTagTenants, listTenantPorts } from "#deployment/domai
 import { hasTenants } from "#deployment/domains/tenant-transits";
 import type { DrainedGateway } from "#deployment/gateways/gateway-drains";
 import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
+import { listObservedTunnels } from "#deployment/gateways/tunnel-observations";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import { describeUnreachable } from "#deployment/state/database-dump";
@@ -156,6 +157,14 @@ export interface DeploymentStatus {
   readonly losses?: LossCounts | null;
   /** Absent if there are no assertions. */
   readonly assertions?: AssertionCounts;
+  /**
+   * The tunnels between the active gateways of the selected zones and other zones. The state is `unknown` without a
+   * current record of `gateway ping --watch`.
+   */
+  readonly tunnels?: readonly {
+    readonly gateways: readonly [string, string];
+    readonly state: "up" | "down" | "unknown";
+  }[];
   /** The databases that could not be read. */
   readonly unavailable: readonly UnavailableDatabase[];
 }
@@ -216,6 +225,9 @@ export function selectShownStatus(
     ...status,
     zones: status.zones.filter(({ zone }) => isShown(zone)),
     transits: selectTransitStatuses(deployment, status.transits),
+    tunnels: listObservedTunnels(deployment)
+      .filter(({ ends }) => ends.some(({ zone }) => isShown(zone.name)))
+      .map(({ gateways, state }) => ({ gateways, state })),
     unavailable: status.unavailable.filter(({ zone }) => zone === null || isShown(zone)),
   };
   const state = getWorstState(shown);

@@ -59,6 +59,7 @@ const REASONS: Readonly<Record<Degradation, string | null>> = {
   "vms-unreachable": "VMs unreachable",
   "hypervisor-not-responding": "hypervisor not responding",
   "chassis-outdated": "chassis older than ovn-northd",
+  "large-packets-lost": "large packets lost",
   // Another clause counts the broken paths.
   "paths-broken": null,
   "paths-lost": null,

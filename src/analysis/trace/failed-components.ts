@@ -1,8 +1,10 @@
-/** Applies the liveness analysis to the paths of a trace. */
+/** Applies the liveness analysis and the gateways' records to the paths of a trace. */
 
 import { memoizeByIdentity } from "#core/model/index";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { LATE_HYPERVISOR, listLateHypervisors } from "#deployment/domains/late-hypervisors";
 import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
+import { findTunnelOutage } from "#deployment/gateways/observed-faults";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { describeZoneComponent, listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -60,6 +62,19 @@ export function listComponentObstacles(
     return [
       { cause: `${kind}-not-working`, certain: false, zone, after, text: describeZoneComponent(component) },
     ];
+  });
+}
+
+/** Returns an obstacle for each tunnel on a path that the gateways have recorded as down. */
+export function listTunnelObstacles(
+  deployment: DeploymentState,
+  { steps, isGuess }: TraceState,
+): TraceObstacle[] {
+  return steps.flatMap((step, after): TraceObstacle[] => {
+    const outage = step.kind === "tunnel" && findTunnelOutage(deployment, step.from.chassis, step.to.chassis);
+    if (!outage) return [];
+    const fix = { zone: null, argv: suggestArgv("doctor") };
+    return [{ cause: "tunnel-down", certain: !isGuess, zone: outage.zone, after, text: outage.text, fix }];
   });
 }
 

@@ -13,7 +13,11 @@ import { suggestFaultFixes } from "../faults/catalog.ts";
 import type { TracePacket, TraceService } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { TraceEndpoint } from "./endpoints/endpoints.ts";
-import { listComponentObstacles, listFailedComponentsOnPath } from "./failed-components.ts";
+import {
+  listComponentObstacles,
+  listFailedComponentsOnPath,
+  listTunnelObstacles,
+} from "./failed-components.ts";
 import type { PeerOrigin } from "./peers.ts";
 import { checkReplyAddresses } from "./replies.ts";
 import { addMissedRoute } from "./stages/missed-routes.ts";
@@ -368,7 +372,10 @@ function buildPacketPaths(
       return fix === undefined ? obstacle : { ...obstacle, fix };
     });
     if (trace.deliveredTo === null) recordLookup(trace, { kind: "advertisements" });
-    const failed = listComponentObstacles(deployment, trace.steps);
+    const failed = [
+      ...listComponentObstacles(deployment, trace.steps),
+      ...listTunnelObstacles(deployment, trace),
+    ];
     const path = toPacketPath(
       trace,
       failed.length === 0 ? found : [...found, ...failed].sort((left, right) => left.after - right.after),

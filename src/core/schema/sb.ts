@@ -23,6 +23,14 @@ export const sb = {
       isRoot: true,
       indexes: [["name"]],
     },
+    Chassis_Private: {
+      columns: {
+        name: { type: "string" },
+        external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
+      },
+      isRoot: true,
+      indexes: [["name"]],
+    },
     Encap: {
       columns: {
         type: { type: { key: { type: "string", enum: ["set", ["geneve", "vxlan"]] } } },
@@ -150,6 +158,7 @@ export const sb = {
 
 export type SBGlobal = Row<typeof sb, "SB_Global">;
 export type Chassis = Row<typeof sb, "Chassis">;
+export type ChassisPrivate = Row<typeof sb, "Chassis_Private">;
 export type Encap = Row<typeof sb, "Encap">;
 export type AddressSet = Row<typeof sb, "Address_Set">;
 export type DatapathBinding = Row<typeof sb, "Datapath_Binding">;

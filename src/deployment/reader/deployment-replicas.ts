@@ -34,7 +34,7 @@ import type { DatabaseSelection, TableSelection } from "../state/table-selection
 import { catchUp } from "./catch-up.ts";
 import type { FetchPlan } from "./fetch-planner.ts";
 import { listPlannedTables } from "./fetch-planner.ts";
-import { BINDING_REQUESTS, followTransitBindings, waitForConditions } from "./transit-bindings.ts";
+import { FOLLOWED_REQUESTS, followRows, waitForConditions } from "./followed-rows.ts";
 import { getUnavailableReason } from "./unavailable-reason.ts";
 
 /** Returns the endpoint of a database, or null if it is not configured. */
@@ -71,6 +71,8 @@ export class DeploymentReplicas {
   readonly zones: readonly (string | null)[];
   /** The latest result of the liveness analysis, which the owner of the replicas sets. `deployment` includes it. */
   liveness: DeploymentLiveness | undefined;
+  /** Whether the gateways' records show no fault in any state, or in the states that are derived from one. */
+  ignoresTunnelRecords = false;
 
   /** @param selection the tables to replicate in full. By default, the rows of routing domains arrive with `fetch`. */
   constructor(
@@ -163,6 +165,7 @@ export class DeploymentReplicas {
         sb: describe(find("sb", i)),
       })),
       liveness: this.liveness,
+      ...(this.ignoresTunnelRecords && { observedFaults: [] }),
     };
     const rows: DeploymentRows = {
       icNb: read(find("icNb"), "icNb"),
@@ -210,7 +213,7 @@ export class ReplicatedDatabase implements DatabaseId {
   #initialError: OvsdbError | null = null;
   /** The tables that were at first replicated only in part. */
   readonly #partialTables: readonly string[];
-  #waitForBindings: ((limits: WaitOptions) => Promise<void>) | undefined;
+  #waitForFollowedRows: ((limits: WaitOptions) => Promise<void>) | undefined;
   #wasLoaded = false;
   #probe: ProbeReport | null = null;
 
@@ -249,9 +252,9 @@ export class ReplicatedDatabase implements DatabaseId {
     this.#replica = client.replica({
       ...requests,
       ...Object.fromEntries(partial),
-      ...(hasBindings && BINDING_REQUESTS),
+      ...(hasBindings && FOLLOWED_REQUESTS),
     });
-    if (hasBindings) this.#waitForBindings = followTransitBindings(this.#replica);
+    if (hasBindings) this.#waitForFollowedRows = followRows(this.#replica);
     this.#replica.subscribe((changes) => {
       if (changes.initial) this.#listener.loaded(this);
       else for (const change of changes) this.#listener.rowChanged(this, change);
@@ -274,7 +277,7 @@ export class ReplicatedDatabase implements DatabaseId {
     try {
       await pool.read(client.session, timeoutMs, async (limits) => {
         await replica.synced(limits);
-        await this.#waitForBindings?.(limits);
+        await this.#waitForFollowedRows?.(limits);
       });
       if (reconnects) client.session.setRetry(true);
     } catch (error) {
@@ -313,7 +316,7 @@ export class ReplicatedDatabase implements DatabaseId {
     acknowledged?.catch(() => {});
     const waitForRows = async (limits: WaitOptions) => {
       await waitForConditions(acknowledged, limits);
-      await this.#waitForBindings?.(limits);
+      await this.#waitForFollowedRows?.(limits);
       for (const [table, replica] of this.#uuidReplicas) {
         await replica.synced(limits);
         if (table in lookups || table === "Logical_Switch") continue;

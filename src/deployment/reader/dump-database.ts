@@ -22,15 +22,14 @@ import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model/rbac/index";
 import { DATABASE_NAMES } from "#core/model/tables/databases";
 import { is, requireArguments } from "#core/util/arguments";
-import { isMacBindingTable } from "../ports/mac-bindings.ts";
 import { probeServers } from "../probes/probe-servers.ts";
 import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DatabaseSelection } from "../state/table-selection.ts";
 import { toRowSelection } from "../state/table-selection.ts";
+import { FOLLOWED_REQUESTS, FOLLOWED_TABLES, followRows, SELECTING_REQUESTS } from "./followed-rows.ts";
 import type { Select } from "./read-tables.ts";
 import { readTables } from "./read-tables.ts";
-import { BINDING_REQUESTS, followTransitBindings, LINK_REQUESTS } from "./transit-bindings.ts";
 
 /** Options of `dumpDatabase`. */
 export interface DumpOptions {
@@ -70,7 +69,8 @@ export const MAX_DUMP_ATTEMPTS = 3;
 
 /**
  * Reads one consistent state of a database. Large tables are read in parts, from an up-to-date follower if possible. Of
- * the MAC bindings in SB, only those of transit ports are read, separately. Connection and server errors are returned as
+ * the MAC bindings in SB, only those of transit ports are read, separately, as are the Chassis_Private rows of
+ * gateways. Connection and server errors are returned as
  * a `DumpFailure`, not thrown, as is an IC database whose remotes belong to different clusters.
  *
  * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
@@ -174,15 +174,16 @@ async function fetchTables(
       (options.complete === true || !SERVER_CONFIG_TABLES.has(name)) &&
       (selection === undefined || Object.hasOwn(selection, name)),
   );
-  const bindingTables = options.complete === true ? [] : names.filter(isMacBindingTable);
+  const followedTables =
+    options.complete === true ? [] : names.filter((name) => FOLLOWED_TABLES.includes(name));
   const selects = names
-    .filter((name) => !bindingTables.includes(name))
+    .filter((name) => !followedTables.includes(name))
     .flatMap((name) => buildSelects(name, source, served.get(name)?.columns, selection?.[name]));
   const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
   const rows = Object.fromEntries(names.map((name) => [name, []]));
   const onlyIfSmall = followers.length > 0 && !followers.includes(session.remote ?? "");
-  const [bindings, reply] = await Promise.all([
-    pool.read(session, timeout, (limits) => fetchTransitBindings(client, bindingTables, limits)),
+  const [followed, reply] = await Promise.all([
+    pool.read(session, timeout, (limits) => fetchFollowedRows(client, followedTables, limits)),
     readTables(session, {
       ...options,
       tables: rows,
@@ -196,22 +197,22 @@ async function fetchTables(
     return fetchTables(group, follower, [], options).finally(() => follower.close());
   }
   const role = readsRole ? { hasZoneRole: isZoneRoleInstalled(reply) } : {};
-  const tables = { ...rows, ...Object.fromEntries(bindings) };
+  const tables = { ...rows, ...Object.fromEntries(followed) };
   return { database, remote: session.remote ?? "", timestamp, schema, server: null, ...role, tables };
 }
 
-/** Reads the rows of transit ports from tables of MAC bindings. */
-async function fetchTransitBindings(
+/** Reads the rows that `followRows` selects from some of `FOLLOWED_TABLES`. */
+async function fetchFollowedRows(
   client: OvsdbClient,
   tables: readonly string[],
   limits: WaitOptions,
 ): Promise<ReadonlyMap<string, JsonValue[]>> {
   if (tables.length === 0) return new Map();
-  const replica = client.replica({ ...LINK_REQUESTS, ...BINDING_REQUESTS });
+  const replica = client.replica({ ...SELECTING_REQUESTS, ...FOLLOWED_REQUESTS });
   try {
-    const waitForBindings = followTransitBindings(replica);
+    const waitForFollowedRows = followRows(replica);
     await replica.synced(limits);
-    await waitForBindings(limits);
+    await waitForFollowedRows(limits);
     const encodeRows = (table: ReplicaTable) => Array.from(table, (row) => table.encode(row));
     return new Map(tables.map((name) => [name, encodeRows(replica.table(name))]));
   } finally {

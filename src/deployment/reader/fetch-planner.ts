@@ -64,7 +64,7 @@ export interface FetchPlan {
   readonly large: readonly string[];
 }
 
-/** Lists the tables that start without rows. IC-NB is small, and `followTransitBindings` selects the MAC bindings. */
+/** Lists the tables that start without rows. IC-NB is small, and `followRows` selects the MAC bindings. */
 export function listPlannedTables(database: DatabaseName): readonly string[] {
   return database === "icNb" ? [] : DOMAIN_TABLES[database].filter((table) => !isMacBindingTable(table));
 }

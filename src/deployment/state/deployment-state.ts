@@ -2,6 +2,7 @@ import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import { MemoryDatabase, SchemaError } from "ovsdb-client-ts";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
+import type { ObservedFault } from "#core/model/diagnostics/observed-faults";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
 import { memoizeByIdentity, SCHEMAS, ZoneView } from "#core/model/index";
 import { is } from "#core/util/arguments";
@@ -41,6 +42,8 @@ export interface DeploymentDumps {
   readonly omittedDatapaths?: readonly number[] | undefined;
   /** @internal Set by `keepDownGateways`. */
   readonly downGateways?: readonly ZoneComponent[];
+  /** @internal Replaces the faults that the records in the rows show. See `listObservedFaults`. */
+  readonly observedFaults?: readonly ObservedFault[] | undefined;
 }
 
 /** One availability zone of a `DeploymentState`. `kind` determines how much of the zone is available. */
@@ -192,6 +195,12 @@ export class DeploymentState {
   /** @internal Returns a state with other rows for some databases. The same zones are `loaded`. */
   withRows(rows: Partial<DeploymentRows>): DeploymentState {
     return new DeploymentState(this.dumps, { ...this.rows, ...rows }, this.#excludedZones, this.#requiresIc);
+  }
+
+  /** @internal Returns a state with the given faults instead of those that the gateways' records show. */
+  withObservedFaults(observedFaults: readonly ObservedFault[]): DeploymentState {
+    const dumps = { ...this.dumps, observedFaults };
+    return new DeploymentState(dumps, this.rows, this.#excludedZones, this.#requiresIc);
   }
 
   /** @internal Whether both IC databases were read. */

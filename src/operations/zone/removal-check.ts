@@ -35,7 +35,9 @@ export interface ZoneRemovalCheck {
  *
  * @example const { safe, reasons } = await checkZoneRemoval(deployment, "az2");
  */
-export async function checkZoneRemoval(deployment: DeploymentState, name: string): Promise<ZoneRemovalCheck> {
+export async function checkZoneRemoval(state: DeploymentState, name: string): Promise<ZoneRemovalCheck> {
+  // A path is still needed while its tunnel is down.
+  const deployment = state.withObservedFaults([]);
   const dependents = findZoneDependents(deployment, name);
   const paths = findZonePaths(deployment, name);
   const reasons = [

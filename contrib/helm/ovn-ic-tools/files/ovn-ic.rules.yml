@@ -53,14 +53,30 @@ groups:
           help_url: src/analysis/doctor/checks/{{ $labels.check_group }}/{{ $labels.check }}.md
           runbook_url: docs/runbook.md#ovnicfailed
 
+      # OvnIcFailed and OvnIcDegraded report the tunnels whose records a monitor reads.
+      - record: tunnel:ovn_ic_tunnel_recorded:group
+        expr: group by (gateway, remote_gateway) (ovn_ic_tunnel_recorded and on (instance) instance:ovn_ic_monitor_current:group)
+
+      # A tunnel that is down from its start has no record yet. If records reach a monitor, wait for that of this tunnel.
+      - record: tunnel:ovn_ic_unrecorded_tunnel_down:group
+        expr: >-
+          group by (gateway, remote_gateway) (
+            ovn_ic_tunnel_state{state="down"} == 1
+            unless on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group
+            unless (
+              (ovn_ic_tunnel_state{state="down"} unless ovn_ic_tunnel_state{state="down"} offset 14s == 1)
+              and on () tunnel:ovn_ic_tunnel_recorded:group
+            )
+          )
+
       # Both ends report a tunnel, so the limit for separate alerts is twice that of OvnIcFailed.
       - alert: OvnIcTunnelDown
         expr: >-
           (
-            group by (gateway, remote_gateway) (ovn_ic_tunnel_state{state="down"} == 1)
-            and on () count(ovn_ic_tunnel_state{state="down"} == 1) <= 10
+            group by (gateway, remote_gateway) (tunnel:ovn_ic_unrecorded_tunnel_down:group)
+            and on () count(tunnel:ovn_ic_unrecorded_tunnel_down:group) <= 10
           )
-          or on () count(ovn_ic_tunnel_state{state="down"} == 1)
+          or on () count(tunnel:ovn_ic_unrecorded_tunnel_down:group)
         for: 6s
         keep_firing_for: 1m
         labels:
@@ -168,7 +184,10 @@ groups:
           runbook_url: docs/runbook.md#ovnicmonitorimpaired
 
       - alert: OvnIcTunnelDropsLargePackets
-        expr: count by (gateway) (ovn_ic_tunnel_drops_large_packets == 1)
+        expr: >-
+          count by (gateway) (
+            ovn_ic_tunnel_drops_large_packets == 1 unless on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group
+          )
         for: 1m
         keep_firing_for: 1m
         labels:

@@ -19,6 +19,7 @@ import type { Steps } from "#core/util/steps";
 import { memoizeSteps, runSteps } from "#core/util/steps";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { omitObservedFaults } from "#deployment/gateways/observed-faults";
 import { walkLinkedSwitches } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, withMemoizationInSteps } from "#deployment/state/deployment-state";
@@ -49,9 +50,11 @@ export function evaluateAssertions(deployment: DeploymentState): AssertionResult
 }
 
 /** Like `evaluateAssertions`, with which it shares the result. */
-export const evaluateAssertionsInSteps = memoizeSteps((deployment: DeploymentState) =>
-  withMemoizationInSteps(deployment, evaluateStoredAssertions(deployment)),
-);
+export const evaluateAssertionsInSteps = memoizeSteps((state: DeploymentState) => {
+  // An assertion is about the configuration, and a tunnel that is down has its own finding.
+  const deployment = omitObservedFaults(state);
+  return withMemoizationInSteps(deployment, evaluateStoredAssertions(deployment));
+});
 
 function* evaluateStoredAssertions(deployment: DeploymentState): Steps<AssertionResult[]> {
   const results: AssertionResult[] = [];

@@ -32,6 +32,7 @@ import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
+import { areAllTested } from "#deployment/gateways/tunnel-observations";
 import { nameZone } from "#deployment/state/deployment-state";
 import {
   describeAssertionCounts,
@@ -324,6 +325,7 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
   // Untested components matter only if they could contradict the verdict.
   const isClean = !hasErrorsOrWarnings(diagnosis) && !hasUnreachableDatabase(diagnosis);
   const zones = isClean ? status.zones : [];
+  const namesUnderlay = isClean && !areAllTested(status.tunnels);
   // Also show the path counts if an IC database is unreachable, because little else can be verified then.
   // With `--zone`, the line shows that the number in the verdict includes other zones.
   const showsPaths =
@@ -337,11 +339,11 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
       verified,
       describePeers(peers),
       describeUntested(zones) ?? [],
-      isClean ? UNDERLAY_NOTE : [],
+      namesUnderlay ? UNDERLAY_NOTE : [],
     ].flat();
   const inZones = skipped.filter((group) => group.zone !== null && !isGap(group, diagnosis));
   const others = [
-    ...(isClean ? ["the underlay"] : []),
+    ...(namesUnderlay ? ["the underlay"] : []),
     ...(inZones.length > 0 ? [formatCountedNoun(countChecks(inZones), "check")] : []),
   ];
   return [...verified, ...summarizeUntested({ peers, zones, others })];

@@ -15,6 +15,7 @@ import { countByState } from "#commands/shared/metrics/bounded-metrics";
 import type { Exporter } from "#commands/shared/metrics/exporter";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { groupByKeys } from "#core/util/group-by";
+import { listObservedTunnels } from "#deployment/gateways/tunnel-observations";
 import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 
 /** The name and help text of each metric. The manual page is also generated from these entries. */
@@ -23,6 +24,8 @@ export const MONITOR_METRICS = {
     "1 for the current state of each zone (az): healthy, affected, degraded, failed, unknown or peer.",
   ovn_ic_fault:
     "1 for each cause of a failed or degraded state, by kind (zone, tenant or ic), az or tenant, state, code, check and check_group. For a fault of a component, finding is its identity.",
+  ovn_ic_tunnel_recorded:
+    "1 for each direction of a tunnel (gateway, remote_gateway) that a current record of gateway ping --watch shows as up or down.",
   ovn_ic_peer: "1 for each zone (az) that is not configured, even while IC-SB shows that it has failed.",
   ovn_ic_component_state:
     "1 for the current state of each controller, northd and gateway (az, component, chassis): working, not-working or unknown.",
@@ -81,6 +84,16 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
       registerInfrastructureMetrics(series, read);
       registerTenantMetrics(series, read);
       series.gauge("ovn_ic_fault", FAULT_LABELS, () => countByLabels(listStateFaults(read())));
+      series.gauge("ovn_ic_tunnel_recorded", ["gateway", "remote_gateway"], () =>
+        countByLabels(
+          listObservedTunnels(read().deployment)
+            .filter(({ state }) => state !== "unknown")
+            .flatMap(({ gateways: [near, far] }) => [
+              { gateway: near, remote_gateway: far },
+              { gateway: far, remote_gateway: near },
+            ]),
+        ),
+      );
       series.gauge("ovn_ic_analysis_timestamp_seconds", [], () => [
         [{}, Math.round(read().analyzedAt.epoch) / 1000],
       ]);

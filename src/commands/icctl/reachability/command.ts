@@ -7,6 +7,7 @@ import { selectPalette } from "#commands/shared/colors";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
+import { areAllTested, listObservedTunnels } from "#deployment/gateways/tunnel-observations";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
@@ -55,7 +56,8 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
     peers: listPeerZones(deployment),
     ...(options.verbose === true && { working: listWorkingPaths(groups) }),
   };
-  const format = { ...options, annotate: createNameAnnotator(deployment) };
+  const areTunnelsTested = areAllTested(listObservedTunnels(deployment));
+  const format = { ...options, annotate: createNameAnnotator(deployment), areTunnelsTested };
   if (options.json === true) printJson("reachability", report);
   else printVerdict(formatReachability(report, format, await selectPalette(process.stdout, process.env)));
   const status = { broken: EXIT_STATUS.findings, unknown: EXIT_STATUS.unknown, healthy: EXIT_STATUS.ok };

@@ -49,7 +49,9 @@ export function formatReachability(
   );
   const notes = [
     ...(relevant.length < causes.length ? ["Use -v to see why paths are blocked or not connected."] : []),
-    ...(verdict !== "broken" && counts.reachable + counts.peer > 0 ? [UNDERLAY_NOTE] : []),
+    ...(verdict !== "broken" && counts.reachable + counts.peer > 0 && !options.areTunnelsTested
+      ? [UNDERLAY_NOTE]
+      : []),
   ];
   return [
     [

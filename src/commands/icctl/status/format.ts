@@ -117,9 +117,8 @@ function formatWithLimit(
   const probed = unreadIc.every(isAbsentDatabase) ? zones : [];
   const atFault = toPrintable(formatNameList(otherZonesAtFault.toSorted(compareNatural)));
   const icText = toPrintable(Number.isFinite(maxItems) ? shortenText(ic.text) : ic.text);
-  // The databases do not show whether tunnels work. Mention that only if the state is healthy, because a
-  // broken tunnel would not contradict any other state.
-  const withTunnels = summarizeStatus(status, isSelected).state === "healthy";
+  // Name the untested tunnels only if the state is healthy, because a broken tunnel would not contradict any other state.
+  const tunnels = summarizeStatus(status, isSelected).state === "healthy" ? status.tunnels : [];
   const hasBaseline = status.losses !== undefined || options.monitor !== undefined;
   const notes = [
     ...(ic.impact === undefined ? [] : [toPrintable(ic.impact)]),
@@ -136,9 +135,9 @@ function formatWithLimit(
       ? [
           ...describePeers(peers),
           describeUntested(probed) ?? [],
-          summarizeUntested({ peers: [], zones: [], withTunnels }),
+          summarizeUntested({ peers: [], zones: [], tunnels, verbose }),
         ].flat()
-      : summarizeUntested({ peers, zones: probed, withTunnels })),
+      : summarizeUntested({ peers, zones: probed, tunnels })),
     ...(otherWarnings === 0
       ? []
       : [`Other findings: ${formatCountedNoun(otherWarnings, "warning")}; see ${doctor}.`]),

@@ -1,3 +1,4 @@
+import { areAllTested, listObservedTunnels } from "#deployment/gateways/tunnel-observations";
 import { Command, InvalidArgumentError } from "commander";
 import type { TraceService } from "#analysis/routing/packet";
 import type { TraceResult } from "#analysis/trace/index";
@@ -72,7 +73,8 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   else {
     const palette = await selectPalette(process.stdout, process.env);
     const annotate = createNameAnnotator(deployment, true);
-    printVerdict(formatTrace(found, { source, target, annotate }, options.verbose === true, palette));
+    const areTunnelsTested = areAllTested(listObservedTunnels(deployment));
+    printVerdict(formatTrace(found, { source, target, annotate, areTunnelsTested }, options.verbose === true, palette));
     if (compared !== null) print(`\n${formatOvnTraceComparison(found, compared, annotate)}`);
   }
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);

@@ -25,6 +25,8 @@ interface EndpointNames {
   readonly source: string;
   readonly target: string;
   readonly annotate: NameAnnotator;
+  /** Whether the gateways' records show the state of every tunnel between the zones. Default: false. */
+  readonly areTunnelsTested?: boolean;
 }
 
 /** Formats the verdict, the hops of the request and the reply, and the next steps. */
@@ -56,6 +58,7 @@ export function formatTrace(
   // If the databases already show that the packet is dropped, the underlay is not the next thing to check.
   const dependsOnUnderlay =
     found.verdict !== "unreachable" &&
+    !names.areTunnelsTested &&
     [...forward.paths, ...back.paths].some(({ steps }) =>
       steps.some(({ kind }) => kind === "transit" || kind === "tunnel"),
     );

@@ -67,6 +67,7 @@ export const FAULT_KINDS = {
   "gateway-not-interconn": { category: "no-gateway", isolates: false, affectsSegment: false },
   "gateway-mismatch": { category: null, isolates: false, affectsSegment: true },
   "no-tunnel": { category: null, isolates: false, affectsSegment: false },
+  "tunnel-down": { category: null, isolates: false, affectsSegment: false },
   "vxlan-key-range": { category: null, isolates: false, affectsSegment: false },
   "datapath-not-local": { category: null, isolates: false, affectsSegment: true },
   "switch-port-unusable": { category: null, isolates: false, affectsSegment: true },

@@ -84,6 +84,7 @@ export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "
   "nb.NB_Global": ["ipsec"],
   "nb.Port_Group": ["acls", "ports"],
   "sb.Chassis": ["transport_zones"],
+  "sb.Chassis_Private": "all",
   "sb.HA_Chassis_Group": "all",
   "sb.MAC_Binding": "all",
   "sb.Static_MAC_Binding": "all",

@@ -2,16 +2,33 @@
 
 import { findActiveGateway, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
-import { isNeutronRouter, listRouterPorts } from "#core/model/index";
+import { isNeutronRouter, joinKey, listRouterPorts } from "#core/model/index";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
+import { findCurrentRecords, listObservedTunnels } from "#deployment/gateways/tunnel-observations";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** @param edited the state after the edits, before the controllers react */
 export function findAttachmentWarnings(before: DeploymentState, edited: DeploymentState): Problem[] {
   return [...findNeutronWarnings(before, edited), ...findFirstStandbyWarnings(before, edited)];
+}
+
+/** Warns about the tunnels that are down, and that a transit switch starts to use. */
+export function findDownTunnelWarnings(before: DeploymentState, after: DeploymentState): Problem[] {
+  if (findCurrentRecords(after).size === 0) return [];
+  const used = new Map(
+    listObservedTunnels(before).map(({ gateways, transits }) => [joinKey(...gateways), transits]),
+  );
+  return listObservedTunnels(after).flatMap(({ gateways, transits, state }) => {
+    const known = used.get(joinKey(...gateways));
+    if (state !== "down" || transits.every((name) => known?.includes(name))) return [];
+    return {
+      zone: null,
+      text: `the change uses the tunnel between gateways ${gateways.join(" and ")}, which is down`,
+    };
+  });
 }
 
 /**

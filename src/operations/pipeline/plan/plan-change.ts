@@ -16,7 +16,7 @@ import { summarizeForwarding } from "../simulate/deployment-forwarding.ts";
 import { describeEdit } from "../simulate/describe-edit.ts";
 import { SimulatedDeployment } from "../simulate/simulated-deployment.ts";
 import { listDrainedZones, simulateUndrain } from "../simulate/zone-drain.ts";
-import { findAttachmentWarnings } from "./attachment-warnings.ts";
+import { findAttachmentWarnings, findDownTunnelWarnings } from "./attachment-warnings.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
 import type { DomainJoin } from "./domain-joins.ts";
@@ -188,7 +188,12 @@ export async function planChange(
       ...diagnosis.errors,
       ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
     ],
-    warnings: [...warnings, ...attachmentWarnings, ...diagnosis.warnings],
+    warnings: [
+      ...warnings,
+      ...attachmentWarnings,
+      ...findDownTunnelWarnings(deployment, after),
+      ...diagnosis.warnings,
+    ],
     components: classifyComponents(deployment, busy, request, {
       affected: affected.map(({ name }) => name),
       diff,

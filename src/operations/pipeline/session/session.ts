@@ -105,6 +105,8 @@ export class ChangeSession {
     // A zone that stops responding must not postpone a rollback in another zone by a whole timeout.
     const maxSilence = getResponseTimeout(timeout);
     this.live = new LiveDeployment(clients, need, { pool, timeout, maxSilence, tables });
+    // A simulation cannot predict the records, so neither a plan nor its verification may depend on them.
+    this.live.replicas.ignoresTunnelRecords = true;
     this.#state = this.live.replicas.snapshot();
   }
 

@@ -84,10 +84,7 @@ export const SAMPLE_ROWS: readonly TrafficRow[] = [
   },
   {
     name: "underlay cut between the active gateways",
-    alert: [
-      "OvnIcTunnelDown gateway=az1-gw1 remote_gateway=az2-gw1",
-      "OvnIcTunnelDown gateway=az2-gw1 remote_gateway=az1-gw1",
-    ],
+    alert: "OvnIcFailed az=az1 check=tunnel-down",
     panels: {
       Tunnels: { down: 2, unknown: 0 },
       "Probe loss": expect.objectContaining({

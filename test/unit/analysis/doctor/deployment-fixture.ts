@@ -356,5 +356,7 @@ function buildDump(database: DatabaseName, given: Tables, hasRbac: boolean): Dat
   const server = { ...SERVER_STATE, schemaVersion: schema.version };
   const servers = [{ remote, state: server, reason: null, certificates: [] }];
   const probe = { timestamp: DUMP_TIME, servers, index: null, files: [], unverified: false };
-  return { ...toDatabaseDump(memory), remote, server, probe };
+  // The age of a gateway's record counts to the time of the dump.
+  const time = "Chassis_Private" in given && { timestamp: DUMP_TIME };
+  return { ...toDatabaseDump(memory), remote, server, probe, ...time };
 }

@@ -52,7 +52,7 @@ test("two connected zones are healthy", async () => {
       "",
       "IC databases: 1 transit switch, 0 transit routers, 2 routes.",
       "Paths between zones: 2 not connected.",
-      "Not tested: tunnels (run ovn-icctl gateway ping).",
+      "Not tested: tunnel gw1/gw2 (run ovn-icctl gateway ping --watch).",
       "",
     ].join("\n"),
   );

@@ -22,6 +22,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
 import type { Severity } from "#core/util/severity";
 import { formatNameList } from "#core/util/summarize-names";
+import { omitObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const pathLost = defineCheck({
@@ -38,7 +39,11 @@ export const pathLost = defineCheck({
     if (comparison === undefined) return [];
     const { losses } = comparison;
     return reportLosses(deployment, losses, {
-      cutOffZones: findCutOffZones(deployment, losses, analyzeReachability(deployment).groups),
+      cutOffZones: findCutOffZones(
+        deployment,
+        losses,
+        analyzeReachability(omitObservedFaults(deployment)).groups,
+      ),
       since: " since the baseline",
     });
   },

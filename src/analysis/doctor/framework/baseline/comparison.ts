@@ -12,6 +12,7 @@ import {
 } from "#analysis/reachability/index";
 import { isDrained } from "#core/model/index";
 import type { Steps } from "#core/util/steps";
+import { omitObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangedRow } from "./changed-rows.ts";
 import { findChangedRow } from "./changed-rows.ts";
@@ -45,7 +46,8 @@ export interface BaselineComparison {
   readonly losses: readonly PathLoss[];
 }
 
-export function* compareWithBaseline(...states: ComparedStates): Steps<BaselineComparison> {
+export function* compareWithBaseline(...[earlier, current]: ComparedStates): Steps<BaselineComparison> {
+  const states = [omitObservedFaults(earlier), omitObservedFaults(current)] as const;
   const [baseline, { loadedZones }] = states;
   const drained = [...loadedZones.values()].filter(({ view }) => isDrained(view)).map(({ name }) => name);
   const graded = (yield* compareReachabilityInSteps(...states)).filter(({ grade }) => grade !== undefined);

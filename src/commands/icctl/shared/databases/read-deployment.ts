@@ -1,16 +1,19 @@
 import type { Command } from "commander";
 import { Option } from "commander";
+import { applyTunnelMutes } from "#analysis/doctor/index";
 import { getReadLimits } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { collectValues } from "#commands/shared/names";
 import { showProgress } from "#commands/shared/progress";
 import { parseSeconds } from "#commands/shared/seconds";
+import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentSource, LivenessMode, Need } from "#deployment/reader/index";
 import { needInterconnection, readDeployment } from "#deployment/reader/index";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { setUpV8 } from "#platform/v8-tuning";
+import { getMuteFilePath, readMutes } from "../mute-file.ts";
 import { setCtlTargets } from "./ctl-target.ts";
 import { readDumpFiles } from "./dump-files.ts";
 import type { ScopeOptions } from "./scope-options.ts";
@@ -78,7 +81,8 @@ export async function readSelected(
   const deployment = await readDeployment({ ...source, before }, need);
   if ("endpoints" in source) setCtlTargets(source.endpoints, deployment);
   showProgress("Analyzing the deployment");
-  return deployment;
+  if (listObservedFaults(deployment).length === 0) return deployment;
+  return applyTunnelMutes(deployment, readMutes(getMuteFilePath(options.config, process.env)));
 }
 
 /**

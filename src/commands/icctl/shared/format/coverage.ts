@@ -88,8 +88,10 @@ interface UntestedParts {
   readonly zones: readonly Pick<ZoneStatus, "liveness">[];
   /** Further phrases, such as "the underlay". */
   readonly others?: readonly string[];
-  /** Whether to name the tunnels, and the command that tests them. Default: false. */
-  readonly withTunnels?: boolean;
+  /** The tunnels. Those in an unknown state are named, with the command that tests them. */
+  readonly tunnels?: DeploymentStatus["tunnels"];
+  /** Whether to name all tunnels, instead of the first few. Default: false. */
+  readonly verbose?: boolean;
 }
 
 /**
@@ -97,7 +99,13 @@ interface UntestedParts {
  *
  * @example summarizeUntested({ peers: ["az3"], zones }); // ["Not tested: peer az3, 5 components (use -v)."]
  */
-export function summarizeUntested({ peers, zones, others = [], withTunnels }: UntestedParts): string[] {
+export function summarizeUntested({
+  peers,
+  zones,
+  others = [],
+  tunnels = [],
+  verbose,
+}: UntestedParts): string[] {
   const components = zones.flatMap(({ liveness }) => [
     ...[liveness.controller, liveness.northd].filter(isUntested),
     ...liveness.gateways.filter((gateway) => isUntestedGateway(gateway.liveness)),
@@ -108,9 +116,12 @@ export function summarizeUntested({ peers, zones, others = [], withTunnels }: Un
     ...(components.length > 0 ? [formatCountedNoun(components.length, "component")] : []),
     ...others,
   ];
+  const names = tunnels.filter(({ state }) => state === "unknown").map(({ gateways }) => gateways.join("/"));
+  const untested =
+    verbose && names.length > 1 ? [`tunnels ${names.join(", ")}`] : summarizeNames("tunnel", names);
   const clauses = [
     ...(parts.length > 0 ? [`${parts.join(", ")} (use -v)`] : []),
-    ...(withTunnels === true ? [`tunnels (run ${suggestCommand("gateway", "ping")})`] : []),
+    ...untested.map((list) => `${list} (run ${suggestCommand("gateway", "ping", "--watch")})`),
   ];
   return clauses.length === 0 ? [] : [toPrintable(`Not tested: ${clauses.join(", ")}.`)];
 }

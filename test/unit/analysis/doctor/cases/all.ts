@@ -10,6 +10,7 @@ import { ROUTE_CONFLICT_CASES } from "./route-conflicts.ts";
 import { ROUTE_CASES } from "./routes.ts";
 import { STALE_ROW_CASES } from "./stale-rows.ts";
 import { TRAFFIC_LOSS_CASES } from "./traffic-loss.ts";
+import { TUNNEL_CASES } from "./tunnels.ts";
 import { ZONE_CASES } from "./zones.ts";
 
 export const CASES: readonly CheckCase[] = [
@@ -23,4 +24,5 @@ export const CASES: readonly CheckCase[] = [
   ...TRAFFIC_LOSS_CASES,
   ...RBAC_CASES,
   ...RELEASE_CASES,
+  ...TUNNEL_CASES,
 ];

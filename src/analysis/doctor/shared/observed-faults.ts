@@ -1,0 +1,97 @@
+/** Reports the faults that the gateways' records show. */
+
+import type { Finding } from "#analysis/fixes/finding";
+import { getChassisHost, inspectionFix } from "#analysis/fixes/fixes";
+import type { ObservedFault } from "#core/model/diagnostics/observed-faults";
+import type { TunnelCause } from "#core/model/gateways/tunnel-record";
+import type { RowRef } from "#core/model/index";
+import { icGatewayRef } from "#core/model/index";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
+import type { Fix } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
+import { formatNameList } from "#core/util/summarize-names";
+import { listObservedFaults } from "#deployment/gateways/observed-faults";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+const SHOW_SETTINGS = ["ovs-vsctl", "get", "Open_vSwitch", ".", "external_ids"];
+const SHOW_PORTS = ["ovs-vsctl", "show"];
+
+/** The meaning of each cause, and the command that shows more on the gateway that has recorded it. */
+const HINTS: Readonly<Record<TunnelCause, { readonly text: string; readonly argv?: readonly string[] }>> = {
+  "port-not-in-sb": { text: "SB lacks the remote port" },
+  "port-not-bound": { text: "SB does not bind the remote port" },
+  "no-tunnel-port": { text: "the tunnel port is missing", argv: SHOW_PORTS },
+  "tunnel-port-down": { text: "the tunnel port is down", argv: SHOW_PORTS },
+  "gateway-not-published": { text: "IC-SB binds the port to another gateway" },
+  "key-too-large": { text: "the tunnel key is too large for VXLAN" },
+  "encap-ip-not-local": { text: "ovn-encap-ip is not an address of the host", argv: SHOW_SETTINGS },
+  "no-route": { text: "the underlay has no route", argv: ["ip", "route", "show", "table", "all"] },
+  "wrong-source-address": { text: "the route's source address is not ovn-encap-ip", argv: SHOW_SETTINGS },
+  "no-ipsec-association": {
+    text: "IPsec has no security association",
+    argv: ["ovs-appctl", "-t", "ovs-monitor-ipsec", "tunnels/show"],
+  },
+  "replies-dropped": { text: "the replies arrive but are dropped" },
+  "no-reply": { text: "probes get no reply" },
+};
+
+/** Returns a finding for each fault of a kind. Its identity consists of the names of the gateways. */
+export function reportObservedFaults(deployment: DeploymentState, kind: ObservedFault["kind"]): Finding[] {
+  return listObservedFaults(deployment)
+    .filter((fault) => fault.kind === kind)
+    .map((fault) => ({
+      zone: fault.zone,
+      text: [fault.text, ...describeReasons(fault)].join("; "),
+      rows: fault.gateways.flatMap((name) => findGatewayRow(deployment, fault.zone, name) ?? []),
+      key: fault.gateways,
+      isShared: true,
+      faults: [fault.id],
+      ...(fault.causedBy.length > 0 && { causedBy: fault.causedBy }),
+      fix: [...fault.moves.map(toMoveFix), ...listInspections(deployment, fault)],
+    }));
+}
+
+/** A missing reply is worth mentioning only if no gateway has found a reason for it. */
+function describeReasons({ reasons }: ObservedFault): string[] {
+  const specific = reasons.filter(({ cause }) => cause !== "no-reply");
+  if (specific.length === 0)
+    return reasons.length === 0
+      ? []
+      : [`${HINTS["no-reply"].text}: check the hosts, the firewall and the underlay`];
+  return Array.from(
+    groupByKeys(specific, ({ cause }) => [cause]),
+    ([cause, own]) => `on ${formatNameList(own.map(({ gateway }) => gateway))}, ${HINTS[cause].text}`,
+  );
+}
+
+function findGatewayRow(
+  { ic, loadedZones }: DeploymentState,
+  zone: string,
+  name: string,
+): RowRef | undefined {
+  const chassis = loadedZones.get(zone)?.view.sbIndexes.chassisByName.get(name);
+  if (chassis !== undefined) return { database: "sb", table: "Chassis", uuid: chassis._uuid, name };
+  const gateway = ic.icSbIndexes.gatewayByName.get(name);
+  return gateway && icGatewayRef(gateway);
+}
+
+function toMoveFix({ verb, gateway, from }: ObservedFault["moves"][number]): Fix {
+  const condition = verb === "drain" ? `the fault is at ${from}` : `${gateway} can return to service`;
+  return { zone: null, argv: suggestArgv("gateway", verb, gateway), condition };
+}
+
+/** Lists the command of each specific cause once. Without one, `gateway ping` shows the details. */
+function listInspections(deployment: DeploymentState, { zone, gateways, reasons }: ObservedFault): Fix[] {
+  const inspect = (owner: string, gateway: string, argv: readonly string[]): Fix => {
+    const state = deployment.loadedZones.get(owner);
+    const host = (state && getChassisHost(state, gateway).hostname) || gateway;
+    return { ...inspectionFix(owner, ...argv), host };
+  };
+  const specific = reasons.flatMap((reason) => {
+    const { argv } = HINTS[reason.cause];
+    return argv ? inspect(reason.zone, reason.gateway, argv) : [];
+  });
+  if (specific.length > 0) return selectDistinct(specific, ({ argv }) => argv.join(" "));
+  const [probing = { zone, gateway: gateways[0] ?? "" }] = reasons;
+  return [inspect(probing.zone, probing.gateway, suggestArgv("gateway", "ping"))];
+}

@@ -1,0 +1,34 @@
+/** The faults that only the gateways' records show. */
+
+import type { TunnelCause } from "../gateways/tunnel-record.ts";
+import type { FaultId } from "./faults.ts";
+
+/** The names of the two gateways of a tunnel, sorted. */
+export type GatewayPair = readonly [string, string];
+
+/** @internal One cause of failed probes. It refers to no row, and has no time of a record, so the monitor can compare it. */
+export interface ObservedFault {
+  readonly kind: "tunnel-down" | "large-packets-lost" | "hypervisors-unreachable";
+  readonly id: FaultId;
+  /** The zone that the fault counts against. */
+  readonly zone: string;
+  /** The gateway that has failed, or both ends of a tunnel. */
+  readonly gateways: readonly string[];
+  readonly tunnels: readonly GatewayPair[];
+  readonly text: string;
+  /** The distinct reasons that the gateways have recorded. */
+  readonly reasons: readonly {
+    readonly zone: string;
+    readonly gateway: string;
+    readonly cause: TunnelCause;
+  }[];
+  /** The operations that move ports away from one of `gateways`. `gateway` is their argument. */
+  readonly moves: readonly {
+    readonly verb: "drain" | "undrain";
+    readonly gateway: string;
+    readonly from: string;
+  }[];
+  readonly causedBy: readonly FaultId[];
+  /** Set if the fault's finding is muted. The fault then breaks no path. */
+  readonly isMuted?: true;
+}

@@ -1,0 +1,101 @@
+/** Combines the records of `gateway ping --watch` into one state for each tunnel that is in use. */
+
+import type { GatewayPair } from "#core/model/diagnostics/observed-faults";
+import type { RecordedTunnel, TunnelRecord } from "#core/model/gateways/tunnel-record";
+import { parseTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
+import { groupByKeys, joinKey, memoizeByIdentity } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
+import { listZoneTransitPorts } from "../ports/resolved-ports.ts";
+import { isDatabaseDump } from "../state/database-dump.ts";
+import type { DeploymentState, ZoneState } from "../state/deployment-state.ts";
+import { isPeer } from "../state/deployment-state.ts";
+
+/** A watcher renews its record every five minutes, so one write can fail. */
+const MAX_RECORD_AGE_MS = 11 * 60_000;
+const MAX_CLOCK_SKEW_MS = 60_000;
+
+/** A gateway that is active for a transit port. */
+export interface ActiveGateway {
+  readonly name: string;
+  readonly zone: ZoneState;
+  readonly transits: Set<string>;
+  readonly record: TunnelRecord | undefined;
+}
+
+/** A tunnel between the active gateways of two zones on one transit switch or transit router. */
+export interface ObservedTunnel {
+  readonly gateways: GatewayPair;
+  readonly ends: readonly [ActiveGateway, ActiveGateway];
+  readonly transits: readonly string[];
+  /** `unknown` if no current record shows the tunnel as up or down. */
+  readonly state: RecordedTunnel["state"];
+  /** The entries that agree with `state`, and the gateways that have recorded them. */
+  readonly reports: readonly (RecordedTunnel & { readonly reporter: ActiveGateway })[];
+}
+
+/** Returns the current records by gateway. Their age counts to the time at which SB was read. */
+export const findCurrentRecords = memoizeByIdentity((deployment: DeploymentState) => {
+  const records = new Map<string, TunnelRecord>();
+  for (const { name: zone, dumps, view } of deployment.withOptionalIc().loadedZones.values()) {
+    // A database file does not show when it was copied.
+    if (!isDatabaseDump(dumps.sb) || dumps.sb.file !== undefined) continue;
+    for (const { name, external_ids: ids } of view.sb.Chassis_Private) {
+      const text = ids.get(TUNNEL_RECORD_KEY);
+      const record = text === undefined ? null : parseTunnelRecord(text);
+      if (record === null) continue;
+      const age = Date.parse(dumps.sb.timestamp) - record.time;
+      if (age <= MAX_RECORD_AGE_MS && age >= -MAX_CLOCK_SKEW_MS) records.set(joinKey(zone, name), record);
+    }
+  }
+  return records;
+});
+
+/** Lists the active gateways, sorted by name. The record of any other gateway is left over, and is never used. */
+export const listActiveGateways = memoizeByIdentity((state: DeploymentState): readonly ActiveGateway[] => {
+  const [deployment, records] = [state.withOptionalIc(), findCurrentRecords(state)];
+  const gateways = new Map<string, ActiveGateway>();
+  for (const zone of deployment.zones.values())
+    for (const { active: name, transit } of listZoneTransitPorts(deployment, zone)) {
+      if (name === null) continue;
+      const key = joinKey(zone.name, name);
+      const create = () => ({ name, zone, transits: new Set<string>(), record: records.get(key) });
+      getOrCreate(gateways, key, create).transits.add(transit);
+    }
+  return [...gateways.values()].sort((left, right) => (left.name < right.name ? -1 : 1));
+});
+
+/** Lists the tunnels that are in use, except for those between two peers. */
+export const listObservedTunnels = memoizeByIdentity((deployment: DeploymentState): ObservedTunnel[] => {
+  const gateways = listActiveGateways(deployment);
+  const byTransit = groupByKeys(gateways, ({ transits }) => [...transits]);
+  return gateways.flatMap((near) => {
+    const isOtherEnd = ({ name, zone }: ActiveGateway) =>
+      name > near.name && zone !== near.zone && !(isPeer(zone) && isPeer(near.zone));
+    const byOtherEnd = groupByKeys(near.transits, (name) => byTransit.get(name)?.filter(isOtherEnd) ?? []);
+    return gateways.flatMap((far) => {
+      const transits = byOtherEnd.get(far);
+      return transits === undefined ? [] : observeTunnel(near, far, transits);
+    });
+  });
+});
+
+function observeTunnel(near: ActiveGateway, far: ActiveGateway, transits: readonly string[]): ObservedTunnel {
+  const listEntries = (reporter: ActiveGateway, { name }: ActiveGateway) =>
+    (reporter.record?.tunnels ?? [])
+      .filter(({ gateway, state }) => gateway === name && state !== "unknown")
+      .map((entry) => ({ ...entry, reporter }));
+  const entries = [...listEntries(near, far), ...listEntries(far, near)];
+  // A gateway that has died leaves its last record behind, so the later change wins.
+  const [latest] = entries.toSorted(
+    (left, right) =>
+      right.since - left.since || Number(right.state === "down") - Number(left.state === "down"),
+  );
+  const state = latest?.state ?? "unknown";
+  const reports = entries.filter((entry) => entry.state === state);
+  return { gateways: [near.name, far.name], ends: [near, far], transits, state, reports };
+}
+
+/** Checks whether there are tunnels, and the records show the state of each. */
+export function areAllTested(tunnels: readonly Pick<ObservedTunnel, "state">[] = []): boolean {
+  return tunnels.length > 0 && tunnels.every(({ state }) => state !== "unknown");
+}

@@ -1,0 +1,147 @@
+// Tests how the analyses use the records of `gateway ping --watch`.
+
+import { expect, test } from "vitest";
+import { applyTunnelMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { compareReachability } from "#analysis/reachability/index";
+import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
+import { listGateways } from "#analysis/status/gateways";
+import { computeStatus } from "#analysis/status/status";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { findDownTunnelWarnings } from "#operations/pipeline/plan/attachment-warnings";
+import { followChange } from "#test/harness/analysis/loss-agreement";
+import { addBfdPeer, addChassis, assign, drain, setEncapType } from "#test/unit/deployment/gateway-mutations";
+import { addPolicy } from "../reachability/fixtures.ts";
+import { addVms, createDeploymentWithVms, runTrace, summarizeVerdict } from "../trace/fixtures.ts";
+import type { FixtureMutation } from "./cases/mutations.ts";
+import { addAssertion } from "./cases/ports.ts";
+import { down, NOW, record, up } from "./cases/tunnels.ts";
+import { DeploymentFixture, UNRESPONSIVE } from "./deployment-fixture.ts";
+import { buildTenantFixture, releasePort } from "./tenant-fixture.ts";
+
+const MINUTE_MS = 60_000;
+const CUT = record("gw1", [down("gw2")]);
+
+function build(mutations: readonly FixtureMutation[], fixture = createDeploymentWithVms()): DeploymentState {
+  for (const mutate of mutations) mutate(fixture);
+  return new DeploymentState(fixture.dumps);
+}
+
+function listCauses(deployment: DeploymentState): string[] {
+  return diagnoseDeployment(deployment).findings.map(({ id, zone }) => `${id} ${zone}`);
+}
+
+test.each([
+  ["the first end", [CUT]],
+  ["the second end", [record("gw2", [down("gw1")])]],
+  ["both ends", [CUT, record("gw2", [down("gw1")])]],
+  ["one end, after the other saw it up", [CUT, record("gw2", [up("gw1")])]],
+])("a tunnel that is down at %s is one finding in one zone, and breaks its paths", (_, mutations) => {
+  const deployment = build(mutations);
+  expect(listCauses(deployment)).toEqual(["IC0112:gw1/gw2 az1"]);
+  expect(computeStatus(deployment)).toMatchObject({
+    zones: [{ state: "failed" }, { state: "healthy" }],
+    paths: { broken: 2, reachable: 0 },
+  });
+});
+
+test.each([
+  ["is older than eleven minutes", [record("gw1", [down("gw2")], { time: NOW - 11 * MINUTE_MS - 1 })], "unknown"],
+  ["is over a minute ahead", [record("gw1", [down("gw2")], { time: NOW + MINUTE_MS + 1 })], "unknown"],
+  ["is from a gateway without a port", [addChassis("gw3", "registered"), record("gw3", [down("gw2")])], "unknown"],
+  ["the other end contradicts later", [CUT, record("gw2", [up("gw1", NOW)])], "up"],
+])("a record that %s gives no finding", (_, mutations, state) => {
+  expect(computeStatus(build(mutations))).toMatchObject({
+    state: "healthy",
+    tunnels: [{ gateways: ["gw1", "gw2"], state }],
+  });
+});
+
+test("the records in database files are ignored", () => {
+  const fixture = createDeploymentWithVms();
+  CUT(fixture);
+  const { dumps } = fixture;
+  const zones = dumps.zones.map((zone) => ({ ...zone, sb: { ...zone.sb, file: { lastRecordTime: null } } }));
+  expect(listCauses(new DeploymentState({ ...dumps, zones }))).toEqual([]);
+});
+
+test("a trace stops at a tunnel that is down, and the ports at its ends are down", () => {
+  const fixture = createDeploymentWithVms();
+  const deployment = build([CUT], fixture);
+  expect(summarizeVerdict(runTrace(fixture.dumps).forward)).toBe("unreachable tunnel-down");
+  expect(listGateways(deployment).ports.map(({ state }) => state)).toEqual(["down", "down"]);
+});
+
+test.each([
+  ["no gateway reaches it", down("gw2"), "IC0112:gw2 az2"],
+  ["another gateway reaches it", up("gw2"), "IC0112:gw1/gw2 az1"],
+])("a gateway is named only if several tunnels to it are down: %s", (_, entry, cause) => {
+  const deployment = build([CUT, record("gw3", [entry])], buildTenantFixture(2, [2]));
+  expect(listCauses(deployment)).toEqual([cause]);
+  const monitor = followChange(build([], buildTenantFixture(2, [2])), deployment);
+  expect(monitor.health.findings.map(({ id, zone }) => `${id} ${zone}`)).toEqual([cause]);
+});
+
+test.each<[string, FixtureMutation, string]>([
+  [
+    "a gateway that does not respond",
+    (fixture) => fixture.setLiveness("az2", { gateways: [{ name: "gw2", liveness: UNRESPONSIVE }] }),
+    "IC0108",
+  ],
+  ["different encapsulation types", setEncapType("gw1", "vxlan"), "IC0105"],
+])("%s is the only cause of a tunnel that is down", (_, mutate, code) => {
+  expect(diagnoseDeployment(build([CUT, mutate])).findings).toMatchObject([{ code, severity: "error" }]);
+});
+
+test("a gateway that has lost its tunnel and its hypervisors is one cause", () => {
+  const isolated = record("gw2", [down("gw1")], { bfd: { sessions: 1, up: 0 } });
+  expect(listCauses(build([CUT, isolated]))).toEqual(["IC0112:gw1/gw2 az2"]);
+});
+
+test.each([
+  ["a working standby", [], "ovn-icctl gateway drain gw1"],
+  ["a drained predecessor", [drain("gw3")], "ovn-icctl gateway undrain gw3"],
+])("a gateway with %s gets a fix that moves its ports", (_, mutations, command) => {
+  const standby = [addChassis("gw3", "registered"), assign("gw1", "gw3"), addBfdPeer];
+  const { findings } = diagnoseDeployment(build([...standby, ...mutations, CUT], addVms(new DeploymentFixture())));
+  const fixes = findings.find(({ code }) => code === "IC0112")?.fix;
+  expect(fixes?.map(({ argv }) => argv.join(" "))).toEqual([command, "ovn-icctl gateway ping"]);
+});
+
+test("a mute restores the paths, and the finding still occurs", () => {
+  const mute = { code: "IC0112", row: null, until: null, ids: ["IC0112:gw1/gw2"] };
+  expect(runChecks(applyTunnelMutes(build([CUT]), [mute]), DOCTOR_CHECKS)).toMatchObject({
+    findings: [{ id: "IC0112:gw1/gw2" }],
+    paths: { broken: 0, reachable: 2 },
+  });
+});
+
+test("assertions, baselines and the monitor's memory ignore a tunnel that is down", () => {
+  const assert: FixtureMutation = (fixture) => addAssertion(fixture, {});
+  const [baseline, deployment] = [build([assert]), build([assert, CUT])];
+  expect(runChecks(deployment, DOCTOR_CHECKS, { baseline })).toMatchObject({
+    findings: [{ code: "IC0112" }],
+    assertions: runChecks(baseline, DOCTOR_CHECKS).assertions,
+    losses: { closed: 0, removed: 0, unknown: 0 },
+  });
+  expect(compareReachability(baseline, deployment)).toEqual([]);
+  expect(followChange(baseline, deployment).health.lostPaths).toEqual([]);
+});
+
+test("the monitor remembers a path that a policy closes while its tunnel is down", () => {
+  const close: FixtureMutation = (fixture) => addPolicy(fixture, { match: "ip4", action: "drop" });
+  expect(followChange(build([]), build([CUT]), build([CUT, close])).health.lostPaths).not.toEqual([]);
+});
+
+test.each([up("gw2"), down("gw2")])("a renewed record of a tunnel that is $state is not evaluated", (entry) => {
+  const at = (time: number) => build([record("gw1", [entry], { time })], buildTenantFixture(5));
+  const first = at(NOW - 5 * MINUTE_MS);
+  expect(followChange(first, at(NOW)).evaluations).toBe(followChange(first, first).evaluations);
+});
+
+test("a change gets a warning only if it starts to use a tunnel that is down", () => {
+  const [before, after] = [build([CUT], releasePort(buildTenantFixture(2), 2)), build([CUT], buildTenantFixture(2))];
+  expect(findDownTunnelWarnings(before, after)).toEqual([
+    { zone: null, text: "the change uses the tunnel between gateways gw1 and gw2, which is down" },
+  ]);
+  expect(findDownTunnelWarnings(after, after)).toEqual([]);
+});
