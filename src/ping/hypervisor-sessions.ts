@@ -17,8 +17,3 @@ export function countHypervisorSessions(sb: TransitPortReplica, gateway: LocalGa
   const sessions = gateway.tunnels.filter(({ chassis, bfd }) => bfd !== null && names.has(chassis));
   return { sessions: sessions.length, up: sessions.filter(({ bfd }) => bfd === "up").length };
 }
-
-/** Checks whether a gateway has sessions with hypervisors, and all of them are down. */
-export function isCutOffFromHypervisors({ sessions, up }: HypervisorSessions): boolean {
-  return sessions > 0 && up === 0;
-}

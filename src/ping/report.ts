@@ -1,9 +1,9 @@
+import { isCutOffFromHypervisors } from "#core/model/gateways/tunnel-record";
 import { formatAddress } from "#core/net/prefix";
 import type { PingContext, PingDiagnosis } from "./diagnose.ts";
 import { diagnosePing, getWorstVerdict } from "./diagnose.ts";
 import type { TunnelHostState } from "./host-state.ts";
 import type { HypervisorSessions } from "./hypervisor-sessions.ts";
-import { isCutOffFromHypervisors } from "./hypervisor-sessions.ts";
 import type { TunnelPort } from "./local-gateway.ts";
 
 /** The result for one pair of transit addresses. `json-schema/gateway-ping.json` describes the fields. */

@@ -8,6 +8,7 @@ import { createFaultId, createLagId, getFaultId } from "#core/model/diagnostics/
 import type { ObservedFault } from "#core/model/diagnostics/observed-faults";
 import { omitBypassed, predictFailover, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { TunnelCause } from "#core/model/gateways/tunnel-record";
+import { isCutOffFromHypervisors } from "#core/model/gateways/tunnel-record";
 import { groupByKeys, joinKey, listDrainedGateways, memoizeByIdentity } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
@@ -153,7 +154,7 @@ function toBfdFault(
 
 /** Checks whether all BFD sessions with hypervisors are down, unless enough hypervisors are known to be down. */
 function hasLostHypervisors(deployment: DeploymentState, { zone, record }: ActiveGateway): boolean {
-  if (record === undefined || record.bfd.sessions === 0 || record.bfd.up > 0) return false;
+  if (record === undefined || !isCutOffFromHypervisors(record.bfd)) return false;
   return listLateHypervisors(deployment, zone).length < record.bfd.sessions;
 }
 

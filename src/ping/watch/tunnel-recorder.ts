@@ -3,9 +3,8 @@
 
 import { OvsdbError } from "ovsdb-client-ts";
 import type { RecordedTunnel, TunnelRecord } from "#core/model/gateways/tunnel-record";
-import { formatTunnelRecord } from "#core/model/gateways/tunnel-record";
+import { formatTunnelRecord, isCutOffFromHypervisors } from "#core/model/gateways/tunnel-record";
 import { ProblemError } from "#core/util/problem";
-import { isCutOffFromHypervisors } from "../hypervisor-sessions.ts";
 import type { RecordStore } from "./record-store.ts";
 
 /** How long a failure must last before it is recorded. A failover causes shorter ones. */

@@ -1,11 +1,11 @@
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";
 import { formatHintLines } from "#commands/shared/hints";
+import { isCutOffFromHypervisors } from "#core/model/gateways/tunnel-record";
 import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { getWorstVerdict, PING_VERDICTS } from "#ping/diagnose";
-import { isCutOffFromHypervisors } from "#ping/hypervisor-sessions";
 import type { PingReport } from "#ping/report";
 
 /** Formats the summary, the table and the problems. Paths with the same problem share one explanation. */

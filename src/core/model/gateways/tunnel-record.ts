@@ -58,6 +58,11 @@ export interface TunnelRecord {
   readonly bfd: { readonly sessions: number; readonly up: number };
 }
 
+/** Checks whether a gateway has sessions with hypervisors, and all of them are down. */
+export function isCutOffFromHypervisors({ sessions, up }: TunnelRecord["bfd"]): boolean {
+  return sessions > 0 && up === 0;
+}
+
 /** Formats a record. If it has too many tunnels, those that are down or drop large packets are kept. */
 export function formatTunnelRecord({ time, tunnels, bfd }: TunnelRecord): string {
   const rank = ({ state, dropsLargePackets }: RecordedTunnel) =>
