@@ -1,4 +1,4 @@
-/** Two availability zones whose VMs exchange real packets. */
+/** Availability zones whose VMs exchange real packets. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ import { Namespace } from "./namespaces.ts";
 /** The data plane converges more slowly than the databases. */
 export const DATAPLANE_TIMEOUT_MS = 90_000;
 
-const ZONES = ["az1", "az2"];
+const listZones = (sandbox: Sandbox) => [...sandbox.azs.keys()];
 
 /** A chassis, its zone, and whether it is a gateway. */
 export type ChassisPlacement = readonly [name: string, zone: string, gateway: boolean];
@@ -33,8 +33,8 @@ export interface DataplaneZones {
 }
 
 /**
- * Starts zones az1 and az2, and connects all their chassis to one network. The zones have no logical topology
- * and no IC controllers.
+ * Starts az1, az2 and any other zone in `places`, and connects all their chassis to one network. The zones have
+ * no logical topology and no IC controllers.
  *
  * @param options additional sandbox options. `ovnRoot` also selects the OVN release of the chassis.
  */
@@ -46,7 +46,7 @@ export async function startDataplaneZones(
 ): Promise<DataplaneZones> {
   const sandbox = await startSandbox({
     ...options,
-    azs: ZONES,
+    azs: [...new Set(["az1", "az2", ...places.map(([, zone]) => zone)])],
     routes: true,
     ovnIc: programCommand("ovn-ic"),
   });
@@ -116,18 +116,18 @@ export async function addTopology(sandbox: Sandbox, n: number, gateways: readonl
 }
 
 /**
- * Starts both controllers, and waits until both zones use the IC-SB tunnel keys for ts1 and its ports. Until
+ * Starts the controllers, and waits until all zones use the IC-SB tunnel keys for ts1 and its ports. Until
  * then, the zones use tunnel keys allocated by northd, so {@link waitForFlows} would return too early.
  */
 export async function startControllers(sandbox: Sandbox): Promise<void> {
-  await Promise.all(ZONES.map((zone) => sandbox.startController(zone, "builtin")));
+  await Promise.all(listZones(sandbox).map((zone) => sandbox.startController(zone, "builtin")));
   await waitForTunnelKeys(sandbox);
 }
 
-/** Waits until both zones use the IC-SB tunnel keys for a transit switch and its ports. */
+/** Waits until all zones use the IC-SB tunnel keys for a transit switch and its ports. */
 export async function waitForTunnelKeys(sandbox: Sandbox, name = "ts1"): Promise<void> {
   await waitForTunnelKey(sandbox, "Datapath_Binding", "transit_switch", name);
-  for (const zone of ZONES)
+  for (const zone of listZones(sandbox))
     await waitForTunnelKey(sandbox, "Port_Binding", "logical_port", `${name}-${zone}`);
 }
 
@@ -147,7 +147,7 @@ async function waitForTunnelKey(
     return key !== "";
   }, `${name} has a tunnel key`);
   const wait = ["--timeout=60", "wait-until", table, name, `tunnel_key=${key}`];
-  await Promise.all(ZONES.map((zone) => sandbox.run("ovn-sbctl", wait, zone)));
+  await Promise.all(listZones(sandbox).map((zone) => sandbox.run("ovn-sbctl", wait, zone)));
 }
 
 /** Returns the output of `ping`. */
@@ -164,7 +164,7 @@ export async function isReachable(vm: Namespace, address: string): Promise<boole
 /** Waits until every hypervisor has installed the flows for the current NB. */
 export async function waitForFlows(sandbox: Sandbox, chassis: Iterable<Chassis>): Promise<void> {
   const sync = ["--wait=hv", "--timeout=60", "sync"];
-  await Promise.all(ZONES.map((zone) => sandbox.run("ovn-nbctl", sync, zone)));
+  await Promise.all(listZones(sandbox).map((zone) => sandbox.run("ovn-nbctl", sync, zone)));
   // Force a recompute, because OVN 23.03 keeps using the old tunnel key of a port after the key changes
   // (findings/peer-keeps-old-key.sh).
   await Promise.all([...chassis].map((node) => node.recompute()));

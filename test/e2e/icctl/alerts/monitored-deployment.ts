@@ -47,8 +47,8 @@ export async function startMonitoredDeployment(cleanUp: CleanUp): Promise<Monito
   const controllers = await startControllerPairs(sandbox, cleanUp);
   prometheus.setTargets("ovn-ic", controllers);
   await addTenants(sandbox);
-  const start = async (instance: string, args: string[], env: NodeJS.ProcessEnv) => {
-    const exporter = await startExporter(instance, args, sandbox.dir, { ...process.env, ...env });
+  const start = async (instance: string, args: string[], env: NodeJS.ProcessEnv, namespace?: Namespace) => {
+    const exporter = await startExporter(instance, args, sandbox.dir, { ...process.env, ...env }, namespace);
     cleanUp(() => exporter.process.kill());
     return exporter;
   };
@@ -56,9 +56,8 @@ export async function startMonitoredDeployment(cleanUp: CleanUp): Promise<Monito
     ["monitor1", "monitor2"].map((name) => start(name, ["monitor"], sandbox.env)),
   );
   prometheus.setTargets("ovn-ic-monitor", monitors);
-  // The command needs only the Unix sockets of its gateway, so it runs in the network namespace of Prometheus.
-  const probers = [...chassis.values()].map(({ name, env }) =>
-    start(name, ["gateway", "ping", "--watch"], { ...env, OVN_IC_SB_DB: sandbox.icSb }),
+  const probers = [...chassis.values()].map(({ name, env, namespace }) =>
+    start(name, ["gateway", "ping", "--watch"], { ...env, OVN_IC_SB_DB: sandbox.icSb }, namespace),
   );
   prometheus.setTargets("ovn-ic-gateway-ping", await Promise.all(probers));
   const processes = new Map<string, ChildDaemon | Chassis>(chassis);

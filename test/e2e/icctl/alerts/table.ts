@@ -1,5 +1,6 @@
 /** The alert table: each row is a fault, which must raise one alert and no other page. */
 import { expect, vi } from "vitest";
+import type { Sandbox } from "#sandbox/index";
 import type { Repair } from "#test/harness/icctl/liveness/component-faults";
 import type { PanelValues, Prometheus } from "./prometheus.ts";
 
@@ -11,6 +12,8 @@ export interface AlertRow<Deployment> {
   /** The values that some panels must show during the fault. */
   readonly panels?: PanelValues<unknown>;
   inject(deployment: Deployment): Promise<Repair>;
+  /** Checks further effects, while the alert is firing. */
+  verify?(deployment: Deployment): Promise<void>;
 }
 
 /** Receives the time from the start of a fault's injection until its alert fired. */
@@ -32,23 +35,23 @@ export function waitForPanels(prometheus: Prometheus, panels: PanelValues<unknow
   return waitForValue(() => prometheus.readPanels(Object.keys(panels)), panels);
 }
 
-/** Waits until both zones are healthy, and no page is pending or firing. */
-export async function waitForRecovery(prometheus: Prometheus): Promise<void> {
-  await waitForPanels(prometheus, { Zones: { az1: 0, az2: 0 } });
+/** Waits until all zones are healthy, and no page is pending or firing. */
+export async function waitForRecovery(prometheus: Prometheus, { azs }: Sandbox): Promise<void> {
+  await waitForPanels(prometheus, { Zones: Object.fromEntries([...azs.keys()].map((zone) => [zone, 0])) });
   await waitForValue(() => prometheus.listAlerts('ALERTS{severity="critical"}'), []);
 }
 
 /** Injects a fault, checks its alert and panels, repairs it, and checks that no other page has fired. */
-export async function checkRow<Deployment>(
+export async function checkRow<Deployment extends { readonly sandbox: Sandbox }>(
   prometheus: Prometheus,
   deployment: Deployment,
-  { name, alert, panels = {}, inject }: AlertRow<Deployment>,
+  { name, alert, panels = {}, inject, verify }: AlertRow<Deployment>,
   onDetected?: DetectionListener,
 ): Promise<void> {
   const alerts = [alert].flat();
   const listOthers = async (expression: string) =>
     (await prometheus.listAlerts(expression)).filter((activeAlert) => !alerts.includes(activeAlert));
-  await waitForRecovery(prometheus);
+  await waitForRecovery(prometheus, deployment.sandbox);
   const startedAt = Date.now();
   const repair = await inject(deployment);
   try {
@@ -58,12 +61,13 @@ export async function checkRow<Deployment>(
     );
     onDetected?.(name, alerts.join(", "), (Date.now() - startedAt) / 1000);
     await waitForPanels(prometheus, panels);
+    await verify?.(deployment);
     // A page that is still pending would fire if the fault lasted longer.
     await waitForValue(() => listOthers('ALERTS{severity="critical"}'), []);
   } finally {
     await repair();
   }
-  await waitForRecovery(prometheus);
+  await waitForRecovery(prometheus, deployment.sandbox);
   for (const expectedAlert of alerts)
     await waitForValue(() => prometheus.listAlerts("ALERTS"), expect.not.arrayContaining([expectedAlert]));
   const history = `ALERTS{severity="critical", alertstate="firing"}[${Date.now() - startedAt}ms]`;
