@@ -5,8 +5,8 @@
 
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { createFaultId, createLagId, getFaultId } from "#core/model/diagnostics/faults";
-import type { ObservedFault } from "#core/model/diagnostics/observed-faults";
 import { omitBypassed, predictFailover, resolvePortGateways } from "#core/model/gateways/gateways";
+import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import { isCutOffFromHypervisors } from "#core/model/gateways/tunnel-record";
 import { groupByKeys, joinKey, listDrainedGateways, memoizeByIdentity } from "#core/model/index";

@@ -1,6 +1,6 @@
 /** Combines the records of `gateway ping --watch` into one state for each tunnel that is in use. */
 
-import type { GatewayPair } from "#core/model/diagnostics/observed-faults";
+import type { GatewayPair } from "#core/model/gateways/observed-fault";
 import type { RecordedTunnel, TunnelRecord } from "#core/model/gateways/tunnel-record";
 import { parseTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
 import { groupByKeys, joinKey, memoizeByIdentity } from "#core/model/index";

@@ -2,7 +2,7 @@ import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import { MemoryDatabase, SchemaError } from "ovsdb-client-ts";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
-import type { ObservedFault } from "#core/model/diagnostics/observed-faults";
+import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
 import { memoizeByIdentity, SCHEMAS, ZoneView } from "#core/model/index";
 import { is } from "#core/util/arguments";

@@ -2,7 +2,7 @@
 
 import type { Finding } from "#analysis/fixes/finding";
 import { getChassisHost, inspectionFix } from "#analysis/fixes/fixes";
-import type { ObservedFault } from "#core/model/diagnostics/observed-faults";
+import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import type { RowRef } from "#core/model/index";
 import { icGatewayRef } from "#core/model/index";

@@ -28,7 +28,10 @@ export interface ReachabilityReport extends ReachabilitySummary {
   readonly working?: readonly Pick<PathGroup, "verdict" | "sources" | "destinations">[];
 }
 
-type FormatOptions = PathListOptions & SelectionOptions;
+interface FormatOptions extends PathListOptions, SelectionOptions {
+  /** Whether the gateways' records show the state of every tunnel. Default: false. */
+  readonly areTunnelsTested?: boolean;
+}
 
 /** The verdicts in the order of the columns. */
 const COLUMNS: readonly PathVerdict[] = [

@@ -1,4 +1,3 @@
-import { areAllTested, listObservedTunnels } from "#deployment/gateways/tunnel-observations";
 import { Command, InvalidArgumentError } from "commander";
 import type { TraceService } from "#analysis/routing/packet";
 import type { TraceResult } from "#analysis/trace/index";
@@ -19,6 +18,7 @@ import {
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { parseAddress } from "#core/net/prefix";
+import { areAllTested, listObservedTunnels } from "#deployment/gateways/tunnel-observations";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import type { Need } from "#deployment/reader/index";
 import { EVERYTHING, needInterconnection } from "#deployment/reader/index";
@@ -74,7 +74,9 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
     const palette = await selectPalette(process.stdout, process.env);
     const annotate = createNameAnnotator(deployment, true);
     const areTunnelsTested = areAllTested(listObservedTunnels(deployment));
-    printVerdict(formatTrace(found, { source, target, annotate, areTunnelsTested }, options.verbose === true, palette));
+    printVerdict(
+      formatTrace(found, { source, target, annotate, areTunnelsTested }, options.verbose === true, palette),
+    );
     if (compared !== null) print(`\n${formatOvnTraceComparison(found, compared, annotate)}`);
   }
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);

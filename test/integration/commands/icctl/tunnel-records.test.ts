@@ -4,38 +4,56 @@ import { expect, test } from "vitest";
 import { formatTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
 import { dumpDatabase } from "#deployment/reader/dump-database";
 import { startMonitor } from "#test/harness/icctl/monitor";
+import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { expectEventually } from "#test/harness/wait";
-import { startTwoZones } from "#test/harness/zones/zones";
+
+const getSandbox = shareTenants({ tenants: 1 });
 
 function formatRecord(state: "up" | "down"): string {
   const time = Date.now();
-  const tunnel = { gateway: "gw2", state, since: time, dropsLargePackets: false, cause: null };
+  const tunnel = { gateway: "az2-gw1", state, since: time, dropsLargePackets: false, cause: null };
   const text = formatTunnelRecord({ time, tunnels: [tunnel], bfd: { sessions: 0, up: 0 } });
   return `external_ids:${TUNNEL_RECORD_KEY}=${JSON.stringify(text)}`;
 }
 
 test("status, the monitor and a snapshot report a recorded tunnel until it is muted or up again", async () => {
-  const { sandbox, sbctl } = await startTwoZones();
+  const sandbox = await getSandbox();
+  const sbctl = (zone: string, ...words: string[]) => sandbox.run("ovn-sbctl", words, zone);
+  const planDrain = () => runOvnIc(sandbox, "az", "drain", "az2", "--dry-run");
+  const plan = await planDrain();
+  expect(plan.stdout).toContain("path");
   const monitor = await startMonitor(sandbox.env);
   const fromMonitor = `--from=http://${monitor.address}`;
   const readStatus = (...words: string[]) => runOvnIc(sandbox, "status", ...words);
-  expect((await readStatus()).stdout).toMatch(/tunnel gw1\/gw2\s+\(run\s+ovn-icctl\s+gateway\s+ping\s+--watch\)/);
+  const waitForMonitor = (status: number) =>
+    expectEventually(async () => (await readStatus(fromMonitor)).status, status);
+  expect((await readStatus()).stdout).toMatch(
+    /tunnel az1-gw1\/az2-gw1\s+\(run\s+ovn-icctl\s+gateway\s+ping\s+--watch\)/,
+  );
 
-  await sbctl("az1", "create", "Chassis_Private", "name=gw1", formatRecord("down"));
+  // The high sequence number keeps the gateway from looking unresponsive.
+  await sbctl("az1", "create", "Chassis_Private", "name=az1-gw1", "nb_cfg=1000", formatRecord("down"));
   await sbctl("az1", "create", "Chassis_Private", "name=hv1");
-  const text = "the tunnel between gateways gw1 and gw2 is down";
+  const text = "the tunnel between gateways az1-gw1 and az2-gw1 is down";
   const failed = { status: 2, stdout: expect.stringContaining(text) };
   expect(await readStatus()).toMatchObject(failed);
-  await expectEventually(() => readStatus(fromMonitor)).toMatchObject(failed);
-  expect(await monitor.read("ovn_ic_tunnel_recorded")).toEqual({ "gw1 gw2": 1, "gw2 gw1": 1 });
-  expect(Object.keys(await monitor.read("ovn_ic_fault"))).toEqual([expect.stringContaining("IC0112:gw1/gw2")]);
+  await waitForMonitor(failed.status);
+  expect(await readStatus(fromMonitor)).toMatchObject(failed);
+  expect(await monitor.read("ovn_ic_tunnel_recorded")).toEqual({
+    "az1-gw1 az2-gw1": 1,
+    "az2-gw1 az1-gw1": 1,
+  });
+  expect(Object.keys(await monitor.read("ovn_ic_fault"))).toEqual([
+    expect.stringContaining("IC0112:az1-gw1/az2-gw1"),
+  ]);
+  expect(await planDrain()).toEqual(plan);
   const file = join(createTempDirectory(), "a.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
   expect(await readStatus("--from", file)).toMatchObject(failed);
-  expect(await dumpDatabase("sb", sandbox.env.OVN_SB_DB ?? "")).toMatchObject({
-    tables: { Chassis_Private: [{ name: "gw1" }] },
+  expect(await dumpDatabase("sb", sandbox.azs.get("az1")?.sb ?? "")).toMatchObject({
+    tables: { Chassis_Private: [{ name: "az1-gw1" }] },
   });
 
   await runOvnIc(sandbox, "doctor", "mute", "tunnel-down");
@@ -43,8 +61,9 @@ test("status, the monitor and a snapshot report a recorded tunnel until it is mu
   expect(muted).toMatchObject({ state: "healthy", paths: { broken: 0 }, tunnels: [{ state: "down" }] });
   await runOvnIc(sandbox, "doctor", "unmute", "tunnel-down");
 
-  await sbctl("az1", "set", "Chassis_Private", "gw1", formatRecord("up"));
+  await sbctl("az1", "set", "Chassis_Private", "az1-gw1", formatRecord("up"));
   const healthy = { status: 0, stdout: expect.not.stringContaining("tunnel") };
   expect(await readStatus()).toMatchObject(healthy);
-  await expectEventually(() => readStatus(fromMonitor)).toMatchObject(healthy);
+  await waitForMonitor(healthy.status);
+  expect(await readStatus(fromMonitor)).toMatchObject(healthy);
 });

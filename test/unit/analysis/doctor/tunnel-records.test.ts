@@ -45,9 +45,17 @@ test.each([
 });
 
 test.each([
-  ["is older than eleven minutes", [record("gw1", [down("gw2")], { time: NOW - 11 * MINUTE_MS - 1 })], "unknown"],
+  [
+    "is older than eleven minutes",
+    [record("gw1", [down("gw2")], { time: NOW - 11 * MINUTE_MS - 1 })],
+    "unknown",
+  ],
   ["is over a minute ahead", [record("gw1", [down("gw2")], { time: NOW + MINUTE_MS + 1 })], "unknown"],
-  ["is from a gateway without a port", [addChassis("gw3", "registered"), record("gw3", [down("gw2")])], "unknown"],
+  [
+    "is from a gateway without a port",
+    [addChassis("gw3", "registered"), record("gw3", [down("gw2")])],
+    "unknown",
+  ],
   ["the other end contradicts later", [CUT, record("gw2", [up("gw1", NOW)])], "up"],
 ])("a record that %s gives no finding", (_, mutations, state) => {
   expect(computeStatus(build(mutations))).toMatchObject({
@@ -102,7 +110,9 @@ test.each([
   ["a drained predecessor", [drain("gw3")], "ovn-icctl gateway undrain gw3"],
 ])("a gateway with %s gets a fix that moves its ports", (_, mutations, command) => {
   const standby = [addChassis("gw3", "registered"), assign("gw1", "gw3"), addBfdPeer];
-  const { findings } = diagnoseDeployment(build([...standby, ...mutations, CUT], addVms(new DeploymentFixture())));
+  const { findings } = diagnoseDeployment(
+    build([...standby, ...mutations, CUT], addVms(new DeploymentFixture())),
+  );
   const fixes = findings.find(({ code }) => code === "IC0112")?.fix;
   expect(fixes?.map(({ argv }) => argv.join(" "))).toEqual([command, "ovn-icctl gateway ping"]);
 });
@@ -132,14 +142,20 @@ test("the monitor remembers a path that a policy closes while its tunnel is down
   expect(followChange(build([]), build([CUT]), build([CUT, close])).health.lostPaths).not.toEqual([]);
 });
 
-test.each([up("gw2"), down("gw2")])("a renewed record of a tunnel that is $state is not evaluated", (entry) => {
-  const at = (time: number) => build([record("gw1", [entry], { time })], buildTenantFixture(5));
-  const first = at(NOW - 5 * MINUTE_MS);
-  expect(followChange(first, at(NOW)).evaluations).toBe(followChange(first, first).evaluations);
-});
+test.each([up("gw2"), down("gw2")])(
+  "a renewed record of a tunnel that is $state is not evaluated",
+  (entry) => {
+    const at = (time: number) => build([record("gw1", [entry], { time })], buildTenantFixture(5));
+    const first = at(NOW - 5 * MINUTE_MS);
+    expect(followChange(first, at(NOW)).evaluations).toBe(followChange(first, first).evaluations);
+  },
+);
 
 test("a change gets a warning only if it starts to use a tunnel that is down", () => {
-  const [before, after] = [build([CUT], releasePort(buildTenantFixture(2), 2)), build([CUT], buildTenantFixture(2))];
+  const [before, after] = [
+    build([CUT], releasePort(buildTenantFixture(2), 2)),
+    build([CUT], buildTenantFixture(2)),
+  ];
   expect(findDownTunnelWarnings(before, after)).toEqual([
     { zone: null, text: "the change uses the tunnel between gateways gw1 and gw2, which is down" },
   ]);

@@ -1,7 +1,7 @@
 /** The faults that only the gateways' records show. */
 
-import type { TunnelCause } from "../gateways/tunnel-record.ts";
-import type { FaultId } from "./faults.ts";
+import type { FaultId } from "../diagnostics/faults.ts";
+import type { TunnelCause } from "./tunnel-record.ts";
 
 /** The names of the two gateways of a tunnel, sorted. */
 export type GatewayPair = readonly [string, string];
