@@ -21,7 +21,7 @@ const FEATURES = [
 ];
 
 export const chassisOutdated = defineCheck({
-  code: "IC0199",
+  code: "IC0111",
   name: "chassis-outdated",
   subject: "interconnection",
   severity: "warning",

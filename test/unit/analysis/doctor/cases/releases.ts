@@ -37,9 +37,9 @@ export const announceFeatures =
 
 export const RELEASE_CASES: readonly CheckCase[] = [
   {
-    code: "IC0199",
+    code: "IC0111",
     mutate: announceFeatures("26.03.1", ["port-up-notif", "ct-next-zone"]),
-    findings: ["IC0199 warning"],
+    findings: ["IC0111 warning"],
     fix: ["az1: ovn-controller --version"],
     nearMiss: announceFeatures("26.03.1", ["port-up-notif", "ct-next-zone", "ct-state-save"]),
   },
