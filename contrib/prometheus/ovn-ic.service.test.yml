@@ -189,9 +189,9 @@ tests:
       - *m1
       - *ping
       - { series: 'ovn_ic_analysis_timestamp_seconds{instance="m2"}', values: "1x60" }
-      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g2", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g3", instance="m2"}', values: "1x60" }
-      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g4", instance="m1"}', values: "_x3 1x56" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g2", state="down", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g3", state="down", instance="m2"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g4", state="down", instance="m1"}', values: "_x3 1x56" }
       - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g2", state="down"}', values: "0 0 1x58" }
       - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g3", state="down"}', values: "0 0 1x58" }
       - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g4", state="down"}', values: "_ _ 1x58" }
@@ -204,6 +204,16 @@ tests:
       - expr: *tunnel-alerts
         eval_time: 4m
         exp_samples: *unrecorded
+  - name: a record that keeps showing a failed tunnel as up delays its alert by a minute
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g3", state="up", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g3", state="down"}', values: "0 0 1x58" }
+    promql_expr_test:
+      - { expr: *tunnel-alerts, eval_time: 1m, exp_samples: [] }
+      - { expr: *tunnel-alerts, eval_time: 2m, exp_samples: *unrecorded }
   - name: tunnels that drop large packets raise one warning for their gateway
     interval: 10s
     input_series:

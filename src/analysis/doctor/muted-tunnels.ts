@@ -1,21 +1,29 @@
 import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { hypervisorsUnreachable } from "./checks/gateways/hypervisors-unreachable.ts";
 import { tunnelDown } from "./checks/gateways/tunnel-down.ts";
+import { tunnelDropsLargePackets } from "./checks/gateways/tunnel-drops-large-packets.ts";
 import { formatIdentity } from "./framework/identity.ts";
 import type { Mute } from "./mutes.ts";
 import { omitExpiredMutes } from "./mutes.ts";
+
+const CHECKS = {
+  "tunnel-down": tunnelDown,
+  "large-packets-lost": tunnelDropsLargePackets,
+  "hypervisors-unreachable": hypervisorsUnreachable,
+};
 
 /**
  * Returns a state in which the muted tunnels break no path, because a policy for ICMP can make a working tunnel look
  * failed. The states that are derived from the result keep its faults, even if they have only some routing domains.
  */
 export function applyTunnelMutes(deployment: DeploymentState, mutes: readonly Mute[]): DeploymentState {
-  const { code } = tunnelDown;
-  const own = omitExpiredMutes(mutes, new Date()).filter((mute) => mute.code === code);
-  const muted = new Set(own.flatMap(({ ids }) => ids));
+  const muted = new Set(omitExpiredMutes(mutes, new Date()).flatMap(({ ids }) => ids));
   return deployment.withObservedFaults(
     listObservedFaults(deployment).map((fault) =>
-      muted.has(formatIdentity(code, fault.gateways)) ? { ...fault, isMuted: true } : fault,
+      muted.has(formatIdentity(CHECKS[fault.kind].code, fault.gateways))
+        ? { ...fault, isMuted: true }
+        : fault,
     ),
   );
 }

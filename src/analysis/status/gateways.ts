@@ -246,10 +246,13 @@ function judgeRecords(
   if (state === "down" || active === null) return null;
   const isOnTransit = (name: string) =>
     listActiveGateways(deployment).some((gateway) => gateway.name === name && gateway.transits.has(transit));
-  const fault = listObservedFaults(deployment).find(
-    ({ kind, isMuted, gateways }) =>
-      kind !== "large-packets-lost" && !isMuted && gateways.includes(active) && gateways.every(isOnTransit),
-  );
+  const isUsed = (pair: readonly string[]) => pair.includes(active) && pair.every(isOnTransit);
+  const fault = listObservedFaults(deployment)
+    .filter(({ isMuted, gateways }) => !isMuted && gateways.includes(active))
+    .find(
+      ({ kind, tunnels }) =>
+        kind === "hypervisors-unreachable" || (kind === "tunnel-down" && tunnels.some(isUsed)),
+    );
   return fault === undefined ? null : { state: "down", text: fault.text };
 }
 

@@ -5,11 +5,16 @@
 
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { createFaultId, createLagId, getFaultId } from "#core/model/diagnostics/faults";
-import { omitBypassed, predictFailover, resolvePortGateways } from "#core/model/gateways/gateways";
+import {
+  omitBypassed,
+  outranksActive,
+  predictFailover,
+  resolvePortGateways,
+} from "#core/model/gateways/gateways";
 import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import { isCutOffFromHypervisors } from "#core/model/gateways/tunnel-record";
-import { groupByKeys, joinKey, listDrainedGateways, memoizeByIdentity } from "#core/model/index";
+import { groupByKeys, joinKey, memoizeByIdentity } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
 import { formatNameList } from "#core/util/summarize-names";
@@ -32,7 +37,7 @@ export const listObservedFaults = memoizeByIdentity((state: DeploymentState): re
   if (findCurrentRecords(deployment).size === 0) return [];
   const tunnels = listObservedTunnels(deployment);
   const up = tunnels.filter((tunnel) => tunnel.state === "up");
-  const down = tunnels.filter((tunnel) => tunnel.state === "down" && !isShownByRows(tunnel));
+  const down = tunnels.filter((tunnel) => tunnel.state === "down" && !isShownByRows(deployment, tunnel));
   const small = up.filter(({ reports }) => reports.some(({ dropsLargePackets }) => dropsLargePackets));
   const intact = up.filter((tunnel) => !small.includes(tunnel));
   const outages = groupByCause(down, up).map((group) => toFault(deployment, "tunnel-down", group));
@@ -63,27 +68,40 @@ const indexOutages = memoizeByIdentity((deployment: DeploymentState) =>
 );
 
 /** Checks whether the databases show why a tunnel cannot work. The finding about those rows is then the only one. */
-function isShownByRows({ ends: [near, far], reports }: ObservedTunnel): boolean {
+function isShownByRows(
+  { ic }: DeploymentState,
+  { ends: [near, far], transits, reports }: ObservedTunnel,
+): boolean {
+  // A key affects only its own switch, so it explains a tunnel only if a gateway has recorded that cause.
+  const datapaths = reports.some(({ cause }) => cause === "key-too-large")
+    ? transits.flatMap((name) => ic.icSbIndexes.datapathBySwitch.find(name))
+    : [];
+  const datapathKey = datapaths.reduce((largest, { tunnel_key: key }) => Math.max(largest, key), 0);
   const isUnusable = ({ zone, name }: ActiveGateway, to: ActiveGateway) =>
     isLoaded(zone) &&
-    resolveTunnelBetween(zone.view, to.zone, { zone: zone.name, from: name, to: to.name }).state !== "usable";
-  return (
-    isUnusable(near, far) || isUnusable(far, near) || reports.some(({ cause }) => cause === "key-too-large")
-  );
+    resolveTunnelBetween(zone.view, to.zone, { zone: zone.name, from: name, to: to.name, datapathKey })
+      .state !== "usable";
+  return isUnusable(near, far) || isUnusable(far, near);
 }
 
 /** The tunnels that have one cause, and the gateways at which it can be. */
 interface TunnelGroup {
-  readonly suspects: readonly [ActiveGateway] | ObservedTunnel["ends"];
+  readonly suspects: readonly [ActiveGateway, ...ActiveGateway[]];
   readonly tunnels: readonly ObservedTunnel[];
 }
 
-/** Blames a gateway if several of its tunnels have failed and none works. Any other tunnel is a cause of its own. */
+/**
+ * Blames a gateway if several of its tunnels have failed and none works. Any other tunnel is a cause of its own.
+ * If that blames several gateways and no tunnel works at all, the records cannot locate the fault.
+ */
 function groupByCause(failed: readonly ObservedTunnel[], working: readonly ObservedTunnel[]): TunnelGroup[] {
   const reached = new Set(working.flatMap(({ ends }) => ends));
   const ofGateways = [...groupByKeys(failed, ({ ends }) => ends)]
     .filter(([gateway, tunnels]) => tunnels.length > 1 && !reached.has(gateway))
     .map(([gateway, tunnels]): TunnelGroup => ({ suspects: [gateway], tunnels }));
+  const [first, ...more] = new Set(failed.flatMap(({ ends }) => ends));
+  if (first !== undefined && ofGateways.length > 1 && working.length === 0)
+    return [{ suspects: [first, ...more], tunnels: failed }];
   const explained = new Set(ofGateways.flatMap(({ tunnels }) => tunnels));
   const others = failed.filter((tunnel) => !explained.has(tunnel));
   return [...ofGateways, ...others.map((tunnel) => ({ suspects: tunnel.ends, tunnels: [tunnel] }))];
@@ -105,7 +123,7 @@ function toFault(
   );
   const isDown = kind === "tunnel-down";
   const failed = isDown ? suspects.filter((gateway) => hasFailed(deployment, gateway)) : [];
-  const moves = suspects.flatMap((gateway) => listMoves(deployment, gateway));
+  const moves = suspects.length > 2 ? [] : suspects.flatMap((gateway) => listMoves(deployment, gateway));
   // The strongest evidence selects the zone. Without any, the choice must not depend on the end that reports.
   const { zone } =
     failed[0] ??
@@ -117,10 +135,14 @@ function toFault(
     suspects.find((gateway) => !isPeer(gateway.zone)) ??
     suspects[0];
   const others = tunnels.flatMap((tunnel) => tunnel.gateways.filter((name) => !gateways.includes(name)));
-  const text =
+  const subject =
     suspects.length === 1
-      ? `the tunnels between gateway ${suspects[0].name} and ${formatNameList(others)} ${isDown ? "are down" : "drop large packets"}`
-      : `the tunnel between gateways ${gateways.join(" and ")} ${isDown ? "is down" : "drops large packets"}`;
+      ? `gateway ${suspects[0].name} and ${formatNameList(others)}`
+      : `gateways ${suspects.length === 2 ? gateways.join(" and ") : formatNameList(gateways)}`;
+  const text =
+    tunnels.length > 1
+      ? `the tunnels between ${subject} ${isDown ? "are down" : "drop large packets"}`
+      : `the tunnel between ${subject} ${isDown ? "is down" : "drops large packets"}`;
   const causedBy: FaultId[] = [
     ...failed.map((gateway) => createFaultId("gateway-not-working", gateway.zone.name, gateway.name)),
     ...reasons.filter(({ cause }) => SYNC_CAUSES.includes(cause)).map((reason) => createLagId(reason.zone)),
@@ -175,10 +197,10 @@ function listMoves(deployment: DeploymentState, { zone, name: from }: ActiveGate
   const ports = listZoneTransitPorts(deployment, zone).flatMap(({ active, routerPort }) =>
     active === from && routerPort ? resolvePortGateways(zone.view, routerPort) : [],
   );
-  const drained = listDrainedGateways(zone.view.options).filter(
-    (name) =>
-      name !== from && ports.some(({ candidates }) => candidates.some(({ chassis }) => chassis === name)),
+  const predecessors = ports.flatMap((gateways) =>
+    gateways.candidates.filter((own) => own.isDrained && outranksActive(own, gateways)),
   );
+  const drained = [...new Set(predecessors.map(({ chassis }) => chassis))].sort();
   if (drained.length > 0) return drained.map((gateway) => ({ verb: "undrain", gateway, from }));
   const hasStandby = ports.some((gateways) => {
     const { standby, obstacle } = predictFailover(omitBypassed(gateways));

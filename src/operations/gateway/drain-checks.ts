@@ -5,14 +5,14 @@ import { listPortPins } from "#analysis/fixes/port-pins";
 import { hasRouterPortAcls, hasStatefulAcls } from "#analysis/routing/switch-acls";
 import type { GatewayCandidate, PortGateways } from "#core/model/gateways/gateways";
 import {
-  compareGateways,
   listOtherGateways,
   listUsableStandbys,
+  outranksActive,
   predictFailover,
   rankDrainedGateway,
   resolvePortGateways,
 } from "#core/model/gateways/gateways";
-import type { GatewayPriority, ZoneView } from "#core/model/index";
+import type { ZoneView } from "#core/model/index";
 import { hasGatewayDrainRecord, listRouterPorts, parseRedirectPortName } from "#core/model/index";
 import { findGatewayFault } from "#core/model/routing/router-link-faults";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
@@ -33,7 +33,7 @@ import {
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { ChangeSession } from "../pipeline/index.ts";
-import { getConfiguredPriority, isPriorityOverwritten } from "./gateway-drain.ts";
+import { isPriorityOverwritten } from "./gateway-drain.ts";
 
 /** A router port that has a given gateway among its gateway chassis. */
 interface AssignedPort {
@@ -106,24 +106,12 @@ export function findDrainErrors(deployment: DeploymentState, zone: LoadedZone, c
   return [...stranded, ...findPinnedPorts(deployment, zone, chassis)];
 }
 
-/** Checks whether a gateway, once undrained, should take over a port from the port's active gateway. */
-function outranksActive({ own, gateways: { active, candidates } }: AssignedPort): boolean {
-  if (active === own.chassis) return false;
-  const current = candidates.find(({ chassis }) => chassis === active);
-  if (current === undefined || current.isDrained) return true;
-  return compareGateways(withConfiguredPriority(own), withConfiguredPriority(current)) < 0;
-}
-
-function withConfiguredPriority({ chassis, row }: GatewayCandidate): GatewayPriority {
-  return { chassis, priority: getConfiguredPriority(row) };
-}
-
 /** Returns the transit switch ports that a drain moves off a gateway, or that an undrain moves back to it. */
 export function listMovingPorts({ view }: LoadedZone, chassis: string, isDrain: boolean): string[] {
   const isMoving = (port: AssignedPort) =>
     isDrain
       ? port.gateways.active === chassis && listUsableStandbys(port.gateways, chassis).length > 0
-      : outranksActive(port);
+      : outranksActive(port.own, port.gateways);
   return listAssignedTransitPorts(view, chassis)
     .filter(isMoving)
     .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.get(name)?.name ?? []);
@@ -176,7 +164,7 @@ export function findMoveWarnings(
   const { name: zone, view } = state;
   const ports = listAssignedPorts(view, chassis);
   const transitRows = new Set(ports.flatMap(({ isTransit, own }) => (isTransit ? own.row._uuid : [])));
-  const willReturn = (port: AssignedPort) => port.own.isDrained && outranksActive(port);
+  const willReturn = (port: AssignedPort) => port.own.isDrained && outranksActive(port.own, port.gateways);
   const staying = ports.flatMap(({ name, own, gateways }) =>
     isDrain && gateways.active === chassis && !transitRows.has(own.row._uuid) ? name : [],
   );
@@ -302,7 +290,7 @@ export function describePendingUndrain(
   if (view === undefined) return describeUnreadableZone(name);
   if (hasGatewayDrainRecord(view, chassis)) return `${chassis} is marked as drained in the NB of ${name}`;
   const port = listAssignedTransitPorts(view, chassis).find(
-    (assigned) => assigned.router.enabled !== false && outranksActive(assigned),
+    (assigned) => assigned.router.enabled !== false && outranksActive(assigned.own, assigned.gateways),
   );
   if (port === undefined) return describePendingMove(deployment, name, chassis, waivedZones);
   const { active } = port.gateways;

@@ -7,7 +7,7 @@
  */
 
 import type { Transaction, Uuid } from "ovsdb-client-ts";
-import { compareGateways, MAX_GATEWAY_PRIORITY } from "#core/model/gateways/gateways";
+import { compareGateways, findSavedPriority, getConfiguredPriority } from "#core/model/gateways/gateways";
 import type { Schemas } from "#core/model/index";
 import { formatGatewayDrainOption, listDrainedGateways } from "#core/model/index";
 import {
@@ -30,18 +30,6 @@ interface PriorityList {
   readonly rows: readonly PriorityRow[];
   /** Whether a transit port uses the rows. */
   readonly isTransit: boolean;
-}
-
-/** Returns the saved priority of a row, unless another client has set the priority since the drain. */
-function findSavedPriority(row: PriorityRow): number | undefined {
-  const saved = SAVED_PRIORITY_KEY.get(row) ?? "";
-  const isValid = /^\d+$/.test(saved) && Number(saved) <= MAX_GATEWAY_PRIORITY;
-  return isValid && DRAIN_PRIORITY_KEY.get(row) === String(row.priority) ? Number(saved) : undefined;
-}
-
-/** Returns the priority that a row would have if no gateway were drained. */
-export function getConfiguredPriority(row: PriorityRow): number {
-  return findSavedPriority(row) ?? row.priority;
 }
 
 /** Checks whether another client has replaced the priority that a drain wrote to a row. */

@@ -1,5 +1,6 @@
 /** Finds the rows of the attachments that a manifest declares. */
 
+import { getConfiguredPriority } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
@@ -12,7 +13,6 @@ import type {
   LogicalSwitchPort,
 } from "#core/schema/nb";
 import { compareNatural } from "#core/util/natural-order";
-import { getConfiguredPriority } from "../gateway/gateway-drain.ts";
 import type { DesiredAttachment } from "./apply-zone.ts";
 import type { ChassisPriorities } from "./manifest.ts";
 

@@ -55,14 +55,19 @@ groups:
 
       # OvnIcFailed and OvnIcDegraded report the tunnels whose records a monitor reads.
       - record: tunnel:ovn_ic_tunnel_recorded:group
-        expr: group by (gateway, remote_gateway) (ovn_ic_tunnel_recorded and on (instance) instance:ovn_ic_monitor_current:group)
+        expr: group by (gateway, remote_gateway, state) (ovn_ic_tunnel_recorded and on (instance) instance:ovn_ic_monitor_current:group)
 
       # A tunnel that is down from its start has no record yet. If records reach a monitor, wait for that of this tunnel.
+      # A record that still shows the tunnel as up may be from a dead gateway, so it only delays the alert.
       - record: tunnel:ovn_ic_unrecorded_tunnel_down:group
         expr: >-
           group by (gateway, remote_gateway) (
             ovn_ic_tunnel_state{state="down"} == 1
-            unless on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group
+            unless on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group{state="down"}
+            unless (
+              min_over_time(ovn_ic_tunnel_state{state="down"}[1m]) == 0
+              and on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group
+            )
             unless (
               (ovn_ic_tunnel_state{state="down"} unless ovn_ic_tunnel_state{state="down"} offset 14s == 1)
               and on () tunnel:ovn_ic_tunnel_recorded:group

@@ -25,7 +25,7 @@ export const MONITOR_METRICS = {
   ovn_ic_fault:
     "1 for each cause of a failed or degraded state, by kind (zone, tenant or ic), az or tenant, state, code, check and check_group. For a fault of a component, finding is its identity.",
   ovn_ic_tunnel_recorded:
-    "1 for each direction of a tunnel (gateway, remote_gateway) that a current record of gateway ping --watch shows as up or down.",
+    "1 for each direction of a tunnel (gateway, remote_gateway) whose state, up or down, a current record of gateway ping --watch shows.",
   ovn_ic_peer: "1 for each zone (az) that is not configured, even while IC-SB shows that it has failed.",
   ovn_ic_component_state:
     "1 for the current state of each controller, northd and gateway (az, component, chassis): working, not-working or unknown.",
@@ -84,13 +84,13 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
       registerInfrastructureMetrics(series, read);
       registerTenantMetrics(series, read);
       series.gauge("ovn_ic_fault", FAULT_LABELS, () => countByLabels(listStateFaults(read())));
-      series.gauge("ovn_ic_tunnel_recorded", ["gateway", "remote_gateway"], () =>
+      series.gauge("ovn_ic_tunnel_recorded", ["gateway", "remote_gateway", "state"], () =>
         countByLabels(
           listObservedTunnels(read().deployment)
             .filter(({ state }) => state !== "unknown")
-            .flatMap(({ gateways: [near, far] }) => [
-              { gateway: near, remote_gateway: far },
-              { gateway: far, remote_gateway: near },
+            .flatMap(({ gateways: [near, far], state }) => [
+              { gateway: near, remote_gateway: far, state },
+              { gateway: far, remote_gateway: near, state },
             ]),
         ),
       );

@@ -1,5 +1,6 @@
 /** The gateways of a router port: the active one, the standbys, and the one that would take over. */
 
+import { DRAIN_PRIORITY_KEY, SAVED_PRIORITY_KEY } from "../../schema/keys/index.ts";
 import type { GatewayChassis, HAChassis, LogicalRouterPort } from "../../schema/nb.ts";
 import type { Chassis } from "../../schema/sb.ts";
 import { isLocalChassis } from "../transit/transit-ports.ts";
@@ -77,6 +78,30 @@ export function compareGateways(a: GatewayPriority, b: GatewayPriority): number 
 
 function outranks(a: GatewayPriority, b: GatewayPriority): boolean {
   return compareGateways(a, b) < 0;
+}
+
+/** Returns the saved priority of a row, unless another client has set the priority since the drain. */
+export function findSavedPriority(row: Pick<HAChassis, "priority" | "external_ids">): number | undefined {
+  const saved = SAVED_PRIORITY_KEY.get(row) ?? "";
+  const isValid = /^\d+$/.test(saved) && Number(saved) <= MAX_GATEWAY_PRIORITY;
+  return isValid && DRAIN_PRIORITY_KEY.get(row) === String(row.priority) ? Number(saved) : undefined;
+}
+
+/** Returns the priority that a row would have if no gateway were drained. */
+export function getConfiguredPriority(row: Pick<HAChassis, "priority" | "external_ids">): number {
+  return findSavedPriority(row) ?? row.priority;
+}
+
+/** Checks whether a gateway, once undrained, should take over a port from the port's active gateway. */
+export function outranksActive(own: GatewayCandidate, { active, candidates }: PortGateways): boolean {
+  if (active === own.chassis) return false;
+  const current = candidates.find(({ chassis }) => chassis === active);
+  if (current === undefined || current.isDrained) return true;
+  return outranks(withConfiguredPriority(own), withConfiguredPriority(current));
+}
+
+function withConfiguredPriority({ chassis, row }: GatewayCandidate): GatewayPriority {
+  return { chassis, priority: getConfiguredPriority(row) };
 }
 
 /**

@@ -42,8 +42,8 @@ test("status, the monitor and a snapshot report a recorded tunnel until it is mu
   await waitForMonitor(failed.status);
   expect(await readStatus(fromMonitor)).toMatchObject(failed);
   expect(await monitor.read("ovn_ic_tunnel_recorded")).toEqual({
-    "az1-gw1 az2-gw1": 1,
-    "az2-gw1 az1-gw1": 1,
+    "az1-gw1 az2-gw1 down": 1,
+    "az2-gw1 az1-gw1 down": 1,
   });
   expect(Object.keys(await monitor.read("ovn_ic_fault"))).toEqual([
     expect.stringContaining("IC0112:az1-gw1/az2-gw1"),

@@ -6,6 +6,7 @@ import { compareReachability } from "#analysis/reachability/index";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { listGateways } from "#analysis/status/gateways";
 import { computeStatus } from "#analysis/status/status";
+import { DRAIN_PRIORITY_KEY, SAVED_PRIORITY_KEY } from "#core/schema/keys/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { findDownTunnelWarnings } from "#operations/pipeline/plan/attachment-warnings";
 import { followChange } from "#test/harness/analysis/loss-agreement";
@@ -105,16 +106,54 @@ test("a gateway that has lost its tunnel and its hypervisors is one cause", () =
   expect(listCauses(build([CUT, isolated]))).toEqual(["IC0112:gw1/gw2 az2"]);
 });
 
+test("a key that is too large according to a record, but not to the rows, leaves the tunnel down", () => {
+  expect(listCauses(build([record("gw1", [down("gw2", "key-too-large")])]))).toEqual(["IC0112:gw1/gw2 az1"]);
+});
+
+test("the failure of all tunnels between three zones is one finding", () => {
+  const encap = { _uuid: "gw3", type: "geneve", ip: "10.255.0.3" };
+  const port = { logical_port: "ts1-az3", transit_switch: "ts1", gateway: "gw3", tunnel_key: 3 };
+  const fixture = createDeploymentWithVms()
+    .add("ic.sb", "Availability_Zone", { name: "az3" })
+    .add("ic.sb", "Encap", { ...encap, gateway_name: "gw3" })
+    .add("ic.sb", "Gateway", { name: "gw3", availability_zone: "az3", encaps: ["gw3"] })
+    .add("ic.sb", "Port_Binding", { ...port, availability_zone: "az3" });
+  for (const sb of ["az1.sb", "az2.sb"] as const)
+    fixture
+      .add(sb, "Encap", { ...encap, chassis_name: "gw3" })
+      .add(sb, "Chassis", { name: "gw3", encaps: ["gw3"], other_config: { "is-remote": "true" } });
+  const records = [record("gw1", [down("gw2"), down("gw3")]), record("gw2", [down("gw1"), down("gw3")])];
+  const { findings } = diagnoseDeployment(build(records, fixture));
+  expect(findings.filter(({ code }) => code === "IC0112")).toMatchObject([{ id: "IC0112:gw1/gw2/gw3" }]);
+});
+
+test("a mute for a gateway that reaches no hypervisor also applies to its port", () => {
+  const deployment = build([record("gw1", [up("gw2")], { bfd: { sessions: 2, up: 0 } })]);
+  const mute = { code: "IC0114", row: null, until: null, ids: ["IC0114:gw1"] };
+  expect(listGateways(deployment).ports[0]?.state).toBe("down");
+  expect(listGateways(applyTunnelMutes(deployment, [mute])).ports[0]?.state).not.toBe("down");
+});
+
+/** Gives gw3 the priority that a drain leaves, after it had the highest one. */
+const lowerPriority: FixtureMutation = (fixture) =>
+  fixture.set("az1.nb", "Gateway_Chassis", "gw3", {
+    external_ids: { [SAVED_PRIORITY_KEY.name]: "20", [DRAIN_PRIORITY_KEY.name]: "8" },
+  });
+
 test.each([
   ["a working standby", [], "ovn-icctl gateway drain gw1"],
-  ["a drained predecessor", [drain("gw3")], "ovn-icctl gateway undrain gw3"],
-])("a gateway with %s gets a fix that moves its ports", (_, mutations, command) => {
+  ["a drained predecessor", [drain("gw3"), lowerPriority], "ovn-icctl gateway undrain gw3"],
+  ["only a drained standby", [drain("gw3")], undefined],
+])("a gateway with %s gets the fix that moves its ports, if there is one", (_, mutations, command) => {
   const standby = [addChassis("gw3", "registered"), assign("gw1", "gw3"), addBfdPeer];
   const { findings } = diagnoseDeployment(
     build([...standby, ...mutations, CUT], addVms(new DeploymentFixture())),
   );
   const fixes = findings.find(({ code }) => code === "IC0112")?.fix;
-  expect(fixes?.map(({ argv }) => argv.join(" "))).toEqual([command, "ovn-icctl gateway ping"]);
+  expect(fixes?.map(({ argv }) => argv.join(" "))).toEqual([
+    ...(command ? [command] : []),
+    "ovn-icctl gateway ping",
+  ]);
 });
 
 test("a mute restores the paths, and the finding still occurs", () => {
