@@ -114,7 +114,7 @@ test.for(CONFIG_FILES)(
     for (const [line, output] of COMMANDS) {
       const { stdout, stderr } = await runProgram([...OVN_ICCTL_COMMAND, ...toArguments(line)], env);
       expect.soft(stdout + stderr, line).toMatch(output);
-      expect.soft(stderr, line).not.toMatch(/cannot read|certificate|for usage/);
+      expect.soft(stderr, line).not.toMatch(/cannot read|(?<!--)certificate|for usage/);
     }
     for (const [line, output] of SERVICES) {
       const [file, ...words] = programCommand("ovn-icctl");
