@@ -45,7 +45,7 @@ class CronSequence {
     const testbed = this.#testbed;
     // A controller of any kind deletes the transit switches that a restored IC-NB lacks, so each backup has them.
     this.#backups.nb.push(backUpDatabase(testbed.sandbox, "nb"));
-    // A copied file of IC-SB keeps its identity, so no controller could tell its missing rows from withdrawn ones.
+    // A copied file of IC-SB keeps its identity, so its missing rows look like withdrawn ones.
     this.#backups.sb.push(await backUpOnline(testbed.sandbox, "sb"));
     for (const zone of ZONES) await this.#changeConfiguration(zone);
     for (let left = this.#pickCount(MAX_EVENTS_PER_ROUND); left > 0; left--) {
