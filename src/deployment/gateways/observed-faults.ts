@@ -137,12 +137,12 @@ function toFault(
   const others = tunnels.flatMap((tunnel) => tunnel.gateways.filter((name) => !gateways.includes(name)));
   const subject =
     suspects.length === 1
-      ? `gateway ${suspects[0].name} and ${formatNameList(others)}`
-      : `gateways ${suspects.length === 2 ? gateways.join(" and ") : formatNameList(gateways)}`;
+      ? `from gateway ${suspects[0].name} to ${formatNameList(others)}`
+      : `between gateways ${suspects.length === 2 ? gateways.join(" and ") : formatNameList(gateways)}`;
   const text =
     tunnels.length > 1
-      ? `the tunnels between ${subject} ${isDown ? "are down" : "drop large packets"}`
-      : `the tunnel between ${subject} ${isDown ? "is down" : "drops large packets"}`;
+      ? `the tunnels ${subject} ${isDown ? "are down" : "drop large packets"}`
+      : `the tunnel ${subject} ${isDown ? "is down" : "drops large packets"}`;
   const causedBy: FaultId[] = [
     ...failed.map((gateway) => createFaultId("gateway-not-working", gateway.zone.name, gateway.name)),
     ...reasons.filter(({ cause }) => SYNC_CAUSES.includes(cause)).map((reason) => createLagId(reason.zone)),

@@ -61,10 +61,7 @@ const ROWS: readonly TunnelRow[] = [
     alert: "OvnIcFailed az=az2 check=tunnel-down",
     broken: ["az1/az2", "az2/az3"],
     state: "failed",
-    texts: [
-      "the tunnels between gateway az2-gw1 and",
-      "on az2-gw1, ovn-encap-ip is not an address of the host",
-    ],
+    texts: ["the tunnels from gateway az2-gw1 to", "on az2-gw1, ovn-encap-ip is not an address of the host"],
     async inject({ getChassis }) {
       const setAddress = async (address: string) =>
         void (await getChassis("az2-gw1").vsctl(
@@ -82,7 +79,7 @@ const ROWS: readonly TunnelRow[] = [
     alert: "OvnIcFailed az=az3 check=tunnel-down",
     broken: ["az1/az3", "az2/az3"],
     state: "failed",
-    texts: ["the tunnels between gateway az3-gw1 and"],
+    texts: ["the tunnels from gateway az3-gw1 to"],
     inject: (zones) => powerOff(zones, "az3-gw1"),
   },
   {
@@ -90,7 +87,7 @@ const ROWS: readonly TunnelRow[] = [
     alert: "OvnIcFailed az=az1 check=tunnel-down",
     broken: ["az1/az2", "az1/az3"],
     state: "failed",
-    texts: ["the tunnels between gateway az1-gw2 and", "gateway undrain az1-gw1"],
+    texts: ["the tunnels from gateway az1-gw2 to", "gateway undrain az1-gw1"],
     async inject(zones) {
       const open = await dropGeneve(zones, "iifname { az2-gw1, az3-gw1 } oifname az1-gw2");
       await moveTraffic(zones, "drain");
@@ -102,7 +99,7 @@ const ROWS: readonly TunnelRow[] = [
     alert: "OvnIcDegraded az=az3 check=tunnel-drops-large-packets",
     broken: [],
     state: "degraded",
-    texts: ["the tunnels between gateway az3-gw1 and", "drop large packets"],
+    texts: ["the tunnels from gateway az3-gw1 to", "drop large packets"],
     async inject({ underlay }) {
       await underlay.ip("link set az3-gw1 mtu 1400");
       return () => underlay.ip("link set az3-gw1 mtu 1500");

@@ -24,8 +24,9 @@ import { FixTestbed, listZoneViews } from "./fix-testbed.ts";
 function isRunnable(command: string): boolean {
   const hasPlaceholder = /(?<![\w-])(?!NAT )[A-Z][A-Z_]+(?![\w-])/.test(command);
   return (
-    /^\w+: ovn-(\S*[ns]bctl(?! list)|icctl(?! trace| route| status| ipam list)) /.test(command) &&
-    !hasPlaceholder
+    /^\w+: ovn-(\S*[ns]bctl(?! list)|icctl(?! trace| route| status| ipam list| gateway ping)) /.test(
+      command,
+    ) && !hasPlaceholder
   );
 }
 
