@@ -78,8 +78,10 @@ function planAll(
       // An item may be waiting for a tunnel key, and no watch reports that a key has become free.
       if (plan.isEmpty && tunnelKeys.failedAllocations === 0) settled?.add(key);
       for (const database of DATABASE_NAMES) {
-        const { ready: operations, heldRows: rows } = holdDeletions(view, plan.operations[database]);
-        for (const row of rows) heldRows.push(row);
+        const planned = plan.operations[database];
+        const split = period === null ? null : holdDeletions(view, planned);
+        for (const row of split?.heldRows ?? []) heldRows.push(row);
+        const operations = split?.ready ?? planned;
         if (operations.length > 0) parts.get(database)?.push({ item: { reconciler, key }, operations });
       }
     }
