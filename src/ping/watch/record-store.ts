@@ -1,25 +1,13 @@
 // Stores the tunnel record in this gateway's Chassis_Private row, which SB's RBAC lets the chassis update.
 
-import type { OvsdbClient, OvsSchema } from "ovsdb-client-ts";
+import type { OvsdbClient } from "ovsdb-client-ts";
 import type { ConnectionPool } from "#core/connection/connection-pool";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
+import type { Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { ProblemError } from "#core/util/problem";
 import { getUnavailableReason } from "#deployment/reader/index";
-
-const RECORD_SCHEMA = {
-  name: SCHEMAS.sb.name,
-  version: SCHEMAS.sb.version,
-  tables: {
-    Chassis_Private: {
-      columns: {
-        name: { type: "string" },
-        external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
-      },
-    },
-  },
-} as const satisfies OvsSchema;
 
 /** Limits how long an unresponsive SB can delay the exit of the watcher. */
 const WRITE_TIMEOUT_MS = 5000;
@@ -32,12 +20,12 @@ export class RecordStore {
 
   /** Opens a connection, which reconnects until the pool is closed. */
   constructor(pool: ConnectionPool, sb: DatabaseEndpoint, chassis: string, probeInterval: number) {
-    const client = pool.createClient(pool.getServers("sb", sb), RECORD_SCHEMA, {
+    const client = pool.createClient(pool.getServers("sb", sb), SCHEMAS.sb, {
       retry: true,
       probeInterval,
     });
     // The cast is safe because the client was created from this schema.
-    this.#client = client as unknown as OvsdbClient<typeof RECORD_SCHEMA>;
+    this.#client = client as unknown as OvsdbClient<Schemas["sb"]>;
     this.#replica = this.#client.replica({ Chassis_Private: { where: [["name", "==", chassis]] } });
     this.#chassis = chassis;
   }
