@@ -8,6 +8,7 @@ export { groupByKeys } from "../util/group-by.ts";
 export { summarizeNames } from "../util/summarize-names.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostics/diagnostic.ts";
 export {
+  chassisRef,
   describeRouteTag,
   icGatewayRef,
   icPortRef,

@@ -5,7 +5,7 @@ import { getChassisHost, inspectionFix } from "#analysis/fixes/fixes";
 import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import type { RowRef } from "#core/model/index";
-import { icGatewayRef } from "#core/model/index";
+import { chassisRef, icGatewayRef } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
@@ -70,7 +70,7 @@ function findGatewayRow(
   name: string,
 ): RowRef | undefined {
   const chassis = loadedZones.get(zone)?.view.sbIndexes.chassisByName.get(name);
-  if (chassis !== undefined) return { database: "sb", table: "Chassis", uuid: chassis._uuid, name };
+  if (chassis !== undefined) return chassisRef(chassis);
   const gateway = ic.icSbIndexes.gatewayByName.get(name);
   return gateway && icGatewayRef(gateway);
 }

@@ -8,6 +8,7 @@ import type { TracePacket } from "#analysis/routing/packet";
 import { FAULT_KINDS, isInCategory } from "#core/model/diagnostics/fault-kinds";
 import { listGatewayChassis } from "#core/model/gateways/chassis";
 import type { RowRef } from "#core/model/index";
+import { chassisRef } from "#core/model/index";
 import type { PortFault } from "#core/model/routing/router-link-faults";
 import type { Address } from "#core/net/prefix";
 import { DATAPATH_TYPE_KEY } from "#core/schema/keys/index";
@@ -242,7 +243,7 @@ export function moveToChassis(
   recordTunnel(trace, location, receiver);
   if (trace.mark !== null) recordChassisSettings(trace, "packet-mark");
   if (from === null ? receiver.name === zone.name : from._uuid === chassis._uuid) return there;
-  const row: RowRef = { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
+  const row = chassisRef(chassis);
   const keys = getTunnelKeys(zone.view, binding);
   const resolveFrom = ({ name }: Chassis) =>
     resolveTunnelBetween(zone.view, receiver, {

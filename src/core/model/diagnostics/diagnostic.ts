@@ -8,6 +8,7 @@ import type {
   LogicalSwitch,
   LogicalSwitchPort,
 } from "../../schema/nb.ts";
+import type { Chassis } from "../../schema/sb.ts";
 import type { DatabaseName } from "../tables/databases.ts";
 import type { ReasonCode } from "./reason-codes.ts";
 
@@ -78,6 +79,10 @@ export function staticRouteRef(route: LogicalRouterStaticRoute): RowRef {
 
 export function loadBalancerRef({ _uuid: uuid, name }: LoadBalancer): RowRef {
   return { database: "nb", table: "Load_Balancer", uuid, name };
+}
+
+export function chassisRef({ _uuid: uuid, name }: Chassis): RowRef {
+  return { database: "sb", table: "Chassis", uuid, name };
 }
 
 export function icGatewayRef({ _uuid: uuid, name }: Gateway): RowRef {

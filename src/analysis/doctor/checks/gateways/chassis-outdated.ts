@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { inspectionFix } from "#analysis/fixes/fixes";
+import { chassisRef } from "#core/model/index";
 import { getNorthdVersion } from "#core/model/releases/releases";
 import {
   CT_NEXT_ZONE_FEATURE_KEY,
@@ -46,7 +47,7 @@ export const chassisOutdated = defineCheck({
     yield {
       zone,
       text: `ovn-controller on ${names} is older than ovn-northd ${version}, and may drop all packets; upgrade it`,
-      rows: outdated.map(({ _uuid: uuid, name }) => ({ database: "sb", table: "Chassis", uuid, name })),
+      rows: outdated.map(chassisRef),
       // The monitor evaluates routing domains separately, and their findings must merge.
       key: [],
       fix: [{ ...inspectionFix(zone, "ovn-controller", "--version"), host: first.hostname || first.name }],

@@ -3,7 +3,7 @@ import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
 import { restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId, createMissingGatewayId } from "#core/model/diagnostics/faults";
 import { findRedirectChassis } from "#core/model/gateways/chassis";
-import { nbGlobalRef } from "#core/model/index";
+import { chassisRef, nbGlobalRef } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
@@ -31,7 +31,7 @@ export const gatewayNotRegistered = defineCheck({
         port === undefined
           ? `${start}gateway ${first.name}${more} is not registered; the controller is stopped or uses another zone's databases`
           : `${start}the controller registered port ${port.logical_port} but not gateway ${first.name}${more}; it may be using another zone's SB`,
-      rows: [{ database: "sb", table: "Chassis", uuid: first._uuid, name: first.name }, nbGlobalRef(view)],
+      rows: [chassisRef(first), nbGlobalRef(view)],
       key: [],
       faults: [
         createLagId(name),

@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { recoverChassisFixes } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/diagnostics/faults";
+import { chassisRef } from "#core/model/index";
 import { listActivePorts } from "#deployment/ports/resolved-ports";
 
 export const gatewayNotResponding = defineCheck({
@@ -25,7 +26,7 @@ export const gatewayNotResponding = defineCheck({
         zone,
         severity: port === undefined ? "warning" : "error",
         text: `ovn-controller on gateway ${name} ${liveness.text}; ${role}`,
-        rows: [{ database: "sb", table: "Chassis", uuid: chassis._uuid, name }],
+        rows: [chassisRef(chassis)],
         faults: [createFaultId("gateway-not-working", zone, name)],
         fix: recoverChassisFixes(zone, chassis, "restart"),
       };

@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { recoverChassisFixes } from "#analysis/fixes/fixes";
+import { chassisRef } from "#core/model/index";
 import { describeLateHypervisors, listLateHypervisors } from "#deployment/domains/late-hypervisors";
 
 export const hypervisorNotResponding = defineCheck({
@@ -18,7 +19,7 @@ export const hypervisorNotResponding = defineCheck({
     yield {
       zone: zone.name,
       text: `${describeLateHypervisors(late.map(({ name }) => name))}; VMs there may not reach other zones`,
-      rows: late.map(({ _uuid: uuid, name }) => ({ database: "sb", table: "Chassis", uuid, name })),
+      rows: late.map(chassisRef),
       // The monitor evaluates routing domains separately, and their findings must merge.
       key: [],
       fix: recoverChassisFixes(zone.name, first, "restart"),

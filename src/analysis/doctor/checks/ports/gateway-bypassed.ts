@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { createFaultId } from "#core/model/diagnostics/faults";
+import { chassisRef } from "#core/model/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { groupPortsByBypassedGateway } from "#deployment/gateways/bypassed-gateways";
 
@@ -24,7 +25,7 @@ export const gatewayBypassed = defineCheck({
       yield {
         zone,
         text: `gateway ${name} is down or unreachable: port ${port.name}${more} is on ${port.gateways.active}, which ranks lower`,
-        rows: [{ database: "sb", table: "Chassis", uuid: chassis._uuid, name }],
+        rows: [chassisRef(chassis)],
         causedBy: [createFaultId("gateway-not-working", zone, name)],
         fix: [{ zone: null, argv: suggestArgv("status", "--probe") }],
       };

@@ -3,6 +3,7 @@ import { isRemoteChassis } from "#core/model/gateways/chassis";
 import type { Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
   addressKey,
+  chassisRef,
   getZoneFilter,
   icGatewayRef,
   isColumnChanged,
@@ -81,7 +82,7 @@ function findEncapProblem(view: ZoneView, encap: TunnelEndpoint): EncapProblem |
     return {
       reason: "encap-ip-taken",
       text: `is already used by local chassis ${owner.name}`,
-      decidedBy: { database: "sb", table: "Chassis", uuid: owner._uuid, name: owner.name },
+      decidedBy: chassisRef(owner),
     };
   const [reservedFor] = listAddressReservations(view, encap.ip);
   if (reservedFor !== undefined) return describeReservation(view, reservedFor);
@@ -182,7 +183,7 @@ export function isTunnelEndpointFree(
     reason: "encap-ip-taken",
     text: `Chassis ${chassis.name}: cannot register tunnel address ${ip} (${type}): already used by remote gateway ${holder.name}`,
     subject: icGatewayRef(holder),
-    decidedBy: { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name },
+    decidedBy: chassisRef(chassis),
   });
   return false;
 }

@@ -4,7 +4,7 @@
  */
 import { isRemoteChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { icGatewayRef, isOptionChanged, oldAndNewRows } from "#core/model/index";
+import { chassisRef, icGatewayRef, isOptionChanged, oldAndNewRows } from "#core/model/index";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
 import { ENCAP_FILTER_OPTION, IS_INTERCONN_KEY, IS_REMOTE_KEY, STRICT_OPTION } from "#core/schema/keys/index";
 import type { Chassis, Encap } from "#core/schema/sb";
@@ -320,8 +320,4 @@ function warnNoEncap(plan: Plan, subject: RowRef): void {
     text: `${subject.table} ${subject.name} has no encapsulation and is ignored`,
     subject,
   });
-}
-
-function chassisRef(chassis: Chassis): RowRef {
-  return { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
 }
