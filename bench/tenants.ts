@@ -10,26 +10,20 @@
  * `--vms-on-gateways` spreads the VMs over the gateways of their zone; by default they run on one hypervisor.
  * `--keep` leaves each deployment running and prints its environment; with `--runs=0`, nothing is measured.
  */
-import { execFileSync } from "node:child_process";
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { OvsdbClient } from "ovsdb-client-ts";
-import { nb } from "#core/schema/nb";
 import { sb } from "#core/schema/sb";
 import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
 import { formatShellExports, startSandbox } from "#sandbox/index";
-import { createTenants } from "#sandbox/tenants";
 import type { CommandUnderTest } from "./ctl/measure.ts";
 import { formatUsageCells, listUsageColumns, measureMedianUsage } from "./ctl/measure.ts";
 import { parseCount, selectEntries } from "./ctl/options.ts";
 import { describeMachine } from "./sync/report.ts";
-import { addSecurityGroups } from "./tenants/security-groups.ts";
+import { populateTenants, ZONES } from "./tenants/deployment.ts";
 
-const ZONES = ["az1", "az2", "az3"];
-const VMS_PER_ZONE = 20;
-const LEARN_TIMEOUT_MS = 600_000;
 /** The exit status of a dry run whose plan is valid and not empty. */
 const PENDING_CHANGES_STATUS = 2;
 
@@ -72,25 +66,13 @@ async function moveVmsToGateways(zone: string, remotes: string): Promise<void> {
   }
 }
 
-/** Creates the tenants and the router that `attach` is measured with, and waits until all routes are in the flows. */
+/** Creates the tenants and the router that `attach` is measured with. */
 async function populate(sandbox: Sandbox, tenants: number): Promise<void> {
   const router = ["lr-add vpc-new", "lrp-add vpc-new lrp-vpc-new-net 0a:00:00:00:99:01 10.99.0.1/24"];
   await sandbox.run("ovn-nbctl", joinCtlCommands(...router), "az1");
-  const routes = await createTenants(sandbox, { tenants, vms: VMS_PER_ZONE });
-  for (const zone of sandbox.azs.values()) await addSecurityGroups(zone.nb);
+  await populateTenants(sandbox, tenants);
   if (values["vms-on-gateways"])
     for (const zone of sandbox.azs.values()) await moveVmsToGateways(zone.name, zone.sb);
-  // `ovn-icctl wait` is too slow for thousands of routes.
-  for (const zone of sandbox.azs.values()) {
-    const client = await OvsdbClient.connect({ remotes: zone.nb, schema: nb });
-    const replica = client.replica({ Logical_Router_Static_Route: {} });
-    const isComplete = () =>
-      replica.table("Logical_Router_Static_Route").size === routes.length / ZONES.length;
-    await replica.when(isComplete, { timeout: LEARN_TIMEOUT_MS }).finally(() => client.close());
-  }
-  // On a busy machine, ovn-northd needs more time than `sandbox.run` allows.
-  for (const zone of sandbox.azs.values())
-    execFileSync("ovn-nbctl", [`--db=${zone.nb}`, "--wait=sb", "sync"], { timeout: LEARN_TIMEOUT_MS });
 }
 
 /** Returns the table cells for one command: the CPU time and memory of each checkout, then their ratios. */

@@ -1,0 +1,108 @@
+/**
+ * Measures the CPU time that one change costs `ovn-icctl monitor`, in the deployment of the `tenants` benchmark with a
+ * three-member IC-NB. The monitors of all builds run at the same time, and see the same changes.
+ *
+ *     npm run bench -- monitor-changes [--tenants=N] [--only=NAME,...] [--against=CHECKOUT]
+ *
+ * `--against` compares with another built checkout. `--only` selects scenarios by their key in `SCENARIOS`.
+ */
+import { loadavg } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { waitUntil } from "#test/harness/wait";
+import { parseCount, selectEntries } from "./ctl/options.ts";
+import type { Build } from "./large-zone/commands.ts";
+import { readUsage, withMonitor } from "./large-zone/commands.ts";
+import { formatRow } from "./large-zone/cost.ts";
+import { SETUP_TIMEOUT_MS } from "./large-zone/deployment.ts";
+import { MonitoredDeployment } from "./monitor-changes/deployment.ts";
+import { SCENARIOS } from "./monitor-changes/scenarios.ts";
+import { describeMachine } from "./sync/report.ts";
+
+/** Exceeds the monitor's `--interval`, after which it has probed the servers and evaluated the changed VM ports. */
+const REACTION_MS = 12_000;
+/** A monitor is idle if it uses at most `MAX_IDLE_SECONDS` of CPU time in this interval, which exceeds its longest pause. */
+const IDLE_WINDOW_MS = 4000;
+const MAX_IDLE_SECONDS = 0.2;
+const IDLE_SAMPLE_MS = 20_000;
+
+const { values } = parseArgs({
+  options: {
+    tenants: { type: "string", default: "300" },
+    only: { type: "string" },
+    against: { type: "string" },
+  },
+});
+const tenants = parseCount("--tenants", values.tenants, 10);
+const scenarios = selectEntries("--only", values.only, SCENARIOS).map(([, scenario]) => scenario);
+// The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
+const root = join(import.meta.dirname, "../..");
+const builds: Build[] = [
+  { name: "This checkout", checkout: root },
+  ...(values.against === undefined ? [] : [{ name: "Baseline", checkout: values.against }]),
+];
+
+/** Returns the CPU time in seconds that each process uses during `action`. */
+async function measureCpuTime(pids: readonly number[], action: () => Promise<unknown>): Promise<number[]> {
+  const before = pids.map((pid) => readUsage(pid).cpuSeconds);
+  await action();
+  return pids.map((pid, i) => readUsage(pid).cpuSeconds - (before[i] ?? 0));
+}
+
+function waitUntilIdle(pids: readonly number[]): Promise<void> {
+  const isIdle = async () =>
+    Math.max(...(await measureCpuTime(pids, () => delay(IDLE_WINDOW_MS)))) <= MAX_IDLE_SECONDS;
+  return waitUntil(isIdle, "the monitors are idle", SETUP_TIMEOUT_MS);
+}
+
+function printRow(label: string, cells: readonly number[], digits = 2): void {
+  const [own = 0, baseline] = cells;
+  const ratio = baseline === undefined ? [] : [(own / baseline).toFixed(2)];
+  console.log(formatRow([label, ...cells.map((cell) => cell.toFixed(digits)), ...ratio]));
+}
+
+async function printTable(deployment: MonitoredDeployment, pids: readonly number[]): Promise<void> {
+  const columns = [...builds.map(({ name }) => name), ...(builds.length > 1 ? ["Ratio"] : [])];
+  console.log(`${formatRow([`${tenants} tenants`, ...columns])}\n|---|${"--:|".repeat(columns.length)}`);
+  await waitUntilIdle(pids);
+  printRow(
+    "Start (s)",
+    pids.map((pid) => readUsage(pid).cpuSeconds),
+  );
+  const idle = await measureCpuTime(pids, () => delay(IDLE_SAMPLE_MS));
+  printRow(`Idle for ${IDLE_SAMPLE_MS / 1000} s (s)`, idle);
+  for (const { label, apply } of scenarios.flatMap((scenario) => scenario(deployment))) {
+    const startedAt = performance.now();
+    const seconds = await measureCpuTime(pids, async () => {
+      await apply();
+      await delay(REACTION_MS);
+      await waitUntilIdle(pids);
+    });
+    const idleSamples = (performance.now() - startedAt) / IDLE_SAMPLE_MS;
+    printRow(
+      `${label} (s)`,
+      seconds.map((total, i) => Math.max(total - idleSamples * (idle[i] ?? 0), 0)),
+    );
+  }
+  printRow(
+    "Peak memory (MiB)",
+    pids.map((pid) => readUsage(pid).memory),
+    0,
+  );
+  console.log(`\nMachine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)}.`);
+}
+
+/** Starts the monitors one after another, so that their first analyses do not compete. */
+function measureBuilds(deployment: MonitoredDeployment, pids: readonly number[]): Promise<void> {
+  const build = builds[pids.length];
+  if (build === undefined) return printTable(deployment, pids);
+  return withMonitor(build, deployment.environment, (pid) => measureBuilds(deployment, [...pids, pid]));
+}
+
+const deployment = await MonitoredDeployment.start(root, tenants);
+try {
+  await measureBuilds(deployment, []);
+} finally {
+  await deployment.stop();
+}
