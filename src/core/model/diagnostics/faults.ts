@@ -25,7 +25,8 @@ export interface Fault {
 }
 
 /** The identity of a fault. Two analyses have found the same fault only if these strings are equal. */
-export type FaultId = `${FaultKind | ReasonCode | "behind" | "cut-off" | "overlap"} ${string}`;
+export type FaultId =
+  `${FaultKind | ReasonCode | "behind" | "cut-off" | "overlap" | "no-third-chassis"} ${string}`;
 
 /**
  * Builds the identity of a fault.
@@ -54,6 +55,11 @@ export function createLagId(zone: string, component: "controller" | "northd" = "
 /** Builds the identity of the fault that a zone has lost all of its paths. */
 export function createCutOffId(zone: string): FaultId {
   return `cut-off ${zone}`;
+}
+
+/** Builds the identity of the fault that ports of a zone have no third chassis for a BFD session. */
+export function createNoThirdChassisId(zone: string): FaultId {
+  return `no-third-chassis ${zone}`;
 }
 
 /** Checks whether an identity is that of a kind of fault. The kind of `createLagId` is `behind`. */

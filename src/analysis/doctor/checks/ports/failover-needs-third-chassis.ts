@@ -1,7 +1,8 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import { createNoThirdChassisId } from "#core/model/diagnostics/faults";
 import { resolvePortGateways } from "#core/model/gateways/gateways";
+import { routerPortRef } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import { summarizeNames } from "#core/util/summarize-names";
 import { assessGatewayLoss, ISOLATION_ADVICE } from "#deployment/gateways/gateway-isolation";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { LoadedZone } from "#deployment/state/deployment-state";
@@ -18,13 +19,13 @@ export const failoverNeedsThirdChassis = defineCheck({
   inChange: { validation: "skip" },
   *findIn(state) {
     const { name: zone, view } = state;
-    const ports = [...view.nb.Logical_Router].flatMap((router) =>
-      listInterconnectionPorts(view, router).filter((port) => dependsOnOneGateway(state, router, port)),
-    );
-    for (const names of summarizeNames("port", ports.map(({ name }) => name).sort())) {
-      const text = `the loss of one gateway stops the traffic of ${names}, because the other gateway needs a BFD session with a third chassis; ${ISOLATION_ADVICE}`;
-      yield { zone, text, rows: [], fix: [] };
-    }
+    const causedBy = [createNoThirdChassisId(zone)];
+    for (const router of view.nb.Logical_Router)
+      for (const port of listInterconnectionPorts(view, router)) {
+        if (!dependsOnOneGateway(state, router, port)) continue;
+        const text = `the loss of one gateway stops the traffic of port ${port.name}, because the other gateway needs a BFD session with a third chassis; ${ISOLATION_ADVICE}`;
+        yield { zone, text, rows: [routerPortRef(port)], causedBy, fix: [] };
+      }
   },
 });
 
