@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Mute, MutedDiagnosis } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, FindingConfirmer, runChecks } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, FindingConfirmer, groupByCause, runChecks } from "#analysis/doctor/index";
 import { FindingOnsets, FindingTracker } from "#analysis/monitoring/finding-tracker";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import { listZoneStates } from "#analysis/monitoring/infrastructure";
@@ -215,6 +215,58 @@ test("a pending change is reported only after the timeout, and a series of chang
     expect(follower.change(buildDeployment(addRouter(name))).advance(TIMEOUT_MS - 1).codes).toEqual([]);
   expect(follower.advance(1).codes).toEqual(["IC0209 az1"]);
   expect(follower.incremental.health.overdueChanges).toMatchObject([{ zone: "az1" }]);
+});
+
+describe("a remote port without a binding in SB", () => {
+  const build = (mutate: FixtureMutation = (fixture) => fixture) =>
+    new DeploymentState(mutate(buildTenantFixture(2).drop("az1.sb", "Port_Binding", "ts2-az2")).dumps);
+
+  test("is reported as the lag of ovn-northd, and only after the timeout", () => {
+    const follower = new Follower(build()).advance(TIMEOUT_MS - 1);
+    expect(follower.codes).toEqual([]);
+    expect(follower.advance(1).incremental.health.findings).toContainEqual(
+      expect.objectContaining({
+        code: "IC0209",
+        text: expect.stringContaining("has not processed remote port ts2-az2"),
+        paths: expect.anything(),
+      }),
+    );
+  });
+
+  test("is reported without that timeout if another port requests its tunnel key", () => {
+    const other = { name: "other", type: "localport", options: { "requested-tnl-key": "2" } };
+    const state = build((fixture) =>
+      fixture
+        .add("az1.nb", "Logical_Switch_Port", other)
+        .set("az1.nb", "Logical_Switch", "ts2", { ports: ["ts2-az1", "ts2-az2", "other"] }),
+    );
+    expect(new Follower(state).advance(TIMEOUT_MS / 10).codes).toContain("IC0416 az1");
+  });
+});
+
+/** Gives a tenant's port in az1 the standby gw3, and runs the tenant's only VM on gw1. Returns the port's name. */
+function addStandbyWithLocalVm(fixture: DeploymentFixture, tenant: number): string {
+  const { router, port } = getTenantNames(tenant, 1);
+  const [network, vm, standby] = [`${router}-net`, `${router}-vm`, `${port}-standby`];
+  fixture
+    .add("az1.nb", "Gateway_Chassis", { name: standby, chassis_name: "gw3", priority: 0 })
+    .set("az1.nb", "Logical_Router_Port", port, { gateway_chassis: [port, standby] })
+    .add("az1.nb", "Logical_Switch_Port", { name: vm, addresses: ["aa:aa:aa:aa:01:10 10.0.1.10"] })
+    .set("az1.nb", "Logical_Switch", network, { ports: [network, vm] })
+    .add("az1.sb", "Port_Binding", { logical_port: vm, datapath: network, tunnel_key: 2, chassis: "gw1" });
+  addSbGroup(["gw1"], port)(fixture);
+  return port;
+}
+
+test("IC0426 names the ports of all shards, as one cause", () => {
+  const fixture = buildTenantFixture(6);
+  addChassis("gw3", "registered")(fixture);
+  const ports = [1, 2, 3, 4, 5, 6].map((tenant) => addStandbyWithLocalVm(fixture, tenant));
+  const deployment = new DeploymentState(fixture.dumps);
+  const { findings } = new Follower(deployment).advance(TIMEOUT_MS).incremental.health;
+  const warnings = findings.filter(({ code }) => code === "IC0426");
+  expect(warnings.map(({ rows }) => rows[0]?.name).sort()).toEqual(ports.sort());
+  expect(groupByCause(deployment, warnings)).toMatchObject([{ occurrences: { count: 6 } }]);
 });
 
 test("a change that is pending at the start prolongs the start, and its finding has no time", () => {

@@ -43,6 +43,7 @@ export const northdBehind = defineCheck({
 function describeRows([first, ...others]: readonly RowRef[]): string | null {
   if (first === undefined) return null;
   const kind =
-    { Logical_Switch: "switch", Logical_Router: "router" }[first.table] ?? "the gateway chassis of port";
+    { Logical_Switch: "switch", Logical_Router: "router", Logical_Switch_Port: "remote port" }[first.table] ??
+    "the gateway chassis of port";
   return `${kind} ${first.name}${others.length === 0 ? "" : ` (and ${others.length} more)`}`;
 }
