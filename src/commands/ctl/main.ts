@@ -1,9 +1,4 @@
-/**
- * Entry point shared by `ovn-ic-nbctl` and `ovn-ic-sbctl`.
- *
- * The OVSDB client is imported dynamically, so that `--version`, `--help` and usage errors add almost nothing
- * to Node.js startup time.
- */
+/** Entry point shared by `ovn-ic-nbctl` and `ovn-ic-sbctl`. */
 
 import { formatError } from "#commands/shared/hints";
 import type { Environment } from "#core/util/default-remotes";

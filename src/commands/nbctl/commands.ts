@@ -1,15 +1,19 @@
 /** Definitions of the commands specific to `ovn-ic-nbctl`. */
 import type { CommandGroup } from "../ctl/command/index.ts";
+import { createAddHandler, createDeleteHandler, createListHandler } from "./datapaths.ts";
+import { show, sync } from "./show-and-sync.ts";
+import { trpAdd, trpDel } from "./transit-router-port.ts";
+import { tspAdd, tspDel, tspSetAddr } from "./transit-switch-port.ts";
 
 export const generalCommands: CommandGroup = {
   heading: "General commands",
-  load: async () => (await import("./show-and-sync.ts")).handlers,
   commands: [
     // The `init` command needs no handler, because every command line creates the IC_NB_Global row if it is
     // missing.
     { name: "init", args: [0, 0], usage: "", help: [["init", "initialize the database"]] },
     {
       name: "show",
+      handler: show,
       args: [0, 0],
       usage: "",
       options: ["--filter="],
@@ -17,16 +21,16 @@ export const generalCommands: CommandGroup = {
       help: [["show", "print overview of database contents"]],
     },
     // `--help` lists this command separately, next to the --wait options.
-    { name: "sync", args: [0, 0], usage: "", readOnly: true },
+    { name: "sync", handler: sync, args: [0, 0], usage: "", readOnly: true },
   ],
 };
 
 export const transitSwitchCommands: CommandGroup = {
   heading: "Transit switch commands",
-  load: async () => (await import("./datapaths.ts")).switchHandlers,
   commands: [
     {
       name: "ts-add",
+      handler: createAddHandler("switch"),
       args: [1, 1],
       usage: "!SWITCH",
       options: ["--may-exist"],
@@ -34,6 +38,7 @@ export const transitSwitchCommands: CommandGroup = {
     },
     {
       name: "ts-del",
+      handler: createDeleteHandler("switch"),
       args: [1, 1],
       usage: "!SWITCH",
       options: ["--if-exists"],
@@ -41,6 +46,7 @@ export const transitSwitchCommands: CommandGroup = {
     },
     {
       name: "ts-list",
+      handler: createListHandler("switch"),
       args: [0, 0],
       usage: "",
       readOnly: true,
@@ -51,10 +57,10 @@ export const transitSwitchCommands: CommandGroup = {
 
 export const transitSwitchPortCommands: CommandGroup = {
   heading: "Transit switch port commands",
-  load: async () => (await import("./transit-switch-port.ts")).handlers,
   commands: [
     {
       name: "tsp-add",
+      handler: tspAdd,
       args: [2, Number.POSITIVE_INFINITY],
       usage: "!SWITCH !PORT *COLUMN?:KEY=VALUE",
       options: ["--may-exist"],
@@ -62,12 +68,14 @@ export const transitSwitchPortCommands: CommandGroup = {
     },
     {
       name: "tsp-set-addr",
+      handler: tspSetAddr,
       args: [1, Number.POSITIVE_INFINITY],
       usage: "!PORT *ADDRESS",
       help: ["tsp-set-addr PORT [ADDRESS]...", ["", "set the addresses of PORT"]],
     },
     {
       name: "tsp-del",
+      handler: tspDel,
       args: [1, 1],
       usage: "!PORT",
       options: ["--if-exists"],
@@ -78,13 +86,10 @@ export const transitSwitchPortCommands: CommandGroup = {
 
 export const transitRouterCommands: CommandGroup = {
   heading: "Transit router commands",
-  load: async () => ({
-    ...(await import("./datapaths.ts")).routerHandlers,
-    ...(await import("./transit-router-port.ts")).handlers,
-  }),
   commands: [
     {
       name: "tr-add",
+      handler: createAddHandler("router"),
       args: [1, 1],
       usage: "!ROUTER",
       options: ["--may-exist"],
@@ -92,6 +97,7 @@ export const transitRouterCommands: CommandGroup = {
     },
     {
       name: "tr-del",
+      handler: createDeleteHandler("router"),
       args: [1, 1],
       usage: "!ROUTER",
       options: ["--if-exists"],
@@ -99,6 +105,7 @@ export const transitRouterCommands: CommandGroup = {
     },
     {
       name: "tr-list",
+      handler: createListHandler("router"),
       args: [0, 0],
       usage: "",
       readOnly: true,
@@ -106,6 +113,7 @@ export const transitRouterCommands: CommandGroup = {
     },
     {
       name: "trp-add",
+      handler: trpAdd,
       args: [5, Number.POSITIVE_INFINITY],
       usage: "!ROUTER !PORT !MAC *NETWORK?COLUMN?:KEY=VALUE",
       options: ["--may-exist"],
@@ -113,6 +121,7 @@ export const transitRouterCommands: CommandGroup = {
     },
     {
       name: "trp-del",
+      handler: trpDel,
       args: [1, 1],
       usage: "!PORT",
       options: ["--if-exists"],

@@ -1,6 +1,6 @@
 /** `ts-add`, `ts-del` and `ts-list`, and the matching `tr-` commands for transit routers. */
 
-import type { CommandHandler, CommandHandlers, PrerequisiteContext } from "../ctl/command/index.ts";
+import type { CommandHandler, PrerequisiteContext } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
 import { findRowToDelete, requireTable } from "./row-lookup.ts";
@@ -9,7 +9,7 @@ const TABLES = { switch: "Transit_Switch", router: "Transit_Router" } as const;
 
 type DatapathKind = keyof typeof TABLES;
 
-function createAddHandler(kind: DatapathKind): CommandHandler {
+export function createAddHandler(kind: DatapathKind): CommandHandler {
   const table = TABLES[kind];
   return {
     prerequisites: (context) => monitorNames(context, kind),
@@ -26,7 +26,7 @@ function createAddHandler(kind: DatapathKind): CommandHandler {
 }
 
 /** When the row is deleted, the server garbage-collects its ports. */
-function createDeleteHandler(kind: DatapathKind): CommandHandler {
+export function createDeleteHandler(kind: DatapathKind): CommandHandler {
   const table = TABLES[kind];
   return {
     prerequisites: (context) => monitorNames(context, kind),
@@ -41,7 +41,7 @@ function createDeleteHandler(kind: DatapathKind): CommandHandler {
  * Creates the handler for `ts-list` or `tr-list`. The handler prints nothing if the server's schema lacks the
  * table.
  */
-function createListHandler(kind: DatapathKind): CommandHandler {
+export function createListHandler(kind: DatapathKind): CommandHandler {
   const table = TABLES[kind];
   return {
     prerequisites: (context) => monitorTable(context, table, ["name"]),
@@ -56,15 +56,3 @@ function monitorNames(context: PrerequisiteContext, kind: DatapathKind): void {
   if (kind === "router") requireTable(context, TABLES.router);
   monitorTable(context, TABLES[kind], ["name"]);
 }
-
-export const switchHandlers: CommandHandlers = {
-  "ts-add": createAddHandler("switch"),
-  "ts-del": createDeleteHandler("switch"),
-  "ts-list": createListHandler("switch"),
-};
-
-export const routerHandlers: CommandHandlers = {
-  "tr-add": createAddHandler("router"),
-  "tr-del": createDeleteHandler("router"),
-  "tr-list": createListHandler("router"),
-};

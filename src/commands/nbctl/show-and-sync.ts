@@ -1,9 +1,9 @@
-import type { CommandHandler, CommandHandlers } from "../ctl/command/index.ts";
+import type { CommandHandler } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
 import { formatAtom } from "../shared/datum/index.ts";
 import { parseShowFilter } from "./show-filter.ts";
 
-const show: CommandHandler = {
+export const show: CommandHandler = {
   prerequisites: (context) => monitorTable(context, "Transit_Switch", ["name"]),
   run: ({ options, schema, txn, print }) => {
     const isShown = parseShowFilter(options.get("filter") ?? "", schema);
@@ -14,10 +14,8 @@ const show: CommandHandler = {
   },
 };
 
-const sync: CommandHandler = {
+export const sync: CommandHandler = {
   run: ({ forceIncrement, inform }) => {
     if (!forceIncrement()) inform('"sync" command has no effect without --wait');
   },
 };
-
-export const handlers: CommandHandlers = { show, sync };

@@ -1,11 +1,5 @@
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
-import type {
-  AnyRow,
-  CommandContext,
-  CommandHandler,
-  CommandHandlers,
-  PrerequisiteContext,
-} from "../ctl/command/index.ts";
+import type { AnyRow, CommandContext, CommandHandler, PrerequisiteContext } from "../ctl/command/index.ts";
 import { applySetting } from "../ctl/common-commands/database/index.ts";
 import { findTable, getColumnText, monitorTable } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
@@ -14,7 +8,7 @@ import { findRowToDelete, requireByNameOrUuid, requireTable } from "./row-lookup
 const ROUTER = "Transit_Router";
 const PORT = "Transit_Router_Port";
 
-const trpAdd: CommandHandler = {
+export const trpAdd: CommandHandler = {
   prerequisites: monitorPorts,
   run: (context) => {
     const { args, options, schema, txn } = context;
@@ -41,7 +35,7 @@ const trpAdd: CommandHandler = {
   },
 };
 
-const trpDel: CommandHandler = {
+export const trpDel: CommandHandler = {
   prerequisites: monitorPorts,
   run: (context) => {
     const { txn } = context;
@@ -102,5 +96,3 @@ function parseMac(text: string): string | null {
   const octets = text.split(":").map((octet) => octet.toLowerCase().padStart(2, "0"));
   return octets.join(":");
 }
-
-export const handlers: CommandHandlers = { "trp-add": trpAdd, "trp-del": trpDel };

@@ -1,12 +1,6 @@
 import { parsePortAddresses } from "#core/net/port-addresses";
 import { formatAddress, parseAddress } from "#core/net/prefix";
-import type {
-  AnyRow,
-  CommandContext,
-  CommandHandler,
-  CommandHandlers,
-  PrerequisiteContext,
-} from "../ctl/command/index.ts";
+import type { AnyRow, CommandContext, CommandHandler, PrerequisiteContext } from "../ctl/command/index.ts";
 import { applySetting, monitorSettingColumns } from "../ctl/common-commands/database/index.ts";
 import { findTable, getColumnText, monitorTable } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
@@ -15,7 +9,7 @@ import { findRowToDelete, requireByNameOrUuid, requireTable } from "./row-lookup
 const SWITCH = "Transit_Switch";
 const PORT = "Transit_Switch_Port";
 
-const tspAdd: CommandHandler = {
+export const tspAdd: CommandHandler = {
   prerequisites: (context) => {
     monitorPorts(context);
     monitorSettingColumns(context, findTable(context.schema, PORT), context.args.slice(2));
@@ -37,7 +31,7 @@ const tspAdd: CommandHandler = {
   },
 };
 
-const tspSetAddr: CommandHandler = {
+export const tspSetAddr: CommandHandler = {
   prerequisites: monitorPorts,
   run: (context) => {
     const [id = "", ...addresses] = context.args;
@@ -56,7 +50,7 @@ const tspSetAddr: CommandHandler = {
   },
 };
 
-const tspDel: CommandHandler = {
+export const tspDel: CommandHandler = {
   prerequisites: monitorPorts,
   run: (context) => {
     const { txn } = context;
@@ -123,5 +117,3 @@ function checkDuplicateAddresses(context: CommandContext, port: AnyRow, addresse
     }
   }
 }
-
-export const handlers: CommandHandlers = { "tsp-add": tspAdd, "tsp-set-addr": tspSetAddr, "tsp-del": tspDel };

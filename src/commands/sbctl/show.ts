@@ -1,10 +1,10 @@
 /** The `show` command, which prints availability zones with their gateways and bound ports. */
 import { isUuid } from "ovsdb-client-ts";
 import { groupByKeys } from "#core/util/group-by";
-import type { AnyRow, CommandContext, CommandHandler, CommandHandlers } from "../ctl/command/index.ts";
+import type { AnyRow, CommandContext, CommandHandler } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
 
-const show: CommandHandler = {
+export const show: CommandHandler = {
   prerequisites: (context) => {
     monitorTable(context, "Availability_Zone", ["name"]);
     monitorTable(context, "Gateway", ["name", "availability_zone", "hostname", "encaps"]);
@@ -64,5 +64,3 @@ function printPort({ print }: CommandContext, port: AnyRow): void {
   print(`            transit switch: ${getColumnText(port, "transit_switch")}\n`);
   print(`            address: ["${getColumnText(port, "address")}"]\n`);
 }
-
-export const handlers: CommandHandlers = { show };

@@ -94,6 +94,8 @@ export interface AfterContext {
 /** Definition of an `ovn-ic-nbctl` or `ovn-ic-sbctl` command. */
 export interface Command {
   readonly name: string;
+  /** The command's implementation. If omitted, the command does nothing. */
+  readonly handler?: CommandHandler;
   /** Minimum and maximum number of arguments, excluding the command name. */
   readonly args: readonly [min: number, max: number];
   /** The arguments in the notation of `--commands`: `!REQUIRED ?OPTIONAL *ANY +SOME`. */
@@ -118,9 +120,6 @@ export interface CommandHandler {
   after?(context: AfterContext): void;
 }
 
-/** The command handlers, keyed by command name. */
-export type CommandHandlers = Readonly<Record<string, CommandHandler>>;
-
 /**
  * A line of `--help` output. It is either literal text, or a synopsis followed by a description. The
  * description starts at `column` (default 29).
@@ -131,11 +130,6 @@ export type HelpLine = string | readonly [synopsis: string, text: string, column
 export interface CommandGroup {
   readonly heading: string | null;
   readonly commands: readonly Command[];
-  /**
-   * Loads the command handlers. They are loaded on demand because they import the OVSDB client, and that
-   * import slows down startup.
-   */
-  load(): Promise<CommandHandlers>;
 }
 
 /** Properties that distinguish `ovn-ic-nbctl` from `ovn-ic-sbctl`. */

@@ -5,7 +5,6 @@ export {
   type CommandContext,
   type CommandGroup,
   type CommandHandler,
-  type CommandHandlers,
   type CommandOptions,
   type HelpLine,
   type PrerequisiteContext,

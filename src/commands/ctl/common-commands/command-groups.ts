@@ -1,22 +1,32 @@
 /** Definitions of the commands that `ovn-ic-nbctl` and `ovn-ic-sbctl` share. */
 import type { CommandGroup } from "../command/index.ts";
+import { delConnection, getConnection, setConnection } from "./connection.ts";
+import { add, clear, create, destroy, find, get, list, remove, set, waitUntil } from "./database/index.ts";
+import { delSsl, getSsl, setSsl } from "./ssl.ts";
 
 const UNLIMITED_ARGS = Number.POSITIVE_INFINITY;
 
 export const connectionCommands: CommandGroup = {
   heading: "Connection commands",
-  load: async () => (await import("./connection.ts")).handlers,
   commands: [
     {
       name: "get-connection",
+      handler: getConnection,
       args: [0, 0],
       usage: "",
       readOnly: true,
       help: [["get-connection", "print the connections"]],
     },
-    { name: "del-connection", args: [0, 0], usage: "", help: [["del-connection", "delete the connections"]] },
+    {
+      name: "del-connection",
+      handler: delConnection,
+      args: [0, 0],
+      usage: "",
+      help: [["del-connection", "delete the connections"]],
+    },
     {
       name: "set-connection",
+      handler: setConnection,
       args: [1, UNLIMITED_ARGS],
       usage: "+TARGET",
       options: ["--inactivity-probe="],
@@ -30,18 +40,25 @@ export const connectionCommands: CommandGroup = {
 
 export const sslCommands: CommandGroup = {
   heading: "SSL/TLS commands",
-  load: async () => (await import("./ssl.ts")).handlers,
   commands: [
     {
       name: "get-ssl",
+      handler: getSsl,
       args: [0, 0],
       usage: "",
       readOnly: true,
       help: [["get-ssl", "print the SSL/TLS configuration", 30]],
     },
-    { name: "del-ssl", args: [0, 0], usage: "", help: [["del-ssl", "delete the SSL/TLS configuration", 30]] },
+    {
+      name: "del-ssl",
+      handler: delSsl,
+      args: [0, 0],
+      usage: "",
+      help: [["del-ssl", "delete the SSL/TLS configuration", 30]],
+    },
     {
       name: "set-ssl",
+      handler: setSsl,
       args: [3, 6],
       usage: "!PRIVATE-KEY !CERTIFICATE !CA-CERT ?SSL-PROTOS !?SSL-CIPHERS !?SSL-CIPHERSUITES",
       options: ["--bootstrap"],
@@ -55,10 +72,10 @@ export const sslCommands: CommandGroup = {
 /** Schema-independent commands (ovs-vsctl(8), "Database Commands"). */
 export const databaseCommands: CommandGroup = {
   heading: "Database commands",
-  load: async () => (await import("./database/index.ts")).handlers,
   commands: [
     {
       name: "list",
+      handler: list,
       args: [1, UNLIMITED_ARGS],
       usage: "!TABLE *RECORD",
       options: ["--if-exists", "--columns="],
@@ -67,6 +84,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "find",
+      handler: find,
       args: [1, UNLIMITED_ARGS],
       usage: "!TABLE *COLUMN?:KEY=VALUE",
       options: ["--columns="],
@@ -75,6 +93,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "get",
+      handler: get,
       args: [2, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD *COLUMN?:KEY",
       options: ["--if-exists", "--id="],
@@ -83,6 +102,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "set",
+      handler: set,
       args: [3, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD +COLUMN?:KEY=VALUE",
       options: ["--if-exists"],
@@ -90,6 +110,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "add",
+      handler: add,
       args: [4, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD !COLUMN +?KEY=VALUE",
       options: ["--if-exists"],
@@ -97,6 +118,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "remove",
+      handler: remove,
       args: [4, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD !COLUMN +KEY|VALUE|KEY=VALUE",
       options: ["--if-exists"],
@@ -104,6 +126,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "clear",
+      handler: clear,
       args: [3, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD +COLUMN",
       options: ["--if-exists"],
@@ -111,6 +134,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "create",
+      handler: create,
       args: [2, UNLIMITED_ARGS],
       usage: "!TABLE +COLUMN?:KEY=VALUE",
       options: ["--id="],
@@ -118,6 +142,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "destroy",
+      handler: destroy,
       args: [1, UNLIMITED_ARGS],
       usage: "!TABLE *RECORD",
       options: ["--if-exists", "--all"],
@@ -125,6 +150,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "wait-until",
+      handler: waitUntil,
       args: [2, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD *COLUMN?:KEY=VALUE",
       readOnly: true,

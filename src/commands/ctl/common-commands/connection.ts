@@ -2,18 +2,12 @@
  * The `get-connection`, `del-connection` and `set-connection` commands, which manage the database server's
  * connection settings.
  */
-import type {
-  AnyRow,
-  CommandContext,
-  CommandHandler,
-  CommandHandlers,
-  PrerequisiteContext,
-} from "../command/index.ts";
+import type { AnyRow, CommandContext, CommandHandler, PrerequisiteContext } from "../command/index.ts";
 import { getColumnText, getGlobalRow, monitorTable } from "../lookup/index.ts";
 
 const TARGET_METHODS = ["tcp", "ssl", "unix", "ptcp", "pssl", "punix"];
 
-const getConnection: CommandHandler = {
+export const getConnection: CommandHandler = {
   prerequisites: monitorConnections,
   run: (context) => {
     const targets = readConnections(context).map((row) => getColumnText(row, "target"));
@@ -21,12 +15,12 @@ const getConnection: CommandHandler = {
   },
 };
 
-const delConnection: CommandHandler = {
+export const delConnection: CommandHandler = {
   prerequisites: monitorConnections,
   run: deleteConnections,
 };
 
-const setConnection: CommandHandler = {
+export const setConnection: CommandHandler = {
   prerequisites: monitorConnections,
   run: (context) => {
     const { args, options, txn } = context;
@@ -65,9 +59,3 @@ function deleteConnections(context: CommandContext): void {
   for (const row of readConnections(context)) txn.delete("Connection", row._uuid);
   txn.update(table, uuid, { connections: [] });
 }
-
-export const handlers: CommandHandlers = {
-  "get-connection": getConnection,
-  "del-connection": delConnection,
-  "set-connection": setConnection,
-};

@@ -1,18 +1,12 @@
 /** The `get-ssl`, `del-ssl` and `set-ssl` commands, which manage the database server's TLS settings. */
 
 import { CommandError } from "#commands/shared/index";
-import type {
-  AnyRow,
-  CommandContext,
-  CommandHandler,
-  CommandHandlers,
-  PrerequisiteContext,
-} from "../command/index.ts";
+import type { AnyRow, CommandContext, CommandHandler, PrerequisiteContext } from "../command/index.ts";
 import { getColumnText, getGlobalRow, monitorTable } from "../lookup/index.ts";
 
 const DISPLAYED_COLUMNS = ["private_key", "certificate", "ca_cert", "bootstrap_ca_cert"];
 
-const getSsl: CommandHandler = {
+export const getSsl: CommandHandler = {
   prerequisites: monitorSsl,
   run: (context) => {
     const { print } = context;
@@ -26,12 +20,12 @@ const getSsl: CommandHandler = {
   },
 };
 
-const delSsl: CommandHandler = {
+export const delSsl: CommandHandler = {
   prerequisites: monitorSsl,
   run: deleteSsl,
 };
 
-const setSsl: CommandHandler = {
+export const setSsl: CommandHandler = {
   prerequisites: monitorSsl,
   run: (context) => {
     const { args, options, schema, txn } = context;
@@ -82,5 +76,3 @@ function deleteSsl(context: CommandContext): void {
   txn.delete("SSL", row._uuid);
   txn.update(table, uuid, { ssl: null });
 }
-
-export const handlers: CommandHandlers = { "get-ssl": getSsl, "del-ssl": delSsl, "set-ssl": setSsl };

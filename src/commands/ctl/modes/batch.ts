@@ -13,8 +13,8 @@ import { ProgressLine } from "#commands/shared/progress";
 import type { Command } from "../command/index.ts";
 import type { BatchSettings, OptionTable, ParsedCommand } from "../command-line/index.ts";
 import { buildOptionTable, parseBatchOptions, parseCommands } from "../command-line/index.ts";
-import type { LoadedCommandLine, OutputWriter, ParsedCommandLine } from "../run/index.ts";
-import { connectToDatabase, executeCommandLine, loadHandlers, ReplicaCache } from "../run/index.ts";
+import type { OutputWriter, ParsedCommandLine } from "../run/index.ts";
+import { connectToDatabase, executeCommandLine, ReplicaCache } from "../run/index.ts";
 import type { InputLine } from "./batch/input.ts";
 import { formatInputName, readLines } from "./batch/input.ts";
 import { splitShellWords } from "./batch/shell-words.ts";
@@ -87,7 +87,7 @@ class BatchRunner {
     try {
       const words = splitBatchLine(text);
       const commands = this.#parse(words);
-      if (commands.length > 0) await this.#execute(await loadHandlers({ ...this.#context, commands, words }));
+      if (commands.length > 0) await this.#execute({ ...this.#context, commands, words });
     } catch (error) {
       this.#report(number, error);
       return false;
@@ -138,7 +138,7 @@ class BatchRunner {
     return parseCommands(rest, this.#commands, first);
   }
 
-  async #execute(line: LoadedCommandLine): Promise<void> {
+  async #execute(line: ParsedCommandLine): Promise<void> {
     const { client, replica } = await this.#connect(line);
     await executeCommandLine({ client, acquireReplica: replica.acquire }, line, this.#print);
   }
@@ -147,7 +147,7 @@ class BatchRunner {
    * Returns the connection. Reconnects if the connection was lost, so that each batch line behaves like a
    * separate invocation.
    */
-  async #connect(line: LoadedCommandLine) {
+  async #connect(line: ParsedCommandLine) {
     if (this.#connection === null || this.#connection.client.session.state === "closed") {
       const client = await connectToDatabase(line);
       this.#connection = { client, replica: new ReplicaCache(client) };

@@ -1,4 +1,4 @@
-/** Dispatches to the selected mode, and imports only the code that the mode needs. */
+/** Dispatches to the selected mode. */
 
 import {
   CommandError,
@@ -11,7 +11,9 @@ import { Logger } from "#daemon/logger";
 import type { Command, Program } from "../command/index.ts";
 import type { CtlSettings, ParsedGlobalOptions } from "../command-line/index.ts";
 import { formatProgramInfo, parseCommands } from "../command-line/index.ts";
+import { runBatch } from "./batch.ts";
 import { FatalSignalHandler, setAlarm } from "./fatal-signals.ts";
+import { runOneShot } from "./one-shot.ts";
 
 /** A program with its arguments and environment. */
 export interface CtlInvocation {
@@ -39,15 +41,13 @@ export async function dispatchMode(invocation: CtlInvocation, global: ParsedGlob
   }
   const log = openLog(invocation, settings);
   if (mode.kind === "batch") {
-    return await runInForeground(invocation, settings, log, true, async (print) => {
-      const { runBatch } = await import("./batch.ts");
-      return await runBatch({ program, settings, words, log }, mode, commands, print);
-    });
+    return await runInForeground(invocation, settings, log, true, (print) =>
+      runBatch({ program, settings, words, log }, mode, commands, print),
+    );
   }
   const line = parseCommands(rest, commands, first);
   const mayWrite = line.some(({ command }) => command.readOnly !== true);
   return await runInForeground(invocation, settings, log, mayWrite, async (print) => {
-    const { runOneShot } = await import("./one-shot.ts");
     await runOneShot({ program, settings, commands: line, words, log }, print);
     return 0;
   });

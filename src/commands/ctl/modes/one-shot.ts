@@ -1,5 +1,5 @@
 import type { ExecutionHost, OutputWriter, ParsedCommandLine } from "../run/index.ts";
-import { connectToDatabase, createReplica, executeCommandLine, loadHandlers } from "../run/index.ts";
+import { connectToDatabase, createReplica, executeCommandLine } from "../run/index.ts";
 
 /**
  * Runs one command line on its own connection. Output is printed right after the commit, before `--wait=sb`
@@ -7,8 +7,7 @@ import { connectToDatabase, createReplica, executeCommandLine, loadHandlers } fr
  *
  * @throws CommandError with a user-facing message.
  */
-export async function runOneShot(parsed: ParsedCommandLine, print: OutputWriter): Promise<void> {
-  const line = await loadHandlers(parsed);
+export async function runOneShot(line: ParsedCommandLine, print: OutputWriter): Promise<void> {
   const client = await connectToDatabase(line);
   const host: ExecutionHost = {
     client,

@@ -1,7 +1,7 @@
 import type { CommitResult, RequestError, TransactionError } from "ovsdb-client-ts";
 import { ConnectionError, TimeoutError } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
-import type { LoadedCommandLine } from "./load-handlers.ts";
+import type { ParsedCommandLine } from "./command-line.ts";
 import type { TransactionAttempt } from "./transaction-attempt.ts";
 
 /** Time allowed to determine the outcome of a transaction whose reply was lost. */
@@ -14,7 +14,7 @@ const RESOLVE_TIMEOUT_MS = 10_000;
  * @throws CommandError if the transaction failed.
  */
 export async function handleCommitResult(
-  line: LoadedCommandLine,
+  line: ParsedCommandLine,
   result: CommitResult,
   attempt: TransactionAttempt,
   changed: boolean,
@@ -70,7 +70,7 @@ function getServerErrorDetails(failure: TransactionError | RequestError): Readon
 }
 
 function reportTransactionError(
-  { log }: LoadedCommandLine,
+  { log }: ParsedCommandLine,
   failure: TransactionError | RequestError,
 ): CommandError {
   const text = `transaction error: ${JSON.stringify(getServerErrorDetails(failure))}`;

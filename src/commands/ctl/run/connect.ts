@@ -11,7 +11,7 @@ import {
 import { CommandError } from "#commands/shared/index";
 import { toPrintable } from "#core/util/printable";
 import type { Logger } from "#daemon/logger";
-import type { LoadedCommandLine } from "./load-handlers.ts";
+import type { ParsedCommandLine } from "./command-line.ts";
 import { collectPrerequisites } from "./prerequisites.ts";
 
 /** The backoff between reconnection attempts. A leader election in a cluster takes about one second. */
@@ -28,7 +28,7 @@ const PROBE_INTERVAL_MS = 120_000;
  *
  * @throws CommandError if the connection fails.
  */
-export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbClient> {
+export async function connectToDatabase(line: ParsedCommandLine): Promise<OvsdbClient> {
   const { program, settings, log } = line;
   try {
     return await OvsdbClient.connect({
@@ -69,7 +69,7 @@ function createClientLog(log: Logger): ClientLog {
 const LOG_LEVELS = { debug: "DBG", info: "INFO", warn: "WARN" } as const;
 
 export function connectionFailedError(
-  { settings }: Pick<LoadedCommandLine, "settings">,
+  { settings }: Pick<ParsedCommandLine, "settings">,
   error: OvsdbError,
 ): CommandError {
   return new CommandError(

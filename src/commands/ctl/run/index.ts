@@ -1,8 +1,6 @@
-/**
- * Runs a command line on a connection. This module is loaded on demand, because it imports the OVSDB client.
- */
+/** Runs a command line on a connection. */
 
+export type { ParsedCommandLine } from "./command-line.ts";
 export { connectToDatabase } from "./connect.ts";
-export { type LoadedCommandLine, loadHandlers, type ParsedCommandLine } from "./load-handlers.ts";
 export { createReplica, ReplicaCache } from "./replicas.ts";
 export { type ExecutionHost, executeCommandLine, type OutputWriter } from "./run.ts";

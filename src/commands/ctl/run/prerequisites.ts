@@ -1,8 +1,8 @@
 import type { ColumnSchema, Condition, DatabaseSchema } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 import type { PrerequisiteContext } from "../command/index.ts";
-import type { LoadedCommandLine } from "./load-handlers.ts";
-import { withCommandIndex } from "./load-handlers.ts";
+import type { ParsedCommandLine } from "./command-line.ts";
+import { withCommandIndex } from "./command-line.ts";
 
 /** Columns and rows to monitor in one table. */
 export interface TablePrerequisites {
@@ -19,7 +19,7 @@ export type Prerequisites = ReadonlyMap<string, TablePrerequisites>;
  * @throws CommandError for an unknown table or column.
  */
 export function collectPrerequisites(
-  line: Pick<LoadedCommandLine, "program" | "commands" | "log" | "settings">,
+  line: Pick<ParsedCommandLine, "program" | "commands" | "log" | "settings">,
   schema: DatabaseSchema,
 ): Prerequisites {
   const { program, log, settings } = line;
@@ -37,9 +37,9 @@ export function collectPrerequisites(
     requests.set(table.name, request);
   };
   const warn: PrerequisiteContext["warn"] = (message, module = logModule) => log.warn(module, message);
-  for (const [index, { handler, args, options }] of line.commands.entries()) {
+  for (const [index, { command, args, options }] of line.commands.entries()) {
     withCommandIndex(index, () =>
-      handler.prerequisites?.({ args, options, schema, recordNames, globalTable, monitor, warn }),
+      command.handler?.prerequisites?.({ args, options, schema, recordNames, globalTable, monitor, warn }),
     );
   }
   if (settings.wait) {

@@ -8,9 +8,9 @@
 import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbError, ProtocolError } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
+import type { ParsedCommandLine } from "./command-line.ts";
 import { handleCommitResult } from "./commit-result.ts";
 import { connectionFailedError } from "./connect.ts";
-import type { LoadedCommandLine } from "./load-handlers.ts";
 import type { Prerequisites } from "./prerequisites.ts";
 import { collectPrerequisites } from "./prerequisites.ts";
 import { TransactionAttempt } from "./transaction-attempt.ts";
@@ -41,7 +41,7 @@ const BULK_COMMAND_THRESHOLD = 100;
  */
 export async function executeCommandLine(
   host: ExecutionHost,
-  line: LoadedCommandLine,
+  line: ParsedCommandLine,
   print: OutputWriter,
 ): Promise<void> {
   try {
@@ -68,7 +68,7 @@ export async function executeCommandLine(
 async function executeWithReplica(
   replica: Replica<OvsSchema>,
   { client }: ExecutionHost,
-  line: LoadedCommandLine,
+  line: ParsedCommandLine,
   print: OutputWriter,
   last: boolean,
 ): Promise<"done" | "retry"> {

@@ -5,8 +5,8 @@ import { formatTable } from "#commands/shared/datum/index";
 import type { CommandContext } from "../command/index.ts";
 import { SymbolTable, TryAgain } from "../command/index.ts";
 import { findTable } from "../lookup/index.ts";
-import type { LoadedCommandLine } from "./load-handlers.ts";
-import { withCommandIndex } from "./load-handlers.ts";
+import type { ParsedCommandLine } from "./command-line.ts";
+import { withCommandIndex } from "./command-line.ts";
 
 /** A command's buffered output, and the values that the command saved for its `after` method. */
 interface CommandOutput {
@@ -17,14 +17,14 @@ interface CommandOutput {
 
 export class TransactionAttempt {
   readonly txn: Transaction<OvsSchema>;
-  readonly #line: LoadedCommandLine;
+  readonly #line: ParsedCommandLine;
   readonly #schema: DatabaseSchema;
   readonly #outputs: CommandOutput[];
   readonly #symbols: SymbolTable;
   readonly #destroyed = new Set<Uuid>();
   #forceIncrement = false;
 
-  constructor(line: LoadedCommandLine, schema: DatabaseSchema, txn: Transaction<OvsSchema>) {
+  constructor(line: ParsedCommandLine, schema: DatabaseSchema, txn: Transaction<OvsSchema>) {
     this.txn = txn;
     this.#line = line;
     this.#schema = schema;
@@ -40,8 +40,8 @@ export class TransactionAttempt {
     const [global] = this.txn.rows(globalTable);
     if (global === undefined) this.txn.insert(globalTable, {});
     try {
-      for (const [index, { handler }] of commands.entries()) {
-        withCommandIndex(index, () => handler.run?.(this.#createContext(index)));
+      for (const [index, { command }] of commands.entries()) {
+        withCommandIndex(index, () => command.handler?.run?.(this.#createContext(index)));
       }
     } catch (error) {
       if (error instanceof TryAgain) return "wait";
@@ -68,10 +68,10 @@ export class TransactionAttempt {
     const { settings, commands } = this.#line;
     let result = "";
     let tables = 0;
-    for (const [index, { handler }] of commands.entries()) {
+    for (const [index, { command }] of commands.entries()) {
       const output = this.#outputs[index];
       if (output === undefined) continue;
-      handler.after?.({
+      command.handler?.after?.({
         remembered: output.remembered,
         committedUuid: (temporary) => uuids.get(temporary) ?? temporary,
         print: (text) => {

@@ -10,14 +10,10 @@ import { sbctl } from "#commands/sbctl/program";
 import { Logger } from "#daemon/logger";
 
 describe.each([nbctl, sbctl])("$name", (program: Program) => {
-  test("every handler has a command, and only no-op commands lack a handler", async () => {
-    for (const group of program.groups) {
-      const behaviours = await group.load();
-      const names = group.commands.map(({ name }) => name);
-      expect(names).toEqual(expect.arrayContaining(Object.keys(behaviours)));
-      const idle = names.filter((name) => behaviours[name]?.run === undefined);
-      expect(idle.filter((name) => name !== "init" && name !== "comment")).toEqual([]);
-    }
+  test("only no-op commands lack a handler", () => {
+    const commands = program.groups.flatMap((group) => group.commands);
+    const idle = commands.filter(({ handler }) => handler?.run === undefined).map(({ name }) => name);
+    expect(idle).toEqual(["init", "comment"]);
   });
 
   test("the declared schema details match the bundled schema", async () => {
@@ -66,15 +62,9 @@ test("ovn-ic-sbctl show does not monitor routes", async () => {
     sbctl.groups.flatMap((group) => group.commands).map((command) => [command.name, command]),
   );
   const parsed = parseCommands(["show"], commands, new Map());
-  const handler = (await sbctl.groups[0]?.load())?.show ?? {};
   const { settings } = parseGlobalOptions([], "icSb", commands.values(), {});
   const log = new Logger({ program: "test", levels: settings.logLevels });
-  const line = {
-    program: sbctl,
-    log,
-    settings,
-    commands: parsed.map((command) => ({ ...command, handler })),
-  };
+  const line = { program: sbctl, log, settings, commands: parsed };
   const needs = collectPrerequisites(line, parseSchema(await sbctl.loadSchema()));
   expect([...needs.keys()].sort()).toEqual(
     ["IC_SB_Global", "Availability_Zone", "Gateway", "Encap", "Port_Binding"].sort(),

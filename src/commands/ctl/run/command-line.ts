@@ -1,0 +1,24 @@
+import { CommandError } from "#commands/shared/index";
+import type { Logger } from "#daemon/logger";
+import type { Program } from "../command/index.ts";
+import type { CtlSettings, ParsedCommand } from "../command-line/index.ts";
+
+/** A command line that is ready to run. */
+export interface ParsedCommandLine {
+  readonly program: Program;
+  readonly settings: CtlSettings;
+  readonly commands: readonly ParsedCommand[];
+  /** The original arguments, which are used in the transaction comment. */
+  readonly words: readonly string[];
+  readonly log: Logger;
+}
+
+/** Runs `act`. If it throws a CommandError, adds the index of the command to the error. */
+export function withCommandIndex(index: number, act: () => void): void {
+  try {
+    act();
+  } catch (error) {
+    if (error instanceof CommandError) error.command ??= index;
+    throw error;
+  }
+}
