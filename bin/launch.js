@@ -4,13 +4,16 @@ const { HOME, XDG_CACHE_HOME } = process.env;
 const cacheHome = XDG_CACHE_HOME || (HOME && `${HOME}/.cache`);
 if (cacheHome?.startsWith("/")) require("node:module").enableCompileCache?.(`${cacheHome}/ovn-ic-tools`);
 
-/** Runs the program in dist/NAME. */
-module.exports = (name) =>
-  import(`../dist/${name}/main.mjs`).catch((error) => {
-    const { basename, dirname } = require("node:path");
-    const root = dirname(__dirname);
-    if (require("node:fs").existsSync(`${root}/dist/${name}/main.mjs`)) throw error;
-    console.error(`${basename(process.argv[1])}: cannot start: the programs are not built`);
-    console.error(`hint: run "npm run build" in ${root}`);
-    process.exitCode = 1;
-  });
+/** Runs a bundle. `file` is relative to dist. */
+module.exports = (file) => {
+  const { basename, dirname } = require("node:path");
+  const root = dirname(__dirname);
+  if (require("node:fs").existsSync(`${root}/dist/${file}`)) {
+    if (file.endsWith(".cjs")) require(`../dist/${file}`);
+    else void import(`../dist/${file}`);
+    return;
+  }
+  console.error(`${basename(process.argv[1])}: cannot start: the programs are not built`);
+  console.error(`hint: run "npm run build" in ${root}`);
+  process.exitCode = 1;
+};

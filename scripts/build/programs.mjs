@@ -1,5 +1,5 @@
-// Bundles each program as ES modules: dist/NAME/main.mjs, plus chunks for its dynamic imports. The bundles
-// contain the code of this repository and the web UI. They load other packages from node_modules.
+// Bundles each program into dist/NAME. The bundles contain the code of this repository and the web UI. They load
+// other packages from node_modules.
 import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { build } from "esbuild";
@@ -13,13 +13,6 @@ import { replaceFile } from "./replace-file.mjs";
 
 const root = join(import.meta.dirname, "../..");
 const dist = join(root, "dist");
-
-/** Maps each program name to its entry module. Loading the entry module starts the program. */
-const programs = {
-  "ovn-ic-nbctl": "src/commands/nbctl/main.ts",
-  "ovn-ic-sbctl": "src/commands/sbctl/main.ts",
-  "ovn-ic": "src/commands/ovn-ic/main.ts",
-};
 
 /**
  * Compile-time constants (src/commands/built-in.d.ts). vitest.config.ts defines the version for the tests.
@@ -64,16 +57,31 @@ const DEFINE_REQUIRE =
   "const require = (id) => process.getBuiltinModule(id) ?? " +
   'process.getBuiltinModule("node:module").createRequire(import.meta.url)(id);';
 
+/** The esbuild options for main.mjs, plus chunks for its dynamic imports. A command loads only its own chunks. */
+const ES_MODULES = { outExtension: { ".js": ".mjs" }, banner: { js: DEFINE_REQUIRE } };
+
+/**
+ * The esbuild options for a single main.cjs. A small program starts faster in this form, because Node.js does not
+ * start its ES module loader.
+ */
+const COMMONJS_FILE = { outExtension: { ".js": ".cjs" }, format: "cjs", splitting: false };
+
+/** The entry module and the output options of each program. Loading the entry module starts the program. */
+const programs = {
+  "ovn-ic-nbctl": { entry: "src/commands/nbctl/main.ts", output: COMMONJS_FILE },
+  "ovn-ic-sbctl": { entry: "src/commands/sbctl/main.ts", output: COMMONJS_FILE },
+  "ovn-ic": { entry: "src/commands/ovn-ic/main.ts", output: ES_MODULES },
+};
+
 /** Builds one program into dist/NAME and removes the stale chunks of earlier builds. */
-async function buildProgram(name, entry, define) {
+async function buildProgram(name, { entry, output }, define) {
   const outdir = join(dist, name);
   const { outputFiles, metafile } = await build({
     ...BUNDLED,
+    ...output,
     entryPoints: { main: entry },
     outdir,
-    outExtension: { ".js": ".mjs" },
     plugins: [...BUNDLED.plugins, keepDependenciesExternal],
-    banner: { js: DEFINE_REQUIRE },
     sourcemap: "linked",
     sourcesContent: false,
     metafile: true,
@@ -84,10 +92,10 @@ async function buildProgram(name, entry, define) {
   for (const { path, text } of outputFiles) replaceFile(path, text);
   const outputs = outputFiles.map(({ path }) => relative(dist, path));
   for (const file of readdirSync(outdir)) {
-    const isStale = /\.(mjs|map)$/.test(file) && !outputs.includes(join(name, file));
+    const isStale = /\.(cjs|mjs|map)$/.test(file) && !outputs.includes(join(name, file));
     if (isStale) rmSync(join(outdir, file), { force: true });
   }
-  const code = outputFiles.filter(({ path }) => path.endsWith(".mjs"));
+  const code = outputFiles.filter(({ path }) => !path.endsWith(".map"));
   const bytes = code.reduce((sum, { contents }) => sum + contents.length, 0);
   return { name, bytes, outputs, inputs: metafile.inputs };
 }
@@ -100,7 +108,8 @@ export function defineConstants(page) {
 /** Builds the process in which the tests run subcommands, with the same options as the programs. */
 export async function buildCommandHost() {
   const define = defineConstants(await buildPage(builtIn()));
-  await buildProgram("command-host", "test/harness/programs/command-host-main.ts", define);
+  const entry = "test/harness/programs/command-host-main.ts";
+  await buildProgram("command-host", { entry, output: ES_MODULES }, define);
 }
 
 /** Builds all programs. @returns the name and the size in bytes of each program */
@@ -109,7 +118,7 @@ export async function buildPrograms() {
   const page = await buildPage(builtIn());
   const define = defineConstants(page);
   const built = await Promise.all(
-    Object.entries(programs).map(([name, entry]) => buildProgram(name, entry, define)),
+    Object.entries(programs).map(([name, program]) => buildProgram(name, program, define)),
   );
   const inputs = [page, ...built].flatMap((bundle) => Object.keys(bundle.inputs));
   const outputs = built.flatMap((program) => program.outputs);

@@ -53,7 +53,7 @@ test.each([
     line: expect.stringContaining("writeSync(descriptor"),
   });
   expect(stderr).toContain(`(${join(ROOT, also)}:`);
-  expect(stderr).not.toMatch(/\.mjs:/);
+  expect(stderr).not.toMatch(/\.mjs:|main\.cjs:/);
 });
 
 test("the stack in the daemon's crash log names the sources", async () => {

@@ -69,7 +69,7 @@ async function createProject(name: string): Promise<string> {
 type FileGroups = Readonly<Record<string, RegExp>>;
 
 const TOOLS_FILE_GROUPS: FileGroups = {
-  "dist/PROGRAM/CHUNK-HASH.{mjs,mjs.map}": /^dist\/ovn-ic(-[ns]bctl)?\/[\w.-]+-[A-Z0-9]{8}\.mjs(\.map)?$/,
+  "dist/ovn-ic/CHUNK-HASH.{mjs,mjs.map}": /^dist\/ovn-ic\/[\w.-]+-[A-Z0-9]{8}\.mjs(\.map)?$/,
   "dist/lib/MODULE.{js,d.ts}": /^dist\/lib\/(?!(core|operations)\/index\.)[\w/-]+\.(js|d\.ts)$/,
 };
 
@@ -154,10 +154,10 @@ describe("ovn-ic-tools", () => {
         expect(page).toContain(`.Dt ${program.toUpperCase()} 8`);
       }
       expect(files).toContain("dist/THIRD-PARTY-LICENSES.txt");
-      const code = files.filter((path) => /^dist\/.*\.mjs$/.test(path));
+      const code = files.filter((path) => /^dist\/.*\.[cm]js$/.test(path));
       // ovn-icctl has no bundle of its own. It uses the ovn-ic bundle.
-      const bundles = PROGRAMS.filter((program) => program !== "ovn-icctl");
-      for (const program of bundles) expect(code).toContain(`dist/${program}/main.mjs`);
+      const bundles = ["ovn-ic/main.mjs", "ovn-ic-nbctl/main.cjs", "ovn-ic-sbctl/main.cjs"];
+      for (const bundle of bundles) expect(code).toContain(`dist/${bundle}`);
       expect(files).toEqual(expect.arrayContaining(code.map((path) => `${path}.map`)));
       expect(files).toContain("LICENSE");
       const readme = readFileSync(join(repository, "README.md"), "utf8");

@@ -26,13 +26,16 @@ test.each(["check", "build", "package:release", "docs", "bench", "generate"])(
   },
 );
 
-test("a program in an unbuilt checkout prints a hint instead of a stack trace", () => {
-  const checkout = makeCheckout();
-  expect(spawnSync(join(checkout, "bin/ovn-icctl"), { encoding: "utf8" })).toMatchObject({
-    status: 1,
-    stderr: `ovn-icctl: cannot start: the programs are not built\nhint: run "npm run build" in ${checkout}\n`,
-  });
-});
+test.each(["ovn-icctl", "ovn-ic-nbctl"])(
+  "%s in an unbuilt checkout prints a hint instead of a stack trace",
+  (program) => {
+    const checkout = makeCheckout();
+    expect(spawnSync(join(checkout, "bin", program), { encoding: "utf8" })).toMatchObject({
+      status: 1,
+      stderr: `${program}: cannot start: the programs are not built\nhint: run "npm run build" in ${checkout}\n`,
+    });
+  },
+);
 
 /** Creates a value for PATH that provides only Node.js and the named programs of /usr/bin. */
 function createPath(...programs: string[]): string {
