@@ -3,7 +3,7 @@
 import type { CommandHandler, PrerequisiteContext } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
-import { findRowToDelete, requireTable } from "./row-lookup.ts";
+import { findRowToDelete, monitorByNameOrUuid, requireTable } from "./row-lookup.ts";
 
 const TABLES = { switch: "Transit_Switch", router: "Transit_Router" } as const;
 
@@ -12,7 +12,7 @@ type DatapathKind = keyof typeof TABLES;
 export function createAddHandler(kind: DatapathKind): CommandHandler {
   const table = TABLES[kind];
   return {
-    prerequisites: (context) => monitorNames(context, kind),
+    prerequisites: (context) => monitorDatapath(context, kind),
     run: ({ args, options, txn }) => {
       const [name = ""] = args;
       const [row] = txn.find(table, "name", name);
@@ -29,7 +29,7 @@ export function createAddHandler(kind: DatapathKind): CommandHandler {
 export function createDeleteHandler(kind: DatapathKind): CommandHandler {
   const table = TABLES[kind];
   return {
-    prerequisites: (context) => monitorNames(context, kind),
+    prerequisites: (context) => monitorDatapath(context, kind),
     run: (context) => {
       const row = findRowToDelete(context, table, kind);
       if (row !== undefined) context.txn.delete(table, row._uuid);
@@ -52,7 +52,8 @@ export function createListHandler(kind: DatapathKind): CommandHandler {
   };
 }
 
-function monitorNames(context: PrerequisiteContext, kind: DatapathKind): void {
+/** Monitors the switch or router that the command's argument names. */
+function monitorDatapath(context: PrerequisiteContext, kind: DatapathKind): void {
   if (kind === "router") requireTable(context, TABLES.router);
-  monitorTable(context, TABLES[kind], ["name"]);
+  monitorByNameOrUuid(context, TABLES[kind], context.args[0] ?? "");
 }

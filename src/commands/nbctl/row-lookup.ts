@@ -1,6 +1,21 @@
+import type { Condition } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../ctl/command/index.ts";
+import { monitorTable } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
+
+/**
+ * Monitors the names of the rows that `id` can identify by name or UUID. If an earlier command on the line renames
+ * another row to `id`, that command has requested the row.
+ */
+export function monitorByNameOrUuid(context: PrerequisiteContext, table: string, id: string): void {
+  const uuid = id.toLowerCase();
+  const where: Condition[] = [["name", "==", id]];
+  if (isUuid(uuid)) where.push(["_uuid", "==", uuid]);
+  // A condition costs the client and the server about as much as a row with only its name, so thousands of
+  // conditions are slower than reading all names.
+  monitorTable(context, table, ["name"], context.isBulk ? true : where);
+}
 
 /** Finds a row by UUID, or else by name. */
 function findByNameOrUuid({ txn }: CommandContext, table: string, id: string): AnyRow | undefined {

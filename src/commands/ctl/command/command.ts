@@ -45,6 +45,8 @@ export interface PrerequisiteContext {
   readonly schema: DatabaseSchema;
   readonly recordNames: RecordNames;
   readonly globalTable: string;
+  /** Whether the command line has very many commands. */
+  readonly isBulk: boolean;
   /**
    * Requests that the given columns of a table be monitored. `where` selects the rows, and defaults to all
    * rows. The replica contains all the data that any command has requested.
@@ -55,7 +57,7 @@ export interface PrerequisiteContext {
 }
 
 /** Context in which a command runs. */
-export interface CommandContext extends Omit<PrerequisiteContext, "monitor"> {
+export interface CommandContext extends Omit<PrerequisiteContext, "isBulk" | "monitor"> {
   /**
    * The transaction. Each command sees the changes that earlier commands made in this transaction.
    * If a column that was passed to `verify` has changed at commit time, the command line is retried. This keeps

@@ -1,5 +1,5 @@
 /** Table and row helpers for schema-specific commands. */
-import type { Uuid } from "ovsdb-client-ts";
+import type { Uuid, Where } from "ovsdb-client-ts";
 import { compareAtoms } from "ovsdb-client-ts/internal";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
 
@@ -16,17 +16,23 @@ export function getGlobalRow({ globalTable, txn }: CommandContext): {
   return { table: globalTable, row, uuid: row?._uuid ?? txn.insert(globalTable, {}) };
 }
 
-/** Monitors the given columns of a table. Skips columns that are not in the server's schema. */
+/**
+ * Monitors the given columns of a table. Skips columns that are not in the server's schema.
+ *
+ * @param where selects the rows. The default is all rows.
+ */
 export function monitorTable(
   { monitor, schema }: PrerequisiteContext,
   name: string,
   columns: readonly string[],
+  where?: Where,
 ): void {
   const table = schema.tables.get(name);
   if (table === undefined) return;
   monitor(
     table,
     columns.flatMap((column) => table.columns.get(column) ?? []),
+    where,
   );
 }
 

@@ -13,6 +13,13 @@ export interface ParsedCommandLine {
   readonly log: Logger;
 }
 
+const BULK_COMMAND_THRESHOLD = 100;
+
+/** Returns whether a command line has so many commands that the cost of each command matters. */
+export function isBulkCommandLine({ commands }: Pick<ParsedCommandLine, "commands">): boolean {
+  return commands.length >= BULK_COMMAND_THRESHOLD;
+}
+
 /** Runs `act`. If it throws a CommandError, adds the index of the command to the error. */
 export function withCommandIndex(index: number, act: () => void): void {
   try {

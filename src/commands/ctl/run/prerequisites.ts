@@ -2,7 +2,7 @@ import type { ColumnSchema, Condition, DatabaseSchema } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 import type { PrerequisiteContext } from "../command/index.ts";
 import type { ParsedCommandLine } from "./command-line.ts";
-import { withCommandIndex } from "./command-line.ts";
+import { isBulkCommandLine, withCommandIndex } from "./command-line.ts";
 
 /** Columns and rows to monitor in one table. */
 export interface TablePrerequisites {
@@ -37,9 +37,19 @@ export function collectPrerequisites(
     requests.set(table.name, request);
   };
   const warn: PrerequisiteContext["warn"] = (message, module = logModule) => log.warn(module, message);
+  const isBulk = isBulkCommandLine(line);
   for (const [index, { command, args, options }] of line.commands.entries()) {
     withCommandIndex(index, () =>
-      command.handler?.prerequisites?.({ args, options, schema, recordNames, globalTable, monitor, warn }),
+      command.handler?.prerequisites?.({
+        args,
+        options,
+        schema,
+        recordNames,
+        globalTable,
+        isBulk,
+        monitor,
+        warn,
+      }),
     );
   }
   if (settings.wait) {

@@ -9,6 +9,7 @@ import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbError, ProtocolError } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 import type { ParsedCommandLine } from "./command-line.ts";
+import { isBulkCommandLine } from "./command-line.ts";
 import { handleCommitResult } from "./commit-result.ts";
 import { connectionFailedError } from "./connect.ts";
 import type { Prerequisites } from "./prerequisites.ts";
@@ -29,12 +30,6 @@ export interface ExecutionHost {
 export type OutputWriter = (text: string) => void;
 
 /**
- * If a command line has at least this many commands, its replica is closed when the transaction is committed.
- * This avoids the cost of receiving updates for the transaction's own changes.
- */
-const BULK_COMMAND_THRESHOLD = 100;
-
-/**
  * Runs a command line.
  *
  * @throws CommandError with a user-facing message.
@@ -46,8 +41,8 @@ export async function executeCommandLine(
 ): Promise<void> {
   try {
     const requests = collectPrerequisites(line, host.client.serverSchema);
-    const last =
-      host.isExclusive === true && line.commands.length >= BULK_COMMAND_THRESHOLD && !line.settings.wait;
+    // Closing the replica at the commit avoids the cost of receiving updates for the transaction's own changes.
+    const last = host.isExclusive === true && isBulkCommandLine(line) && !line.settings.wait;
     if ((await executeWithReplica(host.acquireReplica(requests), host, line, print, last)) === "retry")
       await executeWithReplica(host.acquireReplica(requests), host, line, print, false);
   } catch (error) {

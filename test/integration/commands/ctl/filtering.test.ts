@@ -82,6 +82,41 @@ test.each([
   expect(received.match(/ts-number-\d+/g)?.filter((name) => name !== "ts-number-7")).toEqual([]);
 });
 
+test.each([
+  { line: "ts-add new", names: [] },
+  { line: "ts-add 1234", names: [] },
+  { line: "--may-exist ts-add ts-number-7", names: ["ts-number-7"] },
+  { line: "ts-del ts-number-7 -- ts-add ts-number-7 -- ts-add new", names: ["ts-number-7"] },
+  { line: "set Transit_Switch ts-number-7 name=new -- --may-exist ts-add new", names: ["ts-number-7"] },
+  { line: "set Transit_Switch ts-number-7 name=new -- ts-add ts-number-7", names: ["ts-number-7"] },
+])("$line: the server sends only the switches $names", async ({ line, names }) => {
+  const run = await startObservedServer("ovn-ic-nbctl");
+  const { received } = await run(...line.split(" "));
+  expect([...new Set(received.match(/ts-number-\d+/g))]).toEqual(names);
+});
+
+test("ts-del with a UUID in upper case fetches and deletes only that switch", async () => {
+  const run = await startObservedServer("ovn-ic-nbctl");
+  const uuid = (await run("get", "Transit_Switch", "ts-number-9", "_uuid")).stdout.trim();
+  const { received } = await run("ts-del", uuid.toUpperCase());
+  expect([...new Set(received.match(/ts-number-\d+/g))]).toEqual(["ts-number-9"]);
+  expect((await run("find", "Transit_Switch", "name=ts-number-9")).stdout).toBe("");
+});
+
+test("a line of 100 ts-add commands sends no condition for each name", async () => {
+  const run = await startObservedServer("ovn-ic-nbctl");
+  const { sent } = await run(...Array.from({ length: 100 }, (_, n) => ["--", "ts-add", `new${n}`]).flat());
+  const requests = sent.map(({ text }) => text).filter((text) => text.includes('"monitor'));
+  expect(requests.join()).toContain('"Transit_Switch"');
+  expect(requests.join()).not.toContain("new7");
+});
+
+test("ts-list after ts-add on the same line prints all switches", async () => {
+  const run = await startObservedServer("ovn-ic-nbctl");
+  const { stdout } = await run("ts-add", "new", "--", "ts-list");
+  expect(stdout.match(/\n/g)).toHaveLength(SWITCHES + 1);
+});
+
 test("a UUID fetches one row; UUID prefixes, . and multiple conditions fetch the rows they need", async () => {
   const run = await startObservedServer("ovn-ic-nbctl");
   const uuid = (await run("get", "Transit_Switch", "ts-number-9", "_uuid")).stdout.trim();

@@ -23,22 +23,30 @@ test("exactly one concurrent ts-add of the same name succeeds", async () => {
   expect((await nbctlInHost(remote, "ts-list")).stdout.split("\n")).toHaveLength(2);
 });
 
+const TS7_EXISTS = "ovn-ic-nbctl: ts7: a transit switch with this name already exists\n";
+
+// A short line monitors only the switches that it names, and a long line closes its replica at the commit.
 test.each([
-  { options: ["--may-exist"], stderr: "", switches: 120 },
-  { options: [], stderr: "ovn-ic-nbctl: ts7: a transit switch with this name already exists\n", switches: 1 },
-])("a long command line rereads after a conflict: $options", async ({ options, stderr, switches }) => {
-  const { remote } = await startServer();
-  const toServer = (text: string) => {
-    if (text.includes('"transact"'))
-      execFileSync(findOvnProgram("ovn-ic-nbctl"), [`--db=${remote}`, "--may-exist", "ts-add", "ts7"]);
-    return text;
-  };
-  const filter = await startRewritingProxy({ target: remote, toServer });
-  onTestFinished(() => filter.stop());
-  const words = Array.from({ length: 120 }, (_, n) => ["--", ...options, "ts-add", `ts${n}`]).flat();
-  expect(await nbctl(filter.remote, ...words)).toMatchObject({ stderr });
-  expect((await nbctlInHost(remote, "ts-list")).stdout.match(/\n/g)).toHaveLength(switches);
-});
+  { length: 8, options: ["--may-exist"], stderr: "", switches: 8 },
+  { length: 8, options: [], stderr: TS7_EXISTS, switches: 1 },
+  { length: 120, options: ["--may-exist"], stderr: "", switches: 120 },
+  { length: 120, options: [], stderr: TS7_EXISTS, switches: 1 },
+])(
+  "a line of $length commands rereads after a conflict: $options",
+  async ({ length, options, stderr, switches }) => {
+    const { remote } = await startServer();
+    const toServer = (text: string) => {
+      if (text.includes('"transact"'))
+        execFileSync(findOvnProgram("ovn-ic-nbctl"), [`--db=${remote}`, "--may-exist", "ts-add", "ts7"]);
+      return text;
+    };
+    const filter = await startRewritingProxy({ target: remote, toServer });
+    onTestFinished(() => filter.stop());
+    const words = Array.from({ length }, (_, n) => ["--", ...options, "ts-add", `ts${n}`]).flat();
+    expect(await nbctl(filter.remote, ...words)).toMatchObject({ stderr });
+    expect((await nbctlInHost(remote, "ts-list")).stdout.match(/\n/g)).toHaveLength(switches);
+  },
+);
 
 test("concurrent updates to different keys of a map are all kept", async () => {
   const { remote } = await startServer();
