@@ -9,9 +9,10 @@
  */
 import { execFileSync } from "node:child_process";
 import type { Server } from "ovsdb-client-ts/testing";
-import { SHOW_SIZES, startLarge, startManySwitches, startSmall } from "./ctl/databases.ts";
+import { SHOW_SIZES, SIZES, startLarge, startWithSwitches } from "./ctl/databases.ts";
 import type { CtlBenchResult } from "./ctl/scenarios.ts";
 import {
+  benchAddSwitch,
   benchLargeDatabase,
   benchManyCommands,
   benchManySwitches,
@@ -53,10 +54,14 @@ function formatCtlTable(results: readonly CtlBenchResult[]): string {
   return formatTable([NODE_VARIANT_NAME, NATIVE_VARIANT_NAME, "OVN", "node -e 0"], rows);
 }
 
+const withSwitches = (count: number) => () => startWithSwitches(schemas, count);
+
 const results = [
-  ...(await withServer(startSmall, benchSingleCommands)),
-  ...(await withServer(startSmall, benchManyCommands)),
-  ...(await withServer(startManySwitches, benchManySwitches)),
+  ...(await withServer(withSwitches(5), benchSingleCommands)),
+  ...(await withServer(withSwitches(10), (remote) => benchAddSwitch(remote, 10))),
+  ...(await withServer(withSwitches(500), (remote) => benchAddSwitch(remote, 500))),
+  ...(await withServer(withSwitches(5), benchManyCommands)),
+  ...(await withServer(withSwitches(SIZES.switches), benchManySwitches)),
 ];
 for (const shown of SHOW_SIZES) {
   const start = () => startLarge(schemas, shown);

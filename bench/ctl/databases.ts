@@ -20,23 +20,14 @@ const ZONE_COUNT = 10;
 const ROWS_PER_TRANSACTION = 5000;
 
 /**
- * Starts a server with a few transit switches.
+ * Starts a server with `count` transit switches.
  *
  * @param schemas the schema directory of the OVN release being compared
  */
-export async function startSmall(schemas: string) {
+export async function startWithSwitches(schemas: string, count: number) {
   const server = await startStandalone({ schema: `${schemas}/ovn-ic-nb.ovsschema` });
   await populateDatabase(server.remote, "OVN_IC_Northbound", function* () {
-    for (let n = 0; n < 5; n++) yield (txn) => txn.insert("Transit_Switch", { name: `ts${n}` });
-  });
-  return server;
-}
-
-/** Starts a server with many transit switches. */
-export async function startManySwitches(schemas: string) {
-  const server = await startStandalone({ schema: `${schemas}/ovn-ic-nb.ovsschema` });
-  await populateDatabase(server.remote, "OVN_IC_Northbound", function* () {
-    for (let n = 0; n < SIZES.switches; n++) yield (txn) => txn.insert("Transit_Switch", { name: `ts${n}` });
+    for (let n = 0; n < count; n++) yield (txn) => txn.insert("Transit_Switch", { name: `ts${n}` });
   });
   return server;
 }

@@ -116,6 +116,15 @@ export async function benchSingleCommands(remote: string): Promise<CtlBenchResul
   return [...runScenario(scenarios, RUNS, { withNode: true }), await benchPeakMemory(list)];
 }
 
+/** Measures the creation of one switch in a database that has `count` switches. */
+export function benchAddSwitch(remote: string, count: number): CtlBenchResult[] {
+  const db = `--db=${remote}`;
+  const [file = "", ...words] = findUpstreamProgram("ovn-ic-nbctl").words;
+  const before = () => void execFileSync(file, [...words, db, "--if-exists", "ts-del", "new"]);
+  const scenario = createScenario(`ts-add, ${count} switches`, "ovn-ic-nbctl", [db, "ts-add", "new"]);
+  return runScenario([scenario], RUNS, { before, withNode: true });
+}
+
 const buildAddCommands = (count: number) => Array.from({ length: count }, (_, n) => ["ts-add", `many${n}`]);
 
 /** Measures large batches of commands. */

@@ -1,5 +1,5 @@
 /** The section of RESULTS.md about the ctl programs. */
-import { startLarge, startSmall } from "../ctl/databases.ts";
+import { startLarge, startWithSwitches } from "../ctl/databases.ts";
 import { timeCommand } from "../ctl/measure.ts";
 import type { MetricRow } from "../sync/report.ts";
 import {
@@ -24,7 +24,7 @@ ${formatComparison(rows)}`;
 }
 
 async function measureNbctl(switches: number, runs: number): Promise<MetricRow[]> {
-  const server = await startSmall(SCHEMA_DIRECTORY);
+  const server = await startWithSwitches(SCHEMA_DIRECTORY, 5);
   const nbctl = (args: string[]) => listCtlCommands("ovn-ic-nbctl", [`--db=${server.remote}`, ...args]);
   const [clear] = nbctl(["--all", "destroy", "Transit_Switch"]);
   const additions = Array.from({ length: switches }, (_, n) => ["--", "ts-add", `ts${n}`]).flat();
