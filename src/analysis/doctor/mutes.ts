@@ -41,11 +41,11 @@ export function omitExpiredMutes(mutes: readonly Mute[], now: Date): Mute[] {
 }
 
 /** Removes muted findings from a report and returns the state of each mute rule that has not expired. */
-export function applyMutes(
-  diagnosis: DoctorReport,
+export function applyMutes<Report extends Pick<DoctorReport, "findings">>(
+  diagnosis: Report,
   mutes: readonly Mute[],
   now: Date,
-): Omit<MutedDiagnosis, "deployment"> {
+): { readonly diagnosis: Report; readonly mutes: readonly MuteState[] } {
   const codeById = new Map(diagnosis.findings.map(({ id, code }) => [id, code]));
   const current = omitExpiredMutes(mutes, now).map((mute) => {
     const hasCause = mute.ids.some((id) => codeById.get(id) === mute.code);

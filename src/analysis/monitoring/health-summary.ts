@@ -63,7 +63,6 @@ export interface HealthSummary {
   /** The confirmed findings that are not muted. */
   readonly findings: readonly DoctorFinding[];
   readonly mutedFindings: readonly DoctorFinding[];
-  readonly mutes: readonly Mute[];
   /** `name` is the transit switch that has the assertion. */
   readonly assertions: readonly {
     readonly name: string;
@@ -135,7 +134,6 @@ export function* summarizeHealth(
     ports: ports.map(({ zone, name, state }) => ({ zone, name, state })),
     findings,
     mutedFindings: report.findings.filter((finding) => !shown.has(finding)),
-    mutes,
     assertions: assertions.map(({ transitSwitch: { name }, key, state }) => ({ name, key, state })),
     owners: attributeFindings(deployment.withOptionalIc(), faults, unscoped.withOptionalIc()).map((fault) =>
       getFaultOwner(deployment, fault),
@@ -146,6 +144,14 @@ export function* summarizeHealth(
       .filter(({ severity }) => severity === "error")
       .flatMap(({ id, zone }) => overdue.get(id)?.map((key) => ({ zone, key })) ?? []),
   };
+}
+
+/** Checks whether a summary is valid for the given mutes, because they hide exactly its muted findings. */
+export function isValidForMutes({ findings, mutedFindings }: HealthSummary, mutes: readonly Mute[]): boolean {
+  const { diagnosis } = applyMutes({ findings: [...findings, ...mutedFindings] }, mutes, new Date());
+  return (
+    diagnosis.findings.length === findings.length && findings.every((own, i) => own === diagnosis.findings[i])
+  );
 }
 
 /** Omits the findings that report the given faults or their effects. A zone whose state they decided becomes unknown. */
@@ -252,10 +258,6 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
     ),
     findings: mergeFindings(parts.flatMap(({ findings }) => findings)),
     mutedFindings: mergeFindings(parts.flatMap(({ mutedFindings }) => mutedFindings)),
-    mutes: merge(
-      ({ mutes }) => mutes,
-      ({ code, row }) => joinKey(code, row ?? ""),
-    ),
     assertions: merge(
       ({ assertions }) => assertions,
       ({ key }) => key,

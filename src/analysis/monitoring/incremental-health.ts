@@ -11,13 +11,13 @@ import type { Mute } from "../doctor/index.ts";
 import { applyTunnelMutes, DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";
 import type { EvaluationUnit } from "./evaluation-unit.ts";
 import type { HealthSummary } from "./health-summary.ts";
-import { mergeHealth, mergeWithOutdated, omitFaults } from "./health-summary.ts";
+import { isValidForMutes, mergeHealth, mergeWithOutdated, omitFaults } from "./health-summary.ts";
 import { LossHealth } from "./loss-health.ts";
 import { PathMemory } from "./path-memory.ts";
 import type { DomainSeeds } from "./shard.ts";
 import { listSeeds, Shard } from "./shard.ts";
 import type { SharedInputs } from "./shared-inputs.ts";
-import { describeSharedInputs } from "./shared-inputs.ts";
+import { describeSharedInputs, SERVER_CHECKS } from "./shared-inputs.ts";
 
 /** A deployment with fewer transit switches and routers of any kind is evaluated as a whole. */
 const MIN_SEEDS_TO_SHARD = 48;
@@ -70,6 +70,8 @@ export class IncrementalHealth {
    */
   #representative: Shard | null = null;
   #merged: HealthSummary | null = null;
+  /** Runs `SERVER_CHECKS`. It has no routing domains, so its cost does not grow with the deployment. */
+  readonly #servers: Shard;
   readonly #memory: PathMemory;
   readonly #losses = new LossHealth();
   /** The merged results with the lost paths; null while no path is lost. */
@@ -78,6 +80,7 @@ export class IncrementalHealth {
   /** @param timeout how long a change may be pending */
   constructor(timeout: number, minSeedsToShard = MIN_SEEDS_TO_SHARD) {
     this.#timeout = timeout;
+    this.#servers = new Shard({ switches: [], routers: [] }, timeout, SERVER_CHECKS);
     this.#memory = new PathMemory(timeout);
     this.#minSeedsToShard = minSeedsToShard;
   }
@@ -170,11 +173,7 @@ export class IncrementalHealth {
     const now = performance.now();
     const deployment = applyTunnelMutes(state, mutes);
     const inputs = describeSharedInputs(deployment, omitExpiredMutes(mutes, new Date()));
-    if (inputs.key !== this.#inputs?.key) {
-      this.#inputs = inputs;
-      this.#needsAssignment = true;
-      this.#merged = null;
-    }
+    this.#setInputs(inputs);
     if (this.#needsAssignment) this.#assign(deployment);
     const wasComplete = this.isComplete;
     const due = this.#listUnits().filter(
@@ -207,6 +206,24 @@ export class IncrementalHealth {
     }
   }
 
+  /** Invalidates the results that depend on a changed input. Another `key` makes all results outdated. */
+  #setInputs(inputs: SharedInputs): void {
+    const earlier = this.#inputs;
+    this.#inputs = inputs;
+    if (inputs.key !== earlier?.key) {
+      this.#needsAssignment = true;
+      this.#merged = null;
+    }
+    if (inputs.servers !== earlier?.servers) {
+      this.#servers.markSharedChange();
+      this.#servers.isUrgent = true;
+    }
+    if (isDeepStrictEqual(inputs.mutes, earlier?.mutes)) return;
+    for (const shard of this.#listShards())
+      if (shard.result !== null && !isValidForMutes(shard.result.health, inputs.mutes))
+        shard.markSharedChange();
+  }
+
   *#evaluateShard(shard: Shard, deployment: DeploymentState, inputs: SharedInputs, now: number): Steps<void> {
     const { seeds, members, result } = shard;
     if (!(yield* shard.evaluate(deployment, inputs, now))) return;
@@ -230,7 +247,7 @@ export class IncrementalHealth {
   }
 
   #listShards(shards = this.#shards): Shard[] {
-    return this.#remainder === null ? shards : [...shards, this.#remainder];
+    return [this.#servers, ...shards, ...(this.#remainder === null ? [] : [this.#remainder])];
   }
 
   #listActive(): Shard[] {
@@ -273,7 +290,7 @@ export class IncrementalHealth {
     if (mode !== this.#mode) {
       this.#mode = mode;
       this.#merged = null;
-      const checks = mode === "sharded" ? COUNTING_CHECKS : DOCTOR_CHECKS;
+      const checks = mode === "sharded" ? COUNTING_CHECKS : undefined;
       this.#remainder = mode === "whole" ? null : new Shard(null, this.#timeout, checks);
       if (mode === "whole")
         this.#shards = [this.#shards.find((shard) => shard.seeds === null) ?? new Shard(null, this.#timeout)];

@@ -11,9 +11,9 @@ import { findCutOffZones, pathLost, reportLosses } from "../doctor/checks/routes
 import type { LossCause } from "../doctor/framework/baseline/comparison.ts";
 import { annotateFinding, toDoctorFinding } from "../doctor/framework/doctor-finding.ts";
 import type { DoctorFinding } from "../doctor/index.ts";
-import { isFaultCause } from "../paths/paths.ts";
+import { getCauseKey, isFaultCause } from "../paths/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
-import { mergeHealth, summarizeHealth } from "./health-summary.ts";
+import { isValidForMutes, mergeHealth, summarizeHealth } from "./health-summary.ts";
 import type { SharedInputs } from "./shared-inputs.ts";
 
 /** Caches the states that the losses cause, because deriving them visits all routing domains. */
@@ -45,9 +45,15 @@ export class LossHealth {
     const reported = new Map(
       reporters.flatMap(({ faults = [], severity }) => faults.map((id) => [id, severity] as const)),
     );
-    const key = JSON.stringify([[...reported], inputs.key, cutOffZones]);
-    if (this.#last?.lost === lost && this.#last.key === key) return this.#last.health;
-    const findings = listLossFindings(deployment, lost, reported, cutOffZones);
+    const shown = lost.map((loss) => ({
+      ...loss,
+      causes: loss.causes.filter((cause) => isShown(cause, reported)),
+    }));
+    const key = JSON.stringify([shown.map(({ causes }) => causes.map(getCauseKey)), inputs.key, cutOffZones]);
+    const last = this.#last;
+    if (last?.lost === lost && last.key === key && isValidForMutes(last.health, inputs.mutes))
+      return last.health;
+    const findings = listLossFindings(deployment, shown, cutOffZones);
     const report = { findings, checks: [], skipped: [], peers: [], paths: null };
     const observation = {
       report,
@@ -81,14 +87,9 @@ function isShown(cause: LossCause, reported: ReadonlyMap<FaultId, Severity>): bo
 
 function listLossFindings(
   deployment: DeploymentState,
-  lost: readonly LostPaths[],
-  reported: ReadonlyMap<FaultId, Severity>,
+  shown: readonly LostPaths[],
   cutOffZones: readonly string[],
 ): DoctorFinding[] {
-  const shown = lost.map((loss) => ({
-    ...loss,
-    causes: loss.causes.filter((cause) => isShown(cause, reported)),
-  }));
   const annotate = createNameAnnotator(deployment);
   return reportLosses(deployment, shown, { cutOffZones, since: "" }).map((loss) => {
     const finding = annotateFinding(toDoctorFinding(deployment, pathLost, loss), annotate);

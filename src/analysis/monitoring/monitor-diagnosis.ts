@@ -34,7 +34,7 @@ const INCOMPLETE_ANALYSIS = {
  * @throws ProblemError in the same cases as `selectDomains`
  */
 export function buildMonitorDiagnosis(
-  { deployment: whole, health, isComplete }: MonitorReport,
+  { deployment: whole, health, mutes, isComplete }: MonitorReport,
   selector: DomainSelector | null = null,
 ): MutedDiagnosis {
   const deployment = selector === null ? whole : selectDomains(whole, selector);
@@ -67,7 +67,7 @@ export function buildMonitorDiagnosis(
     ...(lost.length > 0 && { losses: countByGrade(lost) }),
     ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
   };
-  return { deployment, ...applyMutes(report, health.mutes, new Date()) };
+  return { deployment, ...applyMutes(report, mutes, new Date()) };
 }
 
 /** Combines the entries of the shards. A check that a shard skips because of its scope has run on the whole deployment. */

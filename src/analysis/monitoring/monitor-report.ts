@@ -1,4 +1,5 @@
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { Mute } from "../doctor/index.ts";
 import type { HealthSummary } from "./health-summary.ts";
 
 /** The latest results of a `HealthMonitor`. */
@@ -6,6 +7,7 @@ export interface MonitorReport {
   /** The state of the databases and components. Its rows change when the next evaluation starts. */
   readonly deployment: DeploymentState;
   readonly health: HealthSummary;
+  readonly mutes: readonly Mute[];
   /** False at the start, and after a database was lost or has returned, until all domains are evaluated. */
   readonly isComplete: boolean;
   /**

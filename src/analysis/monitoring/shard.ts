@@ -10,6 +10,8 @@ import type { HealthSummary } from "./health-summary.ts";
 import { summarizeHealth } from "./health-summary.ts";
 import { SavedState } from "./saved-state.ts";
 
+const DOMAIN_CHECKS = DOCTOR_CHECKS.filter(({ readsOnlyServers }) => !readsOnlyServers);
+
 /** The starting points of the search for routing domains, as in a `DomainSelector`. */
 export type DomainSeeds = Record<"switches" | "routers", readonly string[]>;
 
@@ -46,11 +48,11 @@ export class Shard extends EvaluationUnit<ShardResult> {
   readonly #tracker: FindingConfirmer;
 
   /** @param timeout how long a change may be pending */
-  constructor(seeds: DomainSeeds | null, timeout: number, checks = DOCTOR_CHECKS) {
+  constructor(seeds: DomainSeeds | null, timeout: number, checks = DOMAIN_CHECKS) {
     super();
     this.seeds = seeds;
     this.#checks = checks;
-    this.#tracker = new FindingConfirmer(timeout, { withoutPaths: checks !== DOCTOR_CHECKS });
+    this.#tracker = new FindingConfirmer(timeout, { withoutPaths: checks !== DOMAIN_CHECKS });
   }
 
   protected override *analyze({ deployment, unscoped, inputs, now }: EvaluationInput): Steps<ShardResult> {

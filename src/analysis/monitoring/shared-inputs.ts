@@ -1,4 +1,4 @@
-/** The inputs of the analyses other than rows. All routing domains depend on them. */
+/** The inputs of the analyses other than rows. They belong to no routing domain. */
 
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { createFaultId, createLagId } from "#core/model/diagnostics/faults";
@@ -9,43 +9,40 @@ import { findPortOutages } from "#deployment/gateways/port-outages";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import type { Mute } from "../doctor/index.ts";
-import { listCertificates } from "../doctor/shared/certificates.ts";
+import { certificateInvalid } from "../doctor/checks/servers/certificate-invalid.ts";
+import { isDeploymentCheck } from "../doctor/framework/check.ts";
+import type { DoctorCheck, Mute } from "../doctor/index.ts";
+import { DOCTOR_CHECKS } from "../doctor/index.ts";
 import { assessServers, listDatabases } from "../doctor/shared/databases.ts";
 
 /** The mutes, and keys that are equal if the other inputs lead to the same states. */
 export interface SharedInputs {
+  /** The mutes that have not expired. A result depends only on those that hide one of its findings. */
   readonly mutes: readonly Mute[];
+  /** Identifies the findings of `SERVER_CHECKS`. No other result depends on a single cluster member. */
+  readonly servers: string;
   /** Identifies the databases that can be read. */
   readonly readable: string;
   /** The faults of the components and tunnels that are not working. */
   readonly failures: readonly FaultId[];
   /**
-   * Changes if `readable`, the mutes, the schemas, liveness, outages, observed faults or certificates change. A new
-   * sequence number or another cluster leader does not change it.
+   * Identifies the inputs on which all results depend: `readable`, the schemas, the quorums, liveness, outages, the
+   * observed faults with their mutes, and the invalid certificates. A new sequence number does not change it.
    */
   readonly key: string;
 }
 
-const DAY_MS = 86_400_000;
+export const SERVER_CHECKS = DOCTOR_CHECKS.filter(({ readsOnlyServers }) => readsOnlyServers);
+
 const DATAPATH_COUNT_STEP = 32;
 
 export function describeSharedInputs(deployment: DeploymentState, mutes: readonly Mute[]): SharedInputs {
   const databases = [...listDatabases(deployment)];
   const readable = databases.map(({ reading }) => isDatabaseDump(reading)).join();
-  const servers = databases.map((database) => {
+  const services = databases.map((database) => {
     const { reading, rows } = database;
-    const members = reading.probe?.servers.map(
-      ({ state }) =>
-        state && [
-          state.connected,
-          state.cid,
-          state.schemaVersion,
-          (state.index ?? 0) < (reading.probe?.index ?? 0),
-        ],
-    );
     const schema = isDatabaseDump(reading) && [reading.schema.version, reading.schema.cksum];
-    return [schema, rows.serverSchema?.version, assessServers(database).liveness.state, members];
+    return [schema, rows.serverSchema?.version, assessServers(database).liveness.state === "not-working"];
   });
   const components = [...deployment.zones.values()].map((zone) => [
     zone.name,
@@ -60,19 +57,25 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
   ]);
   const observed = listObservedFaults(deployment);
   const down = listDownGateways(deployment);
-  const certificates = listCertificates(deployment).map(({ certificate: { from, until }, observedAt }) => [
-    from !== undefined && Date.parse(from) > observedAt,
-    Math.floor((Date.parse(until) - observedAt) / DAY_MS),
-  ]);
+  const certificates = describeFindings(deployment, [certificateInvalid]);
   // Round the number of datapaths that were not read. Otherwise, each new tenant would invalidate all
   // results.
   const omitted = deployment.dumps.omittedDatapaths?.map((count) => Math.floor(count / DATAPATH_COUNT_STEP));
   return {
     mutes,
+    servers: describeFindings(deployment, SERVER_CHECKS),
     readable,
     failures: [...[...deployment.zones.values()].flatMap(listFailures), ...observed.map(({ id }) => id)],
-    key: JSON.stringify([readable, servers, components, down, observed, certificates, mutes, omitted]),
+    key: JSON.stringify([readable, services, components, down, observed, certificates, omitted]),
   };
+}
+
+/** Returns a key for the results of checks that are cheap enough to run before each evaluation. */
+function describeFindings(deployment: DeploymentState, checks: readonly DoctorCheck[]): string {
+  const results = checks
+    .filter(isDeploymentCheck)
+    .map((check) => check.skipReason?.(deployment) ?? [...check.find(deployment, deployment)]);
+  return JSON.stringify(results);
 }
 
 function listFailures({ name: zone, liveness: { controller, northd, gateways } }: ZoneState): FaultId[] {

@@ -21,6 +21,7 @@ export function scrapeMonitor(monitor: IncrementalHealth, deployment: Deployment
     health,
     isComplete,
     isStarting,
+    mutes: [],
     evaluations,
     retiredPaths,
     analyzedAt,

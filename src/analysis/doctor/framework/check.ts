@@ -105,6 +105,11 @@ export interface CheckMetadata {
   readonly requires?: readonly ("icNb" | "icSb")[] | "inferred-ic";
   /** Whether the check needs the rows of all routing domains. It is skipped if only some domains are selected. */
   readonly needsAllDomains?: true;
+  /**
+   * Whether the check reads only the status of the database servers, and its findings are neither the cause nor the
+   * effect of a fault. The monitor then runs it once, and not for each routing domain.
+   */
+  readonly readsOnlyServers?: true;
 }
 
 /** The exceptions of a check to the rules by which `diagnoseChange` judges a change. */

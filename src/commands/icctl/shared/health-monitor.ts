@@ -143,6 +143,7 @@ export class HealthMonitor {
     return {
       deployment,
       health,
+      mutes: this.#mutes,
       isComplete,
       isStarting,
       analyzedAt: this.#analyzedAt,

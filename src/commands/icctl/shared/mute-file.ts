@@ -3,7 +3,7 @@
 
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Mute } from "#analysis/doctor/index";
+import type { DoctorReport, Mute } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { CommandError } from "#commands/shared/index";
 import { getDefaultConfigPath } from "#core/connection/config-file";
@@ -63,7 +63,7 @@ export function followMuteFile(
 export function diagnoseWithMutes(
   deployment: DeploymentState,
   config: string | undefined,
-): ReturnType<typeof applyMutes> {
+): ReturnType<typeof applyMutes<DoctorReport>> {
   const mutes = readMutes(getMuteFilePath(config, process.env));
   return applyMutes(runChecks(deployment, DOCTOR_CHECKS), mutes, new Date());
 }

@@ -15,6 +15,7 @@ import { WorkloadPause } from "#analysis/monitoring/workload-pause";
 import { omitOtherTenants } from "#analysis/status/attribution";
 import { computeStatus, getShownState } from "#analysis/status/status";
 import { buildDoctorResults, buildStatusResults } from "#commands/icctl/shared/results";
+import type { ProbedServer } from "#core/connection/server-status";
 import { runSteps } from "#core/util/steps";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -26,7 +27,8 @@ import { CASES } from "../doctor/cases/all.ts";
 import type { FixtureMutation } from "../doctor/cases/mutations.ts";
 import { forgetRoutes, setZoneOptions } from "../doctor/cases/mutations.ts";
 import { addAssertion } from "../doctor/cases/ports.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { down, record } from "../doctor/cases/tunnels.ts";
+import { DeploymentFixture, DUMP_TIME } from "../doctor/deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames, releasePort } from "../doctor/tenant-fixture.ts";
 import { addPolicy, addRoutedNetworks } from "../reachability/fixtures.ts";
 import { addVms, createDeploymentWithVms } from "../trace/fixtures.ts";
@@ -47,10 +49,11 @@ function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
 /** Follows a series of states, each of which is sharded. */
 class Follower {
   readonly incremental = new IncrementalHealth(TIMEOUT_MS, 1);
-  mutes: Mute[] = [];
+  mutes: Mute[];
   #deployment: DeploymentState;
 
-  constructor(deployment = buildDeployment()) {
+  constructor(deployment = buildDeployment(), mutes: Mute[] = []) {
+    this.mutes = mutes;
     this.#deployment = deployment;
     this.advance(0);
   }
@@ -75,6 +78,7 @@ class Follower {
     return {
       deployment: this.#deployment,
       health,
+      mutes: this.mutes,
       isComplete,
       isStarting,
       evaluations,
@@ -363,6 +367,145 @@ test("a mute hides a finding but no other finding of its check", () => {
   const disableOther: FixtureMutation = (fixture) =>
     fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false });
   expect(follower.change(buildDeployment(disableOther)).advance(0).codes).toContain("IC0412 az1");
+});
+
+describe("a shared input of nine tenants", () => {
+  /** Three shards of tenants, the checks that count all domains, and the checks of servers. */
+  const ALL_SHARDS = 5;
+
+  function buildDumps(...mutations: FixtureMutation[]) {
+    const fixture = buildTenantFixture(9);
+    for (const mutate of mutations) mutate(fixture);
+    return fixture.dumps;
+  }
+
+  /** Counts the evaluations that a change causes, and expects the results of a new monitor. */
+  function countEvaluations(follower: Follower, change: () => unknown): number {
+    const before = follower.incremental.evaluations;
+    change();
+    const { report } = follower.advance(TIMEOUT_MS);
+    const summarize = (own: MonitorReport) => ({
+      ...summarizeResults(buildMonitorDiagnosis(own)),
+      zones: listZoneStates(own),
+      tenants: own.health.tenants.map(({ name, state, cause }) => `${name} ${state} ${cause}`).sort(),
+      muted: own.health.mutedFindings.map(({ id }) => id).sort(),
+    });
+    const fresh = new Follower(report.deployment, follower.mutes).advance(TIMEOUT_MS);
+    expect(summarize(report)).toEqual(summarize(fresh.report));
+    return report.evaluations - before;
+  }
+
+  function buildMute({ report }: Follower, code: string, until: string | null = null): Mute {
+    const ids = report.health.findings.filter((finding) => finding.code === code).map(({ id }) => id);
+    expect(ids).not.toEqual([]);
+    return { code, row: null, until, ids };
+  }
+
+  function setMutes(follower: Follower, ...mutes: Mute[]): number {
+    return countEvaluations(follower, () => Object.assign(follower, { mutes }));
+  }
+
+  test("a mute that is added, removed or expires repeats only the shard of its finding", () => {
+    vi.useFakeTimers({ toFake: ["performance", "Date"] });
+    const follower = new Follower(new DeploymentState(buildDumps(disablePort))).advance(TIMEOUT_MS);
+    const mute = buildMute(follower, "IC0412", new Date(Date.now() + DAY_MS).toISOString());
+    expect([setMutes(follower, mute), setMutes(follower), setMutes(follower, mute)]).toEqual([1, 1, 1]);
+    expect(follower.codes).not.toContain("IC0412 az2");
+    expect(countEvaluations(follower, () => vi.advanceTimersByTime(DAY_MS))).toBe(1);
+    expect(follower.codes).toContain("IC0412 az2");
+  });
+
+  test("a mute that is renewed or hides nothing repeats no shard, and is still listed", () => {
+    const follower = new Follower(new DeploymentState(buildDumps(disablePort))).advance(TIMEOUT_MS);
+    const mute = buildMute(follower, "IC0412");
+    setMutes(follower, mute);
+    const mutes = [
+      { ...mute, until: "2100-01-01T00:00:00.000Z" },
+      { ...mute, row: "other", ids: ["IC0412:az1/other"] },
+    ];
+    expect(setMutes(follower, ...mutes)).toBe(0);
+    expect(buildMonitorDiagnosis(follower.report).mutes.map((state) => state.mute)).toEqual(mutes);
+  });
+
+  test("a mute of a loss repeats no shard and no comparison", () => {
+    const follower = new Follower(new DeploymentState(buildDumps()));
+    follower
+      .change(new DeploymentState(buildDumps(dropTraffic(9))))
+      .advance(TIMEOUT_MS)
+      .advance(TIMEOUT_MS);
+    const before = follower.incremental.evaluations;
+    const compare = vi.spyOn(KeptBaseline.prototype, "evaluate");
+    follower.mutes = [buildMute(follower, "IC0655")];
+    expect(follower.advance(0).losses).toEqual([]);
+    follower.mutes = [];
+    expect(follower.advance(0).losses).toEqual(["IC0655 az1"]);
+    expect([follower.incremental.evaluations - before, compare.mock.calls.length]).toEqual([0, 0]);
+    compare.mockRestore();
+  });
+
+  test("a mute of a tunnel restores the paths of all shards", () => {
+    const deployment = new DeploymentState(buildDumps(record("gw1", [down("gw2")])));
+    const follower = new Follower(deployment).advance(TIMEOUT_MS);
+    expect(setMutes(follower, buildMute(follower, "IC0112"))).toBe(ALL_SHARDS);
+    expect(buildMonitorDiagnosis(follower.report).diagnosis.paths).toMatchObject({
+      broken: 0,
+      reachable: 18,
+    });
+  });
+
+  type Member = "leader" | "follower" | "behind" | "disconnected" | "down" | "expired";
+
+  function buildServer(member: Member, i: number): ProbedServer {
+    const remote = `ssl:db${i}:6645`;
+    if (member === "down") return { remote, state: null, reason: "Connection refused", certificates: [] };
+    const state = {
+      model: "clustered",
+      leader: member === "leader",
+      connected: member !== "disconnected",
+      cid: "c1",
+      sid: remote,
+      index: member === "behind" ? 1 : 2,
+      schemaVersion: null,
+    };
+    const [from, until] = ["2020-01-01T00:00:00Z", `${member === "expired" ? 2021 : 2100}-01-01T00:00:00Z`];
+    return { remote, state, reason: null, certificates: [{ subject: remote, from, until }] };
+  }
+
+  function buildCluster(...members: Member[]): DeploymentState {
+    const dumps = buildDumps();
+    const servers = members.map(buildServer);
+    const probe = { timestamp: DUMP_TIME, index: 2, servers, files: [], unverified: false };
+    return new DeploymentState({ ...dumps, icNb: { ...dumps.icNb, probe } });
+  }
+
+  test.each<[members: Member[], evaluations: number, codes: string[]]>([
+    [["leader", "follower", "down"], 1, ["IC0907"]],
+    [["leader", "follower", "behind"], 1, ["IC0908"]],
+    [["leader", "follower", "disconnected"], 1, ["IC0903"]],
+    [["follower", "follower", "follower"], 0, []],
+    [["disconnected", "down", "down"], ALL_SHARDS, ["IC0903", "IC0907"]],
+    [["leader", "follower", "expired"], ALL_SHARDS, ["IC0904"]],
+  ])("the IC-NB members %j, and their recovery, each repeat %i shards", (members, evaluations, codes) => {
+    const [healthy, changed] = [buildCluster("leader", "follower", "follower"), buildCluster(...members)];
+    const follower = new Follower(healthy).advance(TIMEOUT_MS);
+    expect(countEvaluations(follower, () => follower.change(changed))).toBe(evaluations);
+    expect(follower.codes).toEqual(codes.map((code) => `${code} null`));
+    const { health } = follower.report;
+    expect(summarizeResults(buildMonitorDiagnosis(follower.report))).toEqual(
+      summarizeResults(diagnoseDirectly(changed)),
+    );
+    expect(health.tenants.map(({ state }) => state)).toEqual(
+      computeStatus(changed).transits.map(({ state }) => state),
+    );
+    expect(countEvaluations(follower, () => follower.change(healthy))).toBe(evaluations);
+    expect(follower.codes).toEqual([]);
+  });
+
+  test("a stopped member is reported while IC-SB is down, and its mute repeats only the checks of servers", () => {
+    const { dumps, rows } = buildCluster("leader", "follower", "down");
+    const follower = new Follower(new DeploymentState({ ...dumps, icSb: buildUnreachable("icSb") }, rows));
+    expect(setMutes(follower.advance(TIMEOUT_MS), buildMute(follower, "IC0907"))).toBe(1);
+  });
 });
 
 test("a changed assertion is evaluated, and so is the deletion of its router in another domain", () => {

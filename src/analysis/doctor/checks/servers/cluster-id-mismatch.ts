@@ -15,6 +15,7 @@ export const clusterIdMismatch = defineCheck({
   severity: "error",
   title: "the servers configured for a database belong to different clusters",
   requires: [],
+  readsOnlyServers: true,
   skipReason: skipUnlessProbed,
   *find(deployment) {
     for (const database of listProbedDatabases(deployment)) {

@@ -14,6 +14,7 @@ export const serverBehind = defineCheck({
   degrades: "redundancy-lost",
   title: "a cluster member lags behind the others",
   requires: [],
+  readsOnlyServers: true,
   skipReason: skipUnlessProbed,
   *find(deployment) {
     for (const database of listProbedDatabases(deployment)) {

@@ -12,6 +12,7 @@ export const serverIsRelay = defineCheck({
   severity: "warning",
   title: "an SB or IC-SB database is accessed through a relay, which does not share locks",
   requires: [],
+  readsOnlyServers: true,
   *find(deployment) {
     for (const database of listDatabases(deployment)) {
       if (!LOCK_DATABASES.includes(database.reading.database)) continue;

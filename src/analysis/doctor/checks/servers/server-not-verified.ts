@@ -8,6 +8,7 @@ export const serverNotVerified = defineCheck({
   severity: "warning",
   title: "server certificates are not verified",
   requires: [],
+  readsOnlyServers: true,
   skipReason: skipUnlessProbed,
   *find(deployment) {
     for (const { zone, probe } of listProbedDatabases(deployment)) {

@@ -17,6 +17,7 @@ export const serverUnreachable = defineCheck({
   degrades: "redundancy-lost",
   title: "some of a database's servers are unreachable",
   requires: [],
+  readsOnlyServers: true,
   skipReason: skipUnlessProbed,
   *find(deployment) {
     for (const database of listProbedDatabases(deployment)) {

@@ -12,6 +12,7 @@ export const serverWithoutQuorum = defineCheck({
   degrades: "redundancy-lost",
   title: "a database server is disconnected from its cluster",
   requires: [],
+  readsOnlyServers: true,
   *find(deployment) {
     for (const database of listDatabases(deployment)) {
       const servers = assessServers(database);

@@ -27,6 +27,7 @@ export const staleReportedSchema = defineCheck({
   severity: "warning",
   title: "a server still reports its old schema to OVN's programs after a schema conversion",
   requires: [],
+  readsOnlyServers: true,
   *find(deployment) {
     for (const database of listDatabases(deployment)) {
       const { reading, zone } = database;
