@@ -70,16 +70,12 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
   };
 }
 
-/**
- * Returns the reason codes for the rows that the reconcilers currently reject. The `own-route` reason is
- * omitted, because it occurs in every zone.
- */
+/** Returns the reason codes for the rows that the reconcilers currently reject. */
 export function listRejectionReasons(zone: TestController): string[] {
   const diagnostics: Diagnostic[] = [];
   planFullPass(zone.view, RECONCILERS, { explain: (diagnostic) => diagnostics.push(diagnostic) });
   return diagnostics
     .map(({ reason, decidedBy }) => [reason, decidedBy?.option].filter(Boolean).join(" "))
-    .filter((reason) => reason !== "own-route")
     .sort();
 }
 

@@ -49,7 +49,7 @@ export const HEALTHY_PANELS = {
   State: { "az1 az1-a": 1, "az1 az1-b": 0, "az2 az2-a": 1, "az2 az2-b": 0 },
   Connections: fillLegends(["NB", "SB", "IC-NB", "IC-SB"], CONTROLLERS, 1),
   Routes: fillLegends(ZONES, ["advertised", "learned"], 6),
-  "Filtered objects, by reason": { "default-route-not-allowed": 2, "own-route": 12 },
+  "Filtered objects, by reason": { "default-route-not-allowed": 2 },
   Transactions: {
     ...fillLegends(ZONES, ["committed"], POSITIVE),
     ...fillLegends(ZONES, ["rejected", "retried"], FRACTION),

@@ -163,7 +163,7 @@ describe("advertised routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     for (const step of steps) await zones.nbctl("az1", ...step);
     await zones.settled();
     expect(await listAdvertisedRoutes(zones.sandbox, "az1")).toEqual(expected);
-    expect(listRejectionReasons(zones.az1).filter((reason) => reason !== "own-route")).toEqual(dropped);
+    expect(listRejectionReasons(zones.az1)).toEqual(dropped);
   });
 
   it("record their origin and carry the port's tag", async () => {
@@ -277,9 +277,7 @@ const LEARN_CASES: [string, string[][], string[], string[]][] = [
     "no routes are learned when learning is disabled",
     [["remove", "NB_Global", ".", "options", "ic-route-learn"]],
     [],
-    // The third rejected route is az2's own route. It appears in the list because the controller checks the
-    // learning option before it checks which zone owns the route.
-    ["learning-off ic-route-learn", "learning-off ic-route-learn", "learning-off ic-route-learn"],
+    ["learning-off ic-route-learn", "learning-off ic-route-learn"],
   ],
   [
     "routes on the port's deny list are not learned",
@@ -320,7 +318,7 @@ describe("learned routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     for (const step of steps) await zones.nbctl("az2", ...step);
     await zones.settled();
     expect(await listLearnedRoutes(zones.sandbox, "az2")).toEqual(expected);
-    expect(listRejectionReasons(zones.az2).filter((reason) => reason !== "own-route")).toEqual(dropped);
+    expect(listRejectionReasons(zones.az2)).toEqual(dropped);
     for (const step of steps) {
       const [verb, , , option] = step;
       if (verb === "lr-route-add")

@@ -40,7 +40,7 @@ import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Reconciler, WorkKeys } from "#core/sync/plan/index";
 import { ALL_KEYS, lazyKeys } from "#core/sync/plan/index";
 import { createKeyListMapper } from "../shared/quota.ts";
-import { isLearningEnabled } from "./learning-rules.ts";
+import { findStaticRoutesTo, isLearningEnabled, isOwnRoute } from "./learning-rules.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
 import { freesRouteQuota, hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
 import { findChangedStaticRoutes } from "./static-route-changes.ts";
@@ -178,7 +178,15 @@ function keysForChangedBinding(change: RowChange<PortBinding>, view: ControllerV
 
 function keysForIcRoute(view: ZoneView, route: Route): string[] {
   if (!isLearningEnabled(view)) return [];
-  return listAffectedRouters(view, route).map((uuid) => makeWorkKey(uuid, route.ip_prefix));
+  return listAffectedRouters(view, route)
+    .filter((uuid) => !isOwnRoute(view, uuid, route) || hasLearnedRoute(view, uuid, route.ip_prefix))
+    .map((uuid) => makeWorkKey(uuid, route.ip_prefix));
+}
+
+/** A router's own route can end the wait of an equal learned route for its replacement or for the grace period. */
+function hasLearnedRoute(view: ZoneView, uuid: Uuid, prefix: string): boolean {
+  const router = view.nb.Logical_Router.get(uuid);
+  return router !== undefined && findStaticRoutesTo(view, router, networkKey(prefix)).learned.length > 0;
 }
 
 const keysForIcRoutes = createKeyListMapper(keysForIcRoute);
@@ -204,8 +212,8 @@ function findQuotaCompetitors(
 }
 
 /**
- * Returns the work keys of a router's learned routes and of all routes on its transit switches. The routes that the
- * router now skips are included, because their earlier findings and rejection counts must be cleared.
+ * Returns the work keys of a router's learned routes and of the other routers' routes on its transit switches. The
+ * routes that it now skips by tag are included, because their earlier findings and rejection counts must be cleared.
  */
 const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
   lazyKeys(function* () {
@@ -219,7 +227,8 @@ const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
 export function* keysForAllOffers(view: ZoneView): Generator<string, void, void> {
   for (const { _uuid: uuid } of view.nb.Logical_Router)
     for (const name of listAttachedTransitSwitches(view, uuid))
-      for (const route of listEvaluatedRoutes(view, uuid, name)) yield makeWorkKey(uuid, route.ip_prefix);
+      for (const route of listEvaluatedRoutes(view, uuid, name))
+        if (!isOwnRoute(view, uuid, route)) yield makeWorkKey(uuid, route.ip_prefix);
 }
 
 /**
@@ -234,7 +243,8 @@ export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<stri
     if (route === undefined || from === undefined) continue;
     const source = view.icSb.Route.get(from);
     const isOffered = source?.ip_prefix === route.ip_prefix && switches.has(source.transit_switch);
-    yield isOffered && !isSkippedByTag(view, uuid, source) ? null : makeWorkKey(uuid, route.ip_prefix);
+    const isEvaluated = isOffered && !isOwnRoute(view, uuid, source) && !isSkippedByTag(view, uuid, source);
+    yield isEvaluated ? null : makeWorkKey(uuid, route.ip_prefix);
   }
 }
 
@@ -263,7 +273,7 @@ function findRoutersCheckingNexthops(view: ZoneView, binding: PortBinding): stri
 const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch: string) =>
   lazyKeys(function* () {
     for (const route of view.icSbIndexes.routeBySwitch.find(transitSwitch))
-      yield makeWorkKey(uuid, route.ip_prefix);
+      if (!isOwnRoute(view, uuid, route)) yield makeWorkKey(uuid, route.ip_prefix);
   }),
 );
 

@@ -39,6 +39,7 @@ import {
   findLearnRejection,
   findStaticRoutesTo,
   isLearningEnabled,
+  isOwnRoute,
   wouldLearnAgain,
 } from "./learning-rules.ts";
 import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
@@ -168,7 +169,7 @@ function selectAcceptedRoutes(
   const accepted: AcceptedRoute[] = [];
   if (!isLearningEnabled(view) && plan.explain === null) return accepted;
   for (const route of findIcRoutesForRouter(view, router, network)) {
-    if (isSkippedByTag(view, router._uuid, route)) continue;
+    if (isOwnRoute(view, router._uuid, route) || isSkippedByTag(view, router._uuid, route)) continue;
     let misconfiguration: { readonly port: TransitPort; readonly reason: RouteReason } | null = null;
     for (const port of listLearningPorts(view, router, route)) {
       const rejection = findLearnRejection({ view, plan, port, route, own });

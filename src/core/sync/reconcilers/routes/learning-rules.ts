@@ -1,4 +1,5 @@
 /** The rules that decide whether a router learns an IC-SB route. */
+import type { Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import type { TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -221,10 +222,19 @@ function isLearned({ view, port, route }: CopiedOffer): boolean {
   );
 }
 
-function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): RouteRejection | null {
+/**
+ * Checks whether a router itself advertises an IC-SB route. A route that names no router belongs to all routers of
+ * its zone. The reconciler neither queues nor evaluates a router's own routes, so the result must depend only on
+ * the route's row and the zone's identity.
+ */
+export function isOwnRoute(view: ZoneView, router: Uuid, route: Route): boolean {
   const routerId = ROUTE_ROUTER_KEY.get(route);
-  if (routerId === undefined ? route.availability_zone === view.zone : routerId === router._uuid)
-    return { reason: "own-route", decidedBy: routerRef(router) };
+  return routerId === undefined ? route.availability_zone === view.zone : routerId === router;
+}
+
+function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): RouteRejection | null {
+  if (isOwnRoute(view, router._uuid, route)) return { reason: "own-route", decidedBy: routerRef(router) };
+  const routerId = ROUTE_ROUTER_KEY.get(route);
   if (routerId !== undefined && !isUuid(routerId.toLowerCase())) return { reason: "invalid-router-id" };
   return null;
 }

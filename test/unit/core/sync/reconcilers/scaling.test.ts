@@ -266,6 +266,7 @@ describe("routers that share a transit switch and advertise 5 routes each", () =
         ip_prefix: `10.${100 + i}.${n >> 8}.${n & 255}/32`,
         transit_switch: "ts0",
         availability_zone: "az1",
+        external_ids: { "lr-id": fixtureUuid("nb", "Logical_Router", `lr${n}`) },
       })),
     },
   });
@@ -290,7 +291,7 @@ describe("routers that share a transit switch and advertise 5 routes each", () =
   });
 
   it.each([
-    ["true", 10],
+    ["true", 9],
     ["false", 0],
   ])("with ic-route-learn=%s, need %i work items when one route is withdrawn", (learn, count) => {
     const zone = createZone(10, learn);
@@ -300,11 +301,12 @@ describe("routers that share a transit switch and advertise 5 routes each", () =
   it.each([
     ["true", "false"],
     ["false", "true"],
-  ])("replan every route when ic-route-learn changes from %s to %s", (before, after) => {
+  ])("replan the routes of other routers when ic-route-learn changes from %s to %s", (before, after) => {
     const zone = createZone(10, before);
     const row = { options: { "ic-route-learn": after } };
     const changes = zone.edit("nb", [{ update: "NB_Global", uuid: "NB_Global", row }]);
-    expect(countEnqueued(zone, changes)).toBe(10 * 51);
+    // Each router has an item for the route from az2, and for five routes of each other router.
+    expect(countEnqueued(zone, changes)).toBe(10 * (1 + 5 * 9));
   });
 });
 

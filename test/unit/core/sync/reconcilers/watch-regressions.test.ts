@@ -297,7 +297,7 @@ describe("a route is enqueued", () => {
         );
         return memoryZone.change("nb", { update: "Logical_Router", uuid: "lr2", row: { ports: [] } });
       },
-      enqueues: [learnedItemName("10.1.0.0/24"), learnedItemName("10.2.0.0/24")],
+      enqueues: [learnedItemName("10.2.0.0/24")],
     },
     {
       name: "learned: when a dynamic route moves off a datapath that lost its router",
@@ -346,7 +346,7 @@ describe("a route is enqueued", () => {
           uuid: "q1",
           row: { address: "02:00:00:00:00:01 169.254.1.9" },
         }),
-      enqueues: [learnedItemName("10.1.0.0/24"), learnedItemName("10.2.0.0/24")],
+      enqueues: [learnedItemName("10.2.0.0/24")],
     },
   ]);
 });

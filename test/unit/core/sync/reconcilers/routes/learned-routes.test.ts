@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { listAllKeys } from "#core/sync/plan/reconciler";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
 import { loadCrossCheck } from "#test/harness/cross-checks";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
-import { createZoneView, fixtureUuid } from "#test/harness/memory/memory-zone";
+import { createZoneView, fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { planItem, summarizePlans } from "../support/plan-summary.ts";
-import { itPlans, mergeRows, STRICT, twoZones } from "../support/table-tests.ts";
+import { itEnqueues, itPlans, mergeRows, STRICT, twoZones } from "../support/table-tests.ts";
 
 const expectExplained = await loadCrossCheck("rejections");
 
@@ -195,16 +196,6 @@ describe("a route is not learned", () => {
         name: "if the port has no address in IC-SB",
         given: mergeRows(router({ binding: { address: "" } }), route()),
         messages: [rejectionLine("no-address-on-port", lrp)],
-      },
-      {
-        name: "if the router itself advertises it",
-        given: mergeRows(router(), route({ external_ids: { "lr-id": id("lr1") } })),
-        messages: [rejectionLine("own-route", ", by Logical_Router lr1")],
-      },
-      {
-        name: "if it is local and has no lr-id",
-        given: mergeRows(router(), route({ availability_zone: "az1" })),
-        messages: [rejectionLine("own-route", ", by Logical_Router lr1")],
       },
       {
         name: "if its lr-id is not a UUID",
@@ -465,6 +456,67 @@ describe("a route is learned", () => {
     ],
     expectExplained,
   );
+});
+
+describe.each<[string, FixtureRow<"icSb", "Route">]>([
+  ["names the router", { availability_zone: "az1", external_ids: { "lr-id": id("lr1") } }],
+  ["is local and has no lr-id", { availability_zone: "az1", external_ids: {} }],
+  ["names the router, but belongs to another zone", { external_ids: { "lr-id": id("lr1") } }],
+])("an own route that %s", (_title, own) => {
+  const item = "10.2.0.0/24 of router lr1";
+  const foreign = { availability_zone: "az2", external_ids: {} };
+  const update = (row: FixtureRow<"icSb", "Route">) => (zone: MemoryZone) =>
+    zone.edit("icSb", [{ update: "Route", uuid: "r1", row }]);
+  const insertEqual = (zone: MemoryZone) =>
+    zone.edit("icSb", [{ insert: "Route", row: { ...route(own).icSb?.Route?.[0], _uuid: "r2" } }]);
+
+  it("has no work item, and route explain reports own-route", () => {
+    const zone = new MemoryZone(mergeRows(router(), route(own)));
+    expect([...listAllKeys(learnedRouteReconciler, zone.view, true)]).toEqual([]);
+    expectExplained?.(zone, [rejectionLine("own-route", ", by Logical_Router lr1")]);
+  });
+
+  it("does not keep a learned copy alive", () => {
+    const view = createZoneView(mergeRows(withStaticRoute(), route(own)));
+    const { operations } = summarizePlans(learnedRouteReconciler, view);
+    expect(operations).toEqual(["nb - Logical_Router_Static_Route s1 in Logical_Router lr1"]);
+  });
+
+  itPlans(learnedRouteReconciler, [
+    {
+      name: "is neither learned nor counted if another zone advertises the network",
+      given: mergeRows(router(), route(), route({ ...own, _uuid: "r2", nexthop: "169.254.1.3" })),
+      operations: [expectedInsert],
+    },
+  ]);
+
+  itEnqueues(learnedRouteReconciler, [
+    { name: "queues nothing when it is inserted", given: router(), change: insertEqual, enqueues: [] },
+    {
+      name: "queues nothing when the router's port changes",
+      given: mergeRows(router(), route(own)),
+      change: (zone) => zone.edit("icSb", [{ update: "Port_Binding", uuid: "lsp1", row: { address: "" } }]),
+      enqueues: [],
+    },
+    {
+      name: "queues a learned route to the network when it is inserted",
+      given: withStaticRoute(),
+      change: insertEqual,
+      enqueues: [item],
+    },
+    {
+      name: "queues the router when it becomes another zone's route",
+      given: mergeRows(router(), route(own)),
+      change: update(foreign),
+      enqueues: [item],
+    },
+    {
+      name: "queues the router when it replaces another zone's route",
+      given: mergeRows(router(), route()),
+      change: update(own),
+      enqueues: [item],
+    },
+  ]);
 });
 
 // `isUpToDate` is a fast path, so it must compare every column that `reconcileRows` writes.

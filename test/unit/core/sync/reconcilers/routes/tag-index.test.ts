@@ -7,6 +7,7 @@ import { ALL_KEYS, ChangeBatch, collectAffectedKeys } from "#core/sync/plan/inde
 import { listAllKeys } from "#core/sync/plan/reconciler";
 import { findLearnRejection, listLearningPorts } from "#core/sync/reconcilers/index";
 import { learnedRouteReconciler as reconciler } from "#core/sync/reconcilers/routes/learned-routes";
+import { isOwnRoute } from "#core/sync/reconcilers/routes/learning-rules";
 import type { AppliedChanges, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { SEED } from "#test/harness/random";
@@ -90,13 +91,13 @@ function generateRoute(random: RandomSource, n: number) {
   } as const;
 }
 
-/** Evaluates every route for every router. The routers have no local routes. */
+/** Evaluates every route for every router, except for the router's own routes. The routers have no local routes. */
 function evaluateAllOffers(view: ZoneView) {
   const counts: Record<string, number> = {};
   const warnings = new Set<string>();
   const plan = { warn: ({ text }: Diagnostic) => void warnings.add(text) };
   for (const router of view.nb.Logical_Router)
-    for (const route of view.icSb.Route)
+    for (const route of [...view.icSb.Route].filter((row) => !isOwnRoute(view, router._uuid, row)))
       for (const port of listLearningPorts(view, router, route)) {
         const rejection = findLearnRejection({ view, plan, port, route, own: [] });
         if (rejection === null) break;
@@ -164,6 +165,20 @@ it.each(range(6))(
     }
   },
 );
+
+it("a route of one of three routers on a switch wakes only the other two", () => {
+  const zone = new MemoryZone(buildSwitch([[0], [1], [2]], () => ({})));
+  const row = {
+    transit_switch: "ts1",
+    availability_zone: "az1",
+    ip_prefix: "10.1.0.0/24",
+    nexthop: "169.254.1.2",
+    external_ids: { "lr-id": routerId(1) },
+  };
+  const others = new Set([0, 2].map((n) => joinKey(routerId(n), "10.1.0.0/24")));
+  expect(listWokenKeys(zone, zone.edit("icSb", [{ insert: "Route", row }]))).toEqual(others);
+  expect(listAllKeys(reconciler, zone.view)).toEqual(others);
+});
 
 it("50 tenants on one switch have one work item each, and a changed tag wakes two routers", () => {
   const routes = range(50).map((n) => ({
