@@ -131,7 +131,8 @@ export function runOnce(program = "", ...args: readonly string[]): string {
   return execFileSync(program, args, { encoding: "utf8" }).split("\n")[0] ?? "";
 }
 
-function remoteOptions(servers: ServerRemotes): string[] {
+/** Returns the command-line options that name the four databases. */
+export function remoteOptions(servers: ServerRemotes): string[] {
   return [
     `--ovnnb-db=${servers.nb.remote}`,
     `--ovnsb-db=${servers.sb.remote}`,
