@@ -26,6 +26,7 @@ import { reportProgress } from "#core/util/progress";
 import type { Severity } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
+import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
 import type { GatewayDrainState } from "#deployment/gateways/gateway-drains";
 import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
 import type { StandbyIsolation } from "#deployment/gateways/gateway-isolation";
@@ -357,7 +358,7 @@ function describeRouterPort(
   const [pin] = listPortPins(deployment, port);
   const failover: PortVerdict = pin
     ? { state: "no-failover", text: pin.text }
-    : judgeFailover(state, gateways);
+    : judgeFailover(deployment, state, gateways);
   return {
     zone,
     name: routerPort.name,
@@ -385,7 +386,7 @@ function describeOutage(
   return isOnSwitch ? (listUnpublishedChanges(zone, switchPort.name)[0]?.reason ?? null) : null;
 }
 
-function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
+function judgeFailover(deployment: DeploymentState, zone: ZoneState, gateways: PortGateways): PortVerdict {
   const { standby, obstacle } = predictFailover(omitBypassed(gateways));
   if (obstacle !== undefined)
     return { state: "no-failover", text: `${obstacle.chassis} ${obstacle.problem ?? "is drained"}` };
@@ -397,6 +398,8 @@ function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
   const liveness = findGatewayLiveness(zone, standby.chassis);
   const text = `ovn-controller on ${standby.chassis} ${liveness?.text}`;
   if (liveness?.state === "not-working") return { state: "no-failover", text };
+  const down = listDownGateways(deployment).find(({ chassis }) => chassis === standby.chassis);
+  if (down !== undefined) return { state: "no-failover", text: `${standby.chassis} ${down.liveness.text}` };
   if (liveness?.state === "unknown" && liveness.isUntestable !== true && !isOffline(liveness))
     return { state: "unknown", text };
   return { state: "redundant", text: `can fail over to ${standby.chassis}` };

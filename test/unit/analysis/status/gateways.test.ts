@@ -5,6 +5,7 @@ import { GatewayMove } from "#analysis/reachability/sharing/gateway-moves";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
 import { formatGatewayList } from "#commands/icctl/gateway/list-format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
+import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { DeploymentState, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { findMoveWarnings } from "#operations/gateway/drain-checks";
@@ -110,6 +111,13 @@ test.each<[string, string, Mutation[]]>([
   expect(listGateways(buildDeployment(drain("gw1"), ...mutations)).gateways[0]).toMatchObject({
     drain: state,
   });
+});
+
+test("a port has no failover if another port has bypassed its standby", () => {
+  const { dumps, rows } = buildDeployment(assign("gw1", "gw3"));
+  const downGateways = listDownGateways(buildDeployment(assign("gw3", "gw1")));
+  const [port] = listGateways(new DeploymentState({ ...dumps, downGateways }, rows)).ports;
+  expect(port).toMatchObject({ state: "no-failover", text: "gw3 is down or unreachable" });
 });
 
 const SILENT = { state: "not-working", cause: "unresponsive", text: "is not responding" } as const;
