@@ -3,6 +3,7 @@
  * to find the gateways.
  */
 import type { AnyRow, Change } from "ovsdb-client-ts";
+import { symmetricDifference } from "#core/model/index";
 import {
   IS_INTERCONN_KEY,
   IS_REMOTE_KEY,
@@ -38,6 +39,23 @@ export function isUnusedHypervisorChange(
 ): boolean {
   if (database !== "sb" || (change.table !== "Chassis" && change.table !== "Encap")) return false;
   return [change.old, change.new].every((row) => row === null || !isUsed(used, row));
+}
+
+/**
+ * Checks whether a change only adds or removes remote chassis in `ref_chassis`, where the analyses count only local ones.
+ * After a failover, ovn-northd makes this change for each affected router in the other zones.
+ */
+export function isRemoteReferenceChange(
+  { rows }: DeploymentState,
+  { database, zone }: DatabaseId,
+  { table, old, new: row, changed }: Change,
+): boolean {
+  if (database !== "sb" || zone === null || table !== "HA_Chassis_Group") return false;
+  if (old === null || row === null || [...changed].join() !== "ref_chassis") return false;
+  const chassis = rows.zones[zone]?.sb.table("Chassis");
+  // The cast is safe because the column is a set of references.
+  const [before, after] = [old.ref_chassis, row.ref_chassis] as [readonly string[], readonly string[]];
+  return symmetricDifference(before, after).every((uuid) => IS_REMOTE_KEY.get(chassis?.get(uuid)));
 }
 
 function isUsed(used: ReadonlySet<unknown>, row: AnyRow): boolean {

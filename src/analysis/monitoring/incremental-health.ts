@@ -12,6 +12,7 @@ import { applyTunnelMutes, DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/ind
 import type { EvaluationUnit } from "./evaluation-unit.ts";
 import type { HealthSummary } from "./health-summary.ts";
 import { isValidForMutes, mergeHealth, mergeWithOutdated, omitFaults } from "./health-summary.ts";
+import { isRemoteReferenceChange } from "./hypervisors.ts";
 import { LossHealth } from "./loss-health.ts";
 import { PathMemory } from "./path-memory.ts";
 import type { DomainSeeds } from "./shard.ts";
@@ -76,6 +77,8 @@ export class IncrementalHealth {
   readonly #losses = new LossHealth();
   /** The merged results with the lost paths; null while no path is lost. */
   #withLosses: HealthSummary | null = null;
+  /** The state of the last call of `evaluate`. */
+  #state: DeploymentState | null = null;
 
   /** @param timeout how long a change may be pending */
   constructor(timeout: number, minSeedsToShard = MIN_SEEDS_TO_SHARD) {
@@ -146,6 +149,7 @@ export class IncrementalHealth {
   markChanged(database: DatabaseId, change: Change): void {
     // The faults that the records show are a shared input, so a record that is only renewed changes nothing.
     if (isHeartbeat(change) || change.table === "Chassis_Private") return;
+    if (this.#state !== null && isRemoteReferenceChange(this.#state, database, change)) return;
     this.#needsAssignment = true;
     this.#remainder?.markChanged(database, change);
     for (const baseline of this.#memory.baselines)
@@ -171,6 +175,7 @@ export class IncrementalHealth {
     maxDuration = Number.POSITIVE_INFINITY,
   ): Steps<void> {
     const now = performance.now();
+    this.#state = state;
     const deployment = applyTunnelMutes(state, mutes);
     const inputs = describeSharedInputs(deployment, omitExpiredMutes(mutes, new Date()));
     this.#setInputs(inputs);

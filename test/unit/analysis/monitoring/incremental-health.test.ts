@@ -558,6 +558,29 @@ describe("the pause of workload changes", () => {
   });
 });
 
+test.each([
+  ["a remote gateway", "no shard", "gw2"],
+  ["a hypervisor", "its shard", "hv8"],
+])("adding %s to the ref_chassis of a group invalidates %s", (_, invalidated, name) => {
+  const build = (hosts: string[]) =>
+    buildDeployment(
+      addChassis("gw3", "registered"),
+      addChassis("hv8", "hypervisor"),
+      assign("gw1", "gw3"),
+      addSbGroup(hosts),
+    );
+  const states = [build([]), build([name])] as const;
+  const [old = null, row = null] = states.flatMap(({ rows }) => [
+    ...(rows.zones[0]?.sb.table("HA_Chassis_Group") ?? []),
+  ]);
+  const { incremental } = new Follower(states[0]).advance(TIMEOUT_MS);
+  incremental.markChanged(
+    { database: "sb", zone: 0 },
+    { table: "HA_Chassis_Group", uuid: row?._uuid ?? "", old, new: row, changed: new Set(["ref_chassis"]) },
+  );
+  expect(incremental.dueAt <= performance.now()).toBe(invalidated === "its shard");
+});
+
 const DAY_MS = 86_400_000;
 
 function buildTenants(...mutations: FixtureMutation[]): DeploymentState {
