@@ -1,3 +1,5 @@
+import { memoizeByIdentity } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { hypervisorsUnreachable } from "./checks/gateways/hypervisors-unreachable.ts";
@@ -19,11 +21,14 @@ const CHECKS = {
  */
 export function applyTunnelMutes(deployment: DeploymentState, mutes: readonly Mute[]): DeploymentState {
   const muted = new Set(omitExpiredMutes(mutes, new Date()).flatMap(({ ids }) => ids));
-  return deployment.withObservedFaults(
-    listObservedFaults(deployment).map((fault) =>
-      muted.has(formatIdentity(CHECKS[fault.kind].code, fault.gateways))
-        ? { ...fault, isMuted: true }
-        : fault,
-    ),
+  const faults = listObservedFaults(deployment).map((fault) =>
+    muted.has(formatIdentity(CHECKS[fault.kind].code, fault.gateways))
+      ? { ...fault, isMuted: true as const }
+      : fault,
   );
+  const key = faults.map(({ isMuted }) => isMuted).join();
+  return getOrCreate(getMutedStates(deployment), key, () => deployment.withObservedFaults(faults));
 }
+
+/** The results of `applyTunnelMutes`. A repeated call returns the same state, which keeps its memoized analyses. */
+const getMutedStates = memoizeByIdentity((_: DeploymentState) => new Map<string, DeploymentState>());

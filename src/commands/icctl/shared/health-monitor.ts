@@ -3,6 +3,7 @@ import type { Mute } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { excuseReconnectingControllers } from "#analysis/monitoring/reconnections";
+import { RoundPause } from "#analysis/monitoring/round-pause";
 import { WorkloadPause } from "#analysis/monitoring/workload-pause";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
@@ -58,6 +59,7 @@ export class HealthMonitor {
   readonly #live: LiveDeployment;
   readonly #incremental: IncrementalHealth;
   readonly #workloadPause: WorkloadPause;
+  readonly #roundPause = new RoundPause();
   /** Whether a probe has ended since the start of the last evaluation. */
   #hasNewProbe = false;
   /** Whether to drop the unneeded rows when the pause ends. That search would include the deferred changes. */
@@ -94,7 +96,10 @@ export class HealthMonitor {
       timeout: options.timeout,
       defersWorkloadChanges: true,
       waitsForReconnect: false,
-      onChange: () => this.#requestEvaluation(),
+      onChange: () => {
+        this.#roundPause.hasChange = true;
+        this.#requestEvaluation();
+      },
       onStateChange: (database) => {
         if (database.unavailableReason === null) this.#recordReturn(database);
         this.#hasStateChange = true;
@@ -238,7 +243,9 @@ export class HealthMonitor {
   async #runEvaluations(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
     while (!signal.aborted) {
       this.#includeDueChanges();
-      this.#evaluation = this.#live.read().then((state) => runInTimeSlices(this.#evaluate(state), signal));
+      this.#evaluation = this.#roundPause.measureRound(this.#incremental, async () =>
+        runInTimeSlices(this.#evaluate(await this.#live.read()), signal),
+      );
       await this.#evaluation;
       if (signal.aborted) return;
       onUpdate(this.#report);
@@ -247,7 +254,8 @@ export class HealthMonitor {
         await interruptibleSleep(wait, signal, (wake) => {
           this.#wakeEvaluation = wake;
         });
-      await interruptibleSleep(wait > 0 || this.#probingSince !== null ? BATCH_WINDOW_MS : YIELD_MS, signal);
+      const minPause = wait > 0 || this.#probingSince !== null ? BATCH_WINDOW_MS : YIELD_MS;
+      await interruptibleSleep(Math.max(minPause, this.#roundPause.endsAt - performance.now()), signal);
     }
   }
 
@@ -269,10 +277,14 @@ export class HealthMonitor {
   *#evaluate(state: DeploymentState): Steps<void> {
     const [incremental, probedAt] = [this.#incremental, this.#probedAt];
     const { deferredSince } = this.#live;
+    let hasChanged = this.#hasNewInput;
     this.#hasNewInput = false;
-    const deployment = this.#live.takeChanges(state, (database, change) =>
-      incremental.markChanged(database, change),
-    );
+    const latest = this.#live.takeChanges(state, (database, change) => {
+      hasChanged = true;
+      incremental.markChanged(database, change);
+    });
+    // A large evaluation takes many rounds. With the same state, they share the analyses of the whole deployment.
+    const deployment = hasChanged ? latest : this.#report.deployment;
     yield* incremental.evaluate(deployment, this.#mutes, this.maxBlockingMs);
     if (incremental.isComplete) this.#advanceAnalysisTime(Math.min(probedAt, incremental.currentAt));
     this.#report = { ...this.#buildReport(deployment), deferredSince };

@@ -49,7 +49,7 @@ async function runMonitor(interval = 600_000) {
     stop.abort();
     await Promise.all([running, monitor.close(), server.close()]);
   });
-  return { reports, get: (path: string) => fetch(`http://${server.address}${path}`) };
+  return { monitor, reports, get: (path: string) => fetch(`http://${server.address}${path}`) };
 }
 
 function countReachable(report: MonitorReport | undefined): number | undefined {
@@ -99,6 +99,19 @@ test("a change during an analysis affects only the next one, during which scrape
 
   analyses.allowed = Number.POSITIVE_INFINITY;
   await waitUntil(() => countReachable(reports.at(-1)) === 0, "the result includes the change");
+});
+
+test("a round without new input reuses the state, and a change gives a new state", async () => {
+  const sandbox = await getSandbox();
+  const { monitor, reports } = await runMonitor();
+  await waitUntil(() => {
+    monitor.requestUpdate();
+    return reports.length > 1 && reports.at(-1)?.deployment === reports.at(-2)?.deployment;
+  }, "two rounds have shared their state");
+  const { deployment, evaluations } = monitor.report;
+  await sandbox.run("ovn-nbctl", ["acl-add", "net-t2", "to-lport", "10", "ip4", "allow"], "az1");
+  await waitUntil(() => monitor.report.evaluations > evaluations, "the ACL has been evaluated");
+  expect(monitor.report.deployment === deployment).toBe(false);
 });
 
 test("a pause defers a new VM while the analysis time advances, and a change of an ACL or chassis includes the VM", async () => {
