@@ -116,7 +116,7 @@ export abstract class EvaluationUnit<Result extends object = object> {
     this.#rows = new Set(rows);
     this.#usedChassis = listUsedChassis(unscoped, rows);
     this.#analysisReads = this.#searchReads;
-    const whole = new DeploymentState(keepDownGateways(unscoped), unscoped.rows);
+    const whole = new DeploymentState(keepDownGateways(unscoped.withOptionalIc()), unscoped.rows);
     return buildScopedState(whole, seeds, collector, { keepsOrder: false });
   }
 }

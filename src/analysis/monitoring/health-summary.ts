@@ -59,7 +59,7 @@ export interface HealthSummary {
   }[];
   /** Whether a routing domain has no paths because a database was not read. */
   readonly hasUncountedPaths: boolean;
-  readonly ports: readonly Pick<ListedTransitPort, "zone" | "name" | "state">[];
+  readonly ports: readonly Pick<ListedTransitPort, "zone" | "name" | "transit" | "state">[];
   /** The confirmed findings that are not muted. */
   readonly findings: readonly DoctorFinding[];
   readonly mutedFindings: readonly DoctorFinding[];
@@ -131,7 +131,7 @@ export function* summarizeHealth(
       groups: own,
     })),
     hasUncountedPaths: reportsPaths && report.paths === null,
-    ports: ports.map(({ zone, name, state }) => ({ zone, name, state })),
+    ports: ports.map(({ zone, name, transit, state }) => ({ zone, name, transit, state })),
     findings,
     mutedFindings: report.findings.filter((finding) => !shown.has(finding)),
     assertions: assertions.map(({ transitSwitch: { name }, key, state }) => ({ name, key, state })),
@@ -181,7 +181,14 @@ export function mergeWithOutdated(
   current: readonly HealthSummary[],
   outdated: readonly HealthSummary[],
 ): HealthSummary {
-  const { tenants, ports, paths } = mergeHealth(outdated);
+  const { tenants } = mergeHealth(outdated);
+  // The name of a port depends on whether its zone was loaded, so equal names do not identify all duplicates.
+  const listed = new Set<string>();
+  const ports = [...current, ...outdated].flatMap((part, i) => {
+    const added = part.ports.filter((port) => !listed.has(getAttachmentKey(port)));
+    for (const port of added) listed.add(getAttachmentKey(port));
+    return i < current.length ? [] : added;
+  });
   const unknown: HealthSummary = {
     ...mergeHealth([]),
     tenants: tenants.filter(({ kind }) => kind !== "router").map(toUnknownTenant),
@@ -189,7 +196,7 @@ export function mergeWithOutdated(
   };
   const merged = mergeHealth([...current, unknown]);
   const byTransit = new Map(merged.paths.map((own) => [own.transit, own]));
-  for (const { transit, groups: earlier } of paths) {
+  for (const { transit, groups: earlier } of outdated.flatMap(({ paths }) => paths)) {
     const { groups = [], counts = countByVerdict([]) } = byTransit.get(transit) ?? {};
     const evaluated = new PathDivider(groups);
     const missing = earlier.flatMap((group) =>
@@ -201,6 +208,10 @@ export function mergeWithOutdated(
     byTransit.set(transit, { transit, counts: total, groups: [...groups, ...missing] });
   }
   return { ...merged, paths: [...byTransit.values()] };
+}
+
+function getAttachmentKey({ zone, transit }: HealthSummary["ports"][number]): string {
+  return joinKey(zone ?? "", transit);
 }
 
 function toUnknownTenant({ kind, name, transit, tag = null, zones }: TenantSummary): TenantSummary {

@@ -56,12 +56,9 @@ export class IncrementalHealth {
   readonly #timeout: number;
   readonly #minSeedsToShard: number;
   #shards: Shard[] = [];
-  /**
-   * Runs the checks that the other shards skip. Normally these are the checks that set `needsAllDomains`.
-   * While an IC database is unavailable, it runs all checks.
-   */
+  /** Runs the checks that set `needsAllDomains`, which the other shards skip. */
   #remainder: Shard | null = null;
-  #mode: "whole" | "sharded" | "without-ic" | null = null;
+  #mode: "whole" | "sharded" | null = null;
   #inputs: SharedInputs | null = null;
   #needsAssignment = true;
   /**
@@ -105,7 +102,10 @@ export class IncrementalHealth {
           ? omitFaults(health, listEnded(inputs))
           : [],
       );
-    this.#merged = mergeWithOutdated(select(true), select(false));
+    const beforeOutage = this.#shards.flatMap(({ result, resultWithIc }) =>
+      resultWithIc === null || resultWithIc === result ? [] : resultWithIc.health,
+    );
+    this.#merged = mergeWithOutdated(select(true), [...beforeOutage, ...select(false)]);
     return this.#merged;
   }
 
@@ -117,13 +117,13 @@ export class IncrementalHealth {
   /** Whether every routing domain and every known outage has a result for the databases that can be read now. */
   get isComplete(): boolean {
     const isKnown = ({ result }: EvaluationUnit) => result?.inputs.readable === this.#inputs?.readable;
-    const units = [...this.#listActive(), ...this.#memory.listOutageBaselines()];
+    const units = [...this.#listShards(), ...this.#memory.listOutageBaselines()];
     return this.#inputs !== null && units.every(isKnown);
   }
 
   /** The time up to which the results of all domains include all changes. */
   get currentAt(): number {
-    const shards = this.#listActive().filter((shard) => !this.#isCounting(shard));
+    const shards = this.#listShards().filter((shard) => !this.#isCounting(shard));
     return findEarliest(shards.map(({ currentAt }) => currentAt));
   }
 
@@ -136,7 +136,7 @@ export class IncrementalHealth {
 
   /** When a result can change although no row does, because a pending finding or loss is confirmed. */
   get expiresAt(): number {
-    return findEarliest([this.#memory.dueAt, ...this.#listActive().map((shard) => shard.expiresAt)]);
+    return findEarliest([this.#memory.dueAt, ...this.#listShards().map((shard) => shard.expiresAt)]);
   }
 
   /** Sums the CPU time of the domains that were evaluated after `time`. Only the last evaluation of each counts. */
@@ -177,7 +177,7 @@ export class IncrementalHealth {
     const now = performance.now();
     this.#state = state;
     const deployment = applyTunnelMutes(state, mutes);
-    const inputs = describeSharedInputs(deployment, omitExpiredMutes(mutes, new Date()));
+    const inputs = describeSharedInputs(deployment.withOptionalIc(), omitExpiredMutes(mutes, new Date()));
     this.#setInputs(inputs);
     if (this.#needsAssignment) this.#assign(deployment);
     const wasComplete = this.isComplete;
@@ -232,6 +232,7 @@ export class IncrementalHealth {
   *#evaluateShard(shard: Shard, deployment: DeploymentState, inputs: SharedInputs, now: number): Steps<void> {
     const { seeds, members, result } = shard;
     if (!(yield* shard.evaluate(deployment, inputs, now))) return;
+    if (deployment.hasIc) shard.resultWithIc = shard.result;
     this.evaluations++;
     this.#merged = null;
     // `#assign` visits all domains, so request it only if the shard's members have changed. After the first
@@ -251,22 +252,16 @@ export class IncrementalHealth {
     this.#representative = null;
   }
 
-  #listShards(shards = this.#shards): Shard[] {
-    return [this.#servers, ...shards, ...(this.#remainder === null ? [] : [this.#remainder])];
-  }
-
-  #listActive(): Shard[] {
-    // Without an IC database, the other shards keep their last results. These name the objects whose state is
-    // unknown, and are compared with the first results after the outage.
-    return this.#listShards(this.#mode === "without-ic" ? [] : this.#shards);
+  #listShards(): Shard[] {
+    return [this.#servers, ...this.#shards, ...(this.#remainder === null ? [] : [this.#remainder])];
   }
 
   #listUnits(): EvaluationUnit[] {
-    return [...this.#listActive(), ...this.#memory.baselines];
+    return [...this.#listShards(), ...this.#memory.baselines];
   }
 
   #isCounting(unit: EvaluationUnit): boolean {
-    return unit === this.#remainder && this.#mode === "sharded";
+    return unit === this.#remainder;
   }
 
   #isOutdated({ hasChange, result }: EvaluationUnit): boolean {
@@ -295,13 +290,12 @@ export class IncrementalHealth {
     if (mode !== this.#mode) {
       this.#mode = mode;
       this.#merged = null;
-      const checks = mode === "sharded" ? COUNTING_CHECKS : undefined;
-      this.#remainder = mode === "whole" ? null : new Shard(null, this.#timeout, checks);
+      this.#remainder = mode === "whole" ? null : new Shard(null, this.#timeout, COUNTING_CHECKS);
       if (mode === "whole")
         this.#shards = [this.#shards.find((shard) => shard.seeds === null) ?? new Shard(null, this.#timeout)];
     }
     if (mode !== "sharded") return;
-    const { switches, routers } = this.#pruneSeeds(seeds);
+    const { switches, routers } = this.#pruneSeeds(deployment, seeds);
     if (this.#representative && !this.#shards.includes(this.#representative)) this.#invalidateRepresented();
     this.#addSeeds("switches", switches);
     // Most routers belong to the domain of a transit switch, which only an evaluation reveals.
@@ -312,17 +306,17 @@ export class IncrementalHealth {
   }
 
   #selectMode(deployment: DeploymentState, seeds: DomainSeeds) {
-    if (!deployment.hasIc) return "without-ic";
+    if (this.#shards.some((shard) => shard.awaitsIc(deployment))) return this.#mode;
     // A change of the mode discards the results, so a deployment that shrinks stays sharded.
     const isLarge = countSeeds(seeds) >= (this.#mode === "sharded" ? 1 : this.#minSeedsToShard);
-    return isLarge && !exceedsSharedLimit(deployment) ? "sharded" : "whole";
+    return isLarge && !exceedsSharedLimit(deployment.withOptionalIc()) ? "sharded" : "whole";
   }
 
   /**
    * Removes from each shard the seeds (see `DomainSeeds`) that no longer exist, or that are in the domains of
    * an earlier shard. Returns the seeds that belong to no shard.
    */
-  #pruneSeeds(all: DomainSeeds): Record<keyof DomainSeeds, ReadonlySet<string>> {
+  #pruneSeeds(deployment: DeploymentState, all: DomainSeeds): Record<keyof DomainSeeds, ReadonlySet<string>> {
     const free = { switches: new Set(all.switches), routers: new Set(all.routers) };
     const take = ({ switches, routers }: DomainSeeds): DomainSeeds => ({
       switches: switches.filter((seed) => free.switches.delete(seed)),
@@ -330,7 +324,8 @@ export class IncrementalHealth {
     });
     this.#shards = this.#shards.filter((shard) => {
       if (shard.seeds === null) return false;
-      const kept = take(shard.seeds);
+      const existing = take(shard.seeds);
+      const kept = shard.awaitsIc(deployment) ? shard.seeds : existing;
       if (countSeeds(kept) < countSeeds(shard.seeds)) {
         shard.seeds = kept;
         shard.invalidate();

@@ -50,7 +50,7 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
    */
   constructor(saved: SavedState, groups: readonly PathGroup[], undos: readonly Undo[], duration: number) {
     super();
-    const state = saved.restore();
+    const state = saved.restore().withOptionalIc();
     this.seeds = state.scope && { ...selectAttached(state), switches: listSeeds(state).switches.toSorted() };
     this.#saved = saved;
     this.#transits = new Set(groups.flatMap(({ transits }) => transits));

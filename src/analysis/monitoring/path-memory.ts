@@ -4,6 +4,9 @@
  * When a shard has a new result, its previous rows become a baseline, unless all of their paths are known to work. The
  * baseline is kept for as long as it shows a loss that no older baseline shows. The old values of a changed row come
  * from the newest baseline that shows the loss, because the changes before it may have been intended.
+ *
+ * The last result before an outage of an IC database can become a baseline twice: when the outage starts, and when it
+ * ends, because only then can all of its paths be evaluated again.
  */
 
 import { groupByKeys } from "#core/util/group-by";
@@ -11,7 +14,7 @@ import type { Steps } from "#core/util/steps";
 import { isStopped } from "../doctor/checks/routes/path-lost.ts";
 import type { LossCause, PathLoss } from "../doctor/framework/baseline/comparison.ts";
 import type { PathGroup } from "../paths/paths.ts";
-import { countPaths, getCauseKey, LOSS_GRADES } from "../paths/paths.ts";
+import { countPaths, getCauseKey, LOSS_GRADES, listEndZones } from "../paths/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";
 import type { Undo } from "./kept-baseline.ts";
 import { KeptBaseline } from "./kept-baseline.ts";
@@ -52,8 +55,10 @@ export class PathMemory {
   /** When `update` has another result although no row changes. */
   dueAt = Number.POSITIVE_INFINITY;
   readonly #timeout: number;
-  /** The current result of each shard, and how long its evaluation took. */
+  /** The `result` and `resultWithIc` of each shard, and how long their evaluations took. */
   #results = new Map<ShardResult, number>();
+  /** The undos of each result that an outage has superseded. Their losses can end before the outage does. */
+  readonly #undosAtOutage = new WeakMap<ShardResult, readonly Undo[]>();
   #tracked: readonly TrackedLoss[] = [];
   /** `#tracked` when all shards were last current. A baseline can show an undo before its shard does. */
   #settled: readonly TrackedLoss[] = [];
@@ -99,14 +104,26 @@ export class PathMemory {
     this.#results = new Map(shards.flatMap(({ result, duration }) => (result ? [[result, duration]] : [])));
     const added = [...this.#results.keys()].filter((result) => !earlier.has(result));
     const current = added.flatMap(({ health }) => listGroups(health));
+    const zones = new Set(added.flatMap(({ health }) => health.zones.map(({ zone }) => zone)));
+    const withIc = new Set(shards.map(({ resultWithIc }) => resultWithIc));
     let undos: readonly Undo[] | undefined;
+    const getUndos = () => (undos ??= listUndos([...this.#settled, ...this.#tracked]));
     for (const [result, duration] of earlier) {
       if (this.#results.has(result) || result.saved === null) continue;
+      const [isHeld, earlierUndos] = [withIc.has(result), this.#undosAtOutage.get(result)];
+      if (isHeld) {
+        this.#results.set(result, duration);
+        if (earlierUndos) continue;
+        this.#undosAtOutage.set(result, getUndos());
+      }
       yield;
       const groups = listGroups(result.health);
-      if (!mayHaveLostTraffic(groups, current)) continue;
-      undos ??= listUndos([...this.#settled, ...this.#tracked]);
-      this.baselines = [...this.baselines, new KeptBaseline(result.saved, groups, undos, duration)];
+      // Without IC-SB, the peers are missing, and a comparison of their paths would show nothing.
+      const isComparable = (group: PathGroup) =>
+        !isHeld || listEndZones(group).every((zone) => zones.has(zone));
+      if (!mayHaveLostTraffic(groups.filter(isComparable), current)) continue;
+      const baseline = new KeptBaseline(result.saved, groups, earlierUndos ?? getUndos(), duration);
+      this.baselines = earlierUndos ? [baseline, ...this.baselines] : [...this.baselines, baseline];
     }
     // A change can take several transactions, for example until another zone has learned a route.
     for (const baseline of this.baselines)
@@ -115,9 +132,7 @@ export class PathMemory {
 
   /** Gives each path its worst grade among the baselines. The losses are then sorted by grade. */
   *#mergeLosses(now: number): Steps<void> {
-    // An outage of an IC database leaves baselines of the whole deployment, which are expensive to keep.
     const all = this.baselines
-      .toSorted((left, right) => Number(left.seeds === null) - Number(right.seeds === null))
       .flatMap((baseline) => baseline.result?.losses.map((loss) => ({ ...loss, baseline })) ?? [])
       .sort((left, right) => LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade));
     const earlier = new PathDivider(this.#tracked);

@@ -16,8 +16,9 @@ const DOMAIN_CHECKS = DOCTOR_CHECKS.filter(({ readsOnlyServers }) => !readsOnlyS
 export type DomainSeeds = Record<"switches" | "routers", readonly string[]>;
 
 /** Lists all transit switches, transit routers and logical routers of a state, including the remains of deleted ones. */
-export function listSeeds({ ic: { icNb, icSb }, loadedZones }: DeploymentState): DomainSeeds {
-  const views = [...loadedZones.values()];
+export function listSeeds(deployment: DeploymentState): DomainSeeds {
+  const { icNb, icSb } = deployment.ic;
+  const views = [...deployment.withOptionalIc().loadedZones.values()];
   const indexes = [
     icNb.Transit_Switch.index("name"),
     icNb.Transit_Router.index("name"),
@@ -44,6 +45,11 @@ export class Shard extends EvaluationUnit<ShardResult> {
   override seeds: DomainSeeds | null;
   /** The seeds that the last evaluation reached. */
   members: DomainSeeds = { switches: [], routers: [] };
+  /**
+   * The last result for which both IC databases were read. During an outage, it names the objects whose state is
+   * unknown, such as the paths to peers. It is also a baseline for the first result after the outage.
+   */
+  resultWithIc: ShardResult | null = null;
   readonly #checks: readonly DoctorCheck[];
   readonly #tracker: FindingConfirmer;
 
@@ -55,13 +61,18 @@ export class Shard extends EvaluationUnit<ShardResult> {
     this.#tracker = new FindingConfirmer(timeout, { withoutPaths: checks !== DOMAIN_CHECKS });
   }
 
+  /** Checks whether an outage requires the shard to stay, with all of its seeds, so that `resultWithIc` is not lost. */
+  awaitsIc({ hasIc }: DeploymentState): boolean {
+    return !hasIc && this.resultWithIc !== null;
+  }
+
   protected override *analyze({ deployment, unscoped, inputs, now }: EvaluationInput): Steps<ShardResult> {
     if (this.seeds !== null) {
       const { switches, routers } = listSeeds(deployment);
       // These switches were read only to decide the assertions of other switches. They must not become
       // members, so that another shard evaluates their own assertions.
       const asserted = new Set(deployment.scope?.assertedTransits);
-      this.members = { switches: switches.filter((name) => !asserted.has(name)), routers };
+      this.members = { switches: switches.filter((name) => !asserted.has(name)).sort(), routers };
     }
     const observation = yield* this.#tracker.observeInSteps(deployment, this.#checks, now);
     yield;

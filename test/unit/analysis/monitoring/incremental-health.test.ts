@@ -12,13 +12,14 @@ import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
 import { listStateFaults } from "#analysis/monitoring/state-faults";
 import { WorkloadPause } from "#analysis/monitoring/workload-pause";
+import { countByVerdict } from "#analysis/paths/summary";
 import { omitOtherTenants } from "#analysis/status/attribution";
 import { computeStatus, getShownState } from "#analysis/status/status";
 import { buildDoctorResults, buildStatusResults } from "#commands/icctl/shared/results";
 import type { ProbedServer } from "#core/connection/server-status";
 import { runSteps } from "#core/util/steps";
 import { selectDomains } from "#deployment/scope/select-domains";
-import { DeploymentState } from "#deployment/state/deployment-state";
+import { createEmptyRowSource, DeploymentState } from "#deployment/state/deployment-state";
 import { markChangedRows } from "#test/harness/analysis/row-changes";
 import { expectJsonDefinition } from "#test/harness/json-output";
 import { addChassis, addSbGroup, assign } from "#test/unit/deployment/gateway-mutations";
@@ -44,6 +45,15 @@ function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
   const fixture = new DeploymentFixture();
   for (const mutate of mutations) mutate(fixture);
   return new DeploymentState(fixture.dumps);
+}
+
+function omitDatabases({ dumps, rows }: DeploymentState, ...databases: ("icNb" | "icSb")[]): DeploymentState {
+  const replace = <T>(build: (database: "icNb" | "icSb") => T) =>
+    Object.fromEntries(databases.map((database) => [database, build(database)]));
+  return new DeploymentState(
+    { ...dumps, ...replace(buildUnreachable) },
+    { ...rows, ...replace(createEmptyRowSource) },
+  );
 }
 
 /** Follows a series of states, each of which is sharded. */
@@ -163,6 +173,29 @@ test.each(CASES)(
     expectJsonDefinition("doctor.json", { version: 1, command: "doctor", ...doctor });
   },
 );
+
+describe.each(["icNb", "icSb"] as const)("without %s", (database) => {
+  test.each(CASES)(
+    "a monitor agrees with a direct read for $code at its start, after the outage, and in the next (case %$)",
+    ({ mutate }) => {
+      const deployment = buildDeployment(mutate);
+      const outage = omitDatabases(deployment, database);
+      const follower = new Follower(outage);
+      const serve = () => summarizeResults(buildMonitorDiagnosis(follower.advance(TIMEOUT_MS).report));
+      const expected = summarizeResults(diagnoseDirectly(outage));
+      expect(serve()).toEqual(expected);
+      follower.change(deployment);
+      expect(serve()).toEqual(summarizeResults(diagnoseDirectly(deployment)));
+      follower.change(outage);
+      // The monitor also counts the paths that it has seen before the outage, as unknown.
+      const omitUnknownPaths = ({ paths, ...results }: typeof expected) => ({
+        ...results,
+        paths: { ...(paths ?? countByVerdict([])), unknown: 0 },
+      });
+      expect(omitUnknownPaths(serve())).toEqual(omitUnknownPaths(expected));
+    },
+  );
+});
 
 test.each([1, 2])(
   "a monitor and a direct read agree on the switch of tenant %i if tenant 1 has a fault",
@@ -798,6 +831,114 @@ describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
       expect(listLost(build(dropTraffic(1), dropTraffic(2)))).toEqual(["ts1 closed", "ts2 closed"]);
   });
 
+  const listLostTransits = ({ report }: Follower) => [
+    ...new Set(report.health.lostPaths.map(({ transits, grade }) => `${transits} ${grade}`)),
+  ];
+  const buildMany = (count: number, ...mutations: FixtureMutation[]) => {
+    const fixture = buildTenantFixture(count);
+    for (const mutate of mutations) mutate(fixture);
+    return new DeploymentState(fixture.dumps);
+  };
+  const omitOtherZone = ({ dumps, rows }: DeploymentState) =>
+    new DeploymentState(
+      { ...dumps, zones: dumps.zones.slice(0, 1) },
+      { ...rows, zones: rows.zones.slice(0, 1) },
+    );
+
+  test("a policy is evaluated only in the shard of its tenant, and its loss keeps its time after the outage", () => {
+    const healthy = buildMany(9);
+    const follower = new Follower(healthy).change(omitDatabases(healthy, database)).advance(TIMEOUT_MS);
+    const observe = vi.spyOn(FindingConfirmer.prototype, "observeInSteps");
+    const blocked = buildMany(9, dropTraffic(9));
+    follower.change(omitDatabases(blocked, database));
+    const traced = observe.mock.calls.filter(([, checks]) => checks === DOCTOR_CHECKS);
+    observe.mockRestore();
+    expect(traced.map(([{ scope }]) => scope?.selector.switches)).toEqual([["ts9"]]);
+    expect(listLostTransits(follower.advance(TIMEOUT_MS))).toEqual(["ts9 closed"]);
+    const listTimes = () => follower.report.health.lostPaths.map(({ startedAt }) => startedAt);
+    const times = listTimes();
+    expect(listLostTransits(follower.change(blocked))).toEqual(["ts9 closed"]);
+    expect(listTimes()).toEqual(times);
+  });
+
+  test("a loss that begins before the first evaluation of the outage is reported during the outage", () => {
+    const follower = followLoss().change(buildOutage(dropTraffic(2)));
+    expect(listLostTransits(follower.advance(TIMEOUT_MS))).toEqual(["ts2 closed"]);
+  });
+
+  test("a monitor that starts during the outage reports a loss until it is repaired", () => {
+    const follower = new Follower(buildOutage()).change(buildOutage(dropTraffic(2)));
+    expect(listLostTransits(follower.advance(TIMEOUT_MS))).toEqual(["ts2 closed"]);
+    expect(listLostTransits(follower.change(buildTenants(dropTraffic(2))))).toEqual(["ts2 closed"]);
+    expect(listLostTransits(follower.change(buildTenants()))).toEqual([]);
+  });
+
+  test("a path to a peer that closes during the outage is reported afterwards", () => {
+    const [healthy, blocked] = [omitOtherZone(buildTenants()), omitOtherZone(buildTenants(dropTraffic(2)))];
+    const follower = new Follower(healthy).change(omitDatabases(healthy, database)).advance(TIMEOUT_MS);
+    expect(listLostTransits(follower)).toEqual([]);
+    follower.change(omitDatabases(blocked, database)).advance(2 * DAY_MS);
+    expect(listLostTransits(follower.change(blocked).advance(TIMEOUT_MS))).toEqual(["ts2 closed"]);
+  });
+
+  test("an undo during the outage is not a loss afterwards", () => {
+    const follower = new Follower(buildTenants(dropTraffic(2, "tcp")));
+    follower.change(buildTenants(dropTraffic(2, "udp"))).advance(TIMEOUT_MS);
+    for (const match of ["udp", "tcp"])
+      follower.change(buildOutage(dropTraffic(2, match))).advance(TIMEOUT_MS);
+    expect(listLostTransits(follower)).toEqual([]);
+    follower.change(buildTenants(dropTraffic(2, "tcp")));
+    expect(listLostTransits(follower.advance(TIMEOUT_MS))).toEqual([]);
+  });
+
+  test("an added tenant is evaluated, and a deleted one is unknown until the outage ends", () => {
+    const follower = new Follower(buildMany(5));
+    const count = (state: DeploymentState) => {
+      const { paths, ports, tenants } = follower.change(state).advance(TIMEOUT_MS).report.health;
+      const known = paths.filter(({ counts }) => counts.reachable > 0);
+      return { tenants: tenants.length, ports: ports.length, reachable: known.length };
+    };
+    expect(count(omitDatabases(buildMany(9), database))).toMatchObject({ tenants: 9, reachable: 9 });
+    expect(count(omitDatabases(buildMany(4), database))).toEqual({ tenants: 5, ports: 10, reachable: 4 });
+    expect(count(buildMany(4))).toEqual({ tenants: 4, ports: 8, reachable: 4 });
+  });
+
+  test.each([0, 1, 2])("the ports and tenants stay, as unknown, with %i configured zones", (zoneCount) => {
+    const { dumps } = buildTenantFixture(5);
+    const healthy = new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, zoneCount) });
+    const follower = new Follower(healthy);
+    const before = follower.report.health;
+    for (const outage of [omitDatabases(healthy, database), omitDatabases(healthy, "icNb", "icSb")]) {
+      const { ports, tenants } = follower.change(outage).advance(TIMEOUT_MS).report.health;
+      expect(ports).toMatchObject(Array(10).fill({ state: "unknown" }));
+      expect(tenants).toMatchObject(Array(5).fill({ state: "unknown" }));
+    }
+    expect(follower.change(healthy).report.health).toEqual(before);
+  });
+
+  test("the paths to a peer stay unknown after the outage until their shard is evaluated", () => {
+    const healthy = omitOtherZone(buildTenants());
+    const follower = new Follower(healthy).change(omitDatabases(healthy, database));
+    runSteps(follower.incremental.evaluate(healthy, [], POSTPONE_ALL_SHARDS));
+    expect(follower.report.isComplete).toBe(false);
+    expect(follower.report.health.paths).toMatchObject(Array(2).fill({ counts: { unknown: 2, peer: 0 } }));
+  });
+
+  test("a gateway that one tenant's port has bypassed affects the same paths as in a direct read", () => {
+    const bypass: FixtureMutation = (fixture) => {
+      const { port, redirect } = getTenantNames(5, 1);
+      return fixture
+        .add("az1.nb", "Gateway_Chassis", { name: "standby", chassis_name: "gw3", priority: 0 })
+        .set("az1.nb", "Logical_Router_Port", port, { gateway_chassis: [port, "standby"] })
+        .set("az1.sb", "Port_Binding", redirect, { chassis: "gw3" });
+    };
+    const build = (...mutations: FixtureMutation[]) =>
+      omitDatabases(buildMany(5, addChassis("gw3", "registered"), ...mutations), database);
+    const follower = new Follower(build()).change(build(bypass)).advance(TIMEOUT_MS);
+    const served = buildMonitorDiagnosis(follower.advance(TIMEOUT_MS).report);
+    expect(served.diagnosis.paths).toEqual(diagnoseDirectly(build(bypass)).diagnosis.paths);
+  });
+
   test("a tenant's fault keeps its labels, so it does not page again", () => {
     const follower = followLoss(disablePort).change(buildOutage(disablePort)).advance(TIMEOUT_MS);
     expect(listFaults(follower)).toEqual(["ts1 failed IC0412"]);
@@ -820,7 +961,8 @@ describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
     follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS);
     const evaluate = vi.spyOn(KeptBaseline.prototype, "evaluate");
     follower.change(buildTenants());
-    expect(evaluate.mock.contexts).toMatchObject([{ seeds: { switches: ["ts1", "ts2"] } }]);
+    // These are the state before the outage, and the last state in which the paths worked.
+    expect(evaluate.mock.contexts).toMatchObject(Array(2).fill({ seeds: { switches: ["ts1", "ts2"] } }));
     evaluate.mockRestore();
   });
 
