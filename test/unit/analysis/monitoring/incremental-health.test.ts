@@ -255,11 +255,10 @@ test("a pending change is reported only after the timeout, and a series of chang
 });
 
 describe("a remote port without a binding in SB", () => {
-  const build = (mutate: FixtureMutation = (fixture) => fixture) =>
-    new DeploymentState(mutate(buildTenantFixture(2).drop("az1.sb", "Port_Binding", "ts2-az2")).dumps);
+  const buildFixture = () => buildTenantFixture(2).drop("az1.sb", "Port_Binding", "ts2-az2");
 
   test("is reported as the lag of ovn-northd, and only after the timeout", () => {
-    const follower = new Follower(build()).advance(TIMEOUT_MS - 1);
+    const follower = new Follower(new DeploymentState(buildFixture().dumps)).advance(TIMEOUT_MS - 1);
     expect(follower.codes).toEqual([]);
     expect(follower.advance(1).incremental.health.findings).toContainEqual(
       expect.objectContaining({
@@ -272,11 +271,10 @@ describe("a remote port without a binding in SB", () => {
 
   test("is reported without that timeout if another port requests its tunnel key", () => {
     const other = { name: "other", type: "localport", options: { "requested-tnl-key": "2" } };
-    const state = build((fixture) =>
-      fixture
-        .add("az1.nb", "Logical_Switch_Port", other)
-        .set("az1.nb", "Logical_Switch", "ts2", { ports: ["ts2-az1", "ts2-az2", "other"] }),
-    );
+    const fixture = buildFixture()
+      .add("az1.nb", "Logical_Switch_Port", other)
+      .set("az1.nb", "Logical_Switch", "ts2", { ports: ["ts2-az1", "ts2-az2", "other"] });
+    const state = new DeploymentState(fixture.dumps);
     expect(new Follower(state).advance(TIMEOUT_MS / 10).codes).toContain("IC0416 az1");
   });
 });
