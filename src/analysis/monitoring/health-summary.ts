@@ -1,7 +1,7 @@
 /** The results of `status`, `doctor` and `gateway list` for a part of a deployment, in a form that can be merged. */
 
 import type { FaultId } from "#core/model/diagnostics/faults";
-import { joinKey } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
@@ -196,8 +196,21 @@ export function mergeWithOutdated(
   };
   const merged = mergeHealth([...current, unknown]);
   const byTransit = new Map(merged.paths.map((own) => [own.transit, own]));
-  for (const { transit, groups: earlier } of outdated.flatMap(({ paths }) => paths)) {
-    const { groups = [], counts = countByVerdict([]) } = byTransit.get(transit) ?? {};
+  for (const earlier of outdated.flatMap(({ paths }) => paths))
+    byTransit.set(earlier.transit, addUnknownPaths(earlier)(byTransit.get(earlier.transit) ?? NO_PATHS));
+  return { ...merged, paths: [...byTransit.values()] };
+}
+
+type TransitPaths = HealthSummary["paths"][number];
+
+const NO_PATHS: TransitPaths = { transit: "", counts: countByVerdict([]), groups: [] };
+
+/**
+ * Adds the earlier paths that the current ones omit, as unknown paths. The results are memoized, because each round
+ * during an outage merges the paths of all shards again.
+ */
+const addUnknownPaths = memoizeByIdentity(({ transit, groups: earlier }: TransitPaths) =>
+  memoizeByIdentity(({ groups, counts }: TransitPaths): TransitPaths => {
     const evaluated = new PathDivider(groups);
     const missing = earlier.flatMap((group) =>
       evaluated
@@ -205,10 +218,9 @@ export function mergeWithOutdated(
         .map((set): PathGroup => ({ ...group, ...set, verdict: "unknown", causes: [], crossings: [] })),
     );
     const total = { ...counts, unknown: counts.unknown + countAllPaths(missing) };
-    byTransit.set(transit, { transit, counts: total, groups: [...groups, ...missing] });
-  }
-  return { ...merged, paths: [...byTransit.values()] };
-}
+    return { transit, counts: total, groups: [...groups, ...missing] };
+  }),
+);
 
 function getAttachmentKey({ zone, transit }: HealthSummary["ports"][number]): string {
   return joinKey(zone ?? "", transit);

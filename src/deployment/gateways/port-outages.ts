@@ -17,7 +17,7 @@ import type { ResolvedTransitPort } from "../ports/resolved-ports.ts";
 import {
   listInterconnectionPorts,
   listZoneTransitPorts,
-  resolveRegisteredPort,
+  resolveZoneTransitPorts,
 } from "../ports/resolved-ports.ts";
 import type { DeploymentState, LoadedZone, ZoneState } from "../state/deployment-state.ts";
 import { isLoaded } from "../state/deployment-state.ts";
@@ -133,22 +133,17 @@ function findFirstFault(
  * outage.
  */
 function findZoneOutage(deployment: DeploymentState, zone: ZoneState): OutageEntry[] {
-  const { name, row } = zone;
+  const { name } = zone;
   // Stop at the first working port, without resolving the others. The `monitor` command runs this function
   // after every change.
-  const registered = deployment.ic.icSbIndexes.portByZone.find(row?._uuid);
-  if (
-    registered.some(
-      (binding) => findFirstFault(deployment, zone, resolveRegisteredPort(deployment, binding)) === null,
-    )
-  )
-    return [];
+  for (const port of resolveZoneTransitPorts(deployment, zone))
+    if (findFirstFault(deployment, zone, port) === null) return [];
   const ports = listZoneTransitPorts(deployment, zone);
   const faults = ports.flatMap((port) => findFirstFault(deployment, zone, port) ?? []);
   const byKind = groupByKeys(faults, ({ cause }) => [cause]);
   const common = [...byKind.values()].find(({ length }) => length > ports.length / 2) ?? [];
   const [first] = common;
-  if (first === undefined || faults.length < ports.length) return [];
+  if (first === undefined) return [];
   const reason = common.every((fault) => fault.reason === first.reason) ? first.reason : first.text;
   const count = common.length < ports.length ? `, ${common.length} for one reason` : "";
   const text = `all ${ports.length} transit ports of zone ${name} are down${count}: ${reason}`;

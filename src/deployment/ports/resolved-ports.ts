@@ -155,15 +155,27 @@ export function resolveRegisteredPort(
  * connected in its NB. A port that has moved to another transit switch is listed twice until it is registered again.
  */
 export function listZoneTransitPorts(deployment: DeploymentState, zone: ZoneState): ResolvedTransitPort[] {
+  return [...resolveZoneTransitPorts(deployment, zone)].sort((a, b) =>
+    a.name === b.name ? 0 : a.name < b.name ? -1 : 1,
+  );
+}
+
+/** Like `listZoneTransitPorts`, but resolves each port on demand, and does not sort them. */
+export function* resolveZoneTransitPorts(
+  deployment: DeploymentState,
+  zone: ZoneState,
+): Generator<ResolvedTransitPort, void, void> {
   const uuid = findView(zone)?.zone ?? zone.row?._uuid;
   const isOwner = uuid !== undefined && findZoneByUuid(deployment, uuid) === zone;
   const registered = isOwner ? deployment.ic.icSbIndexes.portByZone.find(uuid) : [];
-  const ports = registered.map((binding) => resolvePort(deployment, zone, binding.logical_port, binding));
-  const connected = new Set(ports.flatMap((port) => (port.switchPort || port.routerPort ? port.name : [])));
-  const unregistered = new Set(isLoaded(zone) ? listLocalPortNames(zone.view) : []);
-  for (const name of unregistered)
-    if (!connected.has(name)) ports.push(resolvePort(deployment, zone, name, undefined));
-  return ports.sort((a, b) => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1));
+  const connected = new Set<string>();
+  for (const binding of registered) {
+    const port = resolvePort(deployment, zone, binding.logical_port, binding);
+    if (port.switchPort || port.routerPort) connected.add(port.name);
+    yield port;
+  }
+  for (const name of new Set(isLoaded(zone) ? listLocalPortNames(zone.view) : []))
+    if (!connected.has(name)) yield resolvePort(deployment, zone, name, undefined);
 }
 
 /**
