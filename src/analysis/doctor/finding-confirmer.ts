@@ -40,6 +40,15 @@ export interface TrackerOptions extends Pick<InspectOptions, "verbose" | "withou
   readonly selectShown?: (report: DoctorReport) => readonly DoctorFinding[];
 }
 
+/** The parts of an observation that confirm the findings of a later one. */
+interface Evidence {
+  /** The keys of the overdue changes. */
+  readonly expired: readonly string[];
+  /** The results of `getFaultKey`. */
+  readonly faults: ReadonlySet<string>;
+  readonly wasBroken: (set: PathSet) => boolean;
+}
+
 /** The delay of the observation that confirms a new finding. */
 const CONFIRMATION_DELAY_MS = 500;
 
@@ -52,8 +61,9 @@ export class FindingConfirmer {
   readonly #options: TrackerOptions;
   /** When each pending change becomes overdue. */
   #deadlines = new Map<string, number>();
-  #earlierFaults: ReadonlySet<string> = new Set();
-  #wasBroken = createPathMatcher([]);
+  #previous: Evidence | null = null;
+  /** An outage of an IC database hides most findings. It must not make them wait for another confirmation. */
+  #lastWithIc: Evidence | null = null;
 
   /** @param timeout how long a change may be pending, in milliseconds */
   constructor(timeout: number, options: TrackerOptions = {}) {
@@ -78,6 +88,8 @@ export class FindingConfirmer {
     checks: readonly DoctorCheck[],
     now: number,
   ): Steps<TrackedReport> {
+    const beforeOutage = deployment.hasIc ? this.#lastWithIc : null;
+    for (const key of beforeOutage?.expired ?? []) this.#deadlines.set(key, now);
     const expired = new Set([...this.#deadlines].flatMap(([key, deadline]) => (deadline <= now ? key : [])));
     const { report, pending, scheduled, reportsPaths, groups, pathsByFinding, assertions } =
       yield* inspectInSteps(deployment, checks, {
@@ -98,12 +110,20 @@ export class FindingConfirmer {
     // Compare broken paths by their source and destination, because the cause can move to another zone
     // between two observations.
     const isRepeated = (fault: DoctorFinding) =>
-      pathsByFinding.get(fault.id)?.some(this.#wasBroken) ||
-      (fault.code !== brokenPath.code && this.#earlierFaults.has(getFaultKey(fault)));
+      [this.#previous, beforeOutage].some(
+        (earlier) =>
+          earlier !== null &&
+          (pathsByFinding.get(fault.id)?.some(earlier.wasBroken) ||
+            (fault.code !== brokenPath.code && earlier.faults.has(getFaultKey(fault)))),
+      );
     const findings = faults.filter((fault) => isSettled || overdue.has(fault.id) || isRepeated(fault));
     const listPaths = ({ id }: DoctorFinding) => pathsByFinding.get(id) ?? [];
-    this.#earlierFaults = new Set(faults.map(getFaultKey));
-    this.#wasBroken = createPathMatcher(faults.flatMap(listPaths));
+    this.#previous = {
+      expired: [...this.#deadlines.keys()].filter((key) => expired.has(key)),
+      faults: new Set(faults.map(getFaultKey)),
+      wasBroken: createPathMatcher(faults.flatMap(listPaths)),
+    };
+    if (deployment.hasIc) this.#lastWithIc = this.#previous;
 
     const confirmedGroups = isSettled ? groups : markUnconfirmedPaths(groups, findings.flatMap(listPaths));
     const paths =

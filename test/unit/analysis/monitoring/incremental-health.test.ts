@@ -1,6 +1,7 @@
 // Compares the incremental results with those of `doctor` and `status`, for the failing case of each check.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { brokenPath } from "#analysis/doctor/checks/routes/broken-path";
 import type { Mute, MutedDiagnosis } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, FindingConfirmer, groupByCause, runChecks } from "#analysis/doctor/index";
 import { FindingOnsets, FindingTracker } from "#analysis/monitoring/finding-tracker";
@@ -849,7 +850,7 @@ describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
     const observe = vi.spyOn(FindingConfirmer.prototype, "observeInSteps");
     const blocked = buildMany(9, dropTraffic(9));
     follower.change(omitDatabases(blocked, database));
-    const traced = observe.mock.calls.filter(([, checks]) => checks === DOCTOR_CHECKS);
+    const traced = observe.mock.calls.filter(([, checks]) => checks.includes(brokenPath));
     observe.mockRestore();
     expect(traced.map(([{ scope }]) => scope?.selector.switches)).toEqual([["ts9"]]);
     expect(listLostTransits(follower.advance(TIMEOUT_MS))).toEqual(["ts9 closed"]);
@@ -950,6 +951,28 @@ describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
     expect(tracker.takeChanges(follower.change(buildTenants()).report)).toMatchObject([
       { change: "removed" },
     ]);
+  });
+
+  test("an overdue change is not cleared when the outage ends", () => {
+    const stuck = buildDeployment(forgetRoutes);
+    const follower = new Follower(stuck).advance(TIMEOUT_MS);
+    const { codes } = follower;
+    const tracker = new FindingTracker(({ severity }) => severity !== "note");
+    expect(tracker.takeChanges(follower.report)).not.toEqual([]);
+    follower.change(omitDatabases(stuck, database)).advance(TIMEOUT_MS);
+    expect(tracker.takeChanges(follower.change(stuck).report)).toEqual([]);
+    expect(follower.codes).toEqual(codes);
+  });
+
+  test("a confirmed finding is not cleared if a change is pending when the outage ends", () => {
+    const assertMissingRouter: FixtureMutation = (fixture) =>
+      addAssertion(fixture, { from: "az2/lr2", to: "az1/blue", expect: "reachable" });
+    const faulty = buildDeployment(assertMissingRouter);
+    const follower = new Follower(faulty).advance(TIMEOUT_MS);
+    const { codes } = follower;
+    expect(codes).not.toEqual([]);
+    follower.change(omitDatabases(faulty, database)).advance(TIMEOUT_MS);
+    expect(follower.change(buildDeployment(assertMissingRouter, forgetRoutes)).codes).toEqual(codes);
   });
 
   test("a new loss keeps no baseline of the whole deployment after the outage", () => {
