@@ -2,6 +2,7 @@
 
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { RoundPause } from "#analysis/monitoring/round-pause";
 import { Shard } from "#analysis/monitoring/shard";
 import { WorkloadPause } from "#analysis/monitoring/workload-pause";
 import { createMonitorExporter } from "#commands/icctl/monitor/metrics";
@@ -22,6 +23,8 @@ function holdAnalyses() {
   const { evaluate } = Shard.prototype;
   vi.spyOn(Shard.prototype, "evaluate").mockImplementation(function* (this: Shard, ...args) {
     const steps = evaluate.apply(this, args);
+    // The checks of servers have their own shard.
+    if (this.seeds !== null) return yield* steps;
     expect(steps.next().done).toBe(false);
     counts.started++;
     while (counts.allowed < counts.started) yield;
@@ -35,10 +38,11 @@ function holdAnalyses() {
 
 /** Runs a monitor in this process until the test ends. */
 async function runMonitor(interval = 600_000) {
+  const readMutes = vi.fn(() => []);
   const monitor = new HealthMonitor(resolveDeploymentEndpoints({}, (await getSandbox()).env), {
     timeout: WAIT_TIMEOUT_MS,
     interval,
-    readMutes: () => [],
+    readMutes,
   });
   const exporter = { ...createMonitorExporter(() => monitor.report), cacheTtlMs: 0 };
   const server = await serveExporter(exporter, "127.0.0.1:0");
@@ -49,7 +53,7 @@ async function runMonitor(interval = 600_000) {
     stop.abort();
     await Promise.all([running, monitor.close(), server.close()]);
   });
-  return { monitor, reports, get: (path: string) => fetch(`http://${server.address}${path}`) };
+  return { monitor, reports, readMutes, get: (path: string) => fetch(`http://${server.address}${path}`) };
 }
 
 function countReachable(report: MonitorReport | undefined): number | undefined {
@@ -112,6 +116,28 @@ test("a round without new input reuses the state, and a change gives a new state
   await sandbox.run("ovn-nbctl", ["acl-add", "net-t2", "to-lport", "10", "ip4", "allow"], "az1");
   await waitUntil(() => monitor.report.evaluations > evaluations, "the ACL has been evaluated");
   expect(monitor.report.deployment === deployment).toBe(false);
+});
+
+test("no round runs during the pause after a change, although the probes continue", async () => {
+  const sandbox = await getSandbox();
+  const { reports, readMutes } = await runMonitor(1);
+  await waitUntil(() => reports.length > 1, "the initial rows have been evaluated");
+  const { measureRound } = RoundPause.prototype;
+  let reportsAtPause = 0;
+  const measure = vi.spyOn(RoundPause.prototype, "measureRound");
+  onTestFinished(() => measure.mockRestore());
+  measure.mockImplementation(async function (this: RoundPause, ...args) {
+    const { hasChange } = this;
+    await measureRound.apply(this, args);
+    if (!hasChange) return;
+    this.endsAt += 600_000;
+    reportsAtPause ||= reports.length + 1;
+  });
+  await sandbox.run("ovn-nbctl", ["acl-add", "net-t3", "to-lport", "10", "ip4", "allow"], "az1");
+  await waitUntil(() => reportsAtPause > 0, "the change has started a pause");
+  readMutes.mockClear();
+  await waitUntil(() => readMutes.mock.calls.length > 2, "three more probes have ended");
+  expect(reports).toHaveLength(reportsAtPause);
 });
 
 test("a pause defers a new VM while the analysis time advances, and a change of an ACL or chassis includes the VM", async () => {
