@@ -26,6 +26,8 @@ const REACTION_MS = 12_000;
 const IDLE_WINDOW_MS = 4000;
 const MAX_IDLE_SECONDS = 0.2;
 const IDLE_SAMPLE_MS = 20_000;
+/** V8 collects the garbage of the first analysis within this time. */
+const COLLECTION_DELAY_MS = 30_000;
 
 const { values } = parseArgs({
   options: {
@@ -65,6 +67,7 @@ function printRow(label: string, cells: readonly number[], digits = 2): void {
 async function printTable(deployment: MonitoredDeployment, pids: readonly number[]): Promise<void> {
   const columns = [...builds.map(({ name }) => name), ...(builds.length > 1 ? ["Ratio"] : [])];
   console.log(`${formatRow([`${tenants} tenants`, ...columns])}\n|---|${"--:|".repeat(columns.length)}`);
+  await delay(COLLECTION_DELAY_MS);
   await waitUntilIdle(pids);
   printRow(
     "Start (s)",
