@@ -104,9 +104,8 @@ export default {
     allow("src/web/", "src/(analysis/topology|core/net|core/util)/", packages("cytoscape")),
 
     { from: { path: "^src/commands/([^/]+)/" }, to: { path: "^src/commands/($1|shared)/" } },
-    allow("src/commands/(ovn-ic/|[^/]+$)", "src/commands/(?!icctl/)"),
-    allow("src/commands/ovn-ic/subcommands\\.ts$", "src/commands/icctl/[^/]+/command\\.ts$"),
-    allow("src/commands/icctl/", "src/(deployment|analysis|operations|ping)/"),
+    allow("src/commands/(multicall/|icctl/[^/]+$|[^/]+$)", "src/commands/(?!icctl/[^/]+/)"),
+    allow("src/commands/icctl/[^/]+/", "src/(deployment|analysis|operations|ping)/"),
     allow("src/commands/icctl/shared/monitor-client\\.ts$", "json-schema/", packages("ajv")),
     allow("src/commands/(nbctl|sbctl)/", "src/commands/ctl/"),
     allow(
@@ -146,9 +145,23 @@ export default {
     {
       name: "no-import-between-subcommands",
       severity: "error",
-      from: { path: "^src/commands/icctl/([^/]+)/" },
-      to: { path: "^src/commands/icctl/", pathNot: "^src/commands/icctl/($1|shared)/" },
+      from: { path: "^src/commands/icctl/subcommands/([^/]+)/" },
+      to: { path: "^src/commands/icctl/subcommands/", pathNot: "^src/commands/icctl/subcommands/$1/" },
     },
+    {
+      name: "no-upper-layer-in-parser",
+      comment: "The parser also serves sync, nbctl and sbctl, which do not load the upper layers.",
+      severity: "error",
+      from: { path: "^src/commands/icctl/(?!subcommands\\.ts$)[^/]+$" },
+      to: { path: "^src/commands/icctl/[^/]+/" },
+    },
+    {
+      name: "import-only-the-command",
+      severity: "error",
+      from: { path: "^src/commands/icctl/subcommands\\.ts$" },
+      to: { path: "^src/commands/icctl/[^/]+/(?![^/]+/command\\.ts$)" },
+    },
+    ...ordered("src/commands/icctl", [["shared"], ["subcommands"]]),
     ...ordered("src/core/sync", [
       ["plan"],
       ["reconcilers", "scheduler", "simulation", "impact"],

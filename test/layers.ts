@@ -9,7 +9,8 @@ export const UPPER_LAYERS = [
   "src/operations",
   "src/ping",
   "src/web",
-  "src/commands/icctl",
+  "src/commands/icctl/shared",
+  "src/commands/icctl/subcommands",
 ];
 
 /** Whether this is a copy of the repository that contains none of the upper layers. */

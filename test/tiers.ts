@@ -62,7 +62,7 @@ const TOO_SLOW = [
  */
 const SPLIT_BY_RELEASE = [
   "test/oracle/commands/ctl/differential.test.ts",
-  "test/oracle/commands/daemon/appctl-parity.test.ts",
+  "test/oracle/commands/controller/appctl-parity.test.ts",
   "test/oracle/core/sync/rbac-isolation.test.ts",
   "test/oracle/core/sync/scenarios-rbac.test.ts",
   "test/oracle/analysis/trace/packet-oracle.test.ts",

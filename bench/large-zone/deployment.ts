@@ -2,7 +2,10 @@
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { JsonValue } from "ovsdb-client-ts";
-import { createExampleTopology, createPlatformExample } from "#commands/icctl/sandbox/example-topology";
+import {
+  createExampleTopology,
+  createPlatformExample,
+} from "#commands/icctl/subcommands/sandbox/example-topology";
 import type { Sandbox, SandboxProcess } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
 import type { PlatformLayout } from "#sandbox/layouts/index";

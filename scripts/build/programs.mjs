@@ -70,7 +70,7 @@ const COMMONJS_FILE = { outExtension: { ".js": ".cjs" }, format: "cjs", splittin
 const programs = {
   "ovn-ic-nbctl": { entry: "src/commands/nbctl/main.ts", output: COMMONJS_FILE },
   "ovn-ic-sbctl": { entry: "src/commands/sbctl/main.ts", output: COMMONJS_FILE },
-  "ovn-ic": { entry: "src/commands/ovn-ic/main.ts", output: ES_MODULES },
+  "ovn-ic": { entry: "src/commands/multicall/main.ts", output: ES_MODULES },
 };
 
 /** Builds one program into dist/NAME and removes the stale chunks of earlier builds. */

@@ -4,11 +4,11 @@
  */
 import type { Command as CommanderCommand } from "commander";
 import { CHECK_GROUPS, DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { DAEMON_OPTIONS } from "#commands/controller/options";
 import type { Command as CtlCommand, Program } from "#commands/ctl/command/index";
 import { EXTENSION_OPTIONS, getGlobalOptions } from "#commands/ctl/command-line/index";
-import { DAEMON_OPTIONS } from "#commands/daemon/options";
+import { loadCommanderSubcommands, SUBCOMMANDS } from "#commands/icctl/subcommands";
 import { nbctl } from "#commands/nbctl/program";
-import { loadCommanderSubcommands, SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
 import { sbctl } from "#commands/sbctl/program";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 

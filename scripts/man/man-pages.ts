@@ -10,8 +10,8 @@
 import { join } from "node:path";
 import type { Command, Program } from "#commands/ctl/command/index";
 import { EXTENSION_OPTIONS, getGlobalOptions } from "#commands/ctl/command-line/index";
+import { loadCommanderSubcommands } from "#commands/icctl/subcommands";
 import { nbctl } from "#commands/nbctl/program";
-import { loadCommanderSubcommands } from "#commands/ovn-ic/subcommands";
 import { sbctl } from "#commands/sbctl/program";
 import type { MdocBlock } from "./blocks.ts";
 import { assertAllUsed, formatFlag, MdocTemplate, readBlocks } from "./blocks.ts";
@@ -53,10 +53,10 @@ export async function formatManPages(root: string): Promise<ReadonlyMap<string, 
       new CtlManPage(program, blocks).format(),
     ),
   );
-  pages.push(make("ovn-ic", "daemon", formatOvnIcPage), make("ovn-icctl", "ovn-ic", formatOvnIcctlPage));
+  pages.push(make("ovn-ic", "controller", formatOvnIcPage), make("ovn-icctl", "icctl", formatOvnIcctlPage));
   for (const command of await loadCommanderSubcommands()) {
     const name = command.name();
-    const directory = name === "sync" ? name : `icctl/${name}`;
+    const directory = name === "sync" ? name : `icctl/subcommands/${name}`;
     pages.push(make(`ovn-icctl-${name}`, directory, (blocks) => formatSubcommandPage(command, blocks)));
   }
   assertAllUsed("shared", shared.keys(), used);

@@ -1,14 +1,14 @@
 /**
- * Generates ovn-ic(8) from src/commands/daemon/manual.mdoc. Directives:
+ * Generates ovn-ic(8) from src/commands/controller/manual.mdoc. Directives:
  * - `@daemon-options`: the options, each with its block `option:NAME VALUE`
  * - `@control-commands`: the unixctl commands, each with its block `control:NAME`
  * - `@metrics`: the metrics with their help texts
  * - `@reasons`: the reason codes
  */
-import { ControllerStats } from "#commands/daemon/controller-stats";
-import { METRICS } from "#commands/daemon/metrics";
-import { createDefaultLogLevels, DAEMON_OPTIONS } from "#commands/daemon/options";
-import { createUnixctlCommands } from "#commands/daemon/serve";
+import { ControllerStats } from "#commands/controller/controller-stats";
+import { METRICS } from "#commands/controller/metrics";
+import { createDefaultLogLevels, DAEMON_OPTIONS } from "#commands/controller/options";
+import { createUnixctlCommands } from "#commands/controller/serve";
 import { REASON_CODES } from "#core/model/index";
 import { Controller } from "#core/sync/controller/index";
 import { CONTROLLER_RULES, RECONCILERS } from "#core/sync/reconcilers/index";

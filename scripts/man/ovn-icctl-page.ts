@@ -1,8 +1,8 @@
 /**
- * Generates ovn-icctl(8) from src/commands/ovn-ic/manual.mdoc. Directives: `@subcommands`,
+ * Generates ovn-icctl(8) from src/commands/icctl/manual.mdoc. Directives: `@subcommands`,
  * `@connection-options` and `@exit-statuses`.
  */
-import { SUBCOMMAND_GROUPS } from "#commands/ovn-ic/subcommands";
+import { SUBCOMMAND_GROUPS } from "#commands/icctl/subcommands";
 import { createEndpointOptions } from "#commands/shared/connection-options";
 import type { MdocTemplate } from "./blocks.ts";
 import { escapeText, formatExitStatuses, formatOptionList, formatTagList } from "./commander-options.ts";

@@ -8,7 +8,7 @@
 import type { Command } from "commander";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { FAULT_CATALOG } from "#analysis/faults/catalog";
-import { MONITOR_METRICS } from "#commands/icctl/monitor/metrics";
+import { MONITOR_METRICS } from "#commands/icctl/subcommands/monitor/metrics";
 import { COMMON_METRICS } from "#commands/shared/metrics/exporter";
 import type { MdocTemplate } from "./blocks.ts";
 import {

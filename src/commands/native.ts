@@ -20,4 +20,4 @@ else delayJit();
 
 if (name === "ovn-ic-nbctl") void import("./nbctl/main.ts");
 else if (name === "ovn-ic-sbctl") void import("./sbctl/main.ts");
-else void import("./ovn-ic/main.ts");
+else void import("./multicall/main.ts");

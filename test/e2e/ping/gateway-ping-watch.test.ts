@@ -4,7 +4,7 @@
  */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { startProxy } from "#client/test/fixtures/proxy";
-import { PING_METRICS } from "#commands/icctl/gateway/ping-metrics";
+import { PING_METRICS } from "#commands/icctl/subcommands/gateway/ping-metrics";
 import { parseTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
 import type { DummyChassis } from "#test/harness/packets/dummy-chassis";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Registry } from "prom-client";
 import type { IncrementalHealth } from "#analysis/monitoring/incremental-health";
-import { createMonitorExporter } from "#commands/icctl/monitor/metrics";
+import { createMonitorExporter } from "#commands/icctl/subcommands/monitor/metrics";
 import { BoundedMetrics } from "#commands/shared/metrics/bounded-metrics";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { createTempDirectory, ROOT } from "#test/harness/programs/ic-daemon";

@@ -5,7 +5,7 @@
 import type { EventEmitter } from "node:events";
 import { once } from "node:events";
 import { readdirSync, statSync } from "node:fs";
-import { findSubcommand } from "#commands/ovn-ic/subcommands";
+import { findSubcommand } from "#commands/icctl/subcommands";
 import { installUncaughtExceptionHandler } from "#commands/shared/errors";
 import { formatError } from "#commands/shared/hints";
 import { TERMINATION_SIGNALS } from "#commands/shared/termination-signals";
@@ -36,7 +36,7 @@ async function runProgram({ program, args, expiringWaits }: CommandRequest): Pro
   if (program === "ovn-icctl") {
     installUncaughtExceptionHandler(`${program} ${args[0]}`);
     patterns = expiringWaits.map(parsePattern);
-    const { runCommandLine } = await import("#commands/ovn-ic/program");
+    const { runCommandLine } = await import("#commands/icctl/program");
     return runCommandLine(findSubcommand(args[0]), args, createTestClock(patterns));
   }
   installUncaughtExceptionHandler(program);

@@ -6,7 +6,7 @@ import type { ChildProcess } from "node:child_process";
 import { fork } from "node:child_process";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
-import { findSubcommand } from "#commands/ovn-ic/subcommands";
+import { findSubcommand } from "#commands/icctl/subcommands";
 import { listExpiringWaits } from "../expiring-waits.ts";
 import { IS_NATIVE, programCommand, ROOT } from "./built-programs.ts";
 import type { CommandRequest } from "./command-host-protocol.ts";

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Row } from "ovsdb-client-ts";
-import { RejectionCounter } from "#commands/daemon/rejection-counter";
+import { RejectionCounter } from "#commands/controller/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { sb } from "#core/schema/sb";

@@ -42,7 +42,7 @@ const END = `
 test.each([
   { program: "ovn-ic-nbctl", word: "--version", also: "src/commands/ctl/main.ts" },
   { program: "ovn-ic-sbctl", word: "--version", also: "src/commands/ctl/main.ts" },
-  { program: "ovn-ic", word: "--help", also: "src/commands/daemon/command.ts" },
+  { program: "ovn-ic", word: "--help", also: "src/commands/controller/command.ts" },
 ])("the stack of $program names the sources", async ({ program, word, also }) => {
   const env = { ...process.env, ...injectFsFault(createTempDirectory(), END) };
   const { stderr, status } = await runProgram([process.execPath, join(ROOT, "bin", program), word], env);

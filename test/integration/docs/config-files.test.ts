@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Certificates } from "#client/test/fixtures/index";
 import { makeCertificates, startStandalone } from "#client/test/fixtures/index";
 import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
-import { SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
+import { SUBCOMMANDS } from "#commands/icctl/subcommands";
 import { programCommand, ROOT } from "#test/harness/programs/built-programs";
 import {
   createTempDirectory,

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { METRICS } from "#commands/daemon/metrics";
+import { METRICS } from "#commands/controller/metrics";
 import { TLS_OPTIONS } from "#commands/shared/index";
 import { readConfig } from "#core/connection/config-file";
 import { formatManPages } from "#scripts/man/man-pages";

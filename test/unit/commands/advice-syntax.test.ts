@@ -4,8 +4,8 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { CommanderError } from "commander";
 import { expect, test } from "vitest";
-import { createProgram } from "#commands/ovn-ic/program";
-import { findSubcommand } from "#commands/ovn-ic/subcommands";
+import { createProgram } from "#commands/icctl/program";
+import { findSubcommand } from "#commands/icctl/subcommands";
 
 const ROOT = join(import.meta.dirname, "../../..");
 

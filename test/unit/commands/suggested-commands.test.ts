@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { loadCommand, SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
+import { loadCommand, SUBCOMMANDS } from "#commands/icctl/subcommands";
 import { setSuggestedSources, suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 
 beforeEach(() => setSuggestedSources(["a.snap", "b c.snap"]));

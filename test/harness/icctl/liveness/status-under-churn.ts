@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Cluster } from "ovsdb-client-ts/testing";
 import { startCluster } from "ovsdb-client-ts/testing";
 import { onTestFinished } from "vitest";
-import { collectStatus } from "#commands/icctl/status/collect";
+import { collectStatus } from "#commands/icctl/subcommands/status/collect";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { getSchemaPath } from "#test/harness/faults/controller-under-test";
 import { DaemonInstance } from "#test/harness/faults/daemon-instance";

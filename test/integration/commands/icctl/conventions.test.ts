@@ -3,9 +3,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { describe, expect, test } from "vitest";
-import { EXAMPLES } from "#commands/ovn-ic/examples";
-import { createProgram } from "#commands/ovn-ic/program";
-import { loadCommanderSubcommands, SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
+import { EXAMPLES } from "#commands/icctl/examples";
+import { createProgram } from "#commands/icctl/program";
+import { loadCommanderSubcommands, SUBCOMMANDS } from "#commands/icctl/subcommands";
 import {
   createTempDirectory,
   OVN_ICCTL_COMMAND,

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Command } from "commander";
 import { expect, onTestFinished, test } from "vitest";
-import { loadCommanderSubcommands } from "#commands/ovn-ic/subcommands";
+import { loadCommanderSubcommands } from "#commands/icctl/subcommands";
 import { parseJsonError, parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_ICCTL_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 

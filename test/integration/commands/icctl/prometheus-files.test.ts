@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
-import { METRICS } from "#commands/daemon/metrics";
-import { PING_METRICS } from "#commands/icctl/gateway/ping-metrics";
-import { MONITOR_METRICS } from "#commands/icctl/monitor/metrics";
+import { METRICS } from "#commands/controller/metrics";
+import { PING_METRICS } from "#commands/icctl/subcommands/gateway/ping-metrics";
+import { MONITOR_METRICS } from "#commands/icctl/subcommands/monitor/metrics";
 import { createTempDirectory, ROOT } from "#test/harness/programs/ic-daemon";
 import { runOrThrow } from "#test/harness/programs/process";
 

@@ -1,6 +1,6 @@
 /** Tests address sets across zones. This feature needs the newest schemas. */
 import { describe, expect, it } from "vitest";
-import { RejectionCounter } from "#commands/daemon/rejection-counter";
+import { RejectionCounter } from "#commands/controller/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { sb } from "#core/schema/sb";

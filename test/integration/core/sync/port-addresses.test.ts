@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { RejectionCounter } from "#commands/daemon/rejection-counter";
+import { RejectionCounter } from "#commands/controller/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";

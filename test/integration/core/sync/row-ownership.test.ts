@@ -1,6 +1,6 @@
 /** External changes to a zone's IC-SB rows. */
 import { describe, expect, it } from "vitest";
-import { RejectionCounter } from "#commands/daemon/rejection-counter";
+import { RejectionCounter } from "#commands/controller/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostics/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";

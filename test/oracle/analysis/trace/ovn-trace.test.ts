@@ -4,7 +4,7 @@
  * `OVSDB_TEST_SEED` selects the walks, and `OVSDB_TEST_TRACE_WALKS` sets the number of walks.
  */
 import { expect, test } from "vitest";
-import type { OvnTraceComparison } from "#commands/icctl/trace/ovn-trace";
+import type { OvnTraceComparison } from "#commands/icctl/subcommands/trace/ovn-trace";
 import { joinCtlCommands, splitCommandLine } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";

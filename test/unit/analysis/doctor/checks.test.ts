@@ -276,7 +276,7 @@ test("describes an invalid prefix, a port without an address and a switch with o
 });
 
 test("recognizes every route option in the manual page", () => {
-  const page = readFileSync(join(ROOT, "src/commands/daemon/manual.mdoc"), "utf8");
+  const page = readFileSync(join(ROOT, "src/commands/controller/manual.mdoc"), "utf8");
   const options = [...new Set(page.match(/\bic-route-[a-z0-9-]+/g))];
   expect(options.length).toBeGreaterThan(10);
   const fixture = new DeploymentFixture();

@@ -3,7 +3,7 @@ import { runChecks } from "#analysis/doctor/index";
 import { failoverNeedsThirdChassis } from "#analysis/doctor/registry";
 import { GatewayMove } from "#analysis/reachability/sharing/gateway-moves";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
-import { formatGatewayList } from "#commands/icctl/gateway/list-format";
+import { formatGatewayList } from "#commands/icctl/subcommands/gateway/list-format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";

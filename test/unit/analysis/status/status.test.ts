@@ -7,7 +7,7 @@ import { summarizeHealth } from "#analysis/monitoring/health-summary";
 import { countStaticTransitRoutes } from "#analysis/status/stages";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
-import { formatStatus } from "#commands/icctl/status/format";
+import { formatStatus } from "#commands/icctl/subcommands/status/format";
 import { selectPalette } from "#commands/shared/colors";
 import { runSteps } from "#core/util/steps";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";

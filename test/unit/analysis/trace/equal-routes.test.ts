@@ -1,8 +1,8 @@
 /** The difference between ECMP and equal flows, in `trace` and `route explain`. */
 import { expect, test } from "vitest";
 import { explainRoute } from "#analysis/explain/index";
-import { formatRouteExplanation } from "#commands/icctl/route/format";
-import { formatTrace } from "#commands/icctl/trace/format";
+import { formatRouteExplanation } from "#commands/icctl/subcommands/route/format";
+import { formatTrace } from "#commands/icctl/subcommands/trace/format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addPolicy, setRoutes } from "../reachability/fixtures.ts";

@@ -1,6 +1,6 @@
 /** Trace verdicts for a two-zone fixture. test/e2e/icctl/trace.test.ts checks verdicts against real packets. */
 import { expect, test } from "vitest";
-import { formatTrace } from "#commands/icctl/trace/format";
+import { formatTrace } from "#commands/icctl/subcommands/trace/format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseDaemonOptions } from "#commands/daemon/options";
+import { parseDaemonOptions } from "#commands/controller/options";
 import { defineSyncCommand, resolveSyncZone } from "#commands/sync/options";
 
 const MIB = 1024 * 1024;

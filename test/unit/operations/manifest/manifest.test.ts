@@ -4,7 +4,7 @@ import type { AnyRow, Datum } from "ovsdb-client-ts";
 import { isUuid, parseSchema } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { toYaml } from "#commands/icctl/export/format";
+import { toYaml } from "#commands/icctl/subcommands/export/format";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";

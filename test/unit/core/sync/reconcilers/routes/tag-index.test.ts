@@ -1,6 +1,6 @@
 /** Compares the tag index with the evaluation of every route for every router. */
 import { expect, it } from "vitest";
-import { RejectionCounter } from "#commands/daemon/rejection-counter";
+import { RejectionCounter } from "#commands/controller/rejection-counter";
 import type { Diagnostic, ZoneView } from "#core/model/index";
 import { joinKey, networkKey } from "#core/model/index";
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys } from "#core/sync/plan/index";

@@ -1,0 +1,40 @@
+import { Command } from "commander";
+import type { WriteOptions } from "#commands/icctl/shared/change/options";
+import { addWriteOptions } from "#commands/icctl/shared/change/options";
+import { runOperation } from "#commands/icctl/shared/change/run-change";
+import { withChangeSession } from "#commands/icctl/shared/change/with-session";
+import { zoneOption } from "#commands/shared/names";
+import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { applyManifest } from "#operations/manifest/index";
+
+interface ApplyOptions extends WriteOptions {
+  readonly zone?: readonly string[];
+  readonly prune?: boolean;
+  readonly adopt?: boolean;
+}
+
+export function applyCommand(): Command {
+  const command = new Command("apply")
+    .argument("<MANIFEST...>", "Manifests in YAML or JSON, directories of them, or - for standard input")
+    .addOption(zoneOption("Apply only the parts for these zones"))
+    .option("--prune", "Delete previously applied objects that are no longer in the manifest")
+    .option("--adopt", "Take ownership of existing objects that the manifest lists");
+  return addWriteOptions(command).action((files: string[], options: ApplyOptions) =>
+    runSubcommand("apply", () => runApply(files, options)),
+  );
+}
+
+async function runApply(paths: readonly string[], options: ApplyOptions): Promise<number> {
+  const { readManifests } = await import("./read-manifest.ts");
+  const { manifests, ...sourceOptions } = await readManifests(paths);
+  const { zone: zones, prune, adopt } = options;
+  return withChangeSession(options, async (session) => {
+    const { result, exitStatus } = await runOperation("apply", options, (run) =>
+      applyManifest(session, manifests, { ...run, ...sourceOptions, ...(zones && { zones }), prune, adopt }),
+    );
+    // If a manifest's file was deleted, its objects remain, and the plan does not delete them. They are still
+    // a difference between the files and the databases, so a dry run with --prune must not exit with status
+    // 0.
+    return options.dryRun && prune && result.otherOwners.length > 0 ? EXIT_STATUS.findings : exitStatus;
+  });
+}

@@ -1,0 +1,172 @@
+import { Command, Option } from "commander";
+import type { UpgradePlan } from "#analysis/compatibility/upgrade-plan";
+import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
+import type { DoctorCheck, DoctorReport } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import type { WriteOptions } from "#commands/icctl/shared/change/options";
+import { addDryRunOptions, addPlanOptions } from "#commands/icctl/shared/change/options";
+import type { ComparisonOptions } from "#commands/icctl/shared/databases/baseline";
+import { baselineOption } from "#commands/icctl/shared/databases/baseline";
+import { formatRemoteCheck } from "#commands/icctl/shared/databases/remote-check";
+import { addScopeOptions, toDomainSelector } from "#commands/icctl/shared/databases/scope-options";
+import {
+  countRemainingRows,
+  reportUnreadableZones,
+  selectZoneDumps,
+} from "#commands/icctl/shared/databases/unreadable-zones";
+import { readAndDiagnose } from "#commands/icctl/shared/diagnose";
+import type { MonitorSourceOptions } from "#commands/icctl/shared/monitor-options";
+import { addSourceOptions, asksMonitor } from "#commands/icctl/shared/monitor-options";
+import { getMuteFilePath, readMutes } from "#commands/icctl/shared/mute-file";
+import { buildDoctorResults } from "#commands/icctl/shared/results";
+import { selectPalette } from "#commands/shared/colors";
+import { CommandError } from "#commands/shared/index";
+import { zoneOption } from "#commands/shared/names";
+import type { FailOnSeverity } from "#commands/shared/output";
+import {
+  decideExitStatus,
+  EXIT_STATUS,
+  failOnOption,
+  print,
+  printJson,
+  printVerdict,
+  runSubcommand,
+} from "#commands/shared/output";
+import type { FixResult } from "./fix.ts";
+import { formatDiagnosis, formatManualCount } from "./format.ts";
+import { muteCommands } from "./mute-command.ts";
+import { parseCheck, parseChecks } from "./parse-checks.ts";
+import { formatUpgradePlan, parseOvnVersion } from "./upgrade.ts";
+
+interface Options extends ComparisonOptions, MonitorSourceOptions, WriteOptions {
+  readonly check?: readonly DoctorCheck[];
+  readonly skip?: readonly DoctorCheck[];
+  readonly explain?: DoctorCheck;
+  readonly upgradeTo?: string;
+  readonly fix?: boolean;
+  readonly failOn: FailOnSeverity;
+}
+
+const FIX_ONLY_OPTIONS = ["dryRun", "force", "allow", "commands", "out", "overwrite", "plan"] as const;
+
+export function doctorCommand(): Command {
+  const command = new Command("doctor")
+    .addOption(zoneOption("Only findings that concern these zones").conflicts(["fix", "upgradeTo"]))
+    .option(
+      "--check <CHECKS>",
+      "Run only these checks (codes, names or groups); repeatable, comma-separated",
+      parseChecks,
+    )
+    .option("--skip <CHECKS>", "Skip these checks", parseChecks)
+    .addOption(
+      new Option("--explain <CHECK>", "Show the documentation of a check")
+        .argParser(parseCheck)
+        .conflicts("json"),
+    )
+    .addOption(
+      new Option(
+        "--upgrade-to <VERSION>",
+        "Also print a safe order for an upgrade to this OVN version; exit 2 if there is none",
+      )
+        .argParser(parseOvnVersion)
+        .conflicts(["explain", "fix", "switch", "router"]),
+    )
+    .addOption(baselineOption())
+    .option("--fix", "Ask for confirmation, then apply only the safe fixes")
+    .option("-v, --verbose", "Show every finding, without truncating long lists")
+    .option("--json", "Print JSON")
+    .addOption(failOnOption());
+  addSourceOptions(addScopeOptions(command)).action((options: Options) =>
+    runSubcommand("doctor", () => (asksMonitor(options) ? printMonitorFindings(options) : doctor(options))),
+  );
+  addPlanOptions(addDryRunOptions(command.optionsGroup("Options for --fix:")));
+  for (const subcommand of muteCommands()) command.addCommand(subcommand);
+  // Commander accepts the options of `doctor` for its subcommands, which have no JSON output and affect all zones.
+  return command.hook("preSubcommand", (_, subcommand) => {
+    for (const name of ["json", "zone"] as const)
+      if (command.opts<Options>()[name]) subcommand.error(`error: unknown option '--${name}'`);
+  });
+}
+
+async function doctor(options: Options): Promise<number> {
+  const misplaced = FIX_ONLY_OPTIONS.find((name) => options[name] !== undefined);
+  if (misplaced !== undefined && options.fix !== true)
+    throw new CommandError(`--${misplaced.replace(/[A-Z]/g, "-$&").toLowerCase()} requires --fix`);
+  if (options.explain !== undefined) {
+    const { renderMarkdown } = await import("#commands/icctl/shared/format/markdown");
+    const page = readCheckDocumentation(options.explain.code);
+    print(renderMarkdown(page, await selectPalette(process.stdout, process.env)));
+    return EXIT_STATUS.ok;
+  }
+  const fixed = options.fix === true ? await fix(options) : undefined;
+  const diagnosed = await readAndDiagnose(options, selectChecks(options));
+  const { deployment, diagnosis, mutes } = diagnosed;
+  const { status, doctor: report } = buildDoctorResults(diagnosed, options.zone ?? [], options.verbose);
+  const upgrade = options.upgradeTo === undefined ? undefined : planUpgrade(deployment, options.upgradeTo);
+  if (options.json === true)
+    printJson("doctor", { ...report, upgrade, ...(fixed && { change: fixed.change }) });
+  else {
+    const palette = await selectPalette(process.stdout, process.env);
+    const maxRows = countRemainingRows(deployment.dumps);
+    const remoteCheck = formatRemoteCheck(deployment, options, palette);
+    if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
+    printVerdict(
+      formatDiagnosis(
+        report,
+        { status, mutes, verbose: options.verbose, maxRows, selection: options, remoteCheck },
+        palette,
+      ),
+    );
+    if (fixed !== undefined) print(formatManualCount(diagnosis));
+  }
+  const checksStatus = reportUnreadableZones(
+    "doctor",
+    selectZoneDumps(deployment.dumps, options.zone),
+    exitStatus(report, options.failOn, upgrade),
+  );
+  return fixed?.exitStatus || checksStatus;
+}
+
+async function printMonitorFindings(options: Options): Promise<number> {
+  const { askMonitor } = await import("#commands/icctl/shared/monitor-client");
+  const { status, doctor: report, monitor } = await askMonitor("doctor", options);
+  const format = { status, mutes: report.mutes ?? [], verbose: options.verbose, selection: options, monitor };
+  if (options.json === true) printJson("doctor", { ...report, monitor });
+  else printVerdict(formatDiagnosis(report, format, await selectPalette(process.stdout, process.env)));
+  return exitStatus(report, options.failOn);
+}
+
+/** Returns the help page of a check. The build embeds the pages. */
+function readCheckDocumentation(code: string): string {
+  const pages: unknown = JSON.parse(__OVN_IC_DOCTOR_PAGES__);
+  const page = new Map(Object.entries(pages ?? {})).get(code);
+  return typeof page === "string" ? page : "";
+}
+
+/** Returns the selected checks, and the mute rules for them. */
+function selectChecks({ check = DOCTOR_CHECKS, skip = [], config, verbose = false }: Options) {
+  const checks = check.filter((selected) => !skip.includes(selected));
+  const mutes = readMutes(getMuteFilePath(config, process.env));
+  return {
+    checks,
+    mutes: mutes.filter(({ code }) => checks.some((selected) => selected.code === code)),
+    verbose,
+  };
+}
+
+async function fix(options: Options): Promise<FixResult> {
+  if (options.from !== undefined) throw new CommandError("--fix cannot be used with --from");
+  const { runFixes } = await import("./fix.ts");
+  return runFixes({ ...selectChecks(options), domains: toDomainSelector(options) }, options);
+}
+
+function exitStatus(
+  { findings, skipped }: DoctorReport,
+  failOn: FailOnSeverity,
+  upgrade?: UpgradePlan,
+): number {
+  if (upgrade?.verdict === "unsafe") return EXIT_STATUS.findings;
+  const severities = findings.map(({ severity }) => severity);
+  const isIncomplete = upgrade?.verdict === "unknown" || skipped.some(({ failed }) => failed);
+  return decideExitStatus(severities, isIncomplete, failOn);
+}

@@ -1,0 +1,51 @@
+import { Command } from "commander";
+import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
+import { addDeploymentOptions, readSelected } from "#commands/icctl/shared/databases/read-deployment";
+import { addScopeOptions, toDomainSelector } from "#commands/icctl/shared/databases/scope-options";
+import { reportUnreadableZones } from "#commands/icctl/shared/databases/unreadable-zones";
+import { writeEscaped } from "#commands/shared/index";
+import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { toPrintable } from "#core/util/printable";
+import { summarizeNames } from "#core/util/summarize-names";
+import { needInterconnection } from "#deployment/reader/index";
+import { markIgnoredZones } from "#deployment/scope/ignored-zones";
+import { listSelectedDomains } from "#deployment/scope/select-domains";
+import { listPeerZones } from "#deployment/state/deployment-state";
+import { exportManifest } from "#operations/manifest/export";
+
+interface ExportOptions extends DeploymentOptions {
+  readonly json?: boolean;
+}
+
+export function exportCommand(): Command {
+  const command = new Command("export").option("--json", "Print JSON instead of YAML");
+  return addDeploymentOptions(addScopeOptions(command)).action((options: ExportOptions) =>
+    runSubcommand("export", () => runExport(options)),
+  );
+}
+
+async function runExport(options: ExportOptions): Promise<number> {
+  // A tenant's manifest depends on which rows other tenants share, so all routing domains are read.
+  const deployment = await readSelected(options, needInterconnection(toDomainSelector(options)));
+  const selector = toDomainSelector(options);
+  const manifest = exportManifest(deployment, selector);
+  if (options.json === true) writeEscaped(1, `${JSON.stringify(manifest, null, 2)}\n`);
+  else {
+    const { toYaml } = await import("./format.ts");
+    writeEscaped(1, toYaml(manifest));
+  }
+  const { zones, dumps } =
+    selector === null ? deployment : markIgnoredZones(deployment, listSelectedDomains(deployment, selector));
+  const peers = listPeerZones(deployment);
+  for (const names of summarizeNames("peer", peers))
+    writeEscaped(2, `ovn-icctl export: the manifest omits ${toPrintable(names)}; apply it with --zone\n`);
+  const unread = [...zones.values()]
+    .filter((zone) => (zone.kind === "unread" || zone.kind === "peer") && !peers.includes(zone.name))
+    .map(({ name }) => name);
+  if (unread.length > 0)
+    writeEscaped(
+      2,
+      `ovn-icctl export: incomplete manifest: cannot read the databases of ${unread.join(", ")}\n`,
+    );
+  return reportUnreadableZones("export", dumps, unread.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown);
+}

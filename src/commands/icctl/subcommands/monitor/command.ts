@@ -1,0 +1,89 @@
+import { Command } from "commander";
+import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
+import { addDeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
+import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/shared/health-monitor";
+import { followMuteFile } from "#commands/icctl/shared/mute-file";
+import { getConnections } from "#commands/shared/databases/connections";
+import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { CommandError, writeEscaped } from "#commands/shared/index";
+import { serveExporter } from "#commands/shared/metrics/exporter";
+import type { MetricsOptions } from "#commands/shared/metrics/options";
+import { addMetricsOptions } from "#commands/shared/metrics/options";
+import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { parseSeconds, toTimeoutMs } from "#commands/shared/seconds";
+import { TerminationSignals } from "#commands/shared/termination-signals";
+import { toPrintable } from "#core/util/printable";
+import { setUpV8 } from "#platform/v8-tuning";
+import { createMonitorExporter } from "./metrics.ts";
+import { ResultsApi } from "./results-api.ts";
+import { createTransitionLog } from "./transition-log.ts";
+import { WebUi } from "./web-ui.ts";
+
+interface MonitorOptions extends DeploymentOptions, MetricsOptions {
+  readonly metricsListen: string;
+  readonly httpTokenFile?: string;
+  readonly interval: number;
+}
+
+export function monitorCommand(): Command {
+  const command = addMetricsOptions(new Command("monitor"), "127.0.0.1:9477")
+    .option("--http-token-file <FILE>", "Require the token in FILE for the web UI and the API")
+    .option(
+      "--interval <SECONDS>",
+      "Pause between liveness probes, and between analyses of changed VM ports",
+      parseSeconds,
+      DEFAULT_INTERVAL_SECONDS,
+    );
+  return addDeploymentOptions(command, true).action((options: MonitorOptions) =>
+    runSubcommand("monitor", () => runMonitor(options)),
+  );
+}
+
+async function runMonitor(options: MonitorOptions): Promise<number> {
+  if (options.interval === 0) throw new CommandError("invalid --interval: expected more than 0 seconds");
+  setUpV8();
+  const endpoints = resolveDeploymentEndpoints(options, process.env);
+  const monitor = new HealthMonitor(endpoints, {
+    ...getConnections(),
+    interval: toTimeoutMs(options.interval),
+    readMutes: followMuteFile(options.config, log),
+  });
+  const signals = new TerminationSignals();
+  try {
+    const results = new ResultsApi(monitor, toTimeoutMs(options.interval));
+    const webUi = new WebUi(monitor, results, options.metricsListen, options.httpTokenFile);
+    await serve(monitor, webUi, options, signals.abortSignal).finally(() => webUi.close());
+    return EXIT_STATUS.ok;
+  } finally {
+    signals.release();
+    await monitor.close();
+  }
+}
+
+async function serve(
+  monitor: HealthMonitor,
+  webUi: WebUi,
+  { metricsListen, metricsHost }: MonitorOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const exporter = createMonitorExporter(() => monitor.report);
+  const server = await serveExporter(exporter, metricsListen, metricsHost, (request, socket) =>
+    webUi.handleRequest(request, socket),
+  );
+  log(`metrics at http://${server.address}/metrics`);
+  if (webUi.isEnabled) log(`web UI at http://${server.address}/`);
+  const logTransitions = createTransitionLog((line) => {
+    log(line);
+    webUi.addEvent(line);
+  });
+  const onUpdate = (report: MonitorReport) => {
+    logTransitions(report);
+    webUi.update(report);
+  };
+  await monitor.run(signal, onUpdate).finally(() => server.close());
+}
+
+function log(line: string): void {
+  writeEscaped(2, `ovn-icctl monitor: ${toPrintable(line)}\n`);
+}

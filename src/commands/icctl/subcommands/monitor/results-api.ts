@@ -1,0 +1,97 @@
+/** Serves the results that `status --from URL` and `doctor --from URL` print. See json-schema/monitor.json. */
+import type { Socket } from "node:net";
+import { setTimeout as delay } from "node:timers/promises";
+import { FindingOnsets } from "#analysis/monitoring/finding-tracker";
+import { buildMonitorDiagnosis } from "#analysis/monitoring/monitor-diagnosis";
+import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { LOSS_RETENTION_MS } from "#analysis/monitoring/path-memory";
+import type { HealthMonitor } from "#commands/icctl/shared/health-monitor";
+import type { MonitorTimes } from "#commands/icctl/shared/results";
+import { buildDoctorResults, buildStatusResults } from "#commands/icctl/shared/results";
+import { formatError } from "#commands/shared/hints";
+import { formatJsonOutput, toJsonDocument } from "#commands/shared/json-output";
+import { ProblemError } from "#core/util/problem";
+import type { HttpRequest } from "#daemon/http-request";
+import type { HttpResponse } from "#daemon/http-server";
+import { sendResponse, textResponse } from "#daemon/http-server";
+
+export const RESULT_PATHS = { status: "/api/v1/status", doctor: "/api/v1/doctor" };
+
+/** Results are outdated if their age exceeds the interval by this time. The alert rules also allow a minute. */
+const MAX_DELAY_MS = 60_000;
+/** Limits the pause after a response, because the process may have been suspended while it built the response. */
+const MAX_PAUSE_MS = 5000;
+
+/** The caller must authenticate the requests, and pass each report of the monitor to `update`. */
+export class ResultsApi {
+  readonly #monitor: HealthMonitor;
+  readonly #maxAge: number;
+  readonly #onsets = new FindingOnsets();
+  #queue = Promise.resolve();
+
+  /** @param interval the monitor's interval, in milliseconds */
+  constructor(monitor: HealthMonitor, interval: number) {
+    this.#monitor = monitor;
+    this.#maxAge = interval + MAX_DELAY_MS;
+  }
+
+  update(report: MonitorReport): void {
+    this.#onsets.update(report);
+  }
+
+  /** Responds to one request at a time, and then pauses for as long, so that clients cannot starve the analysis. */
+  enqueue(request: HttpRequest, socket: Socket): void {
+    this.#queue = this.#queue.then(async () => {
+      if (this.#rejectUnlessCurrent() === null) await this.#monitor.waitForEvaluation();
+      if (socket.destroyed) return;
+      const startedAt = performance.now();
+      sendResponse(socket, request.method, this.#rejectUnlessCurrent() ?? this.#respond(request));
+      await delay(Math.min(performance.now() - startedAt, MAX_PAUSE_MS), undefined, { ref: false });
+    });
+  }
+
+  #rejectUnlessCurrent(): HttpResponse | null {
+    const { monotonic } = this.#monitor.report.analyzedAt;
+    if (this.#monitor.report.isStarting)
+      return textResponse(503, "the monitor is starting, and its first analysis is not complete\n");
+    if (performance.now() - monotonic <= this.#maxAge) return null;
+    return textResponse(503, `the last analysis is outdated: it is ${countSecondsSince(monotonic)} s old\n`);
+  }
+
+  #respond(request: HttpRequest): HttpResponse {
+    try {
+      const body = formatJsonOutput("monitor", { monitor: this.#getTimes(), ...this.#buildResults(request) });
+      return { status: 200, type: "application/json", body };
+    } catch (error) {
+      return textResponse(error instanceof ProblemError ? 400 : 500, `${formatError(error)}\n`);
+    }
+  }
+
+  #buildResults({ path, query }: HttpRequest): object {
+    const parameters = new URLSearchParams(query);
+    const selector = parameters.has("switch") ? { switches: parameters.getAll("switch") } : null;
+    const diagnosis = buildMonitorDiagnosis(this.#onsets.addTimes(this.#monitor.report), selector);
+    const zones = parameters.getAll("zone");
+    if (path === RESULT_PATHS.status) {
+      const { status, findings } = buildStatusResults(diagnosis, zones);
+      return { status: toJsonDocument("status", status), findings };
+    }
+    const { status, doctor } = buildDoctorResults(diagnosis, zones, parameters.get("verbose") === "true");
+    return { status: toJsonDocument("status", status), doctor: toJsonDocument("doctor", doctor) };
+  }
+
+  #getTimes(): MonitorTimes {
+    const { analyzedAt, deferredSince } = this.#monitor.report;
+    return {
+      ageSeconds: countSecondsSince(analyzedAt.monotonic),
+      ...(deferredSince !== undefined && { deferredSeconds: countSecondsSince(deferredSince) }),
+      remembersSince: new Date(
+        Math.max(this.#onsets.startedAt?.getTime() ?? 0, analyzedAt.epoch - LOSS_RETENTION_MS),
+      ).toISOString(),
+    };
+  }
+}
+
+function countSecondsSince(monotonic: number): number {
+  return Math.round((performance.now() - monotonic) / 1000);
+}

@@ -1,0 +1,188 @@
+/** Serves the web UI from the results of a `HealthMonitor`. The topology is built only while a client needs it. */
+
+import type { Socket } from "node:net";
+import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
+import type { Topology } from "#analysis/topology/index";
+import type { ActivityEntry } from "#analysis/topology/model";
+import { renderHtml } from "#commands/icctl/shared/format/topology-html";
+import type { HealthMonitor } from "#commands/icctl/shared/health-monitor";
+import { formatError } from "#commands/shared/hints";
+import { formatJsonOutput } from "#commands/shared/json-output";
+import type { HttpRequest } from "#daemon/http-request";
+import type { HttpResponse } from "#daemon/http-server";
+import { isLoopback, sendResponse, textResponse } from "#daemon/http-server";
+import { HttpTokenAuth } from "#daemon/http-token";
+import { EventHistory } from "./event-history.ts";
+import type { ResultsApi } from "./results-api.ts";
+import { RESULT_PATHS } from "./results-api.ts";
+import { SseClients } from "./sse-clients.ts";
+
+const PATHS = { page: "/", topology: "/api/v1/topology", events: "/api/v1/events", ...RESULT_PATHS };
+
+const MAX_OPEN_REQUESTS = 256;
+/** The time limit of a response, including the wait for the monitor's first results. */
+const RESPONSE_TIMEOUT_MS = 60_000;
+/** How long the topology is kept without a client, so that a browser can subscribe or reconnect without reloading. */
+const IDLE_TIMEOUT_MS = 60_000;
+/** The pause after building a topology, as a multiple of the time that it took. */
+const PAUSE_FACTOR = 4;
+/** Limits that pause, because the process may have been suspended during the build. */
+const MAX_PAUSE_MS = 30_000;
+const FIRST_BUILD_ESTIMATE_MS = 1000;
+const RETRY_DELAY_MS = 100;
+
+/** A topology, the results that it shows, and the response bodies, which all clients share. */
+interface CachedTopology extends Pick<MonitorReport, "health" | "isComplete"> {
+  readonly topology: Topology;
+  html?: Promise<Buffer>;
+  json?: Buffer;
+}
+
+/** The caller must pass each report of the monitor to `update`, and must call `close`. */
+export class WebUi {
+  /** False if other hosts could connect without a token. All requests are then rejected. */
+  readonly isEnabled: boolean;
+  readonly #monitor: HealthMonitor;
+  readonly #results: ResultsApi;
+  readonly #token: HttpTokenAuth | null;
+  readonly #subscribers: SseClients;
+  readonly #history = new EventHistory();
+  /** The connections of the unfinished requests, with their timeouts. */
+  readonly #open = new Map<Socket, NodeJS.Timeout>();
+  /** The requests that wait for `update`, because the rows of a report are valid only during that call. */
+  readonly #waiting = new Map<Socket, HttpRequest>();
+  /** The lines of the event log that wait for their topology, so that a page never logs an error under "healthy". */
+  readonly #unsentActivity: ActivityEntry[] = [];
+  #cached: CachedTopology | null = null;
+  #lastBuild = { finishedAt: Number.NEGATIVE_INFINITY, duration: FIRST_BUILD_ESTIMATE_MS };
+  #usedAt = 0;
+  /** Set while the build of an outdated topology is postponed. */
+  #retry: NodeJS.Timeout | undefined;
+
+  /** @throws ProblemError if the listen address or the token file is invalid */
+  constructor(monitor: HealthMonitor, results: ResultsApi, address: string, tokenFile: string | undefined) {
+    this.#monitor = monitor;
+    this.#results = results;
+    this.#token = tokenFile === undefined ? null : new HttpTokenAuth(tokenFile);
+    this.isEnabled = this.#token !== null || isLoopback(address);
+    this.#subscribers = new SseClients();
+  }
+
+  /** Returns an error response, or null after taking over the connection. */
+  handleRequest(request: HttpRequest, socket: Socket): HttpResponse | null {
+    if (!this.isEnabled)
+      return textResponse(403, "the web UI requires --http-token-file on a non-loopback address\n");
+    const rejection = this.#token?.checkRequest(request) ?? null;
+    if (rejection !== null) return rejection;
+    const paths = Object.values(PATHS);
+    if (!paths.includes(request.path)) return textResponse(404, `${paths.join("\n")}\n`);
+    if (this.#open.size >= MAX_OPEN_REQUESTS) return textResponse(503, "too many requests; retry later\n");
+    this.#open.set(
+      socket,
+      setTimeout(() => socket.destroy(), RESPONSE_TIMEOUT_MS),
+    );
+    socket.once("close", () => this.#release(socket));
+    if (Object.values(RESULT_PATHS).includes(request.path)) this.#results.enqueue(request, socket);
+    else {
+      this.#waiting.set(socket, request);
+      this.#monitor.requestUpdate();
+    }
+    return null;
+  }
+
+  /** Adds a line to the event log. `update` sends it. */
+  addEvent(text: string): void {
+    this.#unsentActivity.push({ at: new Date().toISOString(), text });
+  }
+
+  /** Sends the changes to the subscribers, and responds to the waiting requests. */
+  update(report: MonitorReport): void {
+    this.#results.update(report);
+    clearTimeout(this.#retry);
+    this.#retry = undefined;
+    if (this.#waiting.size > 0 || this.#subscribers.size > 0) {
+      this.#usedAt = performance.now();
+      this.#serve(report);
+    } else if (this.#cached !== null && performance.now() - this.#usedAt > IDLE_TIMEOUT_MS) {
+      this.#cached = null;
+      this.#history.clearTopology();
+    }
+    if (this.#retry === undefined && this.#unsentActivity.length > 0)
+      this.#subscribers.broadcast(this.#history.addActivity(this.#unsentActivity.splice(0)));
+  }
+
+  close(): void {
+    clearTimeout(this.#retry);
+    this.#subscribers.close();
+    for (const socket of this.#open.keys()) socket.destroy();
+  }
+
+  #release(socket: Socket): void {
+    clearTimeout(this.#open.get(socket));
+    this.#open.delete(socket);
+    this.#waiting.delete(socket);
+  }
+
+  #serve(report: MonitorReport): void {
+    try {
+      const cached = this.#refreshTopology(report);
+      if (cached === null) {
+        this.#retry = setTimeout(() => this.#monitor.requestUpdate(), RETRY_DELAY_MS);
+        return;
+      }
+      for (const [socket, request] of this.#waiting)
+        this.#respond(socket, request, cached).catch((error: unknown) => sendError(socket, request, error));
+    } catch (error) {
+      // The metrics must survive an error of the web UI. A disconnected page shows all states as unknown.
+      this.#subscribers.disconnectAll();
+      for (const [socket, request] of this.#waiting) sendError(socket, request, error);
+    }
+    this.#waiting.clear();
+  }
+
+  /** Returns null if the topology is outdated, but building it now would delay the analysis or disturb a probe. */
+  #refreshTopology(report: MonitorReport): CachedTopology | null {
+    const { health, isComplete } = report;
+    if (this.#cached?.health === health && this.#cached.isComplete === isComplete) return this.#cached;
+    const { finishedAt, duration } = this.#lastBuild;
+    const startedAt = performance.now();
+    const pause = Math.min(duration * PAUSE_FACTOR, MAX_PAUSE_MS);
+    if (startedAt < finishedAt + pause || duration > this.#monitor.maxBlockingMs) return null;
+    const topology = buildMonitorTopology(report);
+    const event = this.#history.updateTopology(topology);
+    if (event !== null) this.#subscribers.broadcast(event);
+    this.#lastBuild = { finishedAt: performance.now(), duration: performance.now() - startedAt };
+    this.#cached = { health, isComplete, topology };
+    return this.#cached;
+  }
+
+  async #respond(socket: Socket, request: HttpRequest, cached: CachedTopology): Promise<void> {
+    const send = (type: string, body: Buffer) =>
+      sendResponse(socket, request.method, { status: 200, type, body });
+    if (request.path === PATHS.page) {
+      cached.html ??= renderHtml(cached.topology, this.#history.initialEventId).then((text) =>
+        Buffer.from(text),
+      );
+      send("text/html; charset=utf-8", await cached.html);
+    } else if (request.path === PATHS.topology) {
+      cached.json ??= Buffer.from(formatJsonOutput("topology", cached.topology));
+      send("application/json", cached.json);
+    } else if (this.#subscribers.isFull)
+      sendResponse(socket, request.method, textResponse(503, "too many event stream clients; retry later\n"));
+    else this.#subscribe(socket, request);
+  }
+
+  #subscribe(socket: Socket, { fields, query }: HttpRequest): void {
+    const since = fields.get("last-event-id") ?? new URLSearchParams(query).get("since") ?? "";
+    this.#release(socket);
+    this.#subscribers.add(socket, this.#history.getEventsSince(since));
+    // Closing the page only half-closes the connection.
+    if (socket.readableEnded) socket.destroy();
+    else socket.once("end", () => socket.destroy());
+  }
+}
+
+function sendError(socket: Socket, { method }: HttpRequest, error: unknown): void {
+  sendResponse(socket, method, textResponse(500, `cannot build the topology: ${formatError(error)}\n`));
+}

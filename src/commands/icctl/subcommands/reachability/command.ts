@@ -1,0 +1,74 @@
+import { Command } from "commander";
+import type { PathGroup } from "#analysis/paths/paths";
+import { sortPathSets, summarizeReachability } from "#analysis/paths/summary";
+import { analyzeReachability } from "#analysis/reachability/index";
+import { listSelectedPaths } from "#analysis/status/attribution";
+import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
+import { addDeploymentOptions, readSelected } from "#commands/icctl/shared/databases/read-deployment";
+import { addScopeOptions } from "#commands/icctl/shared/databases/scope-options";
+import { reportUnreadableDatabases } from "#commands/icctl/shared/databases/unreadable-zones";
+import { selectPalette } from "#commands/shared/colors";
+import { zoneOption } from "#commands/shared/names";
+import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/shared/output";
+import { requireKnownNames } from "#core/util/known-names";
+import { areAllTested, listObservedTunnels } from "#deployment/gateways/tunnel-observations";
+import { createNameAnnotator } from "#deployment/names/neutron-names";
+import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import type { ReachabilityReport } from "./format.ts";
+import { formatReachability } from "./format.ts";
+
+interface ReachabilityOptions extends DeploymentOptions {
+  readonly zone?: readonly string[];
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+}
+
+export function reachabilityCommand(): Command {
+  const command = new Command("reachability")
+    .addOption(zoneOption("Only paths that start or end in these zones"))
+    .option("-v, --verbose", "List the reachable paths, and the causes of all others")
+    .option("--json", "Print JSON");
+  return addDeploymentOptions(addScopeOptions(command)).action((options: ReachabilityOptions) =>
+    runSubcommand("reachability", () => runReachability(options)),
+  );
+}
+
+async function runReachability(options: ReachabilityOptions): Promise<number> {
+  const deployment = await readSelected(options);
+  if (deployment.isAvailable("icSb")) requireKnownNames("zone", options.zone, deployment.zones.keys());
+  const { unreadZones } = analyzeReachability(deployment);
+  const groups = listSelectedPaths(deployment).filter(
+    ({ sources: [from], destinations: [to] }) =>
+      options.zone?.some((zone) => zone === from?.zone || zone === to?.zone) ?? true,
+  );
+  const summary = summarizeReachability({ groups });
+  // A zone that is registered but attached to nothing has no paths, so its databases are not needed.
+  const unavailable = listUnavailableDatabases(deployment).filter(
+    ({ zone }) => zone === null || unreadZones.includes(zone) || !isPeer(deployment.zones.get(zone)),
+  );
+  const { broken, "partly-broken": partlyBroken, unknown } = summary.counts;
+  const isIncomplete = unknown > 0 || unreadZones.length + unavailable.length > 0;
+  const verdict = broken + partlyBroken > 0 ? "broken" : isIncomplete ? "unknown" : "healthy";
+  const report: ReachabilityReport = {
+    verdict,
+    ...summary,
+    unavailable,
+    peers: listPeerZones(deployment),
+    ...(options.verbose === true && { working: listWorkingPaths(groups) }),
+  };
+  const areTunnelsTested = areAllTested(listObservedTunnels(deployment));
+  const format = { ...options, annotate: createNameAnnotator(deployment), areTunnelsTested };
+  if (options.json === true) printJson("reachability", report);
+  else printVerdict(formatReachability(report, format, await selectPalette(process.stdout, process.env)));
+  const status = { broken: EXIT_STATUS.findings, unknown: EXIT_STATUS.unknown, healthy: EXIT_STATUS.ok };
+  return reportUnreadableDatabases("reachability", deployment.dumps, status[verdict]);
+}
+
+function listWorkingPaths(groups: readonly PathGroup[]): ReachabilityReport["working"] {
+  const working = groups.filter(({ causes, crossings }) => causes.length === 0 || crossings.length > 0);
+  return sortPathSets(working).map(({ verdict, sources, destinations }) => ({
+    verdict,
+    sources,
+    destinations,
+  }));
+}

@@ -1,0 +1,159 @@
+import { describeAllPaths, describeCause } from "#analysis/paths/descriptions";
+import type { PathGroup, PathVerdict } from "#analysis/paths/paths";
+import { PATH_VERDICTS } from "#analysis/paths/paths";
+import type { CausePaths, PathCounts, ReachabilitySummary, ZonePairPaths } from "#analysis/paths/summary";
+import { countAllPaths } from "#analysis/paths/summary";
+import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
+import { describePeers, NO_PATHS_REASON, nameVerdict } from "#commands/icctl/shared/format/coverage";
+import { UNDERLAY_NOTE } from "#commands/icctl/shared/format/gateways";
+import type { PathListOptions } from "#commands/icctl/shared/format/paths";
+import { formatPathLines, truncateCauses } from "#commands/icctl/shared/format/paths";
+import { formatTruncatedNames } from "#commands/icctl/shared/format/route-explanation";
+import type { SelectionOptions } from "#commands/icctl/shared/format/selection";
+import { describeSelection } from "#commands/icctl/shared/format/selection";
+import type { TerminalPalette } from "#commands/shared/colors";
+import { formatTextTable } from "#commands/shared/format/table";
+import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys } from "#core/util/group-by";
+import { toPrintable } from "#core/util/printable";
+import { summarizeNames } from "#core/util/summarize-names";
+import type { UnavailableDatabase } from "#deployment/state/deployment-state";
+
+/** The result of the command. See json-schema/reachability.json. */
+export interface ReachabilityReport extends ReachabilitySummary {
+  readonly verdict: "healthy" | "broken" | "unknown";
+  readonly unavailable: readonly UnavailableDatabase[];
+  readonly peers: readonly string[];
+  /** With `--verbose`, the paths on which any traffic works. */
+  readonly working?: readonly Pick<PathGroup, "verdict" | "sources" | "destinations">[];
+}
+
+interface FormatOptions extends PathListOptions, SelectionOptions {
+  /** Whether the gateways' records show the state of every tunnel. Default: false. */
+  readonly areTunnelsTested?: boolean;
+}
+
+/** The verdicts in the order of the columns. */
+const COLUMNS: readonly PathVerdict[] = [
+  "reachable",
+  ...PATH_VERDICTS.filter((verdict) => verdict !== "reachable"),
+];
+
+/** Formats the verdict, one row for each zone, and the causes. */
+export function formatReachability(
+  report: ReachabilityReport,
+  options: FormatOptions,
+  palette: TerminalPalette,
+): string {
+  const { verdict, counts, zonePairs, causes } = report;
+  const style = { healthy: palette.healthy, broken: palette.failed, unknown: palette.warning }[verdict];
+  const relevant = causes.filter(
+    (cause) => options.verbose === true || cause.verdict === "broken" || cause.verdict === "unknown",
+  );
+  const notes = [
+    ...(relevant.length < causes.length ? ["Use -v to see why paths are blocked or not connected."] : []),
+    ...(verdict !== "broken" && counts.reachable + counts.peer > 0 && !options.areTunnelsTested
+      ? [UNDERLAY_NOTE]
+      : []),
+  ];
+  return [
+    [
+      palette.wrap(style(formatHeadline(report))),
+      ...describeSelection(options),
+      ...describePeers(report.peers),
+      ...formatUnreadDatabases(report, palette),
+    ],
+    zonePairs.length === 0 ? [] : [formatZoneTable(report, palette).trimEnd()],
+    ...truncateCauses(relevant, options, (cause) => formatCauseLines(cause, options, palette)),
+    ...formatWorkingPaths(report, options, palette),
+    notes.map((note) => palette.wrap(note)),
+  ]
+    .flatMap((lines) => (lines.length === 0 ? [] : `${lines.join("\n")}\n`))
+    .join("\n");
+}
+
+function formatHeadline({ verdict, counts }: ReachabilityReport): string {
+  const total = sumCounts(counts, COLUMNS);
+  const details = COLUMNS.filter((column) => counts[column] > 0)
+    .map((column) => `${counts[column]} ${nameVerdict(column)}`)
+    .join(", ");
+  if (verdict === "broken") {
+    const broken = sumCounts(counts, ["broken", "partly-broken"]);
+    let state = "broken";
+    if (counts["partly-broken"] > 0) state = counts.broken > 0 ? "broken or partly broken" : "partly broken";
+    return `${broken} of ${formatCountedNoun(total, "path")} ${broken === 1 ? "is" : "are"} ${state}.`;
+  }
+  if (verdict === "unknown") return `Reachability unknown: ${details || "no path could be evaluated"}.`;
+  if (total === 0) return `No paths between zones. ${NO_PATHS_REASON}`;
+  if (counts.reachable < total) return `No broken paths: ${details}.`;
+  return total === 1 ? "The only path is reachable." : `${formatAllOf(total, "paths")} are reachable.`;
+}
+
+function formatUnreadDatabases({ unavailable }: ReachabilityReport, palette: TerminalPalette): string[] {
+  const names = [
+    ...(unavailable.some(({ zone }) => zone === null) ? ["the IC databases"] : []),
+    ...summarizeNames("zone", [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))]),
+  ];
+  if (names.length === 0) return [];
+  return [palette.wrap(toPrintable(`Paths may be missing: cannot read ${names.join(" or ")}.`))];
+}
+
+/** Has one row for each source zone, because a row or a cell for each pair is unreadable with many zones. */
+function formatZoneTable({ counts, zonePairs }: ReachabilityReport, palette: TerminalPalette): string {
+  const columns = COLUMNS.filter(
+    (verdict) => (verdict === "reachable" && counts.peer === 0) || counts[verdict] > 0,
+  );
+  const rows = [...groupByKeys(zonePairs, ({ from }) => [from])].map(([zone, pairs]) => [
+    zone,
+    ...columns.map((verdict) => String(pairs.reduce((sum, pair) => sum + pair.counts[verdict], 0))),
+    describeDestinations(pairs),
+  ]);
+  const titles = columns.map((verdict) => formatVerdict(verdict).toUpperCase());
+  return formatTextTable(["FROM", ...titles, "TO"], rows, palette);
+}
+
+/**
+ * Lists the destination zones, grouped by the worst verdict of their paths. Paths that are stopped on purpose
+ * decide the verdict only if all paths to the zone are stopped on purpose.
+ */
+function describeDestinations(pairs: readonly ZonePairPaths[]): string {
+  const byVerdict = groupByKeys(pairs, ({ counts }) => [
+    VERDICT_ORDER.find((verdict) => counts[verdict] > 0),
+  ]);
+  return VERDICT_ORDER.flatMap((verdict) => {
+    const zones = byVerdict.get(verdict)?.map(({ to }) => to);
+    if (zones === undefined) return [];
+    return `${verdict === "peer" ? "local part works" : formatVerdict(verdict)}: ${formatTruncatedNames(zones)}`;
+  }).join("; ");
+}
+
+function formatCauseLines(cause: CausePaths, options: FormatOptions, palette: TerminalPalette): string[] {
+  const title = `${formatCountedNoun(cause.pathCount, "path")} ${formatVerdict(cause.verdict)}`;
+  const style = cause.verdict === "broken" ? palette.failed : palette.heading;
+  return [
+    palette.wrap(`${style(title)}: ${toPrintable(options.annotate(describeCause(cause)))}`),
+    ...formatPathLines(cause.paths, cause.trace, options),
+  ];
+}
+
+/**
+ * Lists the paths on which all or some traffic works. The list is not shortened, because an audit needs every
+ * network.
+ */
+function formatWorkingPaths(
+  { working = [] }: ReachabilityReport,
+  { annotate }: FormatOptions,
+  palette: TerminalPalette,
+): string[][] {
+  const byTitle = groupByKeys(working, ({ verdict }) => [
+    verdict === "reachable" || verdict === "peer" ? nameVerdict(verdict) : "reachable for some traffic",
+  ]);
+  return [...byTitle].map(([title, sets]) => [
+    `${palette.heading(`${formatCountedNoun(countAllPaths(sets), "path")} ${title}`)}:`,
+    ...sets.map((set) => `  ${toPrintable(annotate(describeAllPaths(set)))}`),
+  ]);
+}
+
+function sumCounts(counts: PathCounts, verdicts: readonly PathVerdict[]): number {
+  return verdicts.reduce((sum, verdict) => sum + counts[verdict], 0);
+}

@@ -1,0 +1,87 @@
+// One run of `status`, without its output.
+
+import type { DoctorReport } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import type { DeploymentStatus } from "#analysis/status/status";
+import { summarizeStatus } from "#analysis/status/verdict";
+import type { ComparisonOptions } from "#commands/icctl/shared/databases/baseline";
+import { formatRemoteCheck } from "#commands/icctl/shared/databases/remote-check";
+import { countRemainingRows } from "#commands/icctl/shared/databases/unreadable-zones";
+import { readAndDiagnose } from "#commands/icctl/shared/diagnose";
+import type { MonitorSourceOptions } from "#commands/icctl/shared/monitor-options";
+import { getMuteFilePath, readMutes } from "#commands/icctl/shared/mute-file";
+import type { StatusResults } from "#commands/icctl/shared/results";
+import { buildStatusResults } from "#commands/icctl/shared/results";
+import { selectPalette } from "#commands/shared/colors";
+import type { FailOnSeverity } from "#commands/shared/output";
+import { decideExitStatus } from "#commands/shared/output";
+import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
+import { formatStatus } from "./format.ts";
+
+export interface StatusCommandOptions extends ComparisonOptions, MonitorSourceOptions {
+  readonly json?: boolean;
+  readonly verbose?: boolean;
+  readonly probe?: boolean;
+  readonly watch?: boolean;
+  readonly failOn: FailOnSeverity;
+}
+
+interface StatusOutput {
+  readonly shown: DeploymentStatus;
+  readonly dumps: DeploymentDumps;
+  readonly report: DoctorReport;
+  readonly text: string;
+  readonly exitStatus: number;
+}
+
+/**
+ * Reads the databases and computes the status of the selected zones, by default all.
+ *
+ * @throws CommandError if an option or a file is invalid
+ */
+export async function collectStatus(options: StatusCommandOptions): Promise<StatusOutput> {
+  const selection = { checks: DOCTOR_CHECKS, mutes: readMutes(getMuteFilePath(options.config, process.env)) };
+  const liveness = options.probe === true ? "increment" : "passive";
+  const diagnosed = await readAndDiagnose({ ...options, liveness }, selection);
+  const { deployment, diagnosis: report } = diagnosed;
+  const results = buildStatusResults(diagnosed, options.zone ?? []);
+  return { ...(await presentStatus(results, options, deployment)), dumps: deployment.dumps, report };
+}
+
+/**
+ * Formats the results, and decides the exit status.
+ *
+ * @param deployment absent for the results of a monitor
+ */
+export async function presentStatus(
+  { status, findings, monitor }: StatusResults,
+  options: StatusCommandOptions,
+  deployment?: DeploymentState,
+): Promise<Omit<StatusOutput, "dumps" | "report">> {
+  const { isIncomplete, muted, otherWarnings, otherZonesAtFault } = findings;
+  const severities = [...findings.severities];
+  if (!isIncomplete && summarizeStatus(status).state === "unknown") severities.push("warning");
+  const palette = await selectPalette(process.stdout, process.env);
+  return {
+    shown: { ...status, ...(monitor && { monitor }) },
+    exitStatus: decideExitStatus(severities, isIncomplete, options.failOn),
+    text: formatStatus(
+      status,
+      {
+        verbose: options.verbose === true || (options.zone ?? []).length > 0,
+        isComplete: options.verbose,
+        selection: options,
+        live: options.from === undefined || monitor !== undefined,
+        ...(deployment && {
+          maxRows: countRemainingRows(deployment.dumps),
+          remoteCheck: formatRemoteCheck(deployment, options, palette),
+        }),
+        monitor,
+        muted,
+        otherWarnings,
+        otherZonesAtFault,
+      },
+      palette,
+    ),
+  };
+}

@@ -1,0 +1,93 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { Command } from "commander";
+import { baselineOption } from "#commands/icctl/shared/databases/baseline";
+import { addScopeOptions } from "#commands/icctl/shared/databases/scope-options";
+import {
+  reportUnreadableDatabases,
+  selectZoneDumps,
+} from "#commands/icctl/shared/databases/unreadable-zones";
+import { addSourceOptions, asksMonitor } from "#commands/icctl/shared/monitor-options";
+import { CommandError, writeEscaped } from "#commands/shared/index";
+import { formatJsonOutput } from "#commands/shared/json-output";
+import { zoneOption } from "#commands/shared/names";
+import {
+  EXIT_STATUS,
+  failOnOption,
+  print,
+  printJson,
+  printVerdict,
+  runSubcommand,
+} from "#commands/shared/output";
+import { hideProgress } from "#commands/shared/progress";
+import { TerminationSignals } from "#commands/shared/termination-signals";
+import { toPrintable } from "#core/util/printable";
+import type { StatusCommandOptions } from "./collect.ts";
+import { collectStatus, presentStatus } from "./collect.ts";
+
+export function statusCommand(): Command {
+  const command = new Command("status")
+    .addOption(zoneOption("Only these zones, with all stages"))
+    .option(
+      "-v, --verbose",
+      "Show the stages, components and versions of every zone, and every tenant with a fault",
+    )
+    .addOption(baselineOption())
+    .option("--probe", "Increment the sequence numbers, to test that changes propagate")
+    .option("--watch", "Refresh the output after each change, until interrupted")
+    .option("--json", "Print JSON")
+    .addOption(failOnOption());
+  return addSourceOptions(addScopeOptions(command)).action((options: StatusCommandOptions) =>
+    runSubcommand("status", () => (options.watch === true ? watchStatus(options) : runStatus(options))),
+  );
+}
+
+async function printMonitorStatus(options: StatusCommandOptions): Promise<number> {
+  const { askMonitor } = await import("#commands/icctl/shared/monitor-client");
+  const results = await askMonitor("status", options);
+  const { shown, text, exitStatus } = await presentStatus(results, options);
+  if (options.json === true) printJson("status", shown);
+  else printVerdict(text);
+  for (const error of results.findings.readErrors)
+    writeEscaped(2, `ovn-icctl status: monitor: ${toPrintable(error)}\n`);
+  return exitStatus;
+}
+
+async function runStatus(options: StatusCommandOptions): Promise<number> {
+  if (asksMonitor(options)) return printMonitorStatus(options);
+  if (options.probe === true && options.from !== undefined)
+    throw new CommandError("--probe cannot be used with --from");
+  const { shown, text, dumps, exitStatus } = await collectStatus(options);
+  if (options.json === true) printJson("status", shown);
+  else printVerdict(text);
+  return reportUnreadableDatabases("status", selectZoneDumps(dumps, options.zone), exitStatus);
+}
+
+/**
+ * The minimum polling interval. If polls are expensive, a longer interval is used to limit the load on the
+ * servers. The cost is measured in CPU time, because a poll also waits for components that do not respond.
+ */
+const WATCH_INTERVAL_SECONDS = 2;
+const MAX_POLL_DUTY_CYCLE = 0.1;
+/** Moves the cursor to the top left and clears the screen. */
+const CLEAR_SCREEN = "\u001b[H\u001b[J";
+
+async function watchStatus(options: StatusCommandOptions): Promise<number> {
+  if (options.from !== undefined) throw new CommandError("--watch cannot be used with --from");
+  // Periodic writes would make ovn-northd and OVN's controllers recompute.
+  if (options.probe === true) throw new CommandError("--probe cannot be used with --watch");
+  // Exiting during a poll is safe: output is written synchronously.
+  new TerminationSignals().onSignal = () => process.exit(EXIT_STATUS.ok);
+  for (let last = ""; ; ) {
+    const began = process.cpuUsage();
+    const { shown, text } = await collectStatus(options);
+    hideProgress();
+    if (text !== last) {
+      const next = process.stdout.isTTY ? `${CLEAR_SCREEN}${text}` : `${last === "" ? "" : "\n"}${text}`;
+      // As with `tail -f`, a closed pipe is not detected until the next write.
+      if (!print(options.json === true ? formatJsonOutput("status", shown) : next)) return EXIT_STATUS.ok;
+    }
+    last = text;
+    const { user, system } = process.cpuUsage(began);
+    await delay(Math.max(WATCH_INTERVAL_SECONDS * 1000, (user + system) / 1000 / MAX_POLL_DUTY_CYCLE));
+  }
+}

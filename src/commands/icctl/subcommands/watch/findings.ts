@@ -1,0 +1,59 @@
+import { getFindingState } from "#analysis/doctor/index";
+import type { ChangeEvent, ExplainedChange } from "#analysis/events/index";
+import type { FindingChange } from "#analysis/monitoring/finding-tracker";
+import { FindingTracker } from "#analysis/monitoring/finding-tracker";
+import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/shared/health-monitor";
+import { followMuteFile } from "#commands/icctl/shared/mute-file";
+import { getConnections } from "#commands/shared/databases/connections";
+import type { EndpointOptions } from "#commands/shared/databases/endpoints";
+import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { writeEscaped } from "#commands/shared/index";
+import { toTimeoutMs } from "#commands/shared/seconds";
+import { groupByKeys } from "#core/util/group-by";
+import { toPrintable } from "#core/util/printable";
+
+/** Runs the analysis of `monitor` until `signal` is aborted, and reports the findings that appear and clear. */
+export async function followFindings(
+  options: EndpointOptions,
+  signal: AbortSignal,
+  onEvents: (events: readonly ChangeEvent[]) => void,
+): Promise<void> {
+  const { pool, timeout } = getConnections();
+  const monitor = new HealthMonitor(resolveDeploymentEndpoints(options, process.env), {
+    // With shared connections, row changes would wait behind the replies to the analysis.
+    pool: pool.createSibling(),
+    timeout,
+    interval: toTimeoutMs(DEFAULT_INTERVAL_SECONDS),
+    readMutes: followMuteFile(options.config, (line) =>
+      writeEscaped(2, `ovn-icctl watch: warning: ${toPrintable(line)}\n`),
+    ),
+  });
+  const tracker = new FindingTracker((finding) => getFindingState(finding) !== "healthy");
+  await monitor
+    .run(signal, (report) => {
+      const changes = tracker.takeChanges(report);
+      if (changes.length > 0) onEvents(buildFindingEvents(changes, new Date().toISOString()));
+    })
+    .finally(() => monitor.close());
+}
+
+/** Builds separate events for each check, so that the summary of a burst hides no other fault. */
+function buildFindingEvents(changes: readonly FindingChange[], at: string): ChangeEvent[] {
+  const groups = groupByKeys(changes, ({ change, finding }) => [`${change} ${finding.code} ${finding.zone}`]);
+  return [...groups.values()].flatMap((group): ChangeEvent[] => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const { change, finding } = first;
+    return [{ at, kind: "finding", zone: finding.zone, change, resources: group.map(toResource) }];
+  });
+}
+
+function toResource({ change, finding, transits, tenants }: FindingChange): ExplainedChange {
+  const undivided = transits.filter((name) => !tenants.some(({ transit }) => transit === name));
+  return {
+    name: finding.id,
+    ...(change === "added" ? { new: finding.severity } : { old: finding.severity }),
+    tenants: [...undivided.map((transit) => ({ transit, tag: null })), ...tenants],
+    cause: { reason: finding.text },
+  };
+}

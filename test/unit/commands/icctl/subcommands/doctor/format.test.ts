@@ -1,0 +1,161 @@
+import { expect, test } from "vitest";
+import type { DoctorFinding } from "#analysis/doctor/index";
+import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
+import { computeStatus, deriveStatus } from "#analysis/status/status";
+import { formatDiagnosis } from "#commands/icctl/subcommands/doctor/format";
+import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colors";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
+
+const FINDING: DoctorFinding = {
+  id: "1",
+  code: "IC0403",
+  name: "example",
+  group: "ports",
+  subject: "interconnection",
+  severity: "error",
+  zone: "az1",
+  text: "port ts1-az1 has no gateway",
+  rows: [],
+  fix: [],
+};
+
+const HEALTHY = computeStatus(new DeploymentState(new DeploymentFixture().dumps));
+
+const format = (findings: DoctorFinding[], palette = PLAIN_PALETTE) =>
+  formatDiagnosis(
+    { findings, checks: ["IC0403"], skipped: [], peers: [], paths: null },
+    { status: HEALTHY },
+    palette,
+  );
+
+function diagnose({ dumps }: DeploymentFixture, verbose = false): string {
+  const deployment = new DeploymentState(dumps);
+  const report = diagnoseDeployment(deployment);
+  return formatDiagnosis(report, { status: deriveStatus(deployment, report), verbose }, PLAIN_PALETTE);
+}
+
+const NOTE = "Not tested: the underlay (use -v).\n";
+
+test("a healthy deployment gets the verdict and the note about the underlay", () => {
+  expect(format([])).toBe(`No errors or warnings.\n\n${NOTE}`);
+});
+
+test("a report without findings starts with the unknown paths, and has one line about the untested parts", () => {
+  const paths = {
+    broken: 0,
+    "partly-broken": 0,
+    unknown: 2,
+    blocked: 0,
+    "not-connected": 1,
+    peer: 0,
+    reachable: 4,
+  };
+  const report = { findings: [], checks: [], skipped: [], peers: ["az3", "az4"], paths };
+  expect(formatDiagnosis(report, { status: { ...HEALTHY, paths } }, PLAIN_PALETTE)).toBe(`\
+2 paths are unknown. No errors or warnings.
+
+Paths between zones: 2 unknown, 1 not connected, 4 reachable; see ovn-icctl reachability.
+Not tested: 2 peers, the underlay (use -v).
+`);
+});
+
+test("-v names the components that the short line counts", () => {
+  const northd = { state: "not-tested", text: "holds its lock" } as const;
+  const fixture = new DeploymentFixture().setLiveness("az1", { northd });
+  expect(diagnose(fixture)).toMatch(/\nNot tested: 1 component, the underlay \(use -v\)\.\n$/);
+  expect(diagnose(fixture, true)).toMatch(
+    /\nNot tested: ovn-northd; .* --probe\.\nThe underlay was not tested; /,
+  );
+});
+
+test("a failed zone opens the first line, before the number of findings", () => {
+  const fixture = createDeploymentWithVms().set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null });
+  expect(diagnose(fixture)).toMatch(/^az2 has failed; 2 paths are broken\. 1 error\b/);
+});
+
+test("only -v shows the identity of a finding", () => {
+  const fixture = new DeploymentFixture().stopController("az1");
+  expect(diagnose(fixture, true)).toContain("\n  identity: IC0215:az1\n");
+  expect(diagnose(fixture)).not.toContain("identity");
+});
+
+test("a mute whose IDs contain UUIDs is reported with the command that renews it", () => {
+  const ids = ["IC0303  00000000-0000-4000-8000-000000000001"];
+  const mutes = [{ mute: { code: "IC0303", row: "ts9", until: null, ids }, findings: 0 }];
+  const report = { findings: [], checks: [], skipped: [], peers: [], paths: null };
+  expect(formatDiagnosis(report, { status: HEALTHY, mutes }, PLAIN_PALETTE)).toMatch(
+    /IC0303 for ts9 is no longer muted.* doctor mute IC0303=ts9/,
+  );
+});
+
+test("notes get no next step", () => {
+  expect(format([{ ...FINDING, severity: "note" }])).toBe(
+    `No errors or warnings (1 note).\n\nnote IC0403 example\n  az1: port ts1-az1 has no gateway\n\n${NOTE}`,
+  );
+});
+
+test("the zone is not repeated if the text names it", () => {
+  expect(format([{ ...FINDING, text: "zone az1 has no gateway" }])).toContain(
+    "\n  zone az1 has no gateway\n",
+  );
+});
+
+test("a narrow terminal wraps the text but not the commands", async () => {
+  const palette = await selectPalette({ isTTY: true, columns: 24 }, { NO_COLOR: "1" });
+  const fix = [{ zone: "az1", argv: ["ovn-nbctl", "lrp-set-gateway-chassis", "lr1-ts1", "gw1"] }];
+  expect(format([{ ...FINDING, fix }], palette)).toBe(`\
+1 error.
+
+error IC0403 example
+  az1: port ts1-az1 has
+  no gateway
+    ovn-nbctl --db=<REMOTE> lrp-set-gateway-chassis lr1-ts1 gw1  # in az1
+
+Next: ovn-icctl doctor --explain IC0403
+`);
+});
+
+test("a condition is printed on its own line above the command", () => {
+  const fix = [{ zone: "az1", argv: ["ovn-nbctl", "lrp-del", "lr1-ts1"], condition: "the port is unused" }];
+  expect(format([{ ...FINDING, fix }])).toContain(
+    "\n    # if the port is unused:\n    ovn-nbctl --db=<REMOTE> lrp-del lr1-ts1  # in az1\n",
+  );
+});
+
+test("the errors and warnings of one check get separate headings", () => {
+  expect(format([FINDING, { ...FINDING, severity: "warning" }]).match(/^\w+ IC0403/gm)).toEqual([
+    "error IC0403",
+    "warning IC0403",
+  ]);
+});
+
+test("a pending learned route is stated once", () => {
+  const fixture = new DeploymentFixture()
+    .drop("az2.nb", "Logical_Router_Static_Route")
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
+  expect(diagnose(fixture)).toContain(
+    "1 pending change: insert Logical_Router_Static_Route (IC-SB Route 10.0.1.0/24 via 169.254.100.1 from az1 on ts1)\n",
+  );
+});
+
+test("a pending advertisement states its prefix once", () => {
+  const fixture = new DeploymentFixture().set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
+    networks: ["10.0.1.1/24", "10.0.7.1/24"],
+  });
+  expect(diagnose(fixture).match(/10\.0\.7\./g)).toHaveLength(1);
+});
+
+test("with two errors, the next step is the one that breaks paths", () => {
+  const paths = {
+    count: 1,
+    isTotalLoss: true,
+    zones: [],
+    transits: [],
+    example: "a to b",
+    trace: ["a", "b"],
+  };
+  const output = format([FINDING, { ...FINDING, id: "2", code: "IC0620", paths }]);
+  expect(output).toMatch(/^Next: ovn-icctl doctor --explain IC0620$/m);
+});
