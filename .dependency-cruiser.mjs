@@ -106,7 +106,7 @@ export default {
     { from: { path: "^src/commands/([^/]+)/" }, to: { path: "^src/commands/($1|shared)/" } },
     allow("src/commands/(multicall/|icctl/[^/]+$|[^/]+$)", "src/commands/(?!icctl/[^/]+/)"),
     allow("src/commands/icctl/[^/]+/", "src/(deployment|analysis|operations|ping)/"),
-    allow("src/commands/icctl/shared/monitor-client\\.ts$", "json-schema/", packages("ajv")),
+    allow("src/commands/icctl/health/monitor-client\\.ts$", "json-schema/", packages("ajv")),
     allow("src/commands/(nbctl|sbctl)/", "src/commands/ctl/"),
     allow(
       "src/commands/",
@@ -161,7 +161,13 @@ export default {
       from: { path: "^src/commands/icctl/subcommands\\.ts$" },
       to: { path: "^src/commands/icctl/[^/]+/(?![^/]+/command\\.ts$)" },
     },
-    ...ordered("src/commands/icctl", [["shared"], ["subcommands"]]),
+    ...ordered("src/commands/icctl", [
+      ["files"],
+      ["databases"],
+      ["format"],
+      ["change", "health"],
+      ["subcommands"],
+    ]),
     ...ordered("src/core/sync", [
       ["plan"],
       ["reconcilers", "scheduler", "simulation", "impact"],

@@ -9,7 +9,11 @@ export const UPPER_LAYERS = [
   "src/operations",
   "src/ping",
   "src/web",
-  "src/commands/icctl/shared",
+  "src/commands/icctl/files",
+  "src/commands/icctl/databases",
+  "src/commands/icctl/format",
+  "src/commands/icctl/change",
+  "src/commands/icctl/health",
   "src/commands/icctl/subcommands",
 ];
 

@@ -9,7 +9,7 @@ export function readLiveEventId(document: Document): string | null {
   return document.getElementById("topology")?.dataset.live ?? null;
 }
 
-/** Decodes the base64-encoded, gzipped JSON written by src/commands/icctl/shared/format/topology-html.ts. */
+/** Decodes the base64-encoded, gzipped JSON written by src/commands/icctl/format/topology-html.ts. */
 export async function readEmbeddedTopology(document: Document): Promise<Topology> {
   const text = document.getElementById("topology")?.textContent ?? "";
   const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0));

@@ -3,7 +3,7 @@ import { beforeAll, beforeEach, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute } from "#analysis/explain/index";
 import { findTraceEndpoints, tracePacket } from "#analysis/trace/index";
-import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanation";
+import { formatRouteVerdict } from "#commands/icctl/format/route-explanation";
 import { formatRouteExplanation } from "#commands/icctl/subcommands/route/format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { readLabState } from "#test/harness/deployment/lab-state";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { computeStatus } from "#analysis/status/status";
-import { describeUntested } from "#commands/icctl/shared/format/coverage";
+import { describeUntested } from "#commands/icctl/format/coverage";
 import { formatComponentTable } from "#commands/icctl/subcommands/status/components";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";

@@ -5,7 +5,7 @@ import { selectSupportedFixes } from "#analysis/doctor/framework/supported-fixes
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, listRoutes } from "#analysis/explain/index";
 import { denyRouteFixes } from "#analysis/fixes/fixes";
-import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanation";
+import { formatRouteVerdict } from "#commands/icctl/format/route-explanation";
 import { detectController } from "#deployment/state/controller-release";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, findBlockingOption, listRoutes } from "#analysis/explain/index";
-import { formatRouteVerdict, suggestRouteCommands } from "#commands/icctl/shared/format/route-explanation";
+import { formatRouteVerdict, suggestRouteCommands } from "#commands/icctl/format/route-explanation";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addLocalRoute, aggregateInAz2, rejectInAz1 } from "../doctor/cases/aggregates.ts";
 import { nbUuid } from "../doctor/cases/mutations.ts";

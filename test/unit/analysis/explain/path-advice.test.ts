@@ -1,7 +1,7 @@
 // Tests the commands that `route explain` and `trace` suggest for a rejected route.
 import { expect, test } from "vitest";
 import { explainRoute } from "#analysis/explain/index";
-import { suggestRouteCommands } from "#commands/icctl/shared/format/route-explanation";
+import { suggestRouteCommands } from "#commands/icctl/format/route-explanation";
 import type { RowRef } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { nbUuid, setPortOptions, setZoneOptions } from "../doctor/cases/mutations.ts";

@@ -1,7 +1,7 @@
 // Explains a route for a zone or router that is not on the route's transit switch.
 import { expect, test } from "vitest";
 import { explainRoute } from "#analysis/explain/index";
-import { formatRouteVerdict, suggestRouteCommands } from "#commands/icctl/shared/format/route-explanation";
+import { formatRouteVerdict, suggestRouteCommands } from "#commands/icctl/format/route-explanation";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts";

@@ -1,7 +1,7 @@
 // Tests how `route explain` reports the ports that `ic-route-usable-only` excludes.
 import { expect, test } from "vitest";
 import { explainRoute } from "#analysis/explain/index";
-import { formatRouteVerdict, suggestRouteCommands } from "#commands/icctl/shared/format/route-explanation";
+import { formatRouteVerdict, suggestRouteCommands } from "#commands/icctl/format/route-explanation";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { setPortOptions } from "../doctor/cases/mutations.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";

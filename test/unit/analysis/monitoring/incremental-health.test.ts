@@ -16,7 +16,7 @@ import { WorkloadPause } from "#analysis/monitoring/workload-pause";
 import { countByVerdict } from "#analysis/paths/summary";
 import { omitOtherTenants } from "#analysis/status/attribution";
 import { computeStatus, getShownState } from "#analysis/status/status";
-import { buildDoctorResults, buildStatusResults } from "#commands/icctl/shared/results";
+import { buildDoctorResults, buildStatusResults } from "#commands/icctl/health/results";
 import type { ProbedServer } from "#core/connection/server-status";
 import { runSteps } from "#core/util/steps";
 import { selectDomains } from "#deployment/scope/select-domains";

@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import type { WriteOptions } from "#commands/icctl/shared/change/options";
-import { addWriteOptions } from "#commands/icctl/shared/change/options";
-import { runOperation } from "#commands/icctl/shared/change/run-change";
-import { withChangeSession } from "#commands/icctl/shared/change/with-session";
+import type { WriteOptions } from "#commands/icctl/change/options";
+import { addWriteOptions } from "#commands/icctl/change/options";
+import { runOperation } from "#commands/icctl/change/run-change";
+import { withChangeSession } from "#commands/icctl/change/with-session";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { applyManifest } from "#operations/manifest/index";

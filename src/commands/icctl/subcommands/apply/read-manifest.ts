@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
-import { createReadError, readInputFile, readStandardInput } from "#commands/icctl/shared/files";
+import { createReadError, readInputFile, readStandardInput } from "#commands/icctl/files/files";
 import { CommandError } from "#commands/shared/index";
 import { getManifestName } from "#operations/manifest/manifest";
 import { parseManifest } from "#operations/manifest/parse-manifest";

@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import { addWriteOptions } from "#commands/icctl/shared/change/options";
-import { parseRouterArgument } from "#commands/icctl/shared/change/router-argument";
-import { runOperation } from "#commands/icctl/shared/change/run-change";
-import { withChangeSession } from "#commands/icctl/shared/change/with-session";
+import { addWriteOptions } from "#commands/icctl/change/options";
+import { parseRouterArgument } from "#commands/icctl/change/router-argument";
+import { runOperation } from "#commands/icctl/change/run-change";
+import { withChangeSession } from "#commands/icctl/change/with-session";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { resolveTransitName } from "#deployment/names/transit-names";
 import { attachRouter } from "#operations/attach/attach-router";

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "commander";
-import type { WriteOptions } from "#commands/icctl/shared/change/options";
+import type { WriteOptions } from "#commands/icctl/change/options";
 import { MAX_GATEWAY_PRIORITY } from "#core/model/gateways/gateways";
 import type { GatewayPriority } from "#core/model/index";
 import { parseAggregates } from "#core/model/index";

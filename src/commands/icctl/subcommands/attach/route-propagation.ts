@@ -1,6 +1,6 @@
 import type { RouteExplanation } from "#analysis/explain/index";
-import type { WriteOptions } from "#commands/icctl/shared/change/options";
-import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanation";
+import type { WriteOptions } from "#commands/icctl/change/options";
+import { formatRouteVerdict } from "#commands/icctl/format/route-explanation";
 import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";

@@ -1,7 +1,7 @@
 import { Command } from "commander";
-import type { WriteOptions } from "#commands/icctl/shared/change/options";
-import { addQueryOptions, addWriteOptions } from "#commands/icctl/shared/change/options";
-import { runInSession } from "#commands/icctl/shared/change/run-change";
+import type { WriteOptions } from "#commands/icctl/change/options";
+import { addQueryOptions, addWriteOptions } from "#commands/icctl/change/options";
+import { runInSession } from "#commands/icctl/change/run-change";
 import { runSubcommand } from "#commands/shared/output";
 import { adoptZone, decommissionZone, drainZone, renameZone, undrainZone } from "#operations/zone/lifecycle";
 import { checkSafeToRemove } from "./safe-to-remove.ts";

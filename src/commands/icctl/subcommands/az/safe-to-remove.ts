@@ -1,6 +1,6 @@
-import type { QueryOptions } from "#commands/icctl/shared/change/options";
-import { readSelected } from "#commands/icctl/shared/databases/read-deployment";
-import { reportUnreadableZones } from "#commands/icctl/shared/databases/unreadable-zones";
+import type { QueryOptions } from "#commands/icctl/change/options";
+import { readSelected } from "#commands/icctl/databases/read-deployment";
+import { reportUnreadableZones } from "#commands/icctl/databases/unreadable-zones";
 import { selectPalette } from "#commands/shared/colors";
 import { shortenLines } from "#commands/shared/format/shorten";
 import { CommandError } from "#commands/shared/index";

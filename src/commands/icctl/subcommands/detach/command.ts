@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import type { WriteOptions } from "#commands/icctl/shared/change/options";
-import { addWriteOptions } from "#commands/icctl/shared/change/options";
-import { parseRouterArgument } from "#commands/icctl/shared/change/router-argument";
-import { runInSession } from "#commands/icctl/shared/change/run-change";
+import type { WriteOptions } from "#commands/icctl/change/options";
+import { addWriteOptions } from "#commands/icctl/change/options";
+import { parseRouterArgument } from "#commands/icctl/change/router-argument";
+import { runInSession } from "#commands/icctl/change/run-change";
 import { runSubcommand } from "#commands/shared/output";
 import { resolveTransitName } from "#deployment/names/transit-names";
 import { detachRouter } from "#operations/attach/detach-router";

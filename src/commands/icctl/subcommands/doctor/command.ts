@@ -3,22 +3,22 @@ import type { UpgradePlan } from "#analysis/compatibility/upgrade-plan";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
 import type { DoctorCheck, DoctorReport } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
-import type { WriteOptions } from "#commands/icctl/shared/change/options";
-import { addDryRunOptions, addPlanOptions } from "#commands/icctl/shared/change/options";
-import type { ComparisonOptions } from "#commands/icctl/shared/databases/baseline";
-import { baselineOption } from "#commands/icctl/shared/databases/baseline";
-import { formatRemoteCheck } from "#commands/icctl/shared/databases/remote-check";
-import { addScopeOptions, toDomainSelector } from "#commands/icctl/shared/databases/scope-options";
+import type { WriteOptions } from "#commands/icctl/change/options";
+import { addDryRunOptions, addPlanOptions } from "#commands/icctl/change/options";
+import { addScopeOptions, toDomainSelector } from "#commands/icctl/databases/scope-options";
 import {
   countRemainingRows,
   reportUnreadableZones,
   selectZoneDumps,
-} from "#commands/icctl/shared/databases/unreadable-zones";
-import { readAndDiagnose } from "#commands/icctl/shared/diagnose";
-import type { MonitorSourceOptions } from "#commands/icctl/shared/monitor-options";
-import { addSourceOptions, asksMonitor } from "#commands/icctl/shared/monitor-options";
-import { getMuteFilePath, readMutes } from "#commands/icctl/shared/mute-file";
-import { buildDoctorResults } from "#commands/icctl/shared/results";
+} from "#commands/icctl/databases/unreadable-zones";
+import { getMuteFilePath, readMutes } from "#commands/icctl/files/mute-file";
+import type { ComparisonOptions } from "#commands/icctl/health/baseline";
+import { baselineOption } from "#commands/icctl/health/baseline";
+import { readAndDiagnose } from "#commands/icctl/health/diagnose";
+import type { MonitorSourceOptions } from "#commands/icctl/health/monitor-options";
+import { addSourceOptions, asksMonitor } from "#commands/icctl/health/monitor-options";
+import { formatRemoteCheck } from "#commands/icctl/health/remote-check";
+import { buildDoctorResults } from "#commands/icctl/health/results";
 import { selectPalette } from "#commands/shared/colors";
 import { CommandError } from "#commands/shared/index";
 import { zoneOption } from "#commands/shared/names";
@@ -93,7 +93,7 @@ async function doctor(options: Options): Promise<number> {
   if (misplaced !== undefined && options.fix !== true)
     throw new CommandError(`--${misplaced.replace(/[A-Z]/g, "-$&").toLowerCase()} requires --fix`);
   if (options.explain !== undefined) {
-    const { renderMarkdown } = await import("#commands/icctl/shared/format/markdown");
+    const { renderMarkdown } = await import("./markdown.ts");
     const page = readCheckDocumentation(options.explain.code);
     print(renderMarkdown(page, await selectPalette(process.stdout, process.env)));
     return EXIT_STATUS.ok;
@@ -128,7 +128,7 @@ async function doctor(options: Options): Promise<number> {
 }
 
 async function printMonitorFindings(options: Options): Promise<number> {
-  const { askMonitor } = await import("#commands/icctl/shared/monitor-client");
+  const { askMonitor } = await import("#commands/icctl/health/monitor-client");
   const { status, doctor: report, monitor } = await askMonitor("doctor", options);
   const format = { status, mutes: report.mutes ?? [], verbose: options.verbose, selection: options, monitor };
   if (options.json === true) printJson("doctor", { ...report, monitor });

@@ -1,10 +1,10 @@
 // `doctor --fix`: shows the automatic fixes and their result.
 
 import type { DoctorFinding } from "#analysis/doctor/index";
-import type { WriteOptions } from "#commands/icctl/shared/change/options";
-import { runOperation } from "#commands/icctl/shared/change/run-change";
-import { withChangeSession } from "#commands/icctl/shared/change/with-session";
-import { addHintTarget } from "#commands/icctl/shared/databases/ctl-target";
+import type { WriteOptions } from "#commands/icctl/change/options";
+import { runOperation } from "#commands/icctl/change/run-change";
+import { withChangeSession } from "#commands/icctl/change/with-session";
+import { addHintTarget } from "#commands/icctl/databases/ctl-target";
 import { shortenLines } from "#commands/shared/format/shorten";
 import { formatError } from "#commands/shared/hints";
 import { writeEscaped } from "#commands/shared/index";

@@ -21,13 +21,13 @@ import {
   describeUnknownPeers,
   describeUntested,
   summarizeUntested,
-} from "#commands/icctl/shared/format/coverage";
-import { UNDERLAY_NOTE } from "#commands/icctl/shared/format/gateways";
-import { describeMonitorTimes, describeOnset } from "#commands/icctl/shared/format/monitor-times";
-import type { SelectionOptions } from "#commands/icctl/shared/format/selection";
-import { describeSelection, hasSelection } from "#commands/icctl/shared/format/selection";
-import { formatContactLines, formatFixLines } from "#commands/icctl/shared/format/shell-command";
-import type { MonitorTimes } from "#commands/icctl/shared/results";
+} from "#commands/icctl/format/coverage";
+import { UNDERLAY_NOTE } from "#commands/icctl/format/gateways";
+import type { SelectionOptions } from "#commands/icctl/format/selection";
+import { describeSelection, hasSelection } from "#commands/icctl/format/selection";
+import { formatContactLines, formatFixLines } from "#commands/icctl/format/shell-command";
+import { describeMonitorTimes, describeOnset } from "#commands/icctl/health/monitor-times";
+import type { MonitorTimes } from "#commands/icctl/health/results";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import {

@@ -7,11 +7,11 @@ import {
   runChecks,
   selectWithEffects,
 } from "#analysis/doctor/index";
-import type { ComparisonOptions } from "#commands/icctl/shared/databases/baseline";
-import { baselineOption, readWithBaseline } from "#commands/icctl/shared/databases/baseline";
-import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
-import { addDeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
-import { getMuteFilePath, readMutes, writeMuteFile } from "#commands/icctl/shared/mute-file";
+import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
+import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
+import { getMuteFilePath, readMutes, writeMuteFile } from "#commands/icctl/files/mute-file";
+import type { ComparisonOptions } from "#commands/icctl/health/baseline";
+import { baselineOption, readWithBaseline } from "#commands/icctl/health/baseline";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { loadConfig } from "#core/connection/config-file";

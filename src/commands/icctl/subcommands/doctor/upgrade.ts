@@ -2,7 +2,7 @@
 
 import { InvalidArgumentError } from "commander";
 import type { UpgradePlan, UpgradeStep } from "#analysis/compatibility/upgrade-plan";
-import { formatFixLines } from "#commands/icctl/shared/format/shell-command";
+import { formatFixLines } from "#commands/icctl/format/shell-command";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatHintLines } from "#commands/shared/hints";
 import { toPrintable } from "#core/util/printable";

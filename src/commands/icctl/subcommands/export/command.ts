@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
-import { addDeploymentOptions, readSelected } from "#commands/icctl/shared/databases/read-deployment";
-import { addScopeOptions, toDomainSelector } from "#commands/icctl/shared/databases/scope-options";
-import { reportUnreadableZones } from "#commands/icctl/shared/databases/unreadable-zones";
+import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
+import { addDeploymentOptions, readSelected } from "#commands/icctl/databases/read-deployment";
+import { addScopeOptions, toDomainSelector } from "#commands/icctl/databases/scope-options";
+import { reportUnreadableZones } from "#commands/icctl/databases/unreadable-zones";
 import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";

@@ -1,9 +1,9 @@
 import type { GatewayList, ListedGateway, ListedTransitPort } from "#analysis/status/gateways";
-import { describePeers, describeUnavailableIc } from "#commands/icctl/shared/format/coverage";
-import { DRAIN_STATE_TEXTS } from "#commands/icctl/shared/format/gateways";
-import { formatTruncatedNames } from "#commands/icctl/shared/format/route-explanation";
-import type { SelectionOptions } from "#commands/icctl/shared/format/selection";
-import { describeSelection, formatFollowUp } from "#commands/icctl/shared/format/selection";
+import { describePeers, describeUnavailableIc } from "#commands/icctl/format/coverage";
+import { DRAIN_STATE_TEXTS } from "#commands/icctl/format/gateways";
+import { formatTruncatedNames } from "#commands/icctl/format/route-explanation";
+import type { SelectionOptions } from "#commands/icctl/format/selection";
+import { describeSelection, formatFollowUp } from "#commands/icctl/format/selection";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { shortenList } from "#commands/shared/format/shorten";
 import { wrapText } from "#commands/shared/format/wrap";

@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import type { GatewayList } from "#analysis/status/gateways";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
-import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
-import { addDeploymentOptions, readSelected } from "#commands/icctl/shared/databases/read-deployment";
-import { addScopeOptions } from "#commands/icctl/shared/databases/scope-options";
-import { reportUnreadableDatabases } from "#commands/icctl/shared/databases/unreadable-zones";
+import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
+import { addDeploymentOptions, readSelected } from "#commands/icctl/databases/read-deployment";
+import { addScopeOptions } from "#commands/icctl/databases/scope-options";
+import { reportUnreadableDatabases } from "#commands/icctl/databases/unreadable-zones";
 import { selectPalette } from "#commands/shared/colors";
 import { zoneOption } from "#commands/shared/names";
 import type { FailOnSeverity } from "#commands/shared/output";

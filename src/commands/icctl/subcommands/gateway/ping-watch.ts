@@ -1,4 +1,4 @@
-import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
+import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { extractTlsOptions } from "#commands/shared/connection-options";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { formatHintLines } from "#commands/shared/hints";

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
-import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
-import { addDeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
+import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
+import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { selectPalette } from "#commands/shared/colors";
 import { extractTlsOptions } from "#commands/shared/connection-options";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";

@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import type { WriteOptions } from "#commands/icctl/shared/change/options";
-import { addQueryOptions, addWriteOptions } from "#commands/icctl/shared/change/options";
-import { runInSession, runOperation } from "#commands/icctl/shared/change/run-change";
-import { withChangeSession } from "#commands/icctl/shared/change/with-session";
+import type { WriteOptions } from "#commands/icctl/change/options";
+import { addQueryOptions, addWriteOptions } from "#commands/icctl/change/options";
+import { runInSession, runOperation } from "#commands/icctl/change/run-change";
+import { withChangeSession } from "#commands/icctl/change/with-session";
 import { formatTextTable } from "#commands/shared/format/table";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";

@@ -1,9 +1,9 @@
 import { Command } from "commander";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
-import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
-import { addDeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
-import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/shared/health-monitor";
-import { followMuteFile } from "#commands/icctl/shared/mute-file";
+import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
+import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
+import { followMuteFile } from "#commands/icctl/files/mute-file";
+import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { getConnections } from "#commands/shared/databases/connections";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError, writeEscaped } from "#commands/shared/index";

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
-import type { QueryOptions, WriteOptions } from "#commands/icctl/shared/change/options";
-import { addConfirmOptions, addQueryOptions } from "#commands/icctl/shared/change/options";
-import { readInputFile, writeFileAtomically } from "#commands/icctl/shared/files";
+import type { QueryOptions, WriteOptions } from "#commands/icctl/change/options";
+import { addConfirmOptions, addQueryOptions } from "#commands/icctl/change/options";
+import { readInputFile, writeFileAtomically } from "#commands/icctl/files/files";
 import { getConnections } from "#commands/shared/databases/connections";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { writeEscaped } from "#commands/shared/index";

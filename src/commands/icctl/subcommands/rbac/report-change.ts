@@ -1,9 +1,9 @@
 // The output of `rbac enable` and `rbac disable`, whose plans consist of described steps instead of rows.
 
-import { formatProblems } from "#commands/icctl/shared/change/format";
-import { LockNotices } from "#commands/icctl/shared/change/lock-notices";
-import type { WriteOptions } from "#commands/icctl/shared/change/options";
-import { confirmChanges } from "#commands/icctl/shared/change/terminal-reporter";
+import { formatProblems } from "#commands/icctl/change/format";
+import { LockNotices } from "#commands/icctl/change/lock-notices";
+import type { WriteOptions } from "#commands/icctl/change/options";
+import { confirmChanges } from "#commands/icctl/change/terminal-reporter";
 import { selectPalette } from "#commands/shared/colors";
 import { toProblemJson } from "#commands/shared/hints";
 import { CommandError } from "#commands/shared/index";

@@ -7,7 +7,7 @@ import type {
   RuleResult,
 } from "#analysis/explain/index";
 import { findNextFailedRule, listFailedRules } from "#analysis/explain/index";
-import { formatFailedComponents, formatNextSteps } from "#commands/icctl/shared/format/failed-components";
+import { formatFailedComponents, formatNextSteps } from "#commands/icctl/format/failed-components";
 import {
   formatCause,
   formatRouterName,
@@ -15,8 +15,8 @@ import {
   formatTruncatedNames,
   suggestRouteCommands,
   UNSPECIFIED_ROUTE_NOTE,
-} from "#commands/icctl/shared/format/route-explanation";
-import type { SelectionOptions } from "#commands/icctl/shared/format/selection";
+} from "#commands/icctl/format/route-explanation";
+import type { SelectionOptions } from "#commands/icctl/format/selection";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { takeFitting } from "#commands/shared/format/shorten";
 import { formatShortTable, formatTextTable } from "#commands/shared/format/table";

@@ -1,6 +1,6 @@
 import type { ListedRoute } from "#analysis/explain/index";
 import { ROUTE_STATES } from "#analysis/explain/index";
-import { formatCause } from "#commands/icctl/shared/format/route-explanation";
+import { formatCause } from "#commands/icctl/format/route-explanation";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatShortTable } from "#commands/shared/format/table";
 import type { Prefix } from "#core/net/prefix";

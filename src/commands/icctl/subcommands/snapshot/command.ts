@@ -1,14 +1,10 @@
 import { createHash } from "node:crypto";
 import { Command, Option } from "commander";
-import {
-  createSnapshotFileError,
-  listFileTimes,
-  readOvsdbFiles,
-} from "#commands/icctl/shared/databases/dump-files";
-import { addDeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
-import type { SaveSnapshotOptions } from "#commands/icctl/shared/databases/save-snapshot";
-import { flattenDumps, saveSnapshot } from "#commands/icctl/shared/databases/save-snapshot";
-import { readInputFile } from "#commands/icctl/shared/files";
+import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
+import type { SaveSnapshotOptions } from "#commands/icctl/databases/save-snapshot";
+import { flattenDumps, saveSnapshot } from "#commands/icctl/databases/save-snapshot";
+import { createSnapshotFileError, listFileTimes, readOvsdbFiles } from "#commands/icctl/files/dump-files";
+import { readInputFile } from "#commands/icctl/files/files";
 import { formatTextTable } from "#commands/shared/format/table";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";

@@ -5,17 +5,13 @@ import { compareDeployments, compareOtherColumns } from "#analysis/events/index"
 import { summarizeReachabilityChanges } from "#analysis/paths/descriptions";
 import type { ReachabilityChange } from "#analysis/paths/paths";
 import { compareReachability } from "#analysis/reachability/index";
-import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
-import { addDeploymentOptions, openSource } from "#commands/icctl/shared/databases/read-deployment";
-import { addScopeOptions, toDomainSelector } from "#commands/icctl/shared/databases/scope-options";
-import { reportUnreadableZones } from "#commands/icctl/shared/databases/unreadable-zones";
-import {
-  formatChangedResource,
-  formatDifference,
-  getChangeStyle,
-} from "#commands/icctl/shared/format/differences";
-import type { PathListOptions } from "#commands/icctl/shared/format/paths";
-import { formatPathLines, truncateCauses } from "#commands/icctl/shared/format/paths";
+import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
+import { addDeploymentOptions, openSource } from "#commands/icctl/databases/read-deployment";
+import { addScopeOptions, toDomainSelector } from "#commands/icctl/databases/scope-options";
+import { reportUnreadableZones } from "#commands/icctl/databases/unreadable-zones";
+import { formatChangedResource, formatDifference, getChangeStyle } from "#commands/icctl/format/differences";
+import type { PathListOptions } from "#commands/icctl/format/paths";
+import { formatPathLines, truncateCauses } from "#commands/icctl/format/paths";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { selectPalette } from "#commands/shared/colors";
 import { shortenLines } from "#commands/shared/format/shorten";

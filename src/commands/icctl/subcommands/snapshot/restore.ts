@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import type { WriteOptions } from "#commands/icctl/shared/change/options";
-import { addWriteOptions } from "#commands/icctl/shared/change/options";
-import { runInSession } from "#commands/icctl/shared/change/run-change";
-import { readSnapshotFile } from "#commands/icctl/shared/databases/dump-files";
+import type { WriteOptions } from "#commands/icctl/change/options";
+import { addWriteOptions } from "#commands/icctl/change/options";
+import { runInSession } from "#commands/icctl/change/run-change";
+import { readSnapshotFile } from "#commands/icctl/files/dump-files";
 import { CommandError } from "#commands/shared/index";
 import { collectNames } from "#commands/shared/names";
 import { runSubcommand } from "#commands/shared/output";

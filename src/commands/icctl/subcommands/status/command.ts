@@ -1,12 +1,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
-import { baselineOption } from "#commands/icctl/shared/databases/baseline";
-import { addScopeOptions } from "#commands/icctl/shared/databases/scope-options";
-import {
-  reportUnreadableDatabases,
-  selectZoneDumps,
-} from "#commands/icctl/shared/databases/unreadable-zones";
-import { addSourceOptions, asksMonitor } from "#commands/icctl/shared/monitor-options";
+import { addScopeOptions } from "#commands/icctl/databases/scope-options";
+import { reportUnreadableDatabases, selectZoneDumps } from "#commands/icctl/databases/unreadable-zones";
+import { baselineOption } from "#commands/icctl/health/baseline";
+import { addSourceOptions, asksMonitor } from "#commands/icctl/health/monitor-options";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { zoneOption } from "#commands/shared/names";
@@ -42,7 +39,7 @@ export function statusCommand(): Command {
 }
 
 async function printMonitorStatus(options: StatusCommandOptions): Promise<number> {
-  const { askMonitor } = await import("#commands/icctl/shared/monitor-client");
+  const { askMonitor } = await import("#commands/icctl/health/monitor-client");
   const results = await askMonitor("status", options);
   const { shown, text, exitStatus } = await presentStatus(results, options);
   if (options.json === true) printJson("status", shown);

@@ -2,7 +2,7 @@
 
 import type { ZoneStatus } from "#analysis/status/status";
 import { nameComponentState } from "#analysis/topology/component-state";
-import { nameController } from "#commands/icctl/shared/format/coverage";
+import { nameController } from "#commands/icctl/format/coverage";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import { formatTextTable } from "#commands/shared/format/table";

@@ -8,7 +8,7 @@ import type {
 } from "#analysis/status/status";
 import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "#analysis/status/status";
 import { summarizeFaults, summarizeStatus } from "#analysis/status/verdict";
-import { addCtlTarget } from "#commands/icctl/shared/databases/ctl-target";
+import { addCtlTarget } from "#commands/icctl/databases/ctl-target";
 import {
   describeAssertionCounts,
   describeLossCounts,
@@ -17,13 +17,13 @@ import {
   describeUnknownPeers,
   describeUntested,
   summarizeUntested,
-} from "#commands/icctl/shared/format/coverage";
-import { DRAIN_STATE_TEXTS } from "#commands/icctl/shared/format/gateways";
-import { describeMonitorTimes, describeOnset } from "#commands/icctl/shared/format/monitor-times";
-import type { SelectionOptions } from "#commands/icctl/shared/format/selection";
-import { formatFollowUp, hasSelection } from "#commands/icctl/shared/format/selection";
-import { formatContactLines, listFixNotes } from "#commands/icctl/shared/format/shell-command";
-import type { MonitorTimes } from "#commands/icctl/shared/results";
+} from "#commands/icctl/format/coverage";
+import { DRAIN_STATE_TEXTS } from "#commands/icctl/format/gateways";
+import type { SelectionOptions } from "#commands/icctl/format/selection";
+import { formatFollowUp, hasSelection } from "#commands/icctl/format/selection";
+import { formatContactLines, listFixNotes } from "#commands/icctl/format/shell-command";
+import { describeMonitorTimes, describeOnset } from "#commands/icctl/health/monitor-times";
+import type { MonitorTimes } from "#commands/icctl/health/results";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import type { LineLimit } from "#commands/shared/format/shorten";

@@ -1,11 +1,11 @@
 import { Command, Option } from "commander";
 import type { Topology } from "#analysis/topology/index";
 import { buildTopology, filterTopology } from "#analysis/topology/index";
-import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
-import { addDeploymentOptions, readSelected } from "#commands/icctl/shared/databases/read-deployment";
-import { addScopeOptions } from "#commands/icctl/shared/databases/scope-options";
-import { reportUnreadableDatabases } from "#commands/icctl/shared/databases/unreadable-zones";
-import { diagnoseWithMutes } from "#commands/icctl/shared/mute-file";
+import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
+import { addDeploymentOptions, readSelected } from "#commands/icctl/databases/read-deployment";
+import { addScopeOptions } from "#commands/icctl/databases/scope-options";
+import { reportUnreadableDatabases } from "#commands/icctl/databases/unreadable-zones";
+import { diagnoseWithMutes } from "#commands/icctl/files/mute-file";
 import { selectPalette } from "#commands/shared/colors";
 import { CommandError } from "#commands/shared/index";
 import { zoneOption } from "#commands/shared/names";
@@ -63,6 +63,5 @@ const PRINTERS: Readonly<Record<Format, (topology: Topology, options: TopologyOp
     mermaid: async (all) => print((await import("./mermaid.ts")).renderMermaid(all)),
     svg: async (all) => print(await (await import("./svg.ts")).renderSvg(all)),
     json: async (all) => printJson("topology", all),
-    html: async (all) =>
-      print(await (await import("#commands/icctl/shared/format/topology-html")).renderHtml(all)),
+    html: async (all) => print(await (await import("#commands/icctl/format/topology-html")).renderHtml(all)),
   };

@@ -1,9 +1,9 @@
 import type { Topology, TopologyPort, TransitDatapath } from "#analysis/topology/index";
 import { describeActiveGateway, describeStandbyGateways, NO_ACTIVE_GATEWAY } from "#analysis/topology/index";
 import { describePortRouter } from "#analysis/topology/model";
-import { describePeers, describeUnavailableIc } from "#commands/icctl/shared/format/coverage";
-import type { SelectionOptions } from "#commands/icctl/shared/format/selection";
-import { formatFollowUp } from "#commands/icctl/shared/format/selection";
+import { describePeers, describeUnavailableIc } from "#commands/icctl/format/coverage";
+import type { SelectionOptions } from "#commands/icctl/format/selection";
+import { formatFollowUp } from "#commands/icctl/format/selection";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { takeFitting } from "#commands/shared/format/shorten";
 import { measureColumns } from "#commands/shared/format/table";

@@ -2,13 +2,13 @@ import { Command, InvalidArgumentError } from "commander";
 import type { TraceService } from "#analysis/routing/packet";
 import type { TraceResult } from "#analysis/trace/index";
 import { findTraceEndpoints, traceTraffic } from "#analysis/trace/index";
-import type { DeploymentOptions } from "#commands/icctl/shared/databases/read-deployment";
+import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import {
   addDeploymentOptions,
   getSelectedNeed,
   readSelected,
-} from "#commands/icctl/shared/databases/read-deployment";
-import { reportUnreadableDatabases } from "#commands/icctl/shared/databases/unreadable-zones";
+} from "#commands/icctl/databases/read-deployment";
+import { reportUnreadableDatabases } from "#commands/icctl/databases/unreadable-zones";
 import { selectPalette } from "#commands/shared/colors";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";

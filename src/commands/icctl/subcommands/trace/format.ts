@@ -5,14 +5,14 @@ import type {
   TraceResult,
   TraceStep,
 } from "#analysis/trace/index";
-import { addCtlTarget } from "#commands/icctl/shared/databases/ctl-target";
-import { formatFailedComponents, formatNextSteps } from "#commands/icctl/shared/format/failed-components";
-import { UNDERLAY_NOTE } from "#commands/icctl/shared/format/gateways";
+import { addCtlTarget } from "#commands/icctl/databases/ctl-target";
+import { formatFailedComponents, formatNextSteps } from "#commands/icctl/format/failed-components";
+import { UNDERLAY_NOTE } from "#commands/icctl/format/gateways";
 import {
   formatRouteVerdict,
   suggestRouteCommands,
   UNSPECIFIED_ROUTE_NOTE,
-} from "#commands/icctl/shared/format/route-explanation";
+} from "#commands/icctl/format/route-explanation";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";
 import { formatCountedNoun } from "#core/util/counted-noun";

@@ -3,7 +3,7 @@
 
 import { execFile } from "node:child_process";
 import type { TraceResult, ZoneSegment } from "#analysis/trace/index";
-import { formatTlsArguments } from "#commands/icctl/shared/databases/ctl-target";
+import { formatTlsArguments } from "#commands/icctl/databases/ctl-target";
 import { CommandError } from "#commands/shared/index";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 

@@ -1,8 +1,8 @@
 import { Command } from "commander";
 import { explainRoute, findBlockingOption } from "#analysis/explain/index";
-import { readDeploymentForPrefix } from "#commands/icctl/shared/databases/read-prefix";
-import { addZoneEndpointOptions } from "#commands/icctl/shared/databases/zone-endpoint-options";
-import { formatCause } from "#commands/icctl/shared/format/route-explanation";
+import { readDeploymentForPrefix } from "#commands/icctl/databases/read-prefix";
+import { addZoneEndpointOptions } from "#commands/icctl/databases/zone-endpoint-options";
+import { formatCause } from "#commands/icctl/format/route-explanation";
 import { getConnections } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";

@@ -1,9 +1,8 @@
 import { Command } from "commander";
 import type { ChangeEvent } from "#analysis/events/index";
 import { buildChangeEvents, CHANGE_TABLES, ChangeTracker, compareDeployments } from "#analysis/events/index";
-import { OutageEventSource } from "#commands/icctl/shared/databases/outage-events";
-import { readSelected } from "#commands/icctl/shared/databases/read-deployment";
-import { addZoneEndpointOptions } from "#commands/icctl/shared/databases/zone-endpoint-options";
+import { readSelected } from "#commands/icctl/databases/read-deployment";
+import { addZoneEndpointOptions } from "#commands/icctl/databases/zone-endpoint-options";
 import { selectPalette } from "#commands/shared/colors";
 import { getConnections } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
@@ -20,6 +19,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { EventPrinterOptions } from "./event-printer.ts";
 import { addEventPrinterOptions, EventPrinter } from "./event-printer.ts";
 import { followFindings } from "./findings.ts";
+import { OutageEventSource } from "./outage-events.ts";
 
 interface WatchOptions extends EndpointOptions, EventPrinterOptions {
   readonly compare?: string;

@@ -1,10 +1,7 @@
 import type { Command } from "commander";
 import type { ChangeEvent, ExplainedChange } from "#analysis/events/index";
 import { FlapDampener } from "#analysis/events/index";
-import type { EventFilterOptions } from "#commands/icctl/shared/events/filter";
-import { addEventFilterOptions, EventFilter } from "#commands/icctl/shared/events/filter";
-import { formatEventLines } from "#commands/icctl/shared/format/change-events";
-import { formatDifference, getChangeStyle } from "#commands/icctl/shared/format/differences";
+import { formatDifference, getChangeStyle } from "#commands/icctl/format/differences";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { print } from "#commands/shared/output";
@@ -12,6 +9,9 @@ import { parseSeconds } from "#commands/shared/seconds";
 import { toPrintable } from "#core/util/printable";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { formatEventLines } from "./change-events.ts";
+import type { EventFilterOptions } from "./event-filter.ts";
+import { addEventFilterOptions, EventFilter } from "./event-filter.ts";
 
 export interface EventPrinterOptions extends EventFilterOptions {
   readonly verbose?: boolean;

@@ -5,7 +5,7 @@ import type { RequestListener } from "node:http";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { HealthMonitor } from "#commands/icctl/shared/health-monitor";
+import { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { ResultsApi } from "#commands/icctl/subcommands/monitor/results-api";
 import { WebUi } from "#commands/icctl/subcommands/monitor/web-ui";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";

@@ -6,7 +6,7 @@ import { Shard } from "#analysis/monitoring/shard";
 import type { GatewayList } from "#analysis/status/gateways";
 import type { DeploymentStatus } from "#analysis/status/status";
 import type { Topology } from "#analysis/topology/index";
-import { HealthMonitor } from "#commands/icctl/shared/health-monitor";
+import { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { createMonitorExporter } from "#commands/icctl/subcommands/monitor/metrics";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { serveExporter } from "#commands/shared/metrics/exporter";

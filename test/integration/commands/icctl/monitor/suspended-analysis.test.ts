@@ -5,7 +5,7 @@ import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { RoundPause } from "#analysis/monitoring/round-pause";
 import { Shard } from "#analysis/monitoring/shard";
 import { WorkloadPause } from "#analysis/monitoring/workload-pause";
-import { HealthMonitor } from "#commands/icctl/shared/health-monitor";
+import { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { createMonitorExporter } from "#commands/icctl/subcommands/monitor/metrics";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { serveExporter } from "#commands/shared/metrics/exporter";

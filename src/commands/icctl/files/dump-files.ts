@@ -10,7 +10,7 @@ import { iterateDumps } from "#deployment/state/deployment-state";
 import { SnapshotError } from "#deployment/state/dump-codec";
 import type { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { parseSnapshot } from "#deployment/state/snapshot";
-import { readInputFile } from "../files.ts";
+import { readInputFile } from "./files.ts";
 
 /**
  * Reads the dumps in a snapshot file.

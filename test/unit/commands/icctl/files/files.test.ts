@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { writeFileAtomically } from "#commands/icctl/shared/files";
+import { writeFileAtomically } from "#commands/icctl/files/files";
 
 test("writing follows symbolic links, preserves FIFOs, and leaves no file behind on failure", () => {
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-write-"));

@@ -10,7 +10,7 @@ import { DATABASE_LABELS, IC_DATABASES } from "#core/model/index";
 import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "#core/util/connection-failures";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeploymentOptions } from "./read-deployment.ts";
+import type { DeploymentOptions } from "../databases/read-deployment.ts";
 
 /** Formats the step. Returns no lines for a snapshot, and if there is no reason to doubt the remotes. */
 export function formatRemoteCheck(

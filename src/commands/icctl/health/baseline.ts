@@ -7,9 +7,9 @@ import { selectCompared, selectDomainsInBoth } from "#deployment/scope/select-do
 import { uniteSelectors } from "#deployment/state/deployment-scope";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { describeDeploymentMismatch } from "#operations/snapshot/restore-checks";
-import type { DeploymentOptions } from "./read-deployment.ts";
-import { readSelected } from "./read-deployment.ts";
-import { toDomainSelector } from "./scope-options.ts";
+import type { DeploymentOptions } from "../databases/read-deployment.ts";
+import { readSelected } from "../databases/read-deployment.ts";
+import { toDomainSelector } from "../databases/scope-options.ts";
 
 export interface ComparisonOptions extends DeploymentOptions {
   readonly baseline?: string;

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { addCtlTarget, setCtlTargets } from "#commands/icctl/shared/databases/ctl-target";
-import { askMonitor } from "#commands/icctl/shared/monitor-client";
+import { addCtlTarget, setCtlTargets } from "#commands/icctl/databases/ctl-target";
+import { askMonitor } from "#commands/icctl/health/monitor-client";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import { formatCommandLine } from "#core/util/printable";

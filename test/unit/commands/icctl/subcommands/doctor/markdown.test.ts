@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { renderMarkdown } from "#commands/icctl/shared/format/markdown";
+import { renderMarkdown } from "#commands/icctl/subcommands/doctor/markdown";
 import { selectPalette } from "#commands/shared/colors";
 
 const terminal = (columns: number) => selectPalette({ isTTY: true, columns }, { NO_COLOR: "1" });

@@ -1,7 +1,7 @@
 // The times that `status` and `doctor` show for the results of a monitor.
 
 import { toPrintable } from "#core/util/printable";
-import type { MonitorTimes } from "../results.ts";
+import type { MonitorTimes } from "./results.ts";
 
 /** Returns the sentences about the period that the results cover, or no sentence for a direct read. */
 export function describeMonitorTimes(times: MonitorTimes | undefined): string[] {

@@ -1,8 +1,8 @@
 import type { ChangeCause, ChangeEvent } from "#analysis/events/index";
+import { formatChangedResource, formatDifference } from "#commands/icctl/format/differences";
+import { formatCause, formatTruncatedNames } from "#commands/icctl/format/route-explanation";
 import { isRouteReason, REASON_CODES } from "#core/model/diagnostics/reason-codes";
 import { normalizeRouteName } from "#core/model/index";
-import { formatChangedResource, formatDifference } from "./differences.ts";
-import { formatCause, formatTruncatedNames } from "./route-explanation.ts";
 
 /** One line of output from `watch`. */
 export interface EventLine {

@@ -9,7 +9,7 @@ import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { iterateDumps } from "#deployment/state/deployment-state";
 import type { SnapshotReports } from "#deployment/state/snapshot";
 import { writeSnapshot } from "#deployment/state/snapshot";
-import { checkOverwrite, writeFileAtomically } from "../files.ts";
+import { checkOverwrite, writeFileAtomically } from "../files/files.ts";
 import type { DeploymentOptions } from "./read-deployment.ts";
 import { openSource } from "./read-deployment.ts";
 import { describeReadFailures } from "./unreadable-zones.ts";

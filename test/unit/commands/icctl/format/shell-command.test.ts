@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { formatFixLines, formatTransaction } from "#commands/icctl/shared/format/shell-command";
+import { formatFixLines, formatTransaction } from "#commands/icctl/format/shell-command";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 import { PRINT_WORDS, readPrintedWords, SHELLS } from "#test/harness/programs/shell-words";

@@ -7,7 +7,7 @@ import { hideProgress, showProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
 import type { ChangeReporter, EditPlan, LockEvent } from "#operations/pipeline/index";
-import { promptConfirmation } from "../confirm.ts";
+import { promptConfirmation } from "./confirm.ts";
 import { formatPlan, formatProblems } from "./format.ts";
 import { LockNotices } from "./lock-notices.ts";
 import type { WriteOptions } from "./options.ts";

@@ -9,7 +9,7 @@ import { ProblemError } from "#core/util/problem";
 import { RefusalError } from "#operations/pipeline/execute-change";
 import type { ChangeOptions, ChangeResult, ChangeSession, Verification } from "#operations/pipeline/index";
 import { ChangeError } from "#operations/pipeline/index";
-import { checkOverwrite, writeFileAtomically } from "../files.ts";
+import { checkOverwrite, writeFileAtomically } from "../files/files.ts";
 import { describeResult, formatVerification, formatWrittenDatabases } from "./format.ts";
 import { readPlanDigest } from "./plan-file.ts";
 import type { ReportOptions } from "./terminal-reporter.ts";

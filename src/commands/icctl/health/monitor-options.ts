@@ -4,8 +4,8 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { collectValues } from "#commands/shared/names";
 import { isMonitorUrl, MONITOR_OPTIONS } from "#core/util/suggested-commands";
-import type { DeploymentOptions } from "./databases/read-deployment.ts";
-import { addDeploymentOptions } from "./databases/read-deployment.ts";
+import type { DeploymentOptions } from "../databases/read-deployment.ts";
+import { addDeploymentOptions } from "../databases/read-deployment.ts";
 
 export interface MonitorSourceOptions extends DeploymentOptions {
   readonly httpTokenFile?: string;

@@ -4,7 +4,7 @@
 import { parseJson } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
-import { readInputFile } from "../files.ts";
+import { readInputFile } from "../files/files.ts";
 
 /**
  * Reads the digest of a plan that was saved with `--out`.

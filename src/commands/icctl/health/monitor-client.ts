@@ -11,7 +11,7 @@ import { toTimeoutMs } from "#commands/shared/seconds";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { readTokenFile } from "#daemon/http-token";
-import { setCtlTargets } from "./databases/ctl-target.ts";
+import { setCtlTargets } from "../databases/ctl-target.ts";
 import type { MonitorSourceOptions } from "./monitor-options.ts";
 import type { DoctorResults, StatusResults } from "./results.ts";
 

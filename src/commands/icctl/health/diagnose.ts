@@ -6,8 +6,8 @@ import { checkSelectedTenants, omitOtherTenants } from "#analysis/status/attribu
 import { getCommandClock } from "#commands/shared/command-clock";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { getResponseTimeout } from "#core/connection/timeouts";
-import type { ComparisonOptions } from "./databases/baseline.ts";
-import { readWithBaseline } from "./databases/baseline.ts";
+import type { ComparisonOptions } from "./baseline.ts";
+import { readWithBaseline } from "./baseline.ts";
 
 interface CheckSelection {
   readonly checks: readonly DoctorCheck[];

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
 import type { ChangeEvent, ExplainedChange } from "#analysis/events/index";
 import { RESOURCE_KIND_NAMES } from "#analysis/events/index";
+import { parsePrefixArgument } from "#commands/icctl/format/prefix-argument";
 import type { Prefix } from "#core/net/prefix";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -59,13 +60,6 @@ const KINDS: readonly string[] = RESOURCE_KIND_NAMES.map((name) => name.replaceA
 function parseKindArgument(text: string): string {
   if (!KINDS.includes(text)) throw new InvalidArgumentError(`Expected one of ${KINDS.join(", ")}.`);
   return text.replaceAll("-", " ");
-}
-
-/** Parses an option value as an IP prefix. */
-export function parsePrefixArgument(text: string): Prefix {
-  const prefix = parsePrefix(text);
-  if (prefix === null) throw new InvalidArgumentError(`${text} is not a valid prefix (e.g. 10.0.0.0/8).`);
-  return prefix;
 }
 
 function createFilterParser<T>(

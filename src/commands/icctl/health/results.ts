@@ -8,7 +8,7 @@ import type { StatusReport } from "#analysis/status/status";
 import { deriveStatus, selectShownStatus } from "#analysis/status/status";
 import { requireKnownNames } from "#core/util/known-names";
 import type { Severity } from "#core/util/severity";
-import { listUnreadableMessages, selectZoneDumps } from "./databases/unreadable-zones.ts";
+import { listUnreadableMessages, selectZoneDumps } from "../databases/unreadable-zones.ts";
 
 /** The period that the results of a monitor cover. See `monitor` in json-schema/common.json. */
 export interface MonitorTimes {
