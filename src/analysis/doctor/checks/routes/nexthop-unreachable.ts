@@ -1,5 +1,4 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { findSwitchMissingNexthop } from "#analysis/doctor/shared/missing-nexthops";
 import { changeNexthopFix, showRowFix } from "#analysis/fixes/fixes";
 import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { PathGroup } from "#analysis/paths/paths";
@@ -10,6 +9,7 @@ import { omitRouteCopies } from "#analysis/routing/row-copies";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
+  findTransitSwitchOfPort,
   groupByKeys,
   joinKey,
   listOwnStaticRoutes,
@@ -17,14 +17,16 @@ import {
   staticRouteRef,
 } from "#core/model/index";
 import { findOutputPort } from "#core/model/routing/next-hops";
+import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import type { Prefix } from "#core/net/prefix";
-import { formatAddress, parseNetwork, prefixContains, prefixesOverlap } from "#core/net/prefix";
+import { formatAddress, parseNetwork, parseNexthop, prefixContains, prefixesOverlap } from "#core/net/prefix";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { ForwardingEntry } from "#core/sync/impact/forwarding-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findPolicyDestination } from "#deployment/domains/peer-networks";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { mayBePeerAddress, resolveNeighbor } from "#deployment/ports/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** One next hop of a static route or a reroute policy. */
@@ -192,3 +194,25 @@ const groupPathsBySource = memoizeByIdentity((deployment: DeploymentState) =>
     first?.router ? [joinKey(first.zone, first.router)] : [],
   ),
 );
+
+/**
+ * Returns the name of the transit switch behind an output port if no port on that switch has the next hop. Otherwise
+ * returns null. The result is not certain if a peer can have the address.
+ */
+function findSwitchMissingNexthop(
+  deployment: DeploymentState,
+  view: ZoneView,
+  port: LogicalRouterPort | null | undefined,
+  nexthop: string,
+): { readonly transitSwitch: string; readonly isCertain: boolean } | null {
+  const address = parseNexthop(nexthop);
+  if (!port || address === null) return null;
+  for (const switchPort of view.nbIndexes.switchPortByRouterPort.find(port.name)) {
+    const transitSwitch = findTransitSwitchOfPort(view, switchPort);
+    const ls = findPortSwitch(view, switchPort);
+    if (transitSwitch === undefined || ls === undefined) continue;
+    if (resolveNeighbor(deployment, view, ls, address, port).state !== "absent") return null;
+    return { transitSwitch, isCertain: !mayBePeerAddress(deployment, view, ls, address) };
+  }
+  return null;
+}
