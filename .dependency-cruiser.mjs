@@ -186,6 +186,17 @@ export default {
       ["topology"],
       ["monitoring"],
     ]),
+    ...ordered("src/analysis/doctor", [
+      ["identity"],
+      ["facts"],
+      ["baseline", "dry-run"],
+      ["model"],
+      ["reporting"],
+      ["assessment"],
+      ["checks"],
+      ["run"],
+      ["confirmation", "mutes"],
+    ]),
     ...ordered("src/analysis/explain", [["rules"]]),
     ...ordered("src/analysis/trace", [["state"], ["endpoints"], ["stages"]]),
     ...ordered("src/analysis/reachability", [

@@ -7,14 +7,14 @@
  * @packageDocumentation
  */
 
-export type { CheckCode, CheckGroup, StatusStage } from "#analysis/doctor/framework/check";
+export type { CheckCode, CheckGroup, StatusStage } from "#analysis/doctor/model/check";
 export type {
   DoctorFinding,
   Occurrences,
   PeerContact,
-} from "#analysis/doctor/framework/doctor-finding";
-export type { BaselineOptions, DoctorReport } from "#analysis/doctor/run-checks";
-export type { SkippedChecks } from "#analysis/doctor/skipped-checks";
+} from "#analysis/doctor/model/doctor-finding";
+export type { BaselineOptions, DoctorReport } from "#analysis/doctor/run/run-checks";
+export type { SkippedChecks } from "#analysis/doctor/run/skipped-checks";
 export type { BrokenPaths, Degradation, FindingSubject } from "#analysis/fixes/finding";
 export type { BestRouteSelection, CompetingRoute } from "#analysis/routing/best-route";
 export type { TraceService } from "#analysis/routing/packet";

@@ -11,12 +11,12 @@ import type { PortOutage } from "#deployment/gateways/port-outages";
 import { findPortOutages } from "#deployment/gateways/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isUndoFix } from "../fixes/undo.ts";
-import { mergeLossFixes } from "./framework/baseline/loss-fixes.ts";
-import { mergeBrokenPaths } from "./framework/broken-paths.ts";
-import { getAssertionKind } from "./framework/check.ts";
-import type { DoctorFinding } from "./framework/doctor-finding.ts";
-import { buildPeerContact } from "./framework/peer-contact.ts";
-import { compareFindings, getCheck, isLossCode } from "./run-checks.ts";
+import { mergeBrokenPaths } from "./assessment/broken-paths.ts";
+import { mergeLossFixes } from "./assessment/loss-fixes.ts";
+import { buildPeerContact } from "./assessment/peer-contact.ts";
+import { getAssertionKind } from "./model/check.ts";
+import type { DoctorFinding } from "./model/doctor-finding.ts";
+import { compareFindings, getCheck, isLossCode } from "./run/run-checks.ts";
 
 const MAX_EXAMPLES = 3;
 

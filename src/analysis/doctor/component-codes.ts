@@ -1,12 +1,12 @@
 import type { ComponentLiveness } from "#core/connection/component-liveness";
-import { formatIdentity } from "./framework/identity.ts";
 import {
   controllerNotResponding,
   controllerNotRunning,
   cronJobOverdue,
   gatewayNotResponding,
   northdBehind,
-} from "./registry.ts";
+} from "./checks/registry.ts";
+import { formatIdentity } from "./identity/identity.ts";
 
 interface ProbedComponent {
   readonly zone: string;

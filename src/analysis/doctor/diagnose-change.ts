@@ -15,12 +15,12 @@ import { createTotalLossTest } from "../paths/total-loss.ts";
 import type { NewlyBrokenPaths, PathPrediction } from "../reachability/index.ts";
 import { analyzeReachability } from "../reachability/index.ts";
 import { groupByCause } from "./causes.ts";
-import type { DoctorCheck } from "./framework/check.ts";
-import { getAssertionKind } from "./framework/check.ts";
-import type { DoctorFinding } from "./framework/doctor-finding.ts";
-import { toDoctorFinding } from "./framework/doctor-finding.ts";
-import type { ZoneDryRuns } from "./framework/zone-dry-run.ts";
-import { DOCTOR_CHECKS, getCheck, runChecks } from "./run-checks.ts";
+import type { ZoneDryRuns } from "./dry-run/zone-dry-run.ts";
+import type { DoctorCheck } from "./model/check.ts";
+import { getAssertionKind } from "./model/check.ts";
+import type { DoctorFinding } from "./model/doctor-finding.ts";
+import { toDoctorFinding } from "./model/doctor-finding.ts";
+import { DOCTOR_CHECKS, getCheck, runChecks } from "./run/run-checks.ts";
 
 /** A simulated change, with the inputs that only the comparison needs. */
 export interface ChangeToDiagnose extends SimulatedChange {

@@ -1,5 +1,5 @@
 import type { DoctorFinding } from "../doctor/index.ts";
-import { compareFindings } from "../doctor/run-checks.ts";
+import { compareFindings } from "../doctor/run/run-checks.ts";
 import type { AttributedFinding } from "../status/attribution.ts";
 import { attributeFindings } from "../status/attribution.ts";
 import type { MonitorReport } from "./monitor-report.ts";

@@ -10,7 +10,7 @@ import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
-import { assessServers, listDatabases } from "../doctor/shared/databases.ts";
+import { assessServers, listDatabases } from "../doctor/facts/servers/databases.ts";
 import type { ZoneStatus } from "../status/status.ts";
 import type { MonitorReport } from "./monitor-report.ts";
 

@@ -1,5 +1,5 @@
 /** Presents the results of a `HealthMonitor` as a topology, without running a check or tracing a path. */
-import { listSummarizedPaths } from "../doctor/framework/broken-paths.ts";
+import { listSummarizedPaths } from "../doctor/assessment/broken-paths.ts";
 import { deriveStatus } from "../status/status.ts";
 import type { Topology } from "../topology/index.ts";
 import { assembleTopology } from "../topology/index.ts";

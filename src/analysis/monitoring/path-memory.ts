@@ -11,8 +11,8 @@
 
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
+import type { LossCause, PathLoss } from "../doctor/baseline/comparison.ts";
 import { isStopped } from "../doctor/checks/routes/path-lost.ts";
-import type { LossCause, PathLoss } from "../doctor/framework/baseline/comparison.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { countPaths, getCauseKey, LOSS_GRADES, listEndZones } from "../paths/paths.ts";
 import type { HealthSummary, LostPaths } from "./health-summary.ts";

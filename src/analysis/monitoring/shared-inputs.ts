@@ -10,10 +10,10 @@ import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { certificateInvalid } from "../doctor/checks/servers/certificate-invalid.ts";
-import { isDeploymentCheck } from "../doctor/framework/check.ts";
+import { assessServers, listDatabases } from "../doctor/facts/servers/databases.ts";
 import type { DoctorCheck, Mute } from "../doctor/index.ts";
 import { DOCTOR_CHECKS } from "../doctor/index.ts";
-import { assessServers, listDatabases } from "../doctor/shared/databases.ts";
+import { isDeploymentCheck } from "../doctor/model/check.ts";
 
 /** The mutes, and keys that are equal if the other inputs lead to the same states. */
 export interface SharedInputs {

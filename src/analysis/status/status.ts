@@ -31,7 +31,8 @@ import {
   isLoaded,
   listUnavailableDatabases,
 } from "#deployment/state/deployment-state";
-import { listSummarizedPaths } from "../doctor/framework/broken-paths.ts";
+import { listSummarizedPaths } from "../doctor/assessment/broken-paths.ts";
+import { describeIcOutage } from "../doctor/facts/zones/zone-liveness.ts";
 import type {
   BaselineOptions,
   Degradation,
@@ -49,8 +50,7 @@ import {
   groupByCause,
   listFixesWithTrace,
 } from "../doctor/index.ts";
-import { BASELINE_OPTIONS } from "../doctor/run-checks.ts";
-import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
+import { BASELINE_OPTIONS } from "../doctor/run/run-checks.ts";
 import { countPaths } from "../paths/paths.ts";
 import type { LossCounts, PathCounts } from "../paths/summary.ts";
 import type { AssertionCounts } from "../reachability/index.ts";

@@ -1,7 +1,7 @@
 /** Repeats the liveness analysis for `ovn-icctl wait`, and decides whether each zone is ready. */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { dryRunZone } from "#analysis/doctor/framework/zone-dry-run";
+import { dryRunZone } from "#analysis/doctor/dry-run/zone-dry-run";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { isPresumedWorking } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";

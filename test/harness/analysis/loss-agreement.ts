@@ -1,9 +1,9 @@
 /** Checks that `snapshot diff`, `--baseline`, the monitor and `trace` agree about each path that a change affects. */
 import { vi } from "vitest";
-import { isReportedGrade } from "#analysis/doctor/framework/baseline/comparison";
-import { listSummarizedPaths } from "#analysis/doctor/framework/broken-paths";
-import { omitInconsistentZones } from "#analysis/doctor/inconsistent-zones";
+import { listSummarizedPaths } from "#analysis/doctor/assessment/broken-paths";
+import { isReportedGrade } from "#analysis/doctor/baseline/comparison";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { omitInconsistentZones } from "#analysis/doctor/run/inconsistent-zones";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import type { LossGrade, PathNetwork, PathSet, ReachabilityChange } from "#analysis/paths/paths";
 import { LOSS_GRADES } from "#analysis/paths/paths";

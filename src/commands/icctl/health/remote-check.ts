@@ -1,6 +1,6 @@
 // The first step that `status` and `doctor` suggest if a database is missing or foreign.
 
-import { detectForeignIcDatabases } from "#analysis/doctor/shared/foreign-ic-databases";
+import { detectForeignIcDatabases } from "#analysis/doctor/facts/zones/foreign-ic-databases";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { describeRemoteSource } from "#commands/shared/databases/remote-sources";

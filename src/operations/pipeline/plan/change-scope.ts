@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { AnyRow, Change } from "ovsdb-client-ts";
+import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
 import { findInconsistentZones } from "#analysis/doctor/index";
-import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 import { getDatapathKeyUsage } from "#core/sync/plan/index";

@@ -1,8 +1,8 @@
 /** Asserts that no command would wait for the idle controllers of a lab, however they differ from this project's. */
 import { expect } from "vitest";
-import { isOvnLeftover } from "#analysis/doctor/framework/ovn-differences";
-import { isSignificantChange } from "#analysis/doctor/framework/pending-changes";
-import { dryRunZone } from "#analysis/doctor/framework/zone-dry-run";
+import { isOvnLeftover } from "#analysis/doctor/dry-run/ovn-differences";
+import { dryRunZone } from "#analysis/doctor/dry-run/zone-dry-run";
+import { isSignificantChange } from "#analysis/doctor/reporting/pending-changes";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { CrossChecks } from "#test/harness/cross-checks";
 import { readLabState } from "#test/harness/deployment/lab-state";

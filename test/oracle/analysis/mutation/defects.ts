@@ -68,7 +68,7 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     title: "a baseline that shows no loss",
-    file: "src/analysis/doctor/framework/baseline/comparison.ts",
+    file: "src/analysis/doctor/baseline/comparison.ts",
     original: "return { baseline, losses };",
     replacement: "return { baseline, losses: [] };",
     caughtBy: "loss-accepted",
@@ -89,7 +89,7 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     title: "a healthy state despite errors",
-    file: "src/analysis/doctor/framework/severity.ts",
+    file: "src/analysis/doctor/assessment/severity.ts",
     original: 'if (severity === "error") return "failed";',
     replacement: 'if (severity === "error" || degrades !== undefined) return "healthy";',
     caughtBy: "outage-healthy",

@@ -1,7 +1,7 @@
 /** Compares the findings for a pair of mutations with the findings for each mutation alone. */
 import type { DoctorFinding } from "#analysis/doctor/index";
-import { applyMutes } from "#analysis/doctor/mutes";
-import { DOCTOR_CHECKS, inspectDeployment } from "#analysis/doctor/run-checks";
+import { applyMutes } from "#analysis/doctor/mutes/mutes";
+import { DOCTOR_CHECKS, inspectDeployment } from "#analysis/doctor/run/run-checks";
 import { deriveStatus } from "#analysis/status/status";
 import { memoizeByIdentity } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";

@@ -1,7 +1,7 @@
 /** Compares the state and the exit status of `status` with the packets, with and without a baseline. */
 import type { DoctorFinding } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, getFindingState, groupByCause } from "#analysis/doctor/index";
-import { inspectDeployment } from "#analysis/doctor/run-checks";
+import { inspectDeployment } from "#analysis/doctor/run/run-checks";
 import type { PathSet } from "#analysis/paths/paths";
 import type { HealthState } from "#analysis/status/status";
 import { deriveStatus } from "#analysis/status/status";

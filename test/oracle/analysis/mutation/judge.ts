@@ -1,7 +1,7 @@
 /** Compares the reachability analysis and the checks with the flows that a mutation has lost. */
 import type { DoctorFinding } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import { inspectDeployment } from "#analysis/doctor/run-checks";
+import { inspectDeployment } from "#analysis/doctor/run/run-checks";
 import type { LossGrade, PathNetwork, PathSet } from "#analysis/paths/paths";
 import { isBroken } from "#analysis/paths/paths";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";

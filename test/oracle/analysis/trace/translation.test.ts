@@ -1,7 +1,7 @@
 /** Compares `trace` with real packets for NAT, load balancers, ACLs, routes and tunnel keys. */
 import { beforeAll, describe, expect, it } from "vitest";
+import { nexthopUnreachable } from "#analysis/doctor/checks/registry";
 import { runChecks } from "#analysis/doctor/index";
-import { nexthopUnreachable } from "#analysis/doctor/registry";
 import { traceTraffic } from "#analysis/trace/index";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";

@@ -1,6 +1,6 @@
 /** Tests which addresses an assertion covers, and where their packets count as arrived. */
 import { expect, test } from "vitest";
-import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/run-checks";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/run/run-checks";
 import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";

@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
+import { datapathKeysLimited, releaseIncompatible } from "#analysis/doctor/checks/registry";
 import { runChecks } from "#analysis/doctor/index";
-import { datapathKeysLimited, releaseIncompatible } from "#analysis/doctor/registry";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { chassisOutdated } from "#analysis/doctor/checks/registry";
 import { runChecks } from "#analysis/doctor/index";
-import { chassisOutdated } from "#analysis/doctor/registry";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import { announceFeatures } from "./cases/releases.ts";

@@ -1,8 +1,8 @@
 // Tests that `doctor` and `route explain` take into account both a zone's rows and the controller that the
 // zone runs.
 import { assert, expect, test } from "vitest";
-import { selectSupportedFixes } from "#analysis/doctor/framework/supported-fixes";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { selectSupportedFixes } from "#analysis/doctor/run/supported-fixes";
 import { explainRoute, listRoutes } from "#analysis/explain/index";
 import { denyRouteFixes } from "#analysis/fixes/fixes";
 import { formatRouteVerdict } from "#commands/icctl/format/route-explanation";

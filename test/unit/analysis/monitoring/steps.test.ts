@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DOCTOR_CHECKS, inspectDeployment, inspectInSteps } from "#analysis/doctor/run-checks";
+import { DOCTOR_CHECKS, inspectDeployment, inspectInSteps } from "#analysis/doctor/run/run-checks";
 import { getProbedPairs } from "#analysis/reachability/probed-paths";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";

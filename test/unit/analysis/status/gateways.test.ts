@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
+import { failoverNeedsThirdChassis } from "#analysis/doctor/checks/registry";
 import { runChecks } from "#analysis/doctor/index";
-import { failoverNeedsThirdChassis } from "#analysis/doctor/registry";
 import { GatewayMove } from "#analysis/reachability/sharing/gateway-moves";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
 import { formatGatewayList } from "#commands/icctl/subcommands/gateway/list-format";

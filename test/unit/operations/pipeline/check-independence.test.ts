@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import * as registry from "#analysis/doctor/checks/registry";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
-import * as registry from "#analysis/doctor/registry";
 
 const OPERATIONS = join(import.meta.dirname, "../../../../src/operations");
 
@@ -25,7 +25,7 @@ function findCheckReferences(source: string): string[] {
 test.each([
   'const waiver = "IC0650";',
   'if (name === "broken-path") return;',
-  'import * as checks from "#analysis/doctor/registry";',
+  'import * as checks from "#analysis/doctor/checks/registry";',
   'import { brokenPath } from "#analysis/doctor/index";',
   'import { isAwaited } from "#analysis/doctor/checks/routes/route-overridden";',
 ])("rejects %s", (source) => {

@@ -1,11 +1,11 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   ALLOW_LIST_OPTIONS,
   createFilterFinding,
   describeFilter,
   getPortFilter,
   getRouterFilter,
-} from "#analysis/doctor/shared/prefix-filters";
+} from "#analysis/doctor/facts/filters/prefix-filters";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { isTransitPort, listRouterPorts, networkKey } from "#core/model/index";
 import { FILTER_ADVERTISE_OPTION } from "#core/schema/keys/index";
 import { getDomainRows, listRouterDomains } from "#deployment/domains/domain-rows";

@@ -1,12 +1,12 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { findRejectedRoute } from "#analysis/doctor/framework/report-rejected-routes";
 import {
   ALLOW_LIST_OPTIONS,
   createFilterFinding,
   DENY_LIST_OPTIONS,
   describeFilter,
   listFilters,
-} from "#analysis/doctor/shared/prefix-filters";
+} from "#analysis/doctor/facts/filters/prefix-filters";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { findRejectedRoute } from "#analysis/doctor/reporting/report-rejected-routes";
 
 export const filterEntryInvalid = defineCheck({
   code: "IC0501",

@@ -1,13 +1,13 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { findRejectedRoute } from "#analysis/doctor/framework/report-rejected-routes";
-import type { ZoneDryRun } from "#analysis/doctor/framework/zone-dry-run";
+import type { ZoneDryRun } from "#analysis/doctor/dry-run/zone-dry-run";
 import {
   ALLOW_LIST_OPTIONS,
   createFilterFinding,
   DENY_LIST_OPTIONS,
   describeFilter,
   listFilters,
-} from "#analysis/doctor/shared/prefix-filters";
+} from "#analysis/doctor/facts/filters/prefix-filters";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { findRejectedRoute } from "#analysis/doctor/reporting/report-rejected-routes";
 import type { Finding } from "#analysis/fixes/finding";
 import type { PrefixFilter } from "#core/model/index";
 import { networkKey } from "#core/model/index";

@@ -1,4 +1,3 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   createFilterFinding,
   DENY_LIST_OPTIONS,
@@ -6,7 +5,8 @@ import {
   getFilteredRows,
   isOptionSet,
   listFilters,
-} from "#analysis/doctor/shared/prefix-filters";
+} from "#analysis/doctor/facts/filters/prefix-filters";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { formatPrefix } from "#core/net/prefix";
 import { ADVERTISE_OPTION, BLACKLIST_OPTION, DENYLIST_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 

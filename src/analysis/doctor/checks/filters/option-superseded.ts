@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { isOptionSet } from "#analysis/doctor/shared/prefix-filters";
+import { isOptionSet } from "#analysis/doctor/facts/filters/prefix-filters";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { nbGlobalRef, routerPortRef } from "#core/model/index";

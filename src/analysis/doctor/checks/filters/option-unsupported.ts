@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { toRowRef } from "#core/model/index";
 import { describeController, detectController, getOptionRelease } from "#deployment/state/controller-release";

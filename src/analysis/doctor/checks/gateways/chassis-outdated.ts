@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { inspectionFix } from "#analysis/fixes/fixes";
 import { chassisRef } from "#core/model/index";
 import { getNorthdVersion } from "#core/model/releases/releases";

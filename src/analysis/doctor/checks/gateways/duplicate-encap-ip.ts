@@ -1,6 +1,6 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
-import { changeEncapIpFix, insertZoneName } from "#analysis/doctor/shared/gateways";
+import { changeEncapIpFix, insertZoneName } from "#analysis/doctor/facts/gateways/gateways";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportDiagnostics } from "#analysis/doctor/reporting/report-diagnostics";
 
 export const duplicateEncapIp = defineCheck({
   code: "IC0103",

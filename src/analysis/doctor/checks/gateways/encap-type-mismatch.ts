@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { chassisSettingFix } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import { icGatewayRef } from "#core/model/index";

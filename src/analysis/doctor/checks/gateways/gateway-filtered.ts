@@ -1,6 +1,6 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
-import { insertZoneName } from "#analysis/doctor/shared/gateways";
+import { insertZoneName } from "#analysis/doctor/facts/gateways/gateways";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportDiagnostics } from "#analysis/doctor/reporting/report-diagnostics";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 
 export const gatewayFiltered = defineCheck({

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { addCondition, chassisSettingFix, recoverChassisFixes } from "#analysis/fixes/fixes";
 import { listGatewayChassis } from "#core/model/gateways/chassis";
 import { listAssignedGateways } from "#core/model/gateways/gateways";

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
+import { listUnregisteredGateways } from "#analysis/doctor/facts/gateways/gateways";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId, createMissingGatewayId } from "#core/model/diagnostics/faults";
 import { findRedirectChassis } from "#core/model/gateways/chassis";

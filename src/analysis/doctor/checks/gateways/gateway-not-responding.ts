@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { recoverChassisFixes } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import { chassisRef } from "#core/model/index";

@@ -1,6 +1,6 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
-import { changeEncapIpFix, insertZoneName } from "#analysis/doctor/shared/gateways";
+import { changeEncapIpFix, insertZoneName } from "#analysis/doctor/facts/gateways/gateways";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportDiagnostics } from "#analysis/doctor/reporting/report-diagnostics";
 import { createMissingGatewayId } from "#core/model/diagnostics/faults";
 import { icGatewayRef } from "#core/model/index";
 import { isUsableTunnelAddress } from "#deployment/gateways/tunnels";

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportObservedFaults } from "#analysis/doctor/shared/observed-faults";
+import { reportObservedFaults } from "#analysis/doctor/facts/gateways/observed-faults";
+import { defineCheck } from "#analysis/doctor/model/check";
 
 export const hypervisorsUnreachable = defineCheck({
   code: "IC0114",

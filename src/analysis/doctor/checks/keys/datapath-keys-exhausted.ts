@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
+import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { createLagId } from "#core/model/diagnostics/faults";
 import { nbGlobalRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";

@@ -1,6 +1,6 @@
 import { describeFutureKeyLimit, findUnneededVxlanKeys } from "#analysis/compatibility/compatibility-table";
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
+import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { recomputeNorthdFix } from "#analysis/fixes/fixes";
 import { VXLAN_MODE_KEY } from "#core/schema/keys/index";
 import { HIGH_KEY_USAGE } from "#core/sync/reconcilers/index";

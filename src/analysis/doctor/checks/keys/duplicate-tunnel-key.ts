@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { getSbDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
+import { getSbDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { icSbctlFix } from "#analysis/fixes/fixes";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch } from "#core/model/index";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { getDatapathKeyUsage } from "#core/sync/plan/index";
 
 export const transitKeysLow = defineCheck({

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { getSbDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
+import { getSbDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, recomputeNorthdFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { changeElement } from "#analysis/fixes/nb-writes";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { findPortOwner } from "#deployment/ports/resolved-ports";
 
 export const declaredRouterPort = defineCheck({

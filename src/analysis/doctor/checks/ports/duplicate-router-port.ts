@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { extraSwitchPortFixes } from "#analysis/doctor/shared/extra-switch-ports";
+import { extraSwitchPortFixes } from "#analysis/doctor/facts/ports/extra-switch-ports";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { showRowFix } from "#analysis/fixes/fixes";
 import {
   listAttachedTransitSwitches,

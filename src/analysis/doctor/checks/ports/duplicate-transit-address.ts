@@ -1,11 +1,11 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { extraSwitchPortFixes } from "#analysis/doctor/shared/extra-switch-ports";
+import { extraSwitchPortFixes } from "#analysis/doctor/facts/ports/extra-switch-ports";
 import {
   buildAddressFix,
   buildNetworkWrites,
   listOtherPorts,
   suggestFreeAddress,
-} from "#analysis/doctor/shared/transit-addresses";
+} from "#analysis/doctor/facts/ports/transit-addresses";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { setColumn } from "#analysis/fixes/nb-writes";
 import type { ZoneView } from "#core/model/index";
 import { groupByKeys, icPortRef, listIncusAllocations, listReservations } from "#core/model/index";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { createNoThirdChassisId } from "#core/model/diagnostics/faults";
 import { resolvePortGateways } from "#core/model/gateways/gateways";
 import { routerPortRef } from "#core/model/index";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { hasGatewayDrainRecord, nbGlobalRef } from "#core/model/index";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";

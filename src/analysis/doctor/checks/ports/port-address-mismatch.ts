@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { useRouterAddressesFix } from "#analysis/fixes/automatic-fixes";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import { nbCommand } from "#analysis/fixes/nb-writes";

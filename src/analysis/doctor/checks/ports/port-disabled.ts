@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportPortFaults } from "#analysis/doctor/reporting/report-port-faults";
 
 export const portDisabled = defineCheck({
   code: "IC0412",

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { showRowFix } from "#analysis/fixes/fixes";
 import { routerPortRef } from "#core/model/index";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";

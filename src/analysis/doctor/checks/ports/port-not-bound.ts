@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportPortFaults, toFinding } from "#analysis/doctor/framework/report-port-faults";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportPortFaults, toFinding } from "#analysis/doctor/reporting/report-port-faults";
 import { isPresumedWorking } from "#core/connection/component-liveness";
 import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways/gateways";
 import { findUnreadPortFault } from "#deployment/gateways/port-outages";

@@ -1,12 +1,12 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import {
   buildAddressFix,
   buildNetworkWrites,
   findCommonNetwork,
   listOtherPorts,
   suggestFreeAddress,
-} from "#analysis/doctor/shared/transit-addresses";
+} from "#analysis/doctor/facts/ports/transit-addresses";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportDiagnostics } from "#analysis/doctor/reporting/report-diagnostics";
 import { addCondition, attachFix, nbctlFix } from "#analysis/fixes/fixes";
 import { findIntendedSwitch } from "#analysis/fixes/former-switches";
 import { nbCommand } from "#analysis/fixes/nb-writes";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { declareChassisFix } from "#analysis/fixes/gateway-fixes";
 import { findDeclaredChassisFault } from "#analysis/reachability/index";
 import { createMissingGatewayId, getFaultId } from "#core/model/diagnostics/faults";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import { switchPortRef } from "#core/model/index";
 import { listTransitSwitchPorts } from "#core/model/transit/transit-ports";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { attachFix, icNbctlFix } from "#analysis/fixes/fixes";
 import { findFormerSwitch, listDisconnectedGatewayPorts } from "#analysis/fixes/former-switches";
 import { createFaultId } from "#core/model/diagnostics/faults";

@@ -1,12 +1,12 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { getAdvertisedNetworks, getZoneName } from "#analysis/doctor/shared/advertised-networks";
-import type { ActiveAggregate, AggregatePeer } from "#analysis/doctor/shared/aggregates";
+import { getAdvertisedNetworks, getZoneName } from "#analysis/doctor/facts/routes/advertised-networks";
+import type { ActiveAggregate, AggregatePeer } from "#analysis/doctor/facts/routes/aggregates";
 import {
   createSubnetLookup,
   isDiscarded,
   listActiveAggregates,
   listPeers,
-} from "#analysis/doctor/shared/aggregates";
+} from "#analysis/doctor/facts/routes/aggregates";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { leadsToAggregator } from "#analysis/routing/aggregate-paths";
 import type { ForwardingChoice } from "#analysis/routing/route-lookup";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { parseAggregates, routerPortRef, routerRef } from "#core/model/index";
 import { AGGREGATE_OPTION } from "#core/schema/keys/index";

@@ -1,6 +1,10 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import type { ActiveAggregate, AggregatePeer } from "#analysis/doctor/shared/aggregates";
-import { createSubnetLookup, listActiveAggregates, listPeers } from "#analysis/doctor/shared/aggregates";
+import type { ActiveAggregate, AggregatePeer } from "#analysis/doctor/facts/routes/aggregates";
+import {
+  createSubnetLookup,
+  listActiveAggregates,
+  listPeers,
+} from "#analysis/doctor/facts/routes/aggregates";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { listFailedRules } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";

@@ -1,13 +1,13 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import type { AdvertisedNetwork } from "#analysis/doctor/shared/advertised-networks";
+import type { AdvertisedNetwork } from "#analysis/doctor/facts/routes/advertised-networks";
 import {
   formatRouteTenant,
   formatRouteTenants,
   getAdvertisedNetworks,
   getZoneName,
   MAX_FINDINGS,
-} from "#analysis/doctor/shared/advertised-networks";
-import { listActiveAggregates } from "#analysis/doctor/shared/aggregates";
+} from "#analysis/doctor/facts/routes/advertised-networks";
+import { listActiveAggregates } from "#analysis/doctor/facts/routes/aggregates";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { icRouteRef, isAggregateRoute, networkKey } from "#core/model/index";

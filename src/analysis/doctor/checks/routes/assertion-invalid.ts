@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { toAssertionFinding } from "#analysis/doctor/shared/assertion-findings";
+import { toAssertionFinding } from "#analysis/doctor/facts/routes/assertion-findings";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { evaluateAssertions } from "#analysis/reachability/index";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 

@@ -1,9 +1,9 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   excuseLostProof,
   findLostProofs,
   toAssertionFinding,
-} from "#analysis/doctor/shared/assertion-findings";
+} from "#analysis/doctor/facts/routes/assertion-findings";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { evaluateAssertions } from "#analysis/reachability/index";
 
 export const assertionUnknown = defineCheck({

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import { findBackendLosses } from "#analysis/reachability/index";
 import { getFaultId } from "#core/model/diagnostics/faults";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
 import type { RowRef } from "#core/model/index";
 import { listLoadBalancers, loadBalancerRef, networkKey } from "#core/model/index";

@@ -1,4 +1,3 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   formatRouteTenant,
   formatRouteTenants,
@@ -6,7 +5,8 @@ import {
   getZoneName,
   hasRouteFromZone,
   MAX_FINDINGS,
-} from "#analysis/doctor/shared/advertised-networks";
+} from "#analysis/doctor/facts/routes/advertised-networks";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { getEdgeNetworks } from "#analysis/routing/edge-networks";
 import {

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { disableDynamicLearningFix } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import { listDynamicRoutes, routerPortRef } from "#core/model/index";

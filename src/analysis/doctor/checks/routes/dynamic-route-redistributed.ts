@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { getZoneName } from "#analysis/doctor/shared/advertised-networks";
+import { getZoneName } from "#analysis/doctor/facts/routes/advertised-networks";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { isRedistributed } from "#analysis/routing/redistribution";
 import {
   getLearnedRouteSource,

@@ -1,7 +1,7 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected-routes";
-import type { RejectionGroup } from "#analysis/doctor/framework/zone-dry-run";
-import { buildAddressFix, buildNetworkWrites } from "#analysis/doctor/shared/transit-addresses";
+import type { RejectionGroup } from "#analysis/doctor/dry-run/zone-dry-run";
+import { buildAddressFix, buildNetworkWrites } from "#analysis/doctor/facts/ports/transit-addresses";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportRejectedRoutes } from "#analysis/doctor/reporting/report-rejected-routes";
 import { isLinkLocalNexthop, parsePrefix } from "#core/net/prefix";
 
 const getFamily = ({ reason }: RejectionGroup) => (reason === "no-ipv4-address-on-port" ? 4 : 6);

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { excuseAwaitedPeer, findViolations } from "#analysis/doctor/shared/assertion-findings";
+import { excuseAwaitedPeer, findViolations } from "#analysis/doctor/facts/routes/assertion-findings";
+import { defineCheck } from "#analysis/doctor/model/check";
 
 export const forbiddenPathOpen = defineCheck({
   code: "IC0652",

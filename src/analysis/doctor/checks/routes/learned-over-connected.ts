@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { selectBestRoute } from "#analysis/routing/best-route";
 import { traceRequest } from "#analysis/trace/index";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import { isGatewayRouter } from "#core/model/gateways/chassis";
 import {

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected-routes";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportRejectedRoutes } from "#analysis/doctor/reporting/report-rejected-routes";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 
 export const localRoutePreferred = defineCheck({

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { detectNorthdRelease, hasBehavior } from "#core/model/releases/releases";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";

@@ -1,5 +1,5 @@
-import { createRef, listNamedAddressSets } from "#analysis/doctor/framework/baseline/path-rows";
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { createRef, listNamedAddressSets } from "#analysis/doctor/baseline/path-rows";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { traceFix } from "#analysis/fixes/fixes";
 import type { ComparedStates } from "#analysis/reachability/index";
 import { findInterface, formatTraceArguments, getProbedPairs } from "#analysis/reachability/index";

@@ -1,5 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import type { AdvertisedNetwork } from "#analysis/doctor/shared/advertised-networks";
+import type { AdvertisedNetwork } from "#analysis/doctor/facts/routes/advertised-networks";
 import {
   formatRouteTenant,
   formatRouteTenants,
@@ -7,7 +6,8 @@ import {
   getZoneName,
   hasRouteFromZone,
   MAX_FINDINGS,
-} from "#analysis/doctor/shared/advertised-networks";
+} from "#analysis/doctor/facts/routes/advertised-networks";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { icRouteRef, isAggregateRoute } from "#core/model/index";
 import { compareAddresses, formatPrefix, prefixContains } from "#core/net/prefix";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { groupEqualRows } from "#analysis/routing/row-copies";
 import { listStaticRoutes, normalizeRouteName, routerRef } from "#core/model/index";
 import { findNextChange } from "#core/model/releases/releases";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { denyRouteFixes } from "#analysis/fixes/fixes";
 import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { indexChoices, lookupRoutes } from "#analysis/routing/route-lookup";

@@ -1,6 +1,6 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected-routes";
-import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
+import { listZoneRows } from "#analysis/doctor/facts/zones/zone-liveness";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportRejectedRoutes } from "#analysis/doctor/reporting/report-rejected-routes";
 import { inspectionFix, setOptionFix, undrainFix, ZONE_OPTION_CONDITION } from "#analysis/fixes/fixes";
 import { hasStaticTransitRoute, usesStaticRouting } from "#analysis/routing/static-routing";
 import { listTransitRoutes } from "#analysis/routing/transit-routes";

@@ -1,5 +1,5 @@
-import type { DoctorCheck } from "#analysis/doctor/framework/check";
-import { defineCheck } from "#analysis/doctor/framework/check";
+import type { DoctorCheck } from "#analysis/doctor/model/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { nbCommand } from "#analysis/fixes/nb-writes";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import { setColumn } from "#analysis/fixes/nb-writes";
 import { lookupRoutes } from "#analysis/routing/route-lookup";

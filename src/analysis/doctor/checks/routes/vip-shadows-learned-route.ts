@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { isDiscarded, listActiveAggregates } from "#analysis/doctor/shared/aggregates";
+import { isDiscarded, listActiveAggregates } from "#analysis/doctor/facts/routes/aggregates";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { ZoneView } from "#core/model/index";
 import {
   isLearnedRoute,

@@ -1,5 +1,5 @@
-import { summarizeBrokenPaths } from "#analysis/doctor/framework/broken-paths";
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { summarizeBrokenPaths } from "#analysis/doctor/assessment/broken-paths";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { explainRouteFix, setOptionFix, ZONE_OPTION_CONDITION } from "#analysis/fixes/fixes";
 import type { PathGroup } from "#analysis/paths/paths";
 import { listEndZones } from "#analysis/paths/paths";

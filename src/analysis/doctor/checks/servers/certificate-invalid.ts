@@ -1,7 +1,7 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import type { ObservedCertificate } from "#analysis/doctor/shared/certificates";
-import { listCertificates } from "#analysis/doctor/shared/certificates";
-import { skipUnlessProbed } from "#analysis/doctor/shared/databases";
+import type { ObservedCertificate } from "#analysis/doctor/facts/servers/certificates";
+import { listCertificates } from "#analysis/doctor/facts/servers/certificates";
+import { skipUnlessProbed } from "#analysis/doctor/facts/servers/databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { EXPIRY_WARNING_MS } from "#core/connection/server-status";
 import { createLagId } from "#core/model/diagnostics/faults";

@@ -1,10 +1,10 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   assessServers,
   createDatabaseFinding,
   listProbedDatabases,
   skipUnlessProbed,
-} from "#analysis/doctor/shared/databases";
+} from "#analysis/doctor/facts/servers/databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { isSplit } from "#core/connection/database-liveness";
 import type { Fix } from "#core/util/problem";
 

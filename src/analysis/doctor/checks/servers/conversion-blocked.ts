@@ -1,7 +1,7 @@
 import type { AnyRow, OvsSchema, ReplicaTable, TableSchema } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { listDatabases } from "#analysis/doctor/shared/databases";
+import { listDatabases } from "#analysis/doctor/facts/servers/databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { chassisSettingFix, icSbctlFix } from "#analysis/fixes/fixes";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { createDatabaseFinding } from "#analysis/doctor/shared/databases";
+import { createDatabaseFinding } from "#analysis/doctor/facts/servers/databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { createLagId } from "#core/model/diagnostics/faults";
 import { IC_DATABASES } from "#core/model/index";
 

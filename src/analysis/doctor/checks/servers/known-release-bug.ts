@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { hasStatefulAcls } from "#analysis/routing/switch-acls";
 import { createLagId } from "#core/model/diagnostics/faults";

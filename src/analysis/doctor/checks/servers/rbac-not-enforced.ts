@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { enableRbacFix } from "#analysis/fixes/fixes";
 import { describeLostRbac, IC_DATABASES } from "#core/model/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";

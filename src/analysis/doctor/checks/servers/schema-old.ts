@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { convertSchemaFixes } from "#analysis/fixes/fixes";
 import type { SchemaFeature, ZoneView } from "#core/model/index";
 import { DATABASE_NAMES, findMissingFeatures, TRANSIT_ROUTERS_FEATURE } from "#core/model/index";

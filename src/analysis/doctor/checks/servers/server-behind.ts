@@ -1,9 +1,9 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   createServerFinding,
   listProbedDatabases,
   skipUnlessProbed,
-} from "#analysis/doctor/shared/databases";
+} from "#analysis/doctor/facts/servers/databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
 export const serverBehind = defineCheck({

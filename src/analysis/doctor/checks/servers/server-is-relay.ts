@@ -1,5 +1,9 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { createServerFinding, listDatabases, listServerStates } from "#analysis/doctor/shared/databases";
+import {
+  createServerFinding,
+  listDatabases,
+  listServerStates,
+} from "#analysis/doctor/facts/servers/databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 import type { DatabaseName } from "#core/model/index";
 
 /** Databases in which controllers hold locks. */

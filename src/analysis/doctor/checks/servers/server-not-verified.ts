@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { listProbedDatabases, skipUnlessProbed } from "#analysis/doctor/shared/databases";
+import { listProbedDatabases, skipUnlessProbed } from "#analysis/doctor/facts/servers/databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 
 export const serverNotVerified = defineCheck({
   code: "IC0906",

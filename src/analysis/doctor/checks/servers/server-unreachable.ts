@@ -1,11 +1,11 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import type { ConfiguredDatabase } from "#analysis/doctor/shared/databases";
+import type { ConfiguredDatabase } from "#analysis/doctor/facts/servers/databases";
 import {
   assessServers,
   createServerFinding,
   listProbedDatabases,
   skipUnlessProbed,
-} from "#analysis/doctor/shared/databases";
+} from "#analysis/doctor/facts/servers/databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { SCHEMAS } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { assessServers, createServerFinding, listDatabases } from "#analysis/doctor/shared/databases";
+import { assessServers, createServerFinding, listDatabases } from "#analysis/doctor/facts/servers/databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { listMembers } from "#core/connection/database-liveness";
 
 /** Reports cluster members that have no quorum, and relay servers that are disconnected from their source. */

@@ -1,7 +1,7 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import type { StaleRowKind } from "#analysis/doctor/framework/stale-rows";
-import { findStaleRows } from "#analysis/doctor/framework/stale-rows";
-import { excludeLostSwitchRows } from "#analysis/doctor/shared/lost-transit-switches";
+import { excludeLostSwitchRows } from "#analysis/doctor/facts/zones/lost-transit-switches";
+import { defineCheck } from "#analysis/doctor/model/check";
+import type { StaleRowKind } from "#analysis/doctor/reporting/stale-rows";
+import { findStaleRows } from "#analysis/doctor/reporting/stale-rows";
 import { icSbctlFix } from "#analysis/fixes/fixes";
 
 export const advertisedRouteStale = defineCheck({

@@ -1,6 +1,6 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import type { StaleRowKind } from "#analysis/doctor/framework/stale-rows";
-import { findStaleRows } from "#analysis/doctor/framework/stale-rows";
+import { defineCheck } from "#analysis/doctor/model/check";
+import type { StaleRowKind } from "#analysis/doctor/reporting/stale-rows";
+import { findStaleRows } from "#analysis/doctor/reporting/stale-rows";
 import type { AdvertiseResult } from "#analysis/explain/index";
 import { evaluateAdvertising, listFailedRules } from "#analysis/explain/index";
 import { deleteRouteFix } from "#analysis/fixes/automatic-fixes";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { listIncusAllocations, listReservations, memoizeByIdentity, routerPortRef } from "#core/model/index";
 import { formatReservationKey } from "#core/model/transit/address-reservations";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { evaluateMatch } from "#analysis/routing/match-expression";
 import type { LogicalPorts } from "#analysis/routing/packet";
 import { resolveNamedSet } from "#analysis/routing/packet";

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportDiagnostics } from "#analysis/doctor/reporting/report-diagnostics";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import { changeElement } from "#analysis/fixes/nb-writes";
 import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";

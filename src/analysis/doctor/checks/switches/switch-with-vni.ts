@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { changeElement } from "#analysis/fixes/nb-writes";
 import { switchRef } from "#core/model/index";

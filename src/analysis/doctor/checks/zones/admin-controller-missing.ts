@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { isControllerRestricted } from "#analysis/doctor/shared/rbac";
+import { isControllerRestricted } from "#analysis/doctor/facts/zones/rbac";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { ovnCtlFix } from "#analysis/fixes/fixes";
 import { summarizeMissingDatapaths } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";

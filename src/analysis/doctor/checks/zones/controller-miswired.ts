@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { detectMiswiredControllers } from "#analysis/doctor/shared/miswired-controllers";
+import { detectMiswiredControllers } from "#analysis/doctor/facts/zones/miswired-controllers";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { restartControllerFix } from "#analysis/fixes/fixes";
 
 export const controllerMiswired = defineCheck({

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
+import { listZoneRows } from "#analysis/doctor/facts/zones/zone-liveness";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { controllerStatusFix, restartControllerFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/diagnostics/faults";
 import { findView } from "#deployment/state/deployment-state";

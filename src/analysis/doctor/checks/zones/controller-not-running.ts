@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { listZoneRows, skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
+import { listZoneRows, skipIfUnknown } from "#analysis/doctor/facts/zones/zone-liveness";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { listZoneOptions, restartControllerFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/diagnostics/faults";
 import { suggestArgv } from "#core/util/suggested-commands";

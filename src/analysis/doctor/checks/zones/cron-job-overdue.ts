@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
+import { listZoneRows } from "#analysis/doctor/facts/zones/zone-liveness";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { describeCronJob } from "#core/model/liveness/cron-job";
 
 export const cronJobOverdue = defineCheck({

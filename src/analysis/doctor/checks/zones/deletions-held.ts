@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportDiagnostics } from "#analysis/doctor/reporting/report-diagnostics";
 
 export const deletionsHeld = defineCheck({
   code: "IC0222",

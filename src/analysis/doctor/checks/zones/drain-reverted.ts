@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { isDrainReverted, nbGlobalRef } from "#core/model/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 

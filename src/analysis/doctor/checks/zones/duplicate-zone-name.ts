@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { listDuplicateNamePairs, renameZoneFix } from "#analysis/doctor/shared/zones";
+import { listDuplicateNamePairs, renameZoneFix } from "#analysis/doctor/facts/zones/zone-names";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { createLagId } from "#core/model/diagnostics/faults";
 
 export const duplicateZoneName = defineCheck({

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { detectForeignIcDatabases } from "#analysis/doctor/shared/foreign-ic-databases";
+import { detectForeignIcDatabases } from "#analysis/doctor/facts/zones/foreign-ic-databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { nbGlobalRef, SCHEMAS } from "#core/model/index";
 
 export const foreignIcDatabase = defineCheck({

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { buildBackendZoneWrites, nbctlFix } from "#analysis/fixes/fixes";
 import { TARGET_ZONE_OPTION } from "#core/schema/keys/index";
 

@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { detectDatabaseMismatches } from "#analysis/doctor/shared/mismatched-databases";
+import { detectDatabaseMismatches } from "#analysis/doctor/facts/zones/mismatched-databases";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { restartNorthdFix } from "#analysis/fixes/fixes";
 import { nbGlobalRef } from "#core/model/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";

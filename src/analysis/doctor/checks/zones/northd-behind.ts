@@ -1,7 +1,7 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { getNorthdRowKey } from "#analysis/doctor/framework/pending-changes";
-import { listPendingNorthdRows } from "#analysis/doctor/shared/northd-progress";
-import { skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
+import { listPendingNorthdRows } from "#analysis/doctor/facts/zones/northd-progress";
+import { skipIfUnknown } from "#analysis/doctor/facts/zones/zone-liveness";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { getNorthdRowKey } from "#analysis/doctor/reporting/pending-changes";
 import { restartNorthdFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";

@@ -4,12 +4,12 @@ import {
   subtractIncompatibilities,
 } from "#analysis/compatibility/compatibility-table";
 import { detectReleaseMix } from "#analysis/compatibility/release-mix";
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { isOvnLeftover } from "#analysis/doctor/framework/ovn-differences";
-import { isSignificantChange } from "#analysis/doctor/framework/pending-changes";
-import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
-import { dryRunZone } from "#analysis/doctor/framework/zone-dry-run";
-import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
+import { isOvnLeftover } from "#analysis/doctor/dry-run/ovn-differences";
+import type { PlannedRowChange } from "#analysis/doctor/dry-run/zone-dry-run";
+import { dryRunZone } from "#analysis/doctor/dry-run/zone-dry-run";
+import { listZoneRows } from "#analysis/doctor/facts/zones/zone-liveness";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { isSignificantChange } from "#analysis/doctor/reporting/pending-changes";
 import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { createLagId } from "#core/model/diagnostics/faults";
 import type { DatabaseName } from "#core/model/index";

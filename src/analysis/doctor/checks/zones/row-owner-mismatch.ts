@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { MAX_OWNER_FINDING_ROWS, ownedRowRef, summarizeRows } from "#analysis/doctor/shared/rbac";
+import { MAX_OWNER_FINDING_ROWS, ownedRowRef, summarizeRows } from "#analysis/doctor/facts/zones/rbac";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { icSbctlFix } from "#analysis/fixes/fixes";
 import { describeMisownership, joinKey, listMisownedRows } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";

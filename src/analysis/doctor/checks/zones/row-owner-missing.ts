@@ -1,10 +1,10 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   isControllerRestricted,
   MAX_OWNER_FINDING_ROWS,
   ownedRowRef,
   summarizeRows,
-} from "#analysis/doctor/shared/rbac";
+} from "#analysis/doctor/facts/zones/rbac";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { enableRbacFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/diagnostics/faults";
 import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";

@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { showRowFix } from "#analysis/fixes/fixes";
 import type { RowRef } from "#core/model/index";
 import { isBackendStopped } from "#core/sync/reconcilers/index";

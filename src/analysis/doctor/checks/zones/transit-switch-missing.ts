@@ -1,5 +1,5 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { isTransitSwitchMissingLocally } from "#analysis/doctor/shared/lost-transit-switches";
+import { isTransitSwitchMissingLocally } from "#analysis/doctor/facts/zones/lost-transit-switches";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { attachFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { isBindingOfPort } from "#analysis/fixes/former-switches";
 import { icPortRef, listRouterPorts } from "#core/model/index";

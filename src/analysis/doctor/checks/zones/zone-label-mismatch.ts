@@ -1,4 +1,4 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/model/check";
 import { isPeer } from "#deployment/state/deployment-state";
 
 export const zoneLabelMismatch = defineCheck({

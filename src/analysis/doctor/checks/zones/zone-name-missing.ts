@@ -1,6 +1,6 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
-import { renameZoneFix } from "#analysis/doctor/shared/zones";
+import { renameZoneFix } from "#analysis/doctor/facts/zones/zone-names";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { reportDiagnostics } from "#analysis/doctor/reporting/report-diagnostics";
 import { UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/index";
 
 export const zoneNameMissing = defineCheck({

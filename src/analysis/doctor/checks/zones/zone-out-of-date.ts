@@ -1,10 +1,10 @@
-import { defineCheck } from "#analysis/doctor/framework/check";
-import { getChangeKey, isSignificantChange } from "#analysis/doctor/framework/pending-changes";
-import { isStaleRowDeletion } from "#analysis/doctor/framework/stale-rows";
-import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
-import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
-import { isControllerRestricted } from "#analysis/doctor/shared/rbac";
-import { hasFailedIcDatabase, listZoneRows } from "#analysis/doctor/shared/zone-liveness";
+import type { PlannedRowChange } from "#analysis/doctor/dry-run/zone-dry-run";
+import { listUnregisteredGateways } from "#analysis/doctor/facts/gateways/gateways";
+import { isControllerRestricted } from "#analysis/doctor/facts/zones/rbac";
+import { hasFailedIcDatabase, listZoneRows } from "#analysis/doctor/facts/zones/zone-liveness";
+import { defineCheck } from "#analysis/doctor/model/check";
+import { getChangeKey, isSignificantChange } from "#analysis/doctor/reporting/pending-changes";
+import { isStaleRowDeletion } from "#analysis/doctor/reporting/stale-rows";
 import { restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/diagnostics/faults";
 import { normalizeRouteName } from "#core/model/index";

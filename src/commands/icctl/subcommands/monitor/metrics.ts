@@ -1,8 +1,8 @@
 /** Converts the results of a `HealthMonitor` to Prometheus metrics. */
 
-import { listSummarizedPaths } from "#analysis/doctor/framework/broken-paths";
+import { listSummarizedPaths } from "#analysis/doctor/assessment/broken-paths";
+import { listCertificates } from "#analysis/doctor/facts/servers/certificates";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
-import { listCertificates } from "#analysis/doctor/shared/certificates";
 import { listComponentStates, listDatabaseStates, listZoneStates } from "#analysis/monitoring/infrastructure";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { listStateFaults } from "#analysis/monitoring/state-faults";

@@ -1,6 +1,7 @@
 /** Helpers for the doctor test cases. Each case mutates a healthy two-zone deployment. */
-import type { CheckCode } from "#analysis/doctor/framework/check";
+
 import type { DoctorFinding } from "#analysis/doctor/index";
+import type { CheckCode } from "#analysis/doctor/model/check";
 import type { Severity } from "#core/util/severity";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { DeploymentFixture } from "../deployment-fixture.ts";

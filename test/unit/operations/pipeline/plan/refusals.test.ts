@@ -1,7 +1,7 @@
 /** Compares the refusal of a change with the report of doctor on the result of that change. */
 import { expect, test } from "vitest";
+import { zoneCutOff } from "#analysis/doctor/checks/registry";
 import { getCheck } from "#analysis/doctor/index";
-import { zoneCutOff } from "#analysis/doctor/registry";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";

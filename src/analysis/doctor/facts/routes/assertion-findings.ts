@@ -1,0 +1,116 @@
+import { labelColumns } from "#analysis/doctor/identity/label-columns";
+import type { Finding } from "#analysis/fixes/finding";
+import { traceFix } from "#analysis/fixes/fixes";
+import type { ChangeFinding, ExcusableFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
+import type { AssertionResult } from "#analysis/reachability/index";
+import {
+  describeAssertionResult,
+  evaluateAssertions,
+  findAssertedRouters,
+  listAssertedZones,
+} from "#analysis/reachability/index";
+import type { RowRef } from "#core/model/index";
+import { memoizeByIdentity, routerRef } from "#core/model/index";
+import type { Assertion } from "#core/model/transit/assertions";
+import type { TagTenant } from "#deployment/domains/tag-tenants";
+import { findTagTenants } from "#deployment/domains/tag-tenants";
+import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
+
+/** Lists the violated assertions of one kind. */
+export function findViolations(deployment: DeploymentState, expect: Assertion["expect"]): Finding[] {
+  return evaluateAssertions(deployment)
+    .filter(({ state, assertion }) => state === "violated" && assertion.expect === expect)
+    .map((result) => toAssertionFinding(deployment, result));
+}
+
+export function toAssertionFinding(deployment: DeploymentState, result: AssertionResult): Finding {
+  const { zone, assertion, transitSwitch, subject, trace, causedBy } = result;
+  const { from, to, from_prefix, to_prefix, protocol, port, expect } = assertion;
+  return {
+    zone: subject?.zone ?? zone,
+    key: [
+      transitSwitch,
+      ...from.split("/"),
+      expect,
+      ...to.split("/"),
+      ...labelColumns({ from_prefix, to_prefix, protocol, port }),
+    ],
+    isShared: true,
+    text: describeAssertionResult(result),
+    rows: [transitSwitch, ...(subject ? [subject.row] : []), ...listTaggedEnds(deployment, result)],
+    ...(causedBy && { causedBy }),
+    fix: trace ? [traceFix(trace)] : [],
+  };
+}
+
+/**
+ * Lists the routers that are held responsible for an assertion if route tags define tenants on its switch.
+ * The other tenants of the switch are then not affected. The list is empty for any other switch.
+ *
+ * A `reachable` assertion counts only against its source, because many tenants can require one service.
+ */
+function listTaggedEnds(
+  deployment: DeploymentState,
+  { assertion, transitSwitch }: AssertionResult,
+): RowRef[] {
+  if (findTagTenants(deployment, transitSwitch.name) === null) return [];
+  const ends = assertion.expect === "reachable" ? [assertion.from] : [assertion.from, assertion.to];
+  return ends.flatMap((end) => findAssertedRouters(deployment, end)).map(routerRef);
+}
+
+/**
+ * Lists the tenants, defined by route tags, that an assertion counts against. If the list is empty, the
+ * assertion counts against the whole switch.
+ */
+export function listAssertionTenants(deployment: DeploymentState, result: AssertionResult): TagTenant[] {
+  return listTaggedEnds(deployment, result)
+    .flatMap((row) => listRowTenantPorts(deployment, row))
+    .filter(({ transit }) => transit === result.transitSwitch.name);
+}
+
+/** Lists the claims of isolation that were proved before a change, and are unknown or undecided after it. */
+const listLostProofs = memoizeByIdentity(({ unchanged, after }: SimulatedChange): AssertionResult[] => {
+  const unproved = evaluateAssertions(after).filter(
+    ({ assertion, state }) => assertion.expect === "unreachable" && ["unknown", "undecided"].includes(state),
+  );
+  // After most changes, no `unreachable` assertion is in doubt, so the state without the change need not be
+  // evaluated.
+  if (unproved.length === 0) return [];
+  const proved = new Set(
+    evaluateAssertions(unchanged).flatMap(({ key, state }) => (state === "satisfied" ? key : [])),
+  );
+  return unproved.filter(({ key }) => proved.has(key));
+});
+
+/** Refuses a change for each proof of isolation that it invalidates. */
+export function findLostProofs(change: SimulatedChange): ChangeFinding[] {
+  return listLostProofs(change).map((result) => ({
+    ...toAssertionFinding(change.after, result),
+    severity: "error",
+    // Omit the row of the transit switch. `diagnoseChange` matches findings by row, so the findings about the
+    // switch's other assertions would refuse the change too.
+    rows: [],
+  }));
+}
+
+/** Omits an unknown assertion that `findLostProofs` reports. */
+export function excuseLostProof({ text }: ExcusableFinding, change: SimulatedChange): "ignore" | null {
+  return listLostProofs(change).some((result) => describeAssertionResult(result) === text) ? "ignore" : null;
+}
+
+function findResult(deployment: DeploymentState, text: string): AssertionResult | undefined {
+  return evaluateAssertions(deployment).find((result) => describeAssertionResult(result) === text);
+}
+
+/** Excuses a new assertion about a peer: the first zone that applies a shared manifest cannot reach the others yet. */
+export function excuseAwaitedPeer(
+  { text }: ExcusableFinding,
+  { unchanged, after }: SimulatedChange,
+): "warn" | null {
+  const result = findResult(after, text);
+  if (result === undefined || evaluateAssertions(unchanged).some(({ key }) => key === result.key))
+    return null;
+  return listAssertedZones(result.assertion).some((zone) => isPeer(after.zones.get(zone))) ? "warn" : null;
+}
