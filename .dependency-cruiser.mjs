@@ -135,6 +135,7 @@ export default {
     requireEntryPoint("src/analysis/explain"),
     requireEntryPoint("src/analysis/trace"),
     requireEntryPoint("src/analysis/reachability"),
+    requireEntryPoint("src/analysis/monitoring"),
     ...ordered("src/deployment", [["liveness"], ["state"]]),
     {
       name: "no-upward-import",
@@ -197,6 +198,7 @@ export default {
       ["run"],
       ["confirmation", "mutes"],
     ]),
+    ...ordered("src/analysis/monitoring", [["shards"], ["losses", "reports"]]),
     ...ordered("src/analysis/explain", [["rules"]]),
     ...ordered("src/analysis/trace", [["state"], ["endpoints"], ["stages"]]),
     ...ordered("src/analysis/reachability", [

@@ -9,16 +9,16 @@ import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Mute } from "../doctor/index.ts";
 import { applyTunnelMutes, DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";
-import type { EvaluationUnit } from "./evaluation-unit.ts";
-import type { HealthSummary } from "./health-summary.ts";
-import { isValidForMutes, mergeHealth, mergeWithOutdated, omitFaults } from "./health-summary.ts";
-import { isRemoteReferenceChange } from "./hypervisors.ts";
-import { LossHealth } from "./loss-health.ts";
-import { PathMemory } from "./path-memory.ts";
-import type { DomainSeeds } from "./shard.ts";
-import { listSeeds, Shard } from "./shard.ts";
-import type { SharedInputs } from "./shared-inputs.ts";
-import { describeSharedInputs, SERVER_CHECKS } from "./shared-inputs.ts";
+import { LossHealth } from "./losses/loss-health.ts";
+import { PathMemory } from "./losses/path-memory.ts";
+import type { EvaluationUnit } from "./shards/evaluation-unit.ts";
+import type { HealthSummary } from "./shards/health-summary.ts";
+import { isValidForMutes, mergeHealth, mergeWithOutdated, omitFaults } from "./shards/health-summary.ts";
+import { isRemoteReferenceChange } from "./shards/hypervisors.ts";
+import type { DomainSeeds } from "./shards/shard.ts";
+import { listSeeds, Shard } from "./shards/shard.ts";
+import type { SharedInputs } from "./shards/shared-inputs.ts";
+import { describeSharedInputs, SERVER_CHECKS } from "./shards/shared-inputs.ts";
 
 /** A deployment with fewer transit switches and routers of any kind is evaluated as a whole. */
 const MIN_SEEDS_TO_SHARD = 48;

@@ -1,10 +1,12 @@
 import { onAbort } from "ovsdb-client-ts/internal";
 import type { Mute } from "#analysis/doctor/index";
-import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
-import type { MonitorReport } from "#analysis/monitoring/monitor-report";
-import { excuseReconnectingControllers } from "#analysis/monitoring/reconnections";
-import { RoundPause } from "#analysis/monitoring/round-pause";
-import { WorkloadPause } from "#analysis/monitoring/workload-pause";
+import type { MonitorReport } from "#analysis/monitoring/index";
+import {
+  excuseReconnectingControllers,
+  IncrementalHealth,
+  RoundPause,
+  WorkloadPause,
+} from "#analysis/monitoring/index";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints } from "#core/connection/endpoints";

@@ -3,7 +3,7 @@
 
 import { expect, test } from "vitest";
 import { applyMutes, DOCTOR_CHECKS, FindingConfirmer, runChecks } from "#analysis/doctor/index";
-import { summarizeHealth } from "#analysis/monitoring/health-summary";
+import { summarizeHealth } from "#analysis/monitoring/shards/health-summary";
 import { countStaticTransitRoutes } from "#analysis/status/stages";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";

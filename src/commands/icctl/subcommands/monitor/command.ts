@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import type { MonitorReport } from "#analysis/monitoring/index";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { followMuteFile } from "#commands/icctl/files/mute-file";

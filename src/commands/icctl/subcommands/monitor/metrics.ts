@@ -3,9 +3,13 @@
 import { listSummarizedPaths } from "#analysis/doctor/assessment/broken-paths";
 import { listCertificates } from "#analysis/doctor/facts/servers/certificates";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
-import { listComponentStates, listDatabaseStates, listZoneStates } from "#analysis/monitoring/infrastructure";
-import type { MonitorReport } from "#analysis/monitoring/monitor-report";
-import { listStateFaults } from "#analysis/monitoring/state-faults";
+import type { MonitorReport } from "#analysis/monitoring/index";
+import {
+  listComponentStates,
+  listDatabaseStates,
+  listStateFaults,
+  listZoneStates,
+} from "#analysis/monitoring/index";
 import type { LossGrade } from "#analysis/paths/paths";
 import { PATH_VERDICTS } from "#analysis/paths/paths";
 import { countAllPaths, countByGrade } from "#analysis/paths/summary";

@@ -1,10 +1,8 @@
 /** Serves the results that `status --from URL` and `doctor --from URL` print. See json-schema/monitor.json. */
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { FindingOnsets } from "#analysis/monitoring/finding-tracker";
-import { buildMonitorDiagnosis } from "#analysis/monitoring/monitor-diagnosis";
-import type { MonitorReport } from "#analysis/monitoring/monitor-report";
-import { LOSS_RETENTION_MS } from "#analysis/monitoring/path-memory";
+import type { MonitorReport } from "#analysis/monitoring/index";
+import { buildMonitorDiagnosis, FindingOnsets, LOSS_RETENTION_MS } from "#analysis/monitoring/index";
 import type { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import type { MonitorTimes } from "#commands/icctl/health/results";
 import { buildDoctorResults, buildStatusResults } from "#commands/icctl/health/results";

@@ -1,8 +1,7 @@
 /** Logs the errors and the causes of broken and lost paths as they appear and disappear, because the metrics do not include their text. */
 
-import { FindingTracker } from "#analysis/monitoring/finding-tracker";
-import { listDatabaseStates } from "#analysis/monitoring/infrastructure";
-import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import type { MonitorReport } from "#analysis/monitoring/index";
+import { FindingTracker, listDatabaseStates } from "#analysis/monitoring/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { isPeer } from "#deployment/state/deployment-state";

@@ -1,8 +1,8 @@
 /** Serves the web UI from the results of a `HealthMonitor`. The topology is built only while a client needs it. */
 
 import type { Socket } from "node:net";
-import type { MonitorReport } from "#analysis/monitoring/monitor-report";
-import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
+import type { MonitorReport } from "#analysis/monitoring/index";
+import { buildMonitorTopology } from "#analysis/monitoring/index";
 import type { Topology } from "#analysis/topology/index";
 import type { ActivityEntry } from "#analysis/topology/model";
 import { renderHtml } from "#commands/icctl/format/topology-html";

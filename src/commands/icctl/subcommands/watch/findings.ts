@@ -1,7 +1,7 @@
 import { getFindingState } from "#analysis/doctor/index";
 import type { ChangeEvent, ExplainedChange } from "#analysis/events/index";
-import type { FindingChange } from "#analysis/monitoring/finding-tracker";
-import { FindingTracker } from "#analysis/monitoring/finding-tracker";
+import type { FindingChange } from "#analysis/monitoring/index";
+import { FindingTracker } from "#analysis/monitoring/index";
 import { followMuteFile } from "#commands/icctl/files/mute-file";
 import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { getConnections } from "#commands/shared/databases/connections";

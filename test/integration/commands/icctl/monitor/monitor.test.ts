@@ -2,7 +2,7 @@
 import { get } from "node:http";
 import { text as readText } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Shard } from "#analysis/monitoring/shard";
+import { Shard } from "#analysis/monitoring/shards/shard";
 import type { GatewayList } from "#analysis/status/gateways";
 import type { DeploymentStatus } from "#analysis/status/status";
 import type { Topology } from "#analysis/topology/index";

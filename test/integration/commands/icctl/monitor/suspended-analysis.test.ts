@@ -1,9 +1,9 @@
 // Suspends or defers the analyses of `monitor`, in a deployment that is evaluated as one shard.
 
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import type { MonitorReport } from "#analysis/monitoring/reports/monitor-report";
 import { RoundPause } from "#analysis/monitoring/round-pause";
-import { Shard } from "#analysis/monitoring/shard";
+import { Shard } from "#analysis/monitoring/shards/shard";
 import { WorkloadPause } from "#analysis/monitoring/workload-pause";
 import { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { createMonitorExporter } from "#commands/icctl/subcommands/monitor/metrics";

@@ -9,7 +9,7 @@ import { buildScopedState } from "#deployment/scope/select-domains";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { ReadSet } from "../../deployment/state/read-set.ts";
+import { ReadSet } from "#deployment/state/read-set";
 import { isUnusedHypervisorChange, listUsedChassis } from "./hypervisors.ts";
 import type { SharedInputs } from "./shared-inputs.ts";
 

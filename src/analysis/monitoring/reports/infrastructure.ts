@@ -1,5 +1,7 @@
 /** Derives the states of the zones, components and databases from the results of a `HealthMonitor`. */
 
+import { assessServers, listDatabases } from "#analysis/doctor/facts/servers/databases";
+import type { ZoneStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { isPresumedWorking } from "#core/connection/component-liveness";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
@@ -10,8 +12,6 @@ import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
-import { assessServers, listDatabases } from "../doctor/facts/servers/databases.ts";
-import type { ZoneStatus } from "../status/status.ts";
 import type { MonitorReport } from "./monitor-report.ts";
 
 type LivenessState = ComponentLiveness["state"];

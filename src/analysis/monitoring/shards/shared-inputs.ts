@@ -1,5 +1,10 @@
 /** The inputs of the analyses other than rows. They belong to no routing domain. */
 
+import { certificateInvalid } from "#analysis/doctor/checks/servers/certificate-invalid";
+import { assessServers, listDatabases } from "#analysis/doctor/facts/servers/databases";
+import type { DoctorCheck, Mute } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { isDeploymentCheck } from "#analysis/doctor/model/check";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { createFaultId, createLagId } from "#core/model/diagnostics/faults";
 import { listLateHypervisors } from "#deployment/domains/late-hypervisors";
@@ -9,11 +14,6 @@ import { findPortOutages } from "#deployment/gateways/port-outages";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { certificateInvalid } from "../doctor/checks/servers/certificate-invalid.ts";
-import { assessServers, listDatabases } from "../doctor/facts/servers/databases.ts";
-import type { DoctorCheck, Mute } from "../doctor/index.ts";
-import { DOCTOR_CHECKS } from "../doctor/index.ts";
-import { isDeploymentCheck } from "../doctor/model/check.ts";
 
 /** The mutes, and keys that are equal if the other inputs lead to the same states. */
 export interface SharedInputs {

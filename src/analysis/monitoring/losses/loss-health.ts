@@ -1,5 +1,10 @@
 /** Turns the losses of a `PathMemory` into findings and states. */
 
+import type { LossCause } from "#analysis/doctor/baseline/comparison";
+import { findCutOffZones, pathLost, reportLosses } from "#analysis/doctor/checks/routes/path-lost";
+import type { DoctorFinding } from "#analysis/doctor/index";
+import { annotateFinding, toDoctorFinding } from "#analysis/doctor/model/doctor-finding";
+import { getCauseKey, isFaultCause } from "#analysis/paths/paths";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { getFaultId } from "#core/model/diagnostics/faults";
 import type { Severity } from "#core/util/severity";
@@ -7,14 +12,9 @@ import type { Steps } from "#core/util/steps";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { LossCause } from "../doctor/baseline/comparison.ts";
-import { findCutOffZones, pathLost, reportLosses } from "../doctor/checks/routes/path-lost.ts";
-import type { DoctorFinding } from "../doctor/index.ts";
-import { annotateFinding, toDoctorFinding } from "../doctor/model/doctor-finding.ts";
-import { getCauseKey, isFaultCause } from "../paths/paths.ts";
-import type { HealthSummary, LostPaths } from "./health-summary.ts";
-import { isValidForMutes, mergeHealth, summarizeHealth } from "./health-summary.ts";
-import type { SharedInputs } from "./shared-inputs.ts";
+import type { HealthSummary, LostPaths } from "../shards/health-summary.ts";
+import { isValidForMutes, mergeHealth, summarizeHealth } from "../shards/health-summary.ts";
+import type { SharedInputs } from "../shards/shared-inputs.ts";
 
 /** Caches the states that the losses cause, because deriving them visits all routing domains. */
 export class LossHealth {

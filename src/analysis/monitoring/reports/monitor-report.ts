@@ -1,6 +1,6 @@
+import type { Mute } from "#analysis/doctor/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { Mute } from "../doctor/index.ts";
-import type { HealthSummary } from "./health-summary.ts";
+import type { HealthSummary } from "../shards/health-summary.ts";
 
 /** The latest results of a `HealthMonitor`. */
 export interface MonitorReport {

@@ -1,9 +1,9 @@
 /** Saves the comparison of two states if their verdicts alone show that no traffic was lost. */
 
+import type { PathGroup } from "#analysis/paths/paths";
+import { deliversAny } from "#analysis/paths/total-loss";
 import { isHostPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
-import type { PathGroup } from "../paths/paths.ts";
-import { deliversAny } from "../paths/total-loss.ts";
-import { PathDivider } from "./path-divider.ts";
+import { PathDivider } from "../shards/path-divider.ts";
 
 /** Returns false if each path that delivered any traffic now delivers all of it. */
 export function mayHaveLostTraffic(before: readonly PathGroup[], after: readonly PathGroup[]): boolean {

@@ -1,12 +1,12 @@
 /** Presents the results of a `HealthMonitor` as a topology, without running a check or tracing a path. */
-import { listSummarizedPaths } from "../doctor/assessment/broken-paths.ts";
-import { deriveStatus } from "../status/status.ts";
-import type { Topology } from "../topology/index.ts";
-import { assembleTopology } from "../topology/index.ts";
+import { listSummarizedPaths } from "#analysis/doctor/assessment/broken-paths";
+import { deriveStatus } from "#analysis/status/status";
+import type { Topology } from "#analysis/topology/index";
+import { assembleTopology } from "#analysis/topology/index";
+import { PathDivider } from "../shards/path-divider.ts";
 import { listComponentStates } from "./infrastructure.ts";
 import { buildMonitorDiagnosis } from "./monitor-diagnosis.ts";
 import type { MonitorReport } from "./monitor-report.ts";
-import { PathDivider } from "./path-divider.ts";
 
 /** Builds a topology whose states, findings and path verdicts are those of the metrics. */
 export function buildMonitorTopology(report: MonitorReport): Topology {

@@ -1,10 +1,10 @@
 /** Matches sets of paths whose networks are grouped differently. */
 
+import type { PathNetwork, PathSet } from "#analysis/paths/paths";
+import { countPaths } from "#analysis/paths/paths";
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
-import type { PathNetwork, PathSet } from "../paths/paths.ts";
-import { countPaths } from "../paths/paths.ts";
 
 /** A part of a divided set, and the indexed set that contains it, if there is one. */
 export interface MatchedPaths<T> extends PathSet {

@@ -1,26 +1,19 @@
 /** The results of `status`, `doctor` and `gateway list` for a part of a deployment, in a form that can be merged. */
 
-import type { FaultId } from "#core/model/diagnostics/faults";
-import { joinKey, memoizeByIdentity } from "#core/model/index";
-import { groupByKeys, selectDistinct } from "#core/util/group-by";
-import { SEVERITIES } from "#core/util/severity";
-import type { Steps } from "#core/util/steps";
-import { findRoutingDomain } from "#deployment/domains/routing-domains";
-import type { DeploymentState } from "#deployment/state/deployment-state";
-import { mergeBrokenPaths } from "../doctor/assessment/broken-paths.ts";
-import type { PathLoss } from "../doctor/baseline/comparison.ts";
-import { createPathMatcher } from "../doctor/confirmation/finding-confirmer.ts";
-import type { DoctorFinding, DoctorReport, FindingConfirmer, Mute } from "../doctor/index.ts";
-import { applyMutes, getFindingState } from "../doctor/index.ts";
-import type { PathGroup } from "../paths/paths.ts";
-import { isBroken } from "../paths/paths.ts";
-import type { PathCounts } from "../paths/summary.ts";
-import { countAllPaths, countByVerdict } from "../paths/summary.ts";
-import type { AssertionState } from "../reachability/index.ts";
-import { attributeFindings } from "../status/attribution.ts";
-import type { ListedTransitPort } from "../status/gateways.ts";
-import { listGatewaysInSteps } from "../status/gateways.ts";
-import type { FaultOwner, TenantStatus, ZoneStatus } from "../status/status.ts";
+import { mergeBrokenPaths } from "#analysis/doctor/assessment/broken-paths";
+import type { PathLoss } from "#analysis/doctor/baseline/comparison";
+import { createPathMatcher } from "#analysis/doctor/confirmation/finding-confirmer";
+import type { DoctorFinding, DoctorReport, FindingConfirmer, Mute } from "#analysis/doctor/index";
+import { applyMutes, getFindingState } from "#analysis/doctor/index";
+import type { PathGroup } from "#analysis/paths/paths";
+import { isBroken } from "#analysis/paths/paths";
+import type { PathCounts } from "#analysis/paths/summary";
+import { countAllPaths, countByVerdict } from "#analysis/paths/summary";
+import type { AssertionState } from "#analysis/reachability/index";
+import { attributeFindings } from "#analysis/status/attribution";
+import type { ListedTransitPort } from "#analysis/status/gateways";
+import { listGatewaysInSteps } from "#analysis/status/gateways";
+import type { FaultOwner, TenantStatus, ZoneStatus } from "#analysis/status/status";
 import {
   deriveStatus,
   getFaultOwner,
@@ -29,7 +22,14 @@ import {
   listTagZones,
   listUsedZones,
   SHOWN_STATES,
-} from "../status/status.ts";
+} from "#analysis/status/status";
+import type { FaultId } from "#core/model/diagnostics/faults";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
+import { SEVERITIES } from "#core/util/severity";
+import type { Steps } from "#core/util/steps";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { PathDivider } from "./path-divider.ts";
 
 interface TenantSummary extends TenantStatus {

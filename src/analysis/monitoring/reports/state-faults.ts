@@ -1,10 +1,10 @@
 /** Lists the causes of the failed and degraded states. The alert rules raise one alert for each. */
 
+import { listCauses } from "#analysis/doctor/causes";
+import type { DoctorFinding } from "#analysis/doctor/index";
+import { getFindingState } from "#analysis/doctor/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { isDomainTable } from "#deployment/scope/scoped-database";
-import { listCauses } from "../doctor/causes.ts";
-import type { DoctorFinding } from "../doctor/index.ts";
-import { getFindingState } from "../doctor/index.ts";
 import type { MonitorReport } from "./monitor-report.ts";
 
 /**

@@ -9,18 +9,18 @@
  * ends, because only then can all of its paths be evaluated again.
  */
 
+import type { LossCause, PathLoss } from "#analysis/doctor/baseline/comparison";
+import { isStopped } from "#analysis/doctor/checks/routes/path-lost";
+import type { PathGroup } from "#analysis/paths/paths";
+import { countPaths, getCauseKey, LOSS_GRADES, listEndZones } from "#analysis/paths/paths";
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
-import type { LossCause, PathLoss } from "../doctor/baseline/comparison.ts";
-import { isStopped } from "../doctor/checks/routes/path-lost.ts";
-import type { PathGroup } from "../paths/paths.ts";
-import { countPaths, getCauseKey, LOSS_GRADES, listEndZones } from "../paths/paths.ts";
-import type { HealthSummary, LostPaths } from "./health-summary.ts";
+import type { HealthSummary, LostPaths } from "../shards/health-summary.ts";
+import { PathDivider } from "../shards/path-divider.ts";
+import type { Shard, ShardResult } from "../shards/shard.ts";
 import type { Undo } from "./kept-baseline.ts";
 import { KeptBaseline } from "./kept-baseline.ts";
-import { PathDivider } from "./path-divider.ts";
 import { mayHaveLostTraffic } from "./possible-losses.ts";
-import type { Shard, ShardResult } from "./shard.ts";
 
 /** After this time, a loss counts as accepted. */
 export const LOSS_RETENTION_MS = 24 * 3_600_000;

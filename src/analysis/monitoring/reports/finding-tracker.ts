@@ -1,7 +1,7 @@
-import type { DoctorFinding } from "../doctor/index.ts";
-import { compareFindings } from "../doctor/run/run-checks.ts";
-import type { AttributedFinding } from "../status/attribution.ts";
-import { attributeFindings } from "../status/attribution.ts";
+import type { DoctorFinding } from "#analysis/doctor/index";
+import { compareFindings } from "#analysis/doctor/run/run-checks";
+import type { AttributedFinding } from "#analysis/status/attribution";
+import { attributeFindings } from "#analysis/status/attribution";
 import type { MonitorReport } from "./monitor-report.ts";
 
 /** A finding that has appeared or has a new severity (`added`), or that is no longer reported (`removed`). */

@@ -1,9 +1,9 @@
 /** A few routing domains whose health is evaluated together. */
 
+import type { DoctorCheck } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, FindingConfirmer } from "#analysis/doctor/index";
 import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { DoctorCheck } from "../doctor/index.ts";
-import { DOCTOR_CHECKS, FindingConfirmer } from "../doctor/index.ts";
 import type { EvaluationInput } from "./evaluation-unit.ts";
 import { EvaluationUnit } from "./evaluation-unit.ts";
 import type { HealthSummary } from "./health-summary.ts";

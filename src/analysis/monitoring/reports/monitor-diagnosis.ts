@@ -1,22 +1,22 @@
 /** Presents the results of a `HealthMonitor` like those of a direct read, without running a check or tracing a path. */
 
+import { describeIcOutage } from "#analysis/doctor/facts/zones/zone-liveness";
+import type { MutedDiagnosis, SkippedChecks } from "#analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { compareFindings } from "#analysis/doctor/run/run-checks";
+import { listUnknownLosses, SCOPE_REASON } from "#analysis/doctor/run/skipped-checks";
+import type { PathGroup } from "#analysis/paths/paths";
+import { countByGrade, countByVerdict } from "#analysis/paths/summary";
+import { countAssertions } from "#analysis/reachability/index";
+import { attributeFindings, omitOtherTenants, selectTransitStatuses } from "#analysis/status/attribution";
 import { groupByKeys } from "#core/util/group-by";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones } from "#deployment/state/deployment-state";
-import { describeIcOutage } from "../doctor/facts/zones/zone-liveness.ts";
-import type { MutedDiagnosis, SkippedChecks } from "../doctor/index.ts";
-import { applyMutes, DOCTOR_CHECKS } from "../doctor/index.ts";
-import { compareFindings } from "../doctor/run/run-checks.ts";
-import { listUnknownLosses, SCOPE_REASON } from "../doctor/run/skipped-checks.ts";
-import type { PathGroup } from "../paths/paths.ts";
-import { countByGrade, countByVerdict } from "../paths/summary.ts";
-import { countAssertions } from "../reachability/index.ts";
-import { attributeFindings, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
+import { listSeeds } from "../shards/shard.ts";
 import type { MonitorReport } from "./monitor-report.ts";
-import { listSeeds } from "./shard.ts";
 
 const CHECK_CODES = DOCTOR_CHECKS.map(({ code }) => code);
 

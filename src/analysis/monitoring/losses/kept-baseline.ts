@@ -1,22 +1,22 @@
 /** An earlier state of a shard, which the monitor compares with the current rows as `doctor --baseline` does. */
 
+import type { ChangedRow } from "#analysis/doctor/baseline/changed-rows";
+import type { BaselineComparison, LossCause, PathLoss } from "#analysis/doctor/baseline/comparison";
+import { compareWithBaseline } from "#analysis/doctor/baseline/comparison";
+import type { ValueChange } from "#analysis/doctor/baseline/value-changes";
+import { omitInconsistentZones } from "#analysis/doctor/run/inconsistent-zones";
+import type { PathGroup } from "#analysis/paths/paths";
+import { deliversAny } from "#analysis/paths/total-loss";
 import type { Steps } from "#core/util/steps";
 import { selectAttached } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
-import type { ChangedRow } from "../doctor/baseline/changed-rows.ts";
-import type { BaselineComparison, LossCause, PathLoss } from "../doctor/baseline/comparison.ts";
-import { compareWithBaseline } from "../doctor/baseline/comparison.ts";
-import type { ValueChange } from "../doctor/baseline/value-changes.ts";
-import { omitInconsistentZones } from "../doctor/run/inconsistent-zones.ts";
-import type { PathGroup } from "../paths/paths.ts";
-import { deliversAny } from "../paths/total-loss.ts";
-import type { EvaluationInput } from "./evaluation-unit.ts";
-import { EvaluationUnit } from "./evaluation-unit.ts";
-import { PathDivider } from "./path-divider.ts";
-import type { SavedState } from "./saved-state.ts";
-import { listSeeds } from "./shard.ts";
+import type { EvaluationInput } from "../shards/evaluation-unit.ts";
+import { EvaluationUnit } from "../shards/evaluation-unit.ts";
+import { PathDivider } from "../shards/path-divider.ts";
+import type { SavedState } from "../shards/saved-state.ts";
+import { listSeeds } from "../shards/shard.ts";
 
 type Losses = Pick<BaselineComparison, "losses">;
 

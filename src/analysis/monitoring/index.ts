@@ -1,0 +1,34 @@
+/**
+ * Keeps the health of a changing deployment up to date, for `monitor` and `watch`. Start at `IncrementalHealth`, which
+ * evaluates only the routing domains whose rows have changed.
+ *
+ * | Directory | Contents                                                                                   |
+ * |-----------|--------------------------------------------------------------------------------------------|
+ * | `shards`  | Groups of routing domains that are evaluated together, their inputs, and their results     |
+ * | `losses`  | The earlier states in which lost paths worked, and the findings that follow from them      |
+ * | `reports` | The latest results as a diagnosis, a topology, component states and changes to findings    |
+ *
+ * Invariants:
+ *
+ * - The monitor has no rules of its own. A shard runs the analyses of `status` and `doctor`, and `losses` makes the
+ *   same comparison as `doctor --baseline`.
+ * - `reports` runs no check and traces no path, so a request does not repeat an analysis.
+ */
+
+// The evaluation, and the pauses that limit its share of the CPU.
+
+export { IncrementalHealth } from "./incremental-health.ts";
+export { LOSS_RETENTION_MS } from "./losses/path-memory.ts";
+export { excuseReconnectingControllers } from "./reconnections.ts";
+export { RoundPause } from "./round-pause.ts";
+export { WorkloadPause } from "./workload-pause.ts";
+
+// The results.
+
+export type { FindingChange } from "./reports/finding-tracker.ts";
+export { FindingOnsets, FindingTracker } from "./reports/finding-tracker.ts";
+export { listComponentStates, listDatabaseStates, listZoneStates } from "./reports/infrastructure.ts";
+export { buildMonitorDiagnosis } from "./reports/monitor-diagnosis.ts";
+export type { MonitorReport } from "./reports/monitor-report.ts";
+export { buildMonitorTopology } from "./reports/monitor-topology.ts";
+export { listStateFaults } from "./reports/state-faults.ts";
