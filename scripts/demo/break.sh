@@ -1,35 +1,15 @@
 # shellcheck shell=bash
-# `npm run demo -- --break`: injects three faults, then diagnoses and fixes each with the suggested commands.
+# `npm run demo -- --break`: injects two more faults, then diagnoses and fixes each with the suggested commands.
 # Sourced by scripts/demo/run.sh.
 
-# Runs single sync passes in both zones, as cron would, until no changes remain.
-settle() {
-  local zone
-  for _ in 1 2; do
-    for zone in in_az1 in_az2; do
-      $zone ovn-nbctl --wait=sb sync
-      $zone ovn-icctl sync >/dev/null 2>&1
-    done
-  done
-}
-
-# found COMMAND...: prints and runs a command, expects exit status 2 and stores the output in $output.
-found() {
-  local status=0
-  output=$(run "$@") || status=$?
-  printf '%s\n' "$output"
-  ((status == 2)) || fail "$*: exit status $status, not 2"
-}
-
-# nbctl_for ZONE: prints the start of a suggested command for the zone's NB.
-nbctl_for() { printf 'ovn-nbctl --db=unix:%s/%s/ovnnb_db.sock' "$OVN_IC_SANDBOX" "$1"; }
-
-title "Fault 1: az2 stops advertising routes. Find the zone and the fix"
+title "Fault 1: az2 stops advertising routes. Find the zone, the finding and the fix"
 run in_az2 ovn-nbctl remove NB_Global . options ic-route-adv
 settle
 found ovn-icctl status --fail-on=warning
 expect "ovn-icctl status" "$output" "az2 is degraded" \
   "$(nbctl_for az2) set NB_Global . options:ic-route-adv=true"
+found ovn-icctl doctor --fail-on=warning
+expect "ovn-icctl doctor" "$output" "$(nbctl_for az2) set NB_Global . options:ic-route-adv=true"
 run in_az2 ovn-nbctl set NB_Global . options:ic-route-adv=true
 settle
 
@@ -46,12 +26,4 @@ found ovn-icctl route explain 10.0.2.0/24
 expect "ovn-icctl route explain" "$output" "10.0.2.0/24 from az2/lr2 is not learned by az1/lr1" \
   "Next, in az1: $(nbctl_for az1) remove Logical_Router lr1 options ic-route-deny-learn"
 run in_az1 ovn-nbctl remove Logical_Router lr1 options ic-route-deny-learn
-settle
-
-title "Fault 3: a transit port is disabled. List the finding and its fix"
-run in_az1 ovn-nbctl lrp-set-enabled lr1-ts1 disabled
-settle
-found ovn-icctl doctor
-expect "ovn-icctl doctor" "$output" "az1 has failed" "$(nbctl_for az1) lrp-set-enabled lr1-ts1 enabled"
-run in_az1 ovn-nbctl lrp-set-enabled lr1-ts1 enabled
 settle

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # `npm run demo`: two availability zones learn each other's routes over a transit switch, on real servers.
-# The demo ends with `status`, and a `trace` across both zones.
+# The demo checks them with `status` and `trace`, and ends by finding a fault.
 #
 #   npm run demo              run the demo and stop the servers
-#   npm run demo -- --break   also inject, diagnose and fix three faults
+#   npm run demo -- --break   also inject, diagnose and fix two more faults
 #   npm run demo -- --page    also write the topology as HTML and print its path
 #   npm run demo -- --keep    leave the servers running and print the next steps
 #
@@ -56,65 +56,81 @@ expect() {
   done
 }
 
+# Runs single sync passes in both zones, as cron would, until no changes remain.
+settle() {
+  local zone
+  for _ in 1 2; do
+    for zone in in_az1 in_az2; do
+      $zone ovn-nbctl --wait=sb sync
+      $zone ovn-icctl sync >/dev/null 2>&1
+    done
+  done
+}
+
+# found COMMAND...: prints and runs a command, expects exit status 2 and stores the output in $output.
+found() {
+  local status=0
+  output=$(run "$@") || status=$?
+  printf '%s\n' "$output"
+  ((status == 2)) || fail "$*: exit status $status, not 2"
+}
+
+# nbctl_for ZONE: prints the start of a suggested command for the zone's NB.
+nbctl_for() { printf 'ovn-nbctl --db=unix:%s/%s/ovnnb_db.sock' "$OVN_IC_SANDBOX" "$1"; }
+
 title "Start the IC databases and two availability zones, each with NB, SB and ovn-northd"
 printf '%s\n' '$ eval "$(ovn-icctl sandbox --routes --keep)"'
 environment=$(ovn-icctl sandbox --routes --keep 2>/dev/null)
 eval "$environment"
 $keep || trap 'ovn-icctl sandbox --stop "$OVN_IC_SANDBOX" >/dev/null' EXIT
 
-title "Create a gateway, a router and a switch with a VM in each zone"
+title "Each zone has a gateway, a router and a VM: gw1, lr1 and vm1 in az1, and gw2, lr2 and vm2 in az2"
 for n in 1 2; do
   zone=in_az$n
-  run $zone ovn-sbctl chassis-add gw$n geneve 192.0.2.$n -- set Chassis gw$n other_config:is-interconn=true
-  run $zone ovn-nbctl lr-add lr$n -- lrp-add lr$n lr$n-sw$n 0a:00:00:00:0$n:01 10.0.$n.1/24
-  run $zone ovn-nbctl ls-add sw$n -- lsp-add sw$n sw$n-lr$n -- \
+  $zone ovn-sbctl chassis-add gw$n geneve 192.0.2.$n -- set Chassis gw$n other_config:is-interconn=true
+  $zone ovn-nbctl lr-add lr$n -- lrp-add lr$n lr$n-sw$n 0a:00:00:00:0$n:01 10.0.$n.1/24
+  $zone ovn-nbctl ls-add sw$n -- lsp-add sw$n sw$n-lr$n -- \
     set Logical_Switch_Port sw$n-lr$n type=router addresses=router options:router-port=lr$n-sw$n
-  run $zone ovn-nbctl lsp-add sw$n vm$n -- lsp-set-addresses vm$n "0a:00:00:00:0$n:02 10.0.$n.2"
+  $zone ovn-nbctl lsp-add sw$n vm$n -- lsp-set-addresses vm$n "0a:00:00:00:0$n:02 10.0.$n.2"
 done
-run in_az2 ovn-nbctl lr-route-add lr2 10.99.0.0/16 10.0.2.2
+in_az2 ovn-nbctl lr-route-add lr2 10.99.0.0/16 10.0.2.2
 
-title "Create a transit switch, which will appear as a logical switch in each zone"
+title "Create a transit switch, and copy it to each zone; --cron records that the zone runs no daemon"
 run ovn-ic-nbctl ts-add ts1
-run ovn-ic-nbctl ts-list
+run in_az1 ovn-icctl sync --cron --quiet
+run in_az2 ovn-icctl sync --cron --quiet
 
-title "Synchronize each zone once; --cron records that the zone runs no daemon"
-run in_az1 ovn-icctl sync --cron
-run in_az2 ovn-icctl sync --cron
-
-title "Attach each router to the transit switch, and bind the ports to the gateways"
+title "Attach each router to the transit switch"
 for n in 1 2; do
   zone=in_az$n
   run $zone ovn-nbctl lrp-add lr$n lr$n-ts1 aa:aa:aa:aa:aa:0$n 169.254.100.$n/24 -- lrp-set-gateway-chassis lr$n-ts1 gw$n
   run $zone ovn-nbctl lsp-add ts1 ts1-lr$n -- \
     set Logical_Switch_Port ts1-lr$n type=router addresses=router options:router-port=lr$n-ts1
-  run $zone ovn-nbctl --wait=sb sync
-  run $zone ovn-sbctl lsp-bind cr-lr$n-ts1 gw$n -- lsp-bind vm$n gw$n
+  # The sandbox runs no ovn-controller that would claim the ports.
+  $zone ovn-nbctl --wait=sb sync
+  $zone ovn-sbctl lsp-bind cr-lr$n-ts1 gw$n -- lsp-bind vm$n gw$n
 done
 
-title "Each zone advertises its ports and routes and learns those of the other"
-run in_az1 ovn-icctl sync
-run in_az2 ovn-icctl sync
+title "Each zone advertises its ports and routes, and learns those of the other"
+run in_az1 ovn-icctl sync --quiet
+run in_az2 ovn-icctl sync --quiet
 run in_az1 ovn-icctl sync
 
-title "Show the registered zones and the learned routes"
 show=$(run ovn-ic-sbctl show)
 printf '%s\n' "$show"
 expect "ovn-ic-sbctl show" "$show" "availability-zone az1" "gateway gw1" "port ts1-lr1" \
   "availability-zone az2" "gateway gw2" "port ts1-lr2" 'address: ["aa:aa:aa:aa:aa:02 169.254.100.2/24"]'
 
-routes1=$(run in_az1 ovn-nbctl lr-route-list lr1)
-printf '%s\n' "$routes1"
-expect "routes of lr1" "$routes1" "10.0.2.0/24" "10.99.0.0/16" "169.254.100.2" "(learned)"
-routes2=$(run in_az2 ovn-nbctl lr-route-list lr2)
-printf '%s\n' "$routes2"
-expect "routes of lr2" "$routes2" "10.0.1.0/24" "169.254.100.1" "(learned)"
+routes=$(run in_az1 ovn-nbctl lr-route-list lr1)
+printf '%s\n' "$routes"
+expect "routes of lr1" "$routes" "10.0.2.0/24" "10.99.0.0/16" "169.254.100.2" "(learned)"
+expect "routes of lr2" "$(in_az2 ovn-nbctl lr-route-list lr2)" "10.0.1.0/24" "169.254.100.1" "(learned)"
 
-title "OVN's ovn-trace follows a packet from vm1 only as far as az2's port on the transit switch"
+# OVN's own ovn-trace confirms that ovn-northd has turned the learned rows into flows.
 in_az1 ovn-nbctl --wait=sb sync
 in_az2 ovn-nbctl --wait=sb sync
-trace=$(run in_az1 ovn-trace --minimal sw1 \
+trace=$(in_az1 ovn-trace --minimal sw1 \
   'inport == "vm1" && eth.src == 0a:00:00:00:01:02 && eth.dst == 0a:00:00:00:01:01 && ip4.src == 10.0.1.2 && ip4.dst == 10.0.2.2 && ip.ttl == 64 && icmp4.type == 8')
-printf '%s\n' "$trace"
 expect "ovn-trace" "$trace" 'output("ts1-lr2");' "ip.ttl--;"
 
 if $break; then
@@ -132,6 +148,12 @@ trace=$(run ovn-icctl trace vm1 vm2) || fail "$trace"
 printf '%s\n' "$trace"
 expect "ovn-icctl trace" "$trace" "vm1 (10.0.1.2) reaches vm2 (10.0.2.2), and the reply returns."
 
+title "Disable a router port, and find the fault"
+run in_az2 ovn-nbctl lrp-set-enabled lr2-ts1 disabled
+settle
+found ovn-icctl status
+expect "ovn-icctl status" "$output" "az2 has failed" "$(nbctl_for az2) lrp-set-enabled lr2-ts1 enabled"
+
 if $page; then
   title "Export the topology as a self-contained HTML file"
   file=$(mktemp --tmpdir ovn-ic-topology.XXXXXX.html)
@@ -139,20 +161,21 @@ if $page; then
   ovn-icctl topology --format=html >"$file"
 fi
 
-printf '\n# Done: both zones are healthy, and vm1 can reach vm2.\n'
+printf '\n# Done: status has named the zone, the fault and the fix.\n'
 if $keep; then
   cat <<END
 
-# The sandbox is still running. To use it in this shell, and to stop it:
+# The sandbox is still running, and the port is still disabled. To use it in this shell, and to stop it:
   export PATH="$PWD/bin:\$PATH"
   eval "\$(ovn-icctl sandbox --env $OVN_IC_SANDBOX)"
   ovn-icctl status; ovn-icctl trace vm1 vm2; in_az1 ovn-nbctl show
+  in_az2 ovn-nbctl lrp-set-enabled lr2-ts1 enabled; for zone in az2 az1 az2; do ovn-icctl sync --zone \$zone; done
   ovn-icctl monitor   # serves a live web UI at http://127.0.0.1:9477/ until Ctrl-C
   ovn-icctl sandbox --stop $OVN_IC_SANDBOX
 END
 else
   title "Next steps:"
-  $break || echo "  npm run demo -- --break   Inject three faults and diagnose them with status, doctor and route explain"
+  $break || echo "  npm run demo -- --break   Inject two more faults and diagnose them with status, doctor and route explain"
   $page || echo "  npm run demo -- --page    Export the topology as an HTML file to view in a browser"
   echo "  npm run demo -- --keep    Leave the sandbox running after the demo"
   echo "  To inspect your own zones, read docs/existing-deployment.md."
