@@ -70,6 +70,11 @@ test("installs the guides, and every file that an installed document links to, u
   expect([...guides, ...targets].filter((path) => !installed.has(path))).toEqual([]);
 });
 
+test("the greeting of a first installation points to the guide for an existing deployment", async () => {
+  const { stdout } = await execute("dpkg-deb", ["--info", versions.first, "postinst"]);
+  expect(stdout).toContain("to get started, read /usr/share/doc/ovn-ic-tools/docs/existing-deployment.md");
+});
+
 // Two package builds can exceed the default timeout on a busy machine.
 test("builds reproducibly", { timeout: INSTALL_TIMEOUT_MS }, async () => {
   const checkout = join(directory, "checkout");
