@@ -1,6 +1,8 @@
 /**
  * `ovn-ic-tools/deployment`: read, diagnose and change all zones of a deployment. See docs/library.md for examples.
  *
+ * This entry point is experimental until version 1.0, so any release may change its exports.
+ *
  * This module also exports parts of `src/deployment` and `src/analysis`. It is in the highest of the three layers,
  * because imports point downward. The rules in `src/core/index.ts` determine which types are exported.
  *
