@@ -1,7 +1,6 @@
 /** Divides the test files between `npm test` (the fast tier) and `scripts/test/run.sh remainder`. */
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { IS_CORE_ONLY, isUpperLayerTest } from "./layers.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const TEST_DIRECTORIES = ["packages/ovsdb-client-ts/test", "test"];
@@ -84,7 +83,7 @@ export function listFilesOutsideTier(tier: string): string[] {
   if (tier !== "fast" && tier !== "remainder")
     throw new RangeError(`unknown test tier "${tier}": expected fast, remainder or all`);
   const missing = [...FAST_TIER, ...TOO_SLOW, ...SPLIT_BY_RELEASE].find(
-    (path) => !existsSync(join(ROOT, path)) && !(IS_CORE_ONLY && isUpperLayerTest(path)),
+    (path) => !existsSync(join(ROOT, path)),
   );
   if (missing !== undefined) throw new RangeError(`test/tiers.ts lists ${missing}, which does not exist`);
   const isFast = (file: string) =>

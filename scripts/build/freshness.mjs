@@ -1,14 +1,13 @@
 // Records the build inputs in dist/built-of.json, so that tests can skip the build when dist is up to date.
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { IS_CORE_ONLY } from "./layers.mjs";
 
 const root = join(import.meta.dirname, "../..");
 const list = join(root, "dist/built-of.json");
 
 /** Lists the build inputs that are not imported by any module. */
 function others() {
-  const directories = ["scripts/build", ...(IS_CORE_ONLY ? [] : ["src/analysis/doctor/checks"])];
+  const directories = ["scripts/build", "src/analysis/doctor/checks"];
   const files = directories.flatMap((directory) =>
     readdirSync(join(root, directory), { recursive: true }).map((name) => join(directory, name)),
   );

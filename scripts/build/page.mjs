@@ -1,7 +1,6 @@
 // Bundles src/web into the script and stylesheet that `topology --format html` embeds.
 import { join } from "node:path";
 import { build } from "esbuild";
-import { IS_CORE_ONLY } from "./layers.mjs";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -16,7 +15,6 @@ const BROWSERS = ["chrome111", "firefox113", "safari16.4"];
  * @returns the script and stylesheet, and the inputs from esbuild's metafile
  */
 export async function buildPage(define) {
-  if (IS_CORE_ONLY) return { parts: {}, inputs: {} };
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints: ["src/web/main.ts", "src/web/style/page.css"],

@@ -5,7 +5,6 @@ import { join, relative } from "node:path";
 import { build } from "esbuild";
 import { keepDependenciesExternal } from "./external-dependencies.mjs";
 import { rememberBuild } from "./freshness.mjs";
-import { IS_CORE_ONLY } from "./layers.mjs";
 import { loadBuiltinsLazily } from "./lazy-builtins.mjs";
 import { formatLicenses } from "./licenses.mjs";
 import { buildPage } from "./page.mjs";
@@ -21,7 +20,7 @@ export function builtIn() {
   const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   const checks = join(root, "src/analysis/doctor/checks");
   // The title of a help page is "# CODE NAME".
-  const texts = (IS_CORE_ONLY ? [] : readdirSync(checks, { recursive: true }))
+  const texts = readdirSync(checks, { recursive: true })
     .filter((path) => path.endsWith(".md"))
     .map((path) => readFileSync(join(checks, path), "utf8"))
     .map((text) => [text.split(" ")[1], text]);

@@ -12,7 +12,6 @@ import { joinCtlCommands } from "../harness/command-line.ts";
 import { programCommand } from "../harness/programs/built-programs.ts";
 import { runSuccessfully } from "../harness/programs/ic-daemon.ts";
 import { waitUntil } from "../harness/wait.ts";
-import { IS_CORE_ONLY } from "../layers.ts";
 import type { Namespace } from "./namespaces.ts";
 import { requireNetworking } from "./namespaces.ts";
 import type { CleanUp } from "./zones.ts";
@@ -115,7 +114,6 @@ it(
         return (await sandbox.run("ovn-ic-sbctl", find)).trim() === name;
       });
     const expectExplained = async (prefix: string, reason: string) => {
-      if (IS_CORE_ONLY) return;
       const command = [...programCommand("ovn-icctl"), "route", "explain", prefix];
       expect(await runSuccessfully(command, { ...process.env, ...sandbox.env })).toContain(reason);
     };

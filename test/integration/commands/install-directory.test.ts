@@ -5,7 +5,6 @@ import { startStandalone } from "#client/test/fixtures/index";
 import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { installProgram } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
-import { IS_CORE_ONLY } from "#test/layers";
 
 async function startDatabase(database: "nb" | "sb"): Promise<string> {
   const server = await startStandalone({ schema: `${OVN_DATA_DIR}/ovn-ic-${database}.ovsschema` });
@@ -15,7 +14,7 @@ async function startDatabase(database: "nb" | "sb"): Promise<string> {
 
 test.each([
   { program: "ovn-ic-nbctl", args: ["show"] },
-  { program: "ovn-ic", args: IS_CORE_ONLY ? ["nbctl", "show"] : ["status", "--config=/dev/null"] },
+  { program: "ovn-ic", args: ["status", "--config=/dev/null"] },
 ] as const)("$program $args writes only to the user's cache directory", async ({ program, args }) => {
   const [installed, cache, temporary] = [createTempDirectory(), createTempDirectory(), createTempDirectory()];
   const command = installProgram(program, installed);

@@ -6,7 +6,16 @@ import { expect, test } from "vitest";
 import { listLoadedFiles, listPackageDirectories } from "#test/harness/programs/dependencies";
 import { createTempDirectory, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTestSandbox } from "#test/harness/zones/zones";
-import { UPPER_LAYERS } from "#test/layers";
+
+/** The source directories that are built on the core. */
+const UPPER_LAYERS = [
+  "src/deployment",
+  "src/analysis",
+  "src/operations",
+  "src/ping",
+  "src/web",
+  "src/commands/icctl",
+];
 
 const readJson = (path: string) => JSON.parse(readFileSync(path, "utf8"));
 

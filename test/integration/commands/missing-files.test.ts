@@ -3,13 +3,12 @@ import { expect, test } from "vitest";
 import type { BuiltProgram } from "#test/harness/programs/built-programs";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { runProgram } from "#test/harness/programs/ic-daemon";
-import { IS_CORE_ONLY } from "#test/layers";
 
 const FILE = "/nonexistent/file";
 
 type MissingFileCase = [program: BuiltProgram, begin: string, ...args: string[]];
 
-const ICCTL_CASES: MissingFileCase[] = [
+test.each<MissingFileCase>([
   ["ovn-icctl", "ovn-icctl status", "status", `--from=${FILE}`],
   ["ovn-icctl", "ovn-icctl status", "status", `--config=${FILE}`],
   ["ovn-icctl", "ovn-icctl doctor", "doctor", `--from=${FILE}`],
@@ -17,10 +16,6 @@ const ICCTL_CASES: MissingFileCase[] = [
   ["ovn-icctl", "ovn-icctl snapshot diff", "snapshot", "diff", FILE],
   ["ovn-icctl", "ovn-icctl snapshot restore", "snapshot", "restore", FILE],
   ["ovn-icctl", "ovn-icctl apply", "apply", FILE],
-];
-
-test.each<MissingFileCase>([
-  ...(IS_CORE_ONLY ? [] : ICCTL_CASES),
   ["ovn-ic-nbctl", "ovn-ic-nbctl", `--batch=${FILE}`],
 ])("%s: %s reports the missing file", async (program, begin, ...args) => {
   const { stdout, stderr, status } = await runProgram([...programCommand(program), ...args]);

@@ -2,20 +2,15 @@
 import { expect, test } from "vitest";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTwoSyncedZones } from "#test/harness/zones/zones";
-import { IS_CORE_ONLY } from "#test/layers";
-
-const ICCTL_LINES = [
-  "route list --timeout=0",
-  "route list --timeout=9999999",
-  "az drain az1 --dry-run --force --timeout=9999999",
-  "wait --route=10.0.2.0/24@az1 --timeout=9999999",
-];
 
 test("--timeout accepts no limit, fractional milliseconds and several months", async () => {
   const { env } = await startTwoSyncedZones();
   const inZone = { ...process.env, ...env, OVN_NB_DB: env.OVN_NB_DB_az1, OVN_SB_DB: env.OVN_SB_DB_az1 };
   for (const line of [
-    ...(IS_CORE_ONLY ? [] : ICCTL_LINES),
+    "route list --timeout=0",
+    "route list --timeout=9999999",
+    "az drain az1 --dry-run --force --timeout=9999999",
+    "wait --route=10.0.2.0/24@az1 --timeout=9999999",
     "sync --timeout=64.1",
     "sync --timeout=9999999",
     "nbctl --timeout=9999999 ts-list",

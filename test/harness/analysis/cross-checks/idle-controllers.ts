@@ -4,11 +4,11 @@ import { isOvnLeftover } from "#analysis/doctor/dry-run/ovn-differences";
 import { dryRunZone } from "#analysis/doctor/dry-run/zone-dry-run";
 import { isSignificantChange } from "#analysis/doctor/reporting/pending-changes";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
-import type { CrossChecks } from "#test/harness/cross-checks";
 import { readLabState } from "#test/harness/deployment/lab-state";
+import type { Lab } from "#test/harness/lab/lab";
 
 /** Fails if a difference has no entry in `ovn-differences.ts`. */
-export const crossCheck: CrossChecks["idle-controllers"] = async (lab, commands) => {
+export async function expectNotBehind(lab: Lab, commands: readonly string[]): Promise<void> {
   const { loadedZones } = omitIgnoredOptions(await readLabState(lab));
   expect(loadedZones.size).toBeGreaterThan(0);
   const pending = [...loadedZones.values()].flatMap((zone) =>
@@ -20,4 +20,4 @@ export const crossCheck: CrossChecks["idle-controllers"] = async (lab, commands)
       ),
   );
   expect(pending, `pending changes after:\n${commands.join("\n")}`).toEqual([]);
-};
+}

@@ -4,12 +4,12 @@ import { expect } from "vitest";
 import type { RuleResult } from "#analysis/explain/index";
 import { explainRoute, listRoutes } from "#analysis/explain/index";
 import type { RowRef } from "#core/model/index";
-import type { CrossChecks } from "#test/harness/cross-checks";
 import { toDeploymentState } from "#test/harness/deployment/dumps";
+import type { MemoryZone } from "#test/harness/memory/memory-zone";
 import { formatDiagnostic } from "#test/unit/core/sync/reconcilers/support/plan-summary";
 
 /** Asserts that the explanation of a route contains each reason that a reconciler reported. */
-export const crossCheck: CrossChecks["rejections"] = (memoryZone, messages) => {
+export function expectExplained(memoryZone: MemoryZone, messages: readonly string[]): void {
   const given = messages.filter((line) => line.startsWith("explain: "));
   if (given.length === 0) return;
   // Without this controller's marker, the explanation would assume that the zone runs OVN's controller.
@@ -29,7 +29,7 @@ export const crossCheck: CrossChecks["rejections"] = (memoryZone, messages) => {
     ),
   );
   expect(explained).toEqual(expect.arrayContaining(given));
-};
+}
 
 function formatRejections(subject: RowRef, checks: readonly RuleResult[]): string[] {
   const text = "";

@@ -1,8 +1,8 @@
 /** Asserts that the `route` subcommand agrees with the databases of a lab. */
 import { expect } from "vitest";
 import { shellQuote } from "#core/util/printable";
-import type { CrossChecks } from "#test/harness/cross-checks";
 import { readLabState } from "#test/harness/deployment/lab-state";
+import type { Lab } from "#test/harness/lab/lab";
 import { createRandom, pickRandom } from "#test/harness/random";
 import {
   collectRouteEvaluations,
@@ -13,7 +13,11 @@ import {
 } from "../route-evaluations.ts";
 
 /** Checks all evaluations, then applies one suggested fix and checks that it has the predicted effect. */
-export const crossCheck: CrossChecks["route-fixes"] = async (lab, zones, seed) => {
+export async function expectAccurateExplanations(
+  lab: Lab,
+  zones: readonly string[],
+  seed: number,
+): Promise<void> {
   const evaluations = collectRouteEvaluations(await readLabState(lab));
   expect(findInconsistentEvaluations(evaluations)).toEqual([]);
   // Skip suggested fixes for renamed zones, because the test harness addresses each zone by its original
@@ -29,4 +33,4 @@ export const crossCheck: CrossChecks["route-fixes"] = async (lab, zones, seed) =
   const expected = predictStopsAfterFix(evaluations, evaluation, stop);
   const found = getCurrentStops(collectRouteEvaluations(await readLabState(lab)), expected.keys());
   expect(found, `${evaluation.zone}: ${shellQuote(words)}`).toEqual(expected);
-};
+}

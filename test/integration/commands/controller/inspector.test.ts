@@ -10,7 +10,6 @@ import { startSandbox } from "#sandbox/index";
 import { buildDaemonEnv, createTempDirectory, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
 import { isAlive } from "#test/harness/programs/process";
 import { waitUntil } from "#test/harness/wait";
-import { IS_CORE_ONLY } from "#test/layers";
 
 let sandbox: Sandbox;
 beforeAll(async () => {
@@ -60,13 +59,6 @@ interface RunningProgram {
 const appctl = async ({ env }: RunningProgram, ...words: string[]) =>
   (await runProgram(["ovn-appctl", "-t", "ovn-ic", ...words], env)).stdout;
 
-const SANDBOX_MODE: LaunchMode = {
-  name: "ovn-ic sandbox",
-  program: "ovn-ic",
-  args: ["sandbox", "--zone", "az1", "--no-northd"],
-  works: async ({ stderr }) => stderr().includes("press Ctrl-C to stop"),
-};
-
 const LAUNCH_MODES: readonly LaunchMode[] = [
   {
     name: "the daemon",
@@ -86,7 +78,12 @@ const LAUNCH_MODES: readonly LaunchMode[] = [
     args: ["sync", "--watch"],
     works: async ({ stdout }) => /^(active|standby)$/m.test(stdout()),
   },
-  ...(IS_CORE_ONLY ? [] : [SANDBOX_MODE]),
+  {
+    name: "ovn-ic sandbox",
+    program: "ovn-ic",
+    args: ["sandbox", "--zone", "az1", "--no-northd"],
+    works: async ({ stderr }) => stderr().includes("press Ctrl-C to stop"),
+  },
 ];
 
 /** Starts a program. Each of the program's Node.js processes preloads the script given in `first`. */

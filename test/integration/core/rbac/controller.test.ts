@@ -8,7 +8,6 @@ import { reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
 import type { Controller } from "#core/sync/controller/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { listAdvertisedRoutes, listLearnedRoutes, settle } from "#test/harness/zones/zones";
-import { IS_CORE_ONLY } from "#test/layers";
 import { startRbacZones, waitFor } from "./rbac-zones.ts";
 
 it("restricted and unrestricted controllers own their rows, until RBAC is lost", async () => {
@@ -79,10 +78,9 @@ it("restricted and unrestricted controllers own their rows, until RBAC is lost",
   await waitFor(az2, () => errors.length > 1);
   expect(az2.lostRbac).toEqual([expect.stringContaining("role ovn-ic-zone is missing")]);
   await transact({ op: "insert", table: "RBAC_Role", row: { name: ZONE_ROLE } });
-  if (!IS_CORE_ONLY)
-    expect(await runOvnIc(sandbox, "doctor", "--check=IC0913", "--fail-on=warning")).toMatchObject({
-      status: 2,
-    });
+  expect(await runOvnIc(sandbox, "doctor", "--check=IC0913", "--fail-on=warning")).toMatchObject({
+    status: 2,
+  });
   await transact({ op: "update", table: "Connection", where: [], row: { role: ZONE_ROLE } });
   await waitFor(az2, () => az2.lostRbac.length === 0);
 });

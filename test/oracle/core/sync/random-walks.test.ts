@@ -8,7 +8,7 @@
  * long ones. `npm run test:long` runs 300.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { loadCrossCheck } from "#test/harness/cross-checks";
+import { expectAccurateExplanations } from "#test/harness/analysis/cross-checks/route-fixes";
 import { startLab } from "#test/harness/lab/releases";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { SEED } from "#test/harness/random";
@@ -26,8 +26,6 @@ const ZONE_COUNTS = [2, 2, 3, 2, 2, 4, 2, 3];
 const ROUNDS = Number(process.env.OVSDB_TEST_ROUNDS ?? 2);
 const firstSeed = SEED * 100_000;
 const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 16) }, (_, i) => firstSeed + i);
-
-const expectAccurateExplanations = await loadCrossCheck("route-fixes");
 
 /** The walks use features that older releases lack, such as transit routers. */
 const RELEASES = selectReleases("sid").filter((release) => isAtLeast(release, "26.03"));
@@ -54,7 +52,7 @@ describe.each(RELEASES)("random walks on OVN %s", (release) => {
         .join("\n--\n")}\n`;
       expect(diffWithUpstream(toolkit, forgiven), history).toEqual([]);
     }
-    await expectAccurateExplanations?.(labs.toolkit, ZONES, seed);
+    await expectAccurateExplanations(labs.toolkit, ZONES, seed);
     await expectNothingToWrite(labs.toolkit);
   });
 });

@@ -1,7 +1,7 @@
 /** Runs every scenario with this controller and with ovn-ic from one OVN release. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SandboxOptions } from "#sandbox/index";
-import { loadCrossCheck } from "#test/harness/cross-checks";
+import { expectNotBehind } from "#test/harness/analysis/cross-checks/idle-controllers";
 import { startLab } from "#test/harness/lab/releases";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
@@ -43,8 +43,6 @@ const SCENARIOS: readonly Scenario[] = [
   ...SERVICE_MONITOR_SCENARIOS,
   ...OVN_26_09_SCENARIOS,
 ];
-
-const expectNotBehind = await loadCrossCheck("idle-controllers");
 
 /**
  * Defines a test for each scenario that the release supports and `isSelected` accepts.
@@ -90,7 +88,7 @@ export function defineScenarioTests(
           )
             await expectDropIn(labs.upstream, commands);
           const { length } = diffWithUpstream(toolkit, upstream);
-          if (length > 0 && !hasBug) await expectNotBehind?.(labs.upstream, commands);
+          if (length > 0 && !hasBug) await expectNotBehind(labs.upstream, commands);
           differences += length;
         }
         if (expected !== undefined)

@@ -1,11 +1,9 @@
 import { describe } from "vitest";
 import { advertisedRouteReconciler } from "#core/sync/reconcilers/routes/advertised-routes";
-import { loadCrossCheck } from "#test/harness/cross-checks";
+import { expectExplained } from "#test/harness/analysis/cross-checks/rejections";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
 import { itPlans, mergeRows, twoZones } from "../support/table-tests.ts";
-
-const expectExplained = await loadCrossCheck("rejections");
 
 const id = (router: string) => fixtureUuid("nb", "Logical_Router", router);
 

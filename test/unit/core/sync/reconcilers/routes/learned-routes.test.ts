@@ -1,13 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { listAllKeys } from "#core/sync/plan/reconciler";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
-import { loadCrossCheck } from "#test/harness/cross-checks";
+import { expectExplained } from "#test/harness/analysis/cross-checks/rejections";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { createZoneView, fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { planItem, summarizePlans } from "../support/plan-summary.ts";
 import { itEnqueues, itPlans, mergeRows, STRICT, twoZones } from "../support/table-tests.ts";
-
-const expectExplained = await loadCrossCheck("rejections");
 
 const id = (router: string) => fixtureUuid("nb", "Logical_Router", router);
 
@@ -473,7 +471,7 @@ describe.each<[string, FixtureRow<"icSb", "Route">]>([
   it("has no work item, and route explain reports own-route", () => {
     const zone = new MemoryZone(mergeRows(router(), route(own)));
     expect([...listAllKeys(learnedRouteReconciler, zone.view, true)]).toEqual([]);
-    expectExplained?.(zone, [rejectionLine("own-route", ", by Logical_Router lr1")]);
+    expectExplained(zone, [rejectionLine("own-route", ", by Logical_Router lr1")]);
   });
 
   it("does not keep a learned copy alive", () => {
