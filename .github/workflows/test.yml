@@ -1,3 +1,6 @@
+# A pull request or a push to main runs the fast tier on the oldest and the newest Node.js, and the remainder once.
+# The weekly run, a manual run and a tag add the other versions of Node.js, and all tests of the executable.
+#
 # The tests unpack their OVN releases themselves.
 name: test
 on:
@@ -14,13 +17,38 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  fast:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24, 26]
+        node: >-
+          ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag')
+          && '[20, 22, 24, 26]' || '[20, 26]') }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 30
+    container:
+      image: debian:bookworm
+      # The tests create namespaces.
+      options: --privileged
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm test
+      - run: npm run demo
+
+  remainder:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: >-
+          ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag')
+          && '[20, 22, 24, 26]' || '[20]') }}
+        shard: [1, 2, 3, 4]
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
     container:
       image: debian:bookworm
       # The end-to-end tests make network namespaces.
@@ -31,9 +59,7 @@ jobs:
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: ${{ matrix.node }}
-      - run: npm test
-      - run: scripts/test/run.sh remainder
-      - run: npm run demo
+      - run: scripts/test/run.sh remainder --shard=${{ matrix.shard }}/4
 
   # The demo uses the OVN of the system's apt sources, so it also runs on newer systems.
   demo:
@@ -66,7 +92,9 @@ jobs:
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 20
-      - run: npm run test:native
+      - run: scripts/test/smoke.sh
+      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
+        run: npm run test:native
 
   # The packages, the image, the chart, the release build and the guides for real hosts.
   package:

@@ -13,7 +13,8 @@
 #
 # `check` and `fast` need no root. The other suites need root, and install missing Debian packages.
 #
-# A path selects its tests whatever their tier: `npm run test:all -- test/faults`.
+# A path selects its tests whatever their tier: `npm run test:all -- test/faults`. Join an option to its
+# value with `=`, because a separate value would count as a path: `scripts/test/run.sh remainder --shard=1/4`.
 #
 # A failed check does not stop the tests. The output ends with the failures and `N passed, N failed`, where
 # each failed check counts once. Exits 0 only if nothing failed.
@@ -28,8 +29,9 @@ case $suite in
   remainder) export OVSDB_TEST_TIER=remainder ;;
   *) export OVSDB_TEST_TIER=all ;;
 esac
+has_paths=false
 for word; do
-  [[ $word == -* ]] || OVSDB_TEST_TIER=all
+  [[ $word == -* ]] || OVSDB_TEST_TIER=all has_paths=true
 done
 
 # Tests and their servers exchange many small messages. Disabling wakeup preemption saves about 10% of CPU
@@ -86,7 +88,7 @@ case $suite in
     ;;
   fast | remainder | all | long)
     if [[ $suite == fast ]]; then need scripts/setup.sh; else need scripts/setup.sh --all; fi
-    (($# > 0)) || prefetch_releases
+    $has_paths || prefetch_releases
     need node scripts/build.mjs --libraries
     ;;
   native)
