@@ -40,7 +40,7 @@ export type { DoctorFinding, Occurrences, PeerContact } from "./model/doctor-fin
 export { listFixesWithTrace } from "./model/doctor-finding.ts";
 export { applyTunnelMutes } from "./mutes/muted-tunnels.ts";
 export type { Mute, MutedDiagnosis, MuteState } from "./mutes/mutes.ts";
-export { applyMutes, isObsoleteMute, omitExpiredMutes } from "./mutes/mutes.ts";
+export { applyMutes, omitExpiredMutes } from "./mutes/mutes.ts";
 export { findInconsistentZones } from "./run/inconsistent-zones.ts";
 export type { BaselineOptions, DoctorReport } from "./run/run-checks.ts";
 export { DOCTOR_CHECKS, getCheck, isLossCode, runChecks } from "./run/run-checks.ts";

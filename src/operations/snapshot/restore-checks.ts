@@ -168,7 +168,7 @@ export function listOmittedData(
   { database, omitted }: SavedDatabase,
   isWanted: (table: string) => boolean,
 ): Problem[] {
-  // Every older file omits the access tables. `planAccess` reports the cases in which zones are affected.
+  // `planAccess` reports omitted access tables, and only if zones are affected.
   const names = omitted.filter((name) => !ACCESS_TABLES.has(name) && isWanted(name.split(".")[0] ?? name));
   if (names.length === 0) return [];
   return [

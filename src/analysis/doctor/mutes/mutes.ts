@@ -31,11 +31,6 @@ export interface MutedDiagnosis {
   readonly mutes: readonly MuteState[];
 }
 
-/** Checks whether a mute predates the identities. Its IDs contain spaces, and match no finding. */
-export function isObsoleteMute({ ids }: Mute): boolean {
-  return ids.some((id) => id.includes(" "));
-}
-
 export function omitExpiredMutes(mutes: readonly Mute[], now: Date): Mute[] {
   return mutes.filter(({ until }) => until === null || new Date(until) > now);
 }

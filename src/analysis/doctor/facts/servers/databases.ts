@@ -5,7 +5,6 @@ import type { ProbeReport, ServerState } from "#core/connection/server-status";
 import { IC_DATABASES, SCHEMAS } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 import type { DumpResult } from "#deployment/state/database-dump";
-import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { AnyRowSource, DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 
@@ -44,13 +43,8 @@ export function skipUnlessProbed(deployment: DeploymentState): string | null {
 export function listServerStates(
   dumpResult: DumpResult,
 ): { readonly remote: string; readonly state: ServerState }[] {
-  const { probe } = dumpResult;
-  if (probe !== undefined)
-    return probe.servers.flatMap(({ remote, state }) => (state === null ? [] : [{ remote, state }]));
-  // Older snapshots record only the server that was dumped.
-  return isDatabaseDump(dumpResult) && dumpResult.server !== null
-    ? [{ remote: dumpResult.remote, state: dumpResult.server }]
-    : [];
+  const servers = dumpResult.probe?.servers ?? [];
+  return servers.flatMap(({ remote, state }) => (state === null ? [] : [{ remote, state }]));
 }
 
 /** Creates a finding of the form `DATABASE TEXT`. */
@@ -75,8 +69,5 @@ export function createServerFinding(
 }
 
 export function assessServers({ reading }: ConfiguredDatabase): DatabaseLiveness {
-  return assessDatabase(
-    reading.probe?.servers ??
-      listServerStates(reading).map((server) => ({ ...server, reason: null, certificates: [] })),
-  );
+  return assessDatabase(reading.probe?.servers ?? []);
 }

@@ -1,12 +1,6 @@
 import { portGroupChanged } from "#analysis/doctor/checks/routes/port-group-changed";
 import type { DoctorFinding, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
-import {
-  findIdentityCode,
-  getFindingState,
-  isLossCode,
-  isObsoleteMute,
-  listFixesWithTrace,
-} from "#analysis/doctor/index";
+import { findIdentityCode, getFindingState, isLossCode, listFixesWithTrace } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import type { BrokenPaths } from "#analysis/fixes/finding";
 import { findServerHint, isShortCommand } from "#analysis/status/next-steps";
@@ -312,8 +306,6 @@ function formatMute({ mute, findings }: MuteState): string {
   const name = toPrintable(row === null ? code : isIdentity ? row : `${code} for ${row}`);
   const target = row === null ? code : isIdentity ? row : `${code}=${row}`;
   const suggest = (verb: string) => shellQuote(suggestArgv("doctor", verb, target));
-  if (isObsoleteMute(mute))
-    return `${name} is no longer muted, because the mute has an old format. Renew it with ${suggest("mute")}, or remove it with ${suggest("unmute")}`;
   if (findings === 0 && isLossCode(code)) return `${name} is muted for --baseline and the monitor.`;
   if (findings === 0) return `${name} is muted but no longer occurs. Remove the mute: ${suggest("unmute")}`;
   return `${name}: ${formatCountedNoun(findings, "finding")} muted${until === null ? "" : ` until ${toPrintable(until)}`}.`;

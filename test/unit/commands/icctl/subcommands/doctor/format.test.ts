@@ -81,15 +81,6 @@ test("only -v shows the identity of a finding", () => {
   expect(diagnose(fixture)).not.toContain("identity");
 });
 
-test("a mute whose IDs contain UUIDs is reported with the command that renews it", () => {
-  const ids = ["IC0303  00000000-0000-4000-8000-000000000001"];
-  const mutes = [{ mute: { code: "IC0303", row: "ts9", until: null, ids }, findings: 0 }];
-  const report = { findings: [], checks: [], skipped: [], peers: [], paths: null };
-  expect(formatDiagnosis(report, { status: HEALTHY, mutes }, PLAIN_PALETTE)).toMatch(
-    /IC0303 for ts9 is no longer muted.* doctor mute IC0303=ts9/,
-  );
-});
-
 test("notes get no next step", () => {
   expect(format([{ ...FINDING, severity: "note" }])).toBe(
     `No errors or warnings (1 note).\n\nnote IC0403 example\n  az1: port ts1-az1 has no gateway\n\n${NOTE}`,
