@@ -57,10 +57,17 @@ process.env.OVSDB_TEST_SEED ??= "1";
 const USES_COMPILED_MODULES =
   process.argv.includes("run") && !process.argv.some((word) => word.startsWith("--coverage"));
 
+const RUNS_LONG_FILES = process.argv.some((word) => word.includes(".long.test"));
+
+// The full run of the fault tests repeats each fault many times, and the package tests build images and install
+// complete systems. See `MAX_TEST_TIMEOUT_MS`.
+if (RUNS_LONG_FILES || Number(process.env.OVSDB_TEST_FULL) > 0 || process.argv.includes("package"))
+  process.env.OVSDB_TEST_LONG_TIMEOUTS = "1";
+
 /** The test files that this run omits. A file `*.long.test.ts` runs only if the command line names it. */
 const OMITTED = [
   ...listFilesOutsideTier(process.env.OVSDB_TEST_TIER ?? "all"),
-  ...(process.argv.some((word) => word.includes(".long.test")) ? [] : ["**/*.long.test.ts"]),
+  ...(RUNS_LONG_FILES ? [] : ["**/*.long.test.ts"]),
 ];
 
 /**
@@ -131,7 +138,11 @@ export default defineConfig({
     expect: { poll: { timeout: 60_000 } },
     teardownTimeout: 10_000,
     allowOnly: false,
-    setupFiles: ["scripts/vitest/seed-property-tests.mjs", "scripts/vitest/restore-environment.mjs"],
+    setupFiles: [
+      "scripts/vitest/seed-property-tests.mjs",
+      "scripts/vitest/restore-environment.mjs",
+      "scripts/vitest/limit-timeouts.mjs",
+    ],
     globalSetup: ["scripts/build/test-modules.mjs"],
     server: { deps: { external: [/\/dist\/test-modules\//] } },
     // Reuse transformed modules across projects and runs.

@@ -31,6 +31,7 @@ counts=(
   OVSDB_TEST_ALL_PINGS=1
   OVSDB_TEST_ALL_RBAC=1
 )
+export OVSDB_TEST_LONG_TIMEOUTS=1
 export OVSDB_TEST_RELEASES=${OVSDB_TEST_RELEASES:-23.03.1,25.03.0,sid,experimental}
 for count in "${counts[@]}"; do
   [[ -v ${count%=*} ]] || export "${count?}"

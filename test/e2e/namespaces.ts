@@ -7,6 +7,7 @@ import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { runOrThrow } from "../harness/programs/process.ts";
+import { withDeadline } from "../harness/wait.ts";
 
 /** Programs required by the packet tests, and their Debian packages. */
 const REQUIRED_PROGRAMS = new Map([
@@ -51,7 +52,7 @@ export class Namespace {
     const ended = once(holder, "exit").then(() => {
       throw new Error("cannot create a network namespace");
     });
-    await Promise.race([once(holder.stdout, "data"), ended]);
+    await withDeadline(Promise.race([once(holder.stdout, "data"), ended]), "the network namespace exists");
     ended.catch(() => {});
     return new Namespace(holder);
   }
@@ -87,6 +88,6 @@ export class Namespace {
     if (this.#holder.exitCode !== null || this.#holder.signalCode !== null) return;
     const ended = once(this.#holder, "exit");
     this.#holder.kill("SIGKILL");
-    await ended;
+    await withDeadline(ended, "the holder of the network namespace has exited");
   }
 }

@@ -17,7 +17,7 @@ import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { fillDisk } from "../harness/faults/fill-disk.ts";
 import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";
 import { SEED } from "../harness/random.ts";
-import { HOUR_MS, waitUntil } from "../harness/wait.ts";
+import { SLOW_TEST_TIMEOUT_MS, waitUntil } from "../harness/wait.ts";
 
 const DATABASES = ["ic.sb", "ic.nb", "az1.nb", "az1.sb"] as const;
 
@@ -57,7 +57,7 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
     await expect.poll(() => attempt().then(() => "", String), { timeout: 20_000 }).toBe("");
   };
 
-  it("converges after the leader is lost", { timeout: HOUR_MS }, async () => {
+  it("converges after the leader is lost", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault(`RAFT leader killed: ${database}`, scaleRounds(1, 30), async () => {
       const leader = await cluster.leader();
       await leader.kill("SIGKILL");
@@ -67,7 +67,7 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
     });
   });
 
-  it("converges after a follower lags", { timeout: HOUR_MS }, async () => {
+  it("converges after a follower lags", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault(`RAFT follower stopped: ${database}`, scaleRounds(1, 20), async () => {
       const member = await follower();
       await member.kill("SIGSTOP");
@@ -76,7 +76,7 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
     });
   });
 
-  it("converges after a temporary loss of quorum", { timeout: HOUR_MS }, async () => {
+  it("converges after a temporary loss of quorum", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault(`RAFT without quorum: ${database}`, scaleRounds(1, 20), async () => {
       const leader = await cluster.leader();
       const member = await follower();
@@ -87,7 +87,7 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
     });
   });
 
-  it("converges after a member is replaced", { timeout: HOUR_MS }, async () => {
+  it("converges after a member is replaced", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault(`RAFT member replaced: ${database}`, scaleRounds(1, 20), async () => {
       const member = testbed.pick(cluster.members);
       const number = cluster.members.indexOf(member);
@@ -127,7 +127,7 @@ describe.each(selectDatabases(1))("%s over TLS", (database) => {
     rmSync(directory, { recursive: true });
   });
 
-  it("converges after an expired certificate is replaced", { timeout: HOUR_MS }, async () => {
+  it("converges after an expired certificate is replaced", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault(`TLS certificate expired: ${database}`, scaleRounds(1, 20), async () => {
       copyFileSync(tls.serverCert, `${tls.serverCert}.good`);
       await tls.expire();
@@ -141,7 +141,9 @@ describe.each(selectDatabases(1))("%s over TLS", (database) => {
     });
   });
 
-  it("converges after keys, certificates and CAs are rotated", { timeout: HOUR_MS }, async () => {
+  it("converges after keys, certificates and CAs are rotated", {
+    timeout: SLOW_TEST_TIMEOUT_MS,
+  }, async () => {
     await testbed.injectFault(`TLS certificates rotated: ${database}`, scaleRounds(1, 20), async () => {
       const fresh = makeTempDirectory();
       const next = await makeCertificates(fresh);
@@ -176,7 +178,7 @@ describe.each(selectDatabases(2))("%s on a small disk", (database) => {
     rmSync(disk, { recursive: true });
   });
 
-  it("converges after the disk is temporarily full", { timeout: HOUR_MS }, async () => {
+  it("converges after the disk is temporarily full", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault(`disk full: ${database}`, scaleRounds(1, 20), async () => {
       fillDisk(join(disk, "filler"));
       // The last page of the database file can still take a few transactions.

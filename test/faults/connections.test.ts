@@ -4,7 +4,7 @@ import { DATABASE_NAMES } from "#core/model/tables/databases";
 import { ZONES } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";
-import { HOUR_MS } from "../harness/wait.ts";
+import { SLOW_TEST_TIMEOUT_MS } from "../harness/wait.ts";
 
 describe("controller connections", () => {
   let testbed: FaultTestbed;
@@ -13,7 +13,7 @@ describe("controller connections", () => {
   });
   afterAll(() => testbed?.close());
 
-  it("recover from a drop after or within any message", { timeout: HOUR_MS }, async () => {
+  it("recover from a drop after or within any message", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault("connection cut", scaleRounds(6, 500), async (round) => {
       const proxy = testbed.getProxies(testbed.pick(ZONES)).proxies[testbed.pick(DATABASE_NAMES)];
       let left = 1 + Math.floor(testbed.random() * 12);
@@ -27,7 +27,7 @@ describe("controller connections", () => {
     });
   });
 
-  it("recover when all are dropped at once", { timeout: HOUR_MS }, async () => {
+  it("recover when all are dropped at once", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault("all connections cut", scaleRounds(1, 50), async () => {
       for (const proxies of testbed.zoneProxies.values()) {
         await testbed.sleepRandom(20);
@@ -51,7 +51,7 @@ describe("controller connections over TCP", () => {
   });
   afterAll(() => testbed?.close());
 
-  it("recover after being half-open", { timeout: HOUR_MS }, async () => {
+  it("recover after being half-open", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault("half-open TCP", scaleRounds(2, 40), async (round) => {
       const proxy = testbed.getProxies(testbed.pick(ZONES)).proxies[DATABASE_NAMES[round % 4] ?? "nb"];
       const before = proxy.connections;

@@ -4,7 +4,7 @@ import { DaemonInstance } from "../harness/faults/daemon-instance.ts";
 import { ZONES } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { scaleRounds } from "../harness/faults/rounds.ts";
-import { HOUR_MS } from "../harness/wait.ts";
+import { SLOW_TEST_TIMEOUT_MS } from "../harness/wait.ts";
 
 let testbed: FaultTestbed;
 beforeAll(async () => {
@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => testbed?.close());
 
 it("converges after the controller is killed at any message and restarted", {
-  timeout: HOUR_MS,
+  timeout: SLOW_TEST_TIMEOUT_MS,
 }, async () => {
   await testbed.injectFault("controller killed", scaleRounds(4, 500), async () => {
     const zone = testbed.pick(ZONES);

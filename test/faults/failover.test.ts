@@ -3,9 +3,10 @@
  * instance is killed, suspended or disconnected. After the failed instance recovers, it must not write to the
  * databases until it becomes active again.
  */
-import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFailed } from "vitest";
 import { DATABASE_NAMES } from "#core/model/tables/databases";
 import { IS_UPSTREAM } from "../harness/faults/controller-under-test.ts";
+import type { DaemonState } from "../harness/faults/daemon-instance.ts";
 import { DaemonInstance } from "../harness/faults/daemon-instance.ts";
 import { DesiredState } from "../harness/faults/desired-state.ts";
 import { FakeCms } from "../harness/faults/fake-cms.ts";
@@ -16,7 +17,7 @@ import type { ZoneProxies } from "../harness/faults/zone-proxies.ts";
 import { startZoneProxies } from "../harness/faults/zone-proxies.ts";
 import { createRandom, SEED } from "../harness/random.ts";
 import { testIf } from "../harness/test-if.ts";
-import { HOUR_MS } from "../harness/wait.ts";
+import { SLOW_TEST_TIMEOUT_MS } from "../harness/wait.ts";
 import { addTcpRemotes, DEFAULT_PROBE_MS, setProbeInterval } from "./inactivity-probes.ts";
 
 /** The databases in which controllers hold locks. The servers of these databases must detect dead clients. */
@@ -53,12 +54,12 @@ class FailoverInstance {
     });
   }
 
-  /** Starts a new process and waits until it is on standby. */
-  async restart(): Promise<void> {
+  /** Starts a new process and waits until it has the given state. */
+  async restart(state: DaemonState = "standby"): Promise<void> {
     this.process = new DaemonInstance(this.zoneProxies.remotes, deployment.sandbox.dir, {
       command: this.#command,
     });
-    await this.process.waitForState("standby");
+    await this.process.waitForState(state);
   }
 }
 
@@ -94,9 +95,21 @@ afterAll(async () => {
   await deployment?.stop();
 });
 beforeEach(async () => {
+  onTestFailed(resetInstances);
   standbyWrites = [];
   await measureTimeToServe();
 });
+
+/** Removes all faults and restarts both instances, so that a failed test does not also fail the next one. */
+async function resetInstances(): Promise<void> {
+  for (const { process, zoneProxies, serverAddress } of [active, standby]) {
+    await process.kill();
+    for (const name of DATABASE_NAMES) zoneProxies.proxies[name].resume();
+    await setProbeInterval(deployment, LOCK_DATABASES, serverAddress, 0);
+  }
+  await active.restart("active");
+  await standby.restart();
+}
 
 /**
  * Adds a route and a transit switch, and waits until the active controller has written them to IC-SB.
@@ -147,7 +160,9 @@ function swapRoles(): void {
   [active, standby] = [standby, active];
 }
 
-it("the standby takes over when the active instance is killed", { timeout: HOUR_MS }, async () => {
+it("the standby takes over when the active instance is killed", {
+  timeout: SLOW_TEST_TIMEOUT_MS,
+}, async () => {
   const durations: number[] = [];
   for (let round = 0; round < scaleRounds(1, 50); round++) {
     await active.process.kill();
@@ -158,7 +173,7 @@ it("the standby takes over when the active instance is killed", { timeout: HOUR_
   reportRecoveryTimes("active instance killed, standby has caught up", durations, standbyWrites);
 });
 
-it("the standby takes over when the active instance exits", { timeout: HOUR_MS }, async () => {
+it("the standby takes over when the active instance exits", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
   const durations: number[] = [];
   for (let round = 0; round < scaleRounds(1, 20); round++) {
     const ended = active.process.stop();
@@ -173,7 +188,7 @@ it("the standby takes over when the active instance exits", { timeout: HOUR_MS }
 testIf(!IS_UPSTREAM)(
   "a paused instance writes nothing until it is resumed and active",
   {
-    timeout: HOUR_MS,
+    timeout: SLOW_TEST_TIMEOUT_MS,
   },
   async () => {
     const durations: number[] = [];
@@ -196,7 +211,7 @@ testIf(!IS_UPSTREAM)(
 it.each(PROBE_INTERVALS_MS)(
   "a suspended instance loses its role and writes nothing when it continues (probe %i ms)",
   {
-    timeout: HOUR_MS,
+    timeout: SLOW_TEST_TIMEOUT_MS,
   },
   async (probe) => {
     const durations: number[] = [];
@@ -226,20 +241,19 @@ it.each(PROBE_INTERVALS_MS)(
 it.each(PROBE_INTERVALS_MS)(
   "an instance that is disconnected from its lock or from all databases stops writing (probe %i ms)",
   {
-    timeout: HOUR_MS,
+    timeout: SLOW_TEST_TIMEOUT_MS,
   },
   async (probe) => {
     const durations: number[] = [];
     for (let round = 0; round < scaleRounds(2, 20); round++) {
       const { proxies } = active.zoneProxies;
-      const taken = standby.process.waitForState("active");
       const began = performance.now();
       // If an instance loses only its SB connection, it keeps the IC-SB lock until it detects the connection
       // failure.
       const everything = round % 2 === 1;
       for (const name of everything ? DATABASE_NAMES : (["sb"] as const)) proxies[name].stall();
       await probeActiveInstance(probe);
-      await taken;
+      await standby.process.waitForState("active");
       // Do not start counting transactions until this point, because transactions sent before the failover
       // may still arrive through the stalled connections.
       let before = active.sent;
@@ -262,7 +276,7 @@ it.each(PROBE_INTERVALS_MS)(
   },
 );
 
-it("a standby releases the IC-SB lock", { timeout: HOUR_MS }, async () => {
+it("a standby releases the IC-SB lock", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
   // At startup, both controllers request the zone's SB lock and the IC-SB lock. The active controller must
   // end up holding both locks.
   for (let round = 0; round < scaleRounds(2, 20); round++) {
@@ -276,7 +290,7 @@ it("a standby releases the IC-SB lock", { timeout: HOUR_MS }, async () => {
 
 testIf(!IS_UPSTREAM)(
   "fails over between this controller and OVN's ovn-ic in both directions",
-  { timeout: HOUR_MS },
+  { timeout: SLOW_TEST_TIMEOUT_MS },
   async () => {
     await standby.process.stop();
     const ownInstance = active;

@@ -3,9 +3,11 @@ import { expect, it } from "vitest";
 import { runSyncCommand } from "../harness/programs/sync-command.ts";
 import { runGapSequences } from "../harness/route-gaps/gap-sequences.ts";
 import { GapTestbed } from "../harness/route-gaps/gap-testbed.ts";
-import { HOUR_MS } from "../harness/wait.ts";
+import { SLOW_TEST_TIMEOUT_MS } from "../harness/wait.ts";
 
-it("leaves no gap in 10 random sequences of changes and faults", { timeout: HOUR_MS }, async () => {
+it("leaves no gap in 10 random sequences of changes and faults", {
+  timeout: SLOW_TEST_TIMEOUT_MS,
+}, async () => {
   await runGapSequences(10);
 });
 

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { InProcessInstance } from "../harness/faults/controller-instances.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { scaleRounds } from "../harness/faults/rounds.ts";
-import { HOUR_MS } from "../harness/wait.ts";
+import { SLOW_TEST_TIMEOUT_MS } from "../harness/wait.ts";
 
 let testbed: FaultTestbed;
 beforeAll(async () => {
@@ -12,7 +12,7 @@ beforeAll(async () => {
 afterAll(() => testbed?.close());
 
 describe("with relays", () => {
-  it("converges without a fault", { timeout: HOUR_MS }, async () => {
+  it("converges without a fault", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault("relays, no fault", scaleRounds(1, 25), async () => testbed.sleepRandom(500));
     for (const instance of testbed.instances.values()) {
       if (!(instance instanceof InProcessInstance))
@@ -24,7 +24,7 @@ describe("with relays", () => {
     }
   });
 
-  it("converges after a relay is killed and restarted", { timeout: HOUR_MS }, async () => {
+  it("converges after a relay is killed and restarted", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault("relay killed", scaleRounds(3, 25), async (round) => {
       const relay = testbed.relays[round % testbed.relays.length];
       await relay?.kill("SIGKILL");
@@ -33,7 +33,7 @@ describe("with relays", () => {
     });
   });
 
-  it("converges after a relay is suspended", { timeout: HOUR_MS }, async () => {
+  it("converges after a relay is suspended", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault("relay stopped", scaleRounds(2, 25), async (round) => {
       const relay = testbed.relays[round % testbed.relays.length];
       await relay?.kill("SIGSTOP");
@@ -42,7 +42,9 @@ describe("with relays", () => {
     });
   });
 
-  it("converges after the relays' source is killed and restarted", { timeout: HOUR_MS }, async () => {
+  it("converges after the relays' source is killed and restarted", {
+    timeout: SLOW_TEST_TIMEOUT_MS,
+  }, async () => {
     await testbed.injectFault("source killed", scaleRounds(2, 25), async (round) => {
       const server = testbed.deployment.server(round % 2 === 0 ? "ic.sb" : "ic.nb");
       server.kill("SIGKILL");
@@ -52,7 +54,9 @@ describe("with relays", () => {
     });
   });
 
-  it("the standby takes over when the active instance is killed", { timeout: HOUR_MS }, async () => {
+  it("the standby takes over when the active instance is killed", {
+    timeout: SLOW_TEST_TIMEOUT_MS,
+  }, async () => {
     await testbed.injectFault("instance ended", scaleRounds(1, 25), async () => {
       await testbed.instances.get("az1")?.stop();
       testbed.start("az1");

@@ -9,7 +9,7 @@ import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { scaleRounds } from "../harness/faults/rounds.ts";
 import { writeNewestSchemas } from "../harness/schemas/newest.ts";
-import { HOUR_MS } from "../harness/wait.ts";
+import { SLOW_TEST_TIMEOUT_MS } from "../harness/wait.ts";
 
 const SCHEMA_DIRECTORY = join(import.meta.dirname, "../harness/schemas");
 const RELEASES = readdirSync(SCHEMA_DIRECTORY).filter((file) => file.endsWith(".json"));
@@ -33,7 +33,7 @@ afterAll(async () => {
 });
 
 it("converges after the IC databases are converted to other releases and back", {
-  timeout: HOUR_MS,
+  timeout: SLOW_TEST_TIMEOUT_MS,
 }, async () => {
   await testbed.injectFault("database converted", scaleRounds(6, 60), async (round) => {
     const database = round % 2 === 0 ? "ic.sb" : "ic.nb";
@@ -44,7 +44,7 @@ it("converges after the IC databases are converted to other releases and back", 
 });
 
 it("converges after a zone's databases are converted to a newer release and back", {
-  timeout: HOUR_MS,
+  timeout: SLOW_TEST_TIMEOUT_MS,
 }, async () => {
   const newest = writeNewestSchemas();
   await testbed.injectFault("zone's database converted", scaleRounds(4, 40), async (round) => {

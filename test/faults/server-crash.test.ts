@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, it } from "vitest";
 import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";
-import { HOUR_MS } from "../harness/wait.ts";
+import { SLOW_TEST_TIMEOUT_MS } from "../harness/wait.ts";
 
 let testbed: FaultTestbed;
 beforeAll(async () => {
@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => testbed?.close());
 
 describe.each<FaultDatabaseId>(["ic.nb", "ic.sb", "az1.nb", "az1.sb"])("the server of %s", (database) => {
-  it("converges after a kill and restart", { timeout: HOUR_MS }, async () => {
+  it("converges after a kill and restart", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault(`${database} killed`, scaleRounds(1, 25), async () => {
       const server = testbed.deployment.server(database);
       server.kill("SIGKILL");
@@ -25,7 +25,7 @@ describe.each<FaultDatabaseId>(["ic.nb", "ic.sb", "az1.nb", "az1.sb"])("the serv
     });
   });
 
-  it("converges after a suspension", { timeout: HOUR_MS }, async () => {
+  it("converges after a suspension", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     await testbed.injectFault(`${database} stopped`, scaleRounds(1, 10), async (round) => {
       const server = testbed.deployment.server(database);
       server.kill("SIGSTOP");
@@ -36,7 +36,7 @@ describe.each<FaultDatabaseId>(["ic.nb", "ic.sb", "az1.nb", "az1.sb"])("the serv
     });
   });
 
-  it("converges after a rollback to an older file", { timeout: HOUR_MS }, async () => {
+  it("converges after a rollback to an older file", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     const file = testbed.deployment.file(database);
     await testbed.injectFault(`${database} rolled back`, scaleRounds(1, 25), async () => {
       copyFileSync(file, `${file}.backup`);

@@ -5,6 +5,7 @@ import type { Controller } from "#core/sync/controller/controller";
 import { planFullPass } from "#core/sync/plan/full-pass";
 import type { PlannedTransaction } from "#core/sync/plan/work-item";
 import { RECONCILERS } from "#core/sync/reconcilers/registry";
+import { withDeadline } from "./wait.ts";
 
 export function describePlan(plan: readonly PlannedTransaction[]): string[] {
   return plan.flatMap(({ database, parts }) =>
@@ -29,7 +30,10 @@ export function listPendingWrites(
 export async function waitForReplicas(controller: Controller): Promise<void> {
   await Promise.all(
     DATABASE_NAMES.map((name) =>
-      controller.connections[name].client.session.request("echo", [], { wait: true }),
+      withDeadline(
+        controller.connections[name].client.session.request("echo", [], { wait: true }),
+        `${name} replies to the controller`,
+      ),
     ),
   );
 }

@@ -9,7 +9,7 @@ import { dumpDeployment } from "#deployment/reader/dump-deployment";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { getSchemaPath } from "#test/harness/faults/controller-under-test";
 import { fillDisk } from "#test/harness/faults/fill-disk";
-import { HOUR_MS, WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { SLOW_TEST_TIMEOUT_MS, WAIT_TIMEOUT_MS } from "#test/harness/wait";
 
 // A cluster member leaves its cluster after a failed write.
 
@@ -50,5 +50,5 @@ it.each([
       databases: { icSb: { liveness: { state: "not-working", text: expect.stringContaining(text) } } },
     });
   },
-  HOUR_MS,
+  SLOW_TEST_TIMEOUT_MS,
 );

@@ -16,6 +16,8 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { markChangedRows } from "./row-changes.ts";
 
 const TIMEOUT_MS = 10_000;
+/** Detects a monitor that never becomes idle, because vitest cannot time out a synchronous loop. */
+const MAX_ROUNDS = 10_000;
 
 type GradedPaths = PathSet & { readonly grade: LossGrade };
 
@@ -59,8 +61,11 @@ export function followChange(first: DeploymentState, ...later: DeploymentState[]
   const monitor = new IncrementalHealth(TIMEOUT_MS, 1);
   const evaluate = (deployment: DeploymentState) => {
     now += TIMEOUT_MS;
-    do runSteps(monitor.evaluate(deployment, []));
-    while (monitor.dueAt <= now);
+    for (let round = 0; round < MAX_ROUNDS; round++) {
+      runSteps(monitor.evaluate(deployment, []));
+      if (monitor.dueAt > now) return;
+    }
+    throw new Error(`the monitor still has work after ${MAX_ROUNDS} rounds`);
   };
   try {
     evaluate(first);

@@ -1,7 +1,7 @@
 /** Direct connections to the databases of several zones, for test setup and assertions. */
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
-import { WAIT_TIMEOUT_MS } from "../wait.ts";
+import { WAIT_TIMEOUT_MS, withDeadline } from "../wait.ts";
 import type { DatabaseId } from "./names.ts";
 import { getSchemaName } from "./names.ts";
 import type { DatabaseContents } from "./normalize.ts";
@@ -35,15 +35,23 @@ export class DatabaseClients {
   /**
    * Sends RFC 7047 operations, and retries if the connection is lost.
    *
-   * @throws Error if an operation fails.
+   * @throws Error on timeout, or if an operation fails.
    */
   async transact(database: DatabaseId, operations: readonly JsonValue[]): Promise<JsonRow[]> {
     const client = this.#client(database);
+    // An operation `wait` must be able to report its own timeout first.
+    const timeoutMs = 2 * WAIT_TIMEOUT_MS;
+    const startedAt = performance.now();
     for (;;) {
       try {
-        return await transact(client, operations);
+        return await withDeadline(
+          transact(client, operations),
+          `${database} replies to a transaction`,
+          timeoutMs,
+        );
       } catch (error) {
         if (!(error instanceof ConnectionError) || client.session.state === "closed") throw error;
+        if (performance.now() - startedAt > timeoutMs) throw error;
       }
     }
   }
@@ -57,7 +65,7 @@ export class DatabaseClients {
   /** Returns the tables in the server's schema. */
   async listTables(database: DatabaseId): Promise<readonly string[]> {
     const client = this.#client(database);
-    await client.ready();
+    await withDeadline(client.ready(), `${database} is connected`);
     return [...client.serverSchema.tables.keys()];
   }
 

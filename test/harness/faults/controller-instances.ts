@@ -9,6 +9,7 @@ import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import type { ZoneRemotes } from "../databases/names.ts";
 import { programCommand } from "../programs/built-programs.ts";
 import { ChildDaemon } from "../programs/process.ts";
+import { waitUntil, withDeadline } from "../wait.ts";
 
 export interface ControllerInstance {
   /** Resolves when the instance becomes active. */
@@ -25,14 +26,18 @@ export function toDatabaseEnv({ nb, sb, icNb, icSb }: ZoneRemotes): NodeJS.Proce
 /** An in-process controller. */
 export class InProcessInstance implements ControllerInstance {
   readonly controller: Controller;
-  readonly active: Promise<void>;
 
   constructor(remotes: ZoneRemotes, more: Pick<ControllerConnectOptions, "tls" | "readFrom"> = {}) {
     this.controller = new Controller({ remotes, ...more, rules: CONTROLLER_RULES });
-    this.active = this.controller.waitUntil(() => this.controller.state === "active");
-    // Some tests stop an instance that never became active, without waiting for this promise.
-    this.active.catch(() => undefined);
     this.controller.start();
+  }
+
+  get active(): Promise<void> {
+    const { controller } = this;
+    return withDeadline(
+      controller.waitUntil(() => controller.state === "active"),
+      () => `the controller is active (state: ${controller.state})`,
+    );
   }
 
   stop(): Promise<void> {
@@ -42,29 +47,18 @@ export class InProcessInstance implements ControllerInstance {
 
 /** A `sync --watch` process. */
 export class SyncWatchInstance extends ChildDaemon implements ControllerInstance {
-  readonly active: Promise<void>;
-  readonly #listeners = new Set<(state: string) => void>();
+  #wasActive = false;
 
   /** @param log the file for standard error */
   constructor(remotes: ZoneRemotes, log = "/dev/null") {
     const command = [...programCommand("ovn-ic"), "sync", "--watch", "--json"];
     super(command, log, { env: toDatabaseEnv(remotes), pipeStdout: true });
     this.child.stdout?.on("data", (data) => {
-      for (const [, state = ""] of String(data).matchAll(/"state":"(\w+)"/g))
-        for (const listener of this.#listeners) listener(state);
+      if (String(data).includes('"state":"active"')) this.#wasActive = true;
     });
-    this.active = this.waitForState("active");
   }
 
-  /** Resolves when the process next reports the given state. */
-  waitForState(wanted: "active" | "standby"): Promise<void> {
-    return new Promise((resolve) => {
-      const listener = (state: string) => {
-        if (state !== wanted) return;
-        this.#listeners.delete(listener);
-        resolve();
-      };
-      this.#listeners.add(listener);
-    });
+  get active(): Promise<void> {
+    return waitUntil(() => this.#wasActive, `sync process ${this.pid} is active`);
   }
 }

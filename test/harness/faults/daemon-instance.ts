@@ -3,11 +3,11 @@
  * command that starts them.
  */
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { callUnixctl, UnixctlConnectionError } from "#daemon/unixctl-client";
 import type { ZoneRemotes } from "../databases/names.ts";
 import { ChildDaemon } from "../programs/process.ts";
+import { waitUntil, withDeadline } from "../wait.ts";
 import type { ControllerInstance } from "./controller-instances.ts";
 import { getControllerCommand } from "./controller-under-test.ts";
 
@@ -45,11 +45,18 @@ export class DaemonInstance extends ChildDaemon implements ControllerInstance {
   /**
    * Waits until the daemon reports the given state.
    *
-   * @throws Error if the daemon has exited.
+   * @throws Error on timeout, or if the daemon has exited.
    */
   async waitForState(wanted: DaemonState): Promise<void> {
     const expected = new RegExp(`^Status: ${wanted}\n(IC-SB lock: .*\n)?$`);
-    while (!expected.test(await this.#sendCommand("status"))) await delay(10);
+    let status = "";
+    await waitUntil(
+      async () => {
+        status = await this.#sendCommand("status");
+        return expected.test(status);
+      },
+      () => `daemon ${this.pid} is ${wanted} (last reply: ${JSON.stringify(status)})`,
+    );
   }
 
   async pause(): Promise<void> {
@@ -66,7 +73,10 @@ export class DaemonInstance extends ChildDaemon implements ControllerInstance {
    */
   async #sendCommand(command: string): Promise<string> {
     try {
-      const reply = await callUnixctl(this.#socket, command, []);
+      const reply = await withDeadline(
+        callUnixctl(this.#socket, command, []),
+        `daemon ${this.pid} replies to ${command}`,
+      );
       if ("error" in reply) throw new Error(reply.error);
       return reply.result;
     } catch (error) {

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { onTestFinished } from "vitest";
 import { OVN_ICCTL_COMMAND } from "../programs/ic-daemon.ts";
-import { waitUntil } from "../wait.ts";
+import { waitUntil, withDeadline } from "../wait.ts";
 
 /** A monitor that runs until the end of the test. */
 export interface RunningMonitor {
@@ -32,7 +32,7 @@ export async function startMonitor(env: NodeJS.ProcessEnv, ...args: string[]): P
   const closed = once(child, "close");
   const stop = async (signal: NodeJS.Signals) => {
     child.kill(signal);
-    await closed;
+    await withDeadline(closed, `the monitor has exited after ${signal}`);
     return child.exitCode;
   };
   onTestFinished(async () => void (await stop("SIGKILL")));
@@ -41,7 +41,11 @@ export async function startMonitor(env: NodeJS.ProcessEnv, ...args: string[]): P
     log += text;
   });
   const getAddress = () => /metrics at http:\/\/(\S+)\/metrics/.exec(log)?.[1] ?? "";
-  const get = async (path: string) => (await fetch(`http://${getAddress()}${path}`)).text();
+  const get = async (path: string) =>
+    withDeadline(
+      fetch(`http://${getAddress()}${path}`).then((response) => response.text()),
+      `the monitor serves ${path}`,
+    );
   await waitUntil(async () => {
     if (child.exitCode !== null) throw new Error(`the monitor has exited: ${log}`);
     return getAddress() !== "" && (await get("/readyz").catch(() => "")) === "ok\n";

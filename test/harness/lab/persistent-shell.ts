@@ -6,6 +6,7 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { spawn } from "node:child_process";
 import { quoteForShell } from "#sandbox/index";
+import { WAIT_TIMEOUT_MS, withDeadline } from "#test/harness/wait";
 
 /** Matches a program's output and exit status. */
 const EXIT_MARKER_PATTERN = /^([\s\S]*)<ended (\d+)>\n$/;
@@ -48,7 +49,7 @@ export class PersistentShell {
       const [, text = "", status] = EXIT_MARKER_PATTERN.exec(this.#output) ?? [];
       if (status === "0") return text;
       if (status !== undefined) throw new Error(`${argv.join(" ")}: ${text.trim()} (status ${status})`);
-      await this.#waitForOutput();
+      await withDeadline(this.#waitForOutput(), `${argv.join(" ")} has ended`, 2 * WAIT_TIMEOUT_MS);
     }
   }
 
@@ -79,6 +80,6 @@ export class PersistentShell {
     const ended = new Promise((resolve) => this.#child.once("close", resolve));
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
     this.#child.stdin.end();
-    await ended;
+    await withDeadline(ended, "the shell has exited");
   }
 }

@@ -5,6 +5,7 @@ import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { withDeadline } from "#test/harness/wait";
 import { BIN_DIRECTORY, ROOT } from "./built-programs.ts";
 import { createTempDirectory } from "./ic-daemon.ts";
 
@@ -92,7 +93,7 @@ async function completeInteractively(
   process.stdin.write(
     `${lines.map((line) => `${line}${INSERT_COMPLETIONS_KEY}${DUMP_LINE_KEY}`).join("")}exit\n`,
   );
-  await ended;
+  await withDeadline(ended, `${shell} has completed all lines`).finally(() => process.kill());
   const outputs = readFileSync(join(directory, "lines"), "utf8").split("\n");
   return lines.map((line, i) => {
     const now = outputs[i] ?? "";
@@ -108,6 +109,9 @@ async function completeWithFish(lines: readonly string[], env: NodeJS.ProcessEnv
     cwd: ROOT,
     stdio: ["ignore", "pipe", "inherit"],
   });
-  const outputs = (await text(process.stdout)).split("---\n");
+  const output = await withDeadline(text(process.stdout), "fish has completed all lines").finally(() =>
+    process.kill(),
+  );
+  const outputs = output.split("---\n");
   return outputs.map((words) => words.replaceAll("\n", " "));
 }

@@ -3,6 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { onTestFinished } from "vitest";
 import type { Sandbox } from "#sandbox/index";
+import { withDeadline } from "#test/harness/wait";
 import { programCommand } from "./built-programs.ts";
 import { runProgram } from "./ic-daemon.ts";
 
@@ -35,6 +36,7 @@ export async function collectOutput(
   child.stderr?.on("data", (data) => {
     output.stderr += data;
   });
-  const status = await new Promise<number | null>((resolve) => child.once("close", resolve));
+  const closed = new Promise<number | null>((resolve) => child.once("close", resolve));
+  const status = await withDeadline(closed, () => `sync has exited (standard error: ${output.stderr})`);
   return { status, ...output };
 }

@@ -10,6 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { quoteForShell } from "#sandbox/index";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
+import { WAIT_TIMEOUT_MS, withDeadline } from "#test/harness/wait";
 import { waitForControllers } from "./wait-for-controllers.ts";
 
 /** A command block and its documented output. */
@@ -81,7 +82,11 @@ async function runBlocks(blocks: readonly string[]): Promise<Outcome[]> {
       shell.stdin.write(`eval ${block} 2>&1 </dev/null; ${REPORT_COMMAND}\n`);
       let printed = "";
       while (printed.split(SEPARATOR).length < REPORT_COMMAND.split(SEPARATOR).length) {
-        const { done, value } = await chunks.next();
+        const { done, value } = await withDeadline(
+          chunks.next(),
+          () => `the block has ended: ${commands}${printed}`,
+          3 * WAIT_TIMEOUT_MS,
+        );
         if (done) throw new Error(`the shell has ended: ${commands}${printed}`);
         printed += value;
       }
@@ -90,9 +95,13 @@ async function runBlocks(blocks: readonly string[]): Promise<Outcome[]> {
       if (sandbox && config) await waitForControllers(sandbox, config);
     }
     return outcomes;
+  } catch (error) {
+    // A shell whose command hangs would not read the end of its input.
+    shell.kill();
+    throw error;
   } finally {
     shell.stdin.end();
-    await ended;
+    await withDeadline(ended, "the shell has exited");
     await rm(home, { recursive: true, force: true });
   }
 }

@@ -8,7 +8,7 @@ import {
 } from "#test/harness/icctl/liveness/component-faults";
 import type { LivenessSetup } from "#test/harness/icctl/liveness/liveness-testbed";
 import { LivenessTestbed, ZONES } from "#test/harness/icctl/liveness/liveness-testbed";
-import { HOUR_MS } from "#test/harness/wait";
+import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { startExporter } from "./exporters.ts";
 import { Prometheus, readListenAddress } from "./prometheus.ts";
 import type { AlertRow, DetectionListener } from "./table.ts";
@@ -86,7 +86,7 @@ function listRows(setup: LivenessSetup): ComponentRow[] {
 /** Registers one test for each row of a setup. */
 export function describeComponentRows(setup: LivenessSetup, onDetected: DetectionListener): void {
   const title = `${setup.controller} on ${setup.release} with a ${setup.icSb} IC-SB`;
-  describe(title, { concurrent: false, timeout: HOUR_MS }, () => {
+  describe(title, { concurrent: false, timeout: SLOW_TEST_TIMEOUT_MS }, () => {
     const cleanUps: (() => unknown)[] = [];
     let testbed: LivenessTestbed;
     let prometheus: Prometheus;
@@ -110,10 +110,10 @@ export function describeComponentRows(setup: LivenessSetup, onDetected: Detectio
       cleanUps.unshift(() => monitor.process.kill());
       prometheus.setTargets("ovn-ic-monitor", [monitor]);
       await scrapeControllers();
-    }, HOUR_MS);
+    }, SLOW_TEST_TIMEOUT_MS);
 
     // This also forwards BFD packets, without which the sessions expire after a few rows.
-    beforeEach(() => testbed.waitUntilHealthy(), HOUR_MS);
+    beforeEach(() => testbed.waitUntilHealthy(), SLOW_TEST_TIMEOUT_MS);
 
     afterAll(async () => {
       for (const remove of cleanUps) await remove();

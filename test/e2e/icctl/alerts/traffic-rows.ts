@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import { joinCtlCommands } from "#test/harness/command-line";
-import { HOUR_MS } from "#test/harness/wait";
+import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { HEALTHY_PANELS } from "./healthy-panels.ts";
 import type { MonitoredDeployment } from "./monitored-deployment.ts";
 import { getTenant, startMonitoredDeployment, TENANTS } from "./monitored-deployment.ts";
@@ -152,13 +152,16 @@ export const TRAFFIC_ROWS: readonly TrafficRow[] = [
 
 /** Registers one test for each row, and the tests of the healthy deployment and the dashboard. */
 export function describeTrafficRows(rows: readonly TrafficRow[], onDetected?: DetectionListener): void {
-  describe("a deployment with tenants and standbys", { concurrent: false, timeout: HOUR_MS }, () => {
+  describe("a deployment with tenants and standbys", {
+    concurrent: false,
+    timeout: SLOW_TEST_TIMEOUT_MS,
+  }, () => {
     const cleanUps: (() => unknown)[] = [];
     let deployment: MonitoredDeployment;
 
     beforeAll(async () => {
       deployment = await startMonitoredDeployment((remove) => cleanUps.unshift(remove));
-    }, HOUR_MS);
+    }, SLOW_TEST_TIMEOUT_MS);
 
     afterAll(async () => {
       for (const remove of cleanUps) await remove();

@@ -8,7 +8,7 @@ import type { ComponentFault } from "#test/harness/icctl/liveness/component-faul
 import type { LivenessSetup } from "#test/harness/icctl/liveness/liveness-testbed";
 import { LivenessTestbed } from "#test/harness/icctl/liveness/liveness-testbed";
 import { detectVersion } from "#test/harness/programs/ovn-releases";
-import { HOUR_MS } from "#test/harness/wait";
+import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { checkReadColumns } from "./read-columns.ts";
 import { checkWriteColumn, undoWriteColumn, WRITE_COLUMNS } from "./write-columns.ts";
 
@@ -42,7 +42,7 @@ export function describeRows(
     for (const icSb of ["standalone", "clustered"] as const) {
       const selected = faults.filter((fault) => (fault?.icSb ?? "standalone") === icSb);
       if (selected.length === 0) continue;
-      describe(`with a ${icSb} IC-SB`, { concurrent: false, timeout: HOUR_MS }, () => {
+      describe(`with a ${icSb} IC-SB`, { concurrent: false, timeout: SLOW_TEST_TIMEOUT_MS }, () => {
         let testbed: LivenessTestbed;
         beforeAll(async () => {
           testbed = await LivenessTestbed.start({ ...platform, icSb });

@@ -36,6 +36,9 @@ import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { getEndpoints } from "#test/harness/zones/endpoints";
 import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 
+/** Only detects bindings that never converge. */
+const MAX_BINDING_ROUNDS = 100;
+
 /** The SB tables that are loaded. ovn-northd derives the others from NB. */
 const LOADED_SB_TABLES = ["Chassis", "Encap"];
 
@@ -105,11 +108,12 @@ export class FixTestbed {
 
   /** Waits for ovn-northd, binds the ports as ovn-controller would, and reads all databases. */
   async read(): Promise<DeploymentState> {
-    for (;;) {
+    for (let round = 0; round < MAX_BINDING_ROUNDS; round++) {
       await (this.#hasControllers ? this.#lab.settle() : this.#lab.waitForNorthd());
       const deployment = await readLabState(this.#lab);
       if (!(await this.#updateChassisRows(deployment))) return deployment;
     }
+    throw new Error(`the chassis rows still change after ${MAX_BINDING_ROUNDS} rounds`);
   }
 
   /** Expects that the reader gives the same diagnosis from the servers as from a dump of them. */

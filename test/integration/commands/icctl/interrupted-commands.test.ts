@@ -18,7 +18,7 @@ import { normalizeContents } from "#test/harness/databases/normalize";
 import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { createRandom, SEED } from "#test/harness/random";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { HOUR_MS } from "#test/harness/wait";
+import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { settle, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
 
@@ -111,7 +111,7 @@ test(
       );
     await killAndRerun({ sandbox, settled, undo, args: ["az", "drain", "az2", "--yes"] });
   },
-  HOUR_MS,
+  SLOW_TEST_TIMEOUT_MS,
 );
 
 test(
@@ -121,7 +121,7 @@ test(
     const undo = () => nbctl("az2", "set", "NB_Global", ".", "name=az2");
     await killAndRerun({ sandbox, settled, undo, args: ["az", "rename", "az2", "new name", "--yes"] });
   },
-  HOUR_MS,
+  SLOW_TEST_TIMEOUT_MS,
 );
 
 test(
@@ -133,7 +133,7 @@ test(
     const undo = () => syncOnce(sandbox, "az2");
     await killAndRerun({ sandbox, settled, undo, args: ["az", "decommission", "az2", "--force", "--yes"] });
   },
-  HOUR_MS,
+  SLOW_TEST_TIMEOUT_MS,
 );
 
 test(
@@ -151,7 +151,7 @@ test(
     const undo = () => sbctl("set Availability_Zone rome name=az2", register);
     await killAndRerun({ sandbox, settled, undo, args: ["az", "adopt", "az2", "rome", "--force", "--yes"] });
   },
-  HOUR_MS,
+  SLOW_TEST_TIMEOUT_MS,
 );
 
 test(
@@ -169,7 +169,7 @@ test(
     };
     await killAndRerun({ sandbox, settled, undo, args: ["attach", "az1/lr1", "ts2", "--yes"] });
   },
-  HOUR_MS,
+  SLOW_TEST_TIMEOUT_MS,
 );
 
 test(
@@ -183,7 +183,7 @@ test(
     await settled();
     await killAndRerun({ sandbox, settled, undo, args: ["detach", "az1/lr1", "ts2", "--yes"] });
   },
-  HOUR_MS,
+  SLOW_TEST_TIMEOUT_MS,
 );
 
 const MANIFEST = `version: 1
@@ -207,7 +207,7 @@ test(
     };
     await killAndRerun({ sandbox, settled, undo, args: ["apply", file, "--yes"] });
   },
-  HOUR_MS,
+  SLOW_TEST_TIMEOUT_MS,
 );
 
 test(
@@ -230,5 +230,5 @@ test(
     expect(normalizeContents(await databases.dumpContents())).toEqual(whole);
     await databases.close();
   },
-  HOUR_MS,
+  SLOW_TEST_TIMEOUT_MS,
 );

@@ -146,7 +146,7 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     const listKeys = () => selectRows(sandbox, "ic.sb", "Datapath_Binding", "transit_switch,tunnel_key");
     const restore = await backUpOnline(sandbox, "nb");
     await az1.close();
-    await az2.waitUntil(() => az2.view.leader);
+    await az2.waitUntil(() => az2.view.leader, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     await settle(sandbox, az2);
     await attachToSwitch(sandbox, "az2", 2, "ts2");

@@ -9,16 +9,11 @@ import { icNb } from "#core/schema/ic-nb";
 import { nb } from "#core/schema/nb";
 import { sb } from "#core/schema/sb";
 import { joinCtlCommands } from "#test/harness/command-line";
-import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { SLOW_TEST_TIMEOUT_MS, WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import type { TestController } from "#test/harness/zones/zones";
 import { startTwoZones, writeDatabase } from "#test/harness/zones/zones";
 
 const ROUTE_COUNTS = (process.env.OVSDB_TEST_ROUTES ?? "100,2000").split(",").map(Number);
-/**
- * This timeout only detects hangs. It grows with the number of routes, because OVSDB_TEST_ROUTES can specify
- * large numbers.
- */
-const TEST_TIMEOUT_MS = Math.max(4 * WAIT_TIMEOUT_MS, Math.max(...ROUTE_COUNTS) * 50);
 
 interface Cost {
   planned: number;
@@ -62,8 +57,10 @@ async function writeRemoteRoutes({ az1 }: TwoZones, from: number, to: number, ad
       if (add) transaction.insert("Route", { ...route, origin: "static", ip_prefix });
       else if (existing !== undefined) transaction.delete("Route", existing._uuid);
     }
-    expect(await transaction.commit({ timeout: TEST_TIMEOUT_MS })).toMatchObject({ status: "committed" });
-    await az1.waitUntil(() => zoneRow() !== undefined);
+    expect(await transaction.commit({ timeout: SLOW_TEST_TIMEOUT_MS })).toMatchObject({
+      status: "committed",
+    });
+    await az1.waitUntil(() => zoneRow() !== undefined, AbortSignal.timeout(WAIT_TIMEOUT_MS));
   }
 }
 
@@ -240,7 +237,7 @@ async function settleWithoutFullPass(zones: readonly TestController[]): Promise<
 
 describe("the cost of a change", () => {
   it("does not depend on the database size", {
-    timeout: TEST_TIMEOUT_MS,
+    timeout: SLOW_TEST_TIMEOUT_MS,
   }, async () => {
     const deployment = await startTwoZones();
     await deployment.sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);

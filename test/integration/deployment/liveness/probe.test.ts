@@ -79,7 +79,7 @@ test("a silent peer fails only a probe with an increment, and only if it has ack
   const silent = { state: "unknown", isUntestable: true };
   await az1.close();
   expect(await probe(true, { timeout }, "az2")).toMatchObject([RESPONDED]);
-  await az2.waitUntil(() => az2.settled);
+  await az2.waitUntil(() => az2.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
   await az2.close();
   const expiring = createExpiringLimits(/^controller az[12]:/);
   expect(await probe(true, expiring, "az1", "az2")).toMatchObject([

@@ -7,6 +7,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { SEED } from "#test/harness/random";
+import { MAX_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import type { CheckedAssertion } from "./check-groups.ts";
 import { checkGroups } from "./check-groups.ts";
 import type { ProbeOutcome } from "./probes.ts";
@@ -18,7 +19,6 @@ const SATISFIED_COUNT = Number(process.env.OVSDB_TEST_ASSERTIONS ?? 80);
 const GROUPS_PER_DEPLOYMENT = 6;
 /** Ends the test if too few assertions are satisfied. A deployment usually has more than 40. */
 const MAX_DEPLOYMENTS = Math.ceil(SATISFIED_COUNT / 20);
-const DEPLOYMENT_TIMEOUT_MS = 120_000;
 
 let oracle: PacketOracle;
 
@@ -28,7 +28,7 @@ beforeAll(async () => {
 }, INSTALL_TIMEOUT_MS);
 
 test(`real packets contradict none of ${SATISFIED_COUNT} satisfied assertions about random tenants`, {
-  timeout: MAX_DEPLOYMENTS * DEPLOYMENT_TIMEOUT_MS,
+  timeout: MAX_TEST_TIMEOUT_MS,
 }, async () => {
   const assertions: CheckedAssertion[] = [];
   const outcomes: ProbeOutcome[] = [];

@@ -32,7 +32,7 @@ describe("the short sample", () => {
   beforeAll(async () => {
     recorded = await recordSample(SHORT_SAMPLE);
     results = recorded.map(judgeCase);
-  }, SHORT_SAMPLE.runs.length * INSTALL_TIMEOUT_MS);
+  }, INSTALL_TIMEOUT_MS);
 
   test("each lost flow is reported, and no other path becomes broken", () => {
     expect(results.filter((result) => listMisses(result).length > 0).map(formatResult)).toEqual([]);

@@ -9,14 +9,13 @@ import { joinCtlCommands, splitCommandLine } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
-import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { selectReleases } from "#test/harness/select-releases";
+import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { startTwoZones } from "#test/harness/zones/zones";
 
 const WALK_COUNT = Number(process.env.OVSDB_TEST_TRACE_WALKS ?? 10);
-
-const TEST_TIMEOUT_MS = INSTALL_TIMEOUT_MS + WALK_COUNT * 10_000;
 
 const MATCHES = [
   "ip4",
@@ -108,7 +107,7 @@ const RELEASES = selectReleases("23.03.1", "sid");
 
 test.each(RELEASES)(
   "trace agrees with ovn-trace for random rules: %s",
-  { timeout: TEST_TIMEOUT_MS },
+  { timeout: SLOW_TEST_TIMEOUT_MS },
   async (release) => {
     const options = { ovnRoot: ensureOvnRoot(release) };
     const { sandbox, nbctl, settled } = await startTwoZones({}, options);

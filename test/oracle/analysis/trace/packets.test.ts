@@ -15,7 +15,7 @@ import {
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { SEED } from "#test/harness/random";
 import { selectReleases } from "#test/harness/select-releases";
-import { HOUR_MS } from "#test/harness/wait";
+import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import type { FlowComparison } from "./compare-packets.ts";
 import {
   compareFlows,
@@ -52,7 +52,7 @@ describe.each(selectReleases("sid"))("trace and real packets on OVN %s", (releas
     return () => oracle.stop();
   }, INSTALL_TIMEOUT_MS);
 
-  it("agree on generated deployments", { timeout: HOUR_MS }, async () => {
+  it("agree on generated deployments", { timeout: SLOW_TEST_TIMEOUT_MS }, async () => {
     const all: FlowComparison[] = [];
     for (const seed of SEEDS) {
       const { deployment, flows } = generateCase(seed, FLOWS_PER_DEPLOYMENT);

@@ -3,6 +3,7 @@
 import type { Socket } from "node:net";
 import { connect } from "node:net";
 import { assertTransactSucceeded, MessageSplitter } from "#client/test/fixtures/index";
+import { withDeadline } from "#test/harness/wait";
 
 interface Reply {
   readonly id: unknown;
@@ -38,7 +39,7 @@ export class RpcConnection {
     const id = this.#next++;
     const reply = new Promise<Reply>((resolve) => this.#waiting.set(id, resolve));
     this.#socket.write(JSON.stringify({ id, method: "transact", params: [database, ...operations] }));
-    const { result, error } = await reply;
+    const { result, error } = await withDeadline(reply, `${database} replies to a transaction`);
     return assertTransactSucceeded(database, error === null ? result : [{ error }]);
   }
 

@@ -15,7 +15,7 @@ import { IS_NATIVE } from "#test/harness/programs/built-programs";
 import { OVN_IC_COMMAND } from "#test/harness/programs/ic-daemon";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
 import { testIf } from "#test/harness/test-if";
-import { expectEventually, HOUR_MS, waitUntil } from "#test/harness/wait";
+import { expectEventually, MAX_TEST_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { buildUnattachedTenants } from "#test/harness/zones/unattached-tenants";
 import type { Followers } from "./followers.ts";
 import { startFollowers } from "./followers.ts";
@@ -261,5 +261,5 @@ testIf(!IS_NATIVE)(
     // A new controller would change nothing.
     expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({ status: 0 });
   },
-  4 * HOUR_MS,
+  MAX_TEST_TIMEOUT_MS,
 );

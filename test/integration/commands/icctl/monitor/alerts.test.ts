@@ -6,7 +6,7 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { followChange } from "#test/harness/analysis/loss-agreement";
 import type { Alert } from "#test/harness/icctl/alerts";
 import { evaluateAlerts, scrapeMonitor } from "#test/harness/icctl/alerts";
-import { HOUR_MS } from "#test/harness/wait";
+import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { addPolicy, addRoutedNetworks } from "#test/unit/analysis/reachability/fixtures";
@@ -36,7 +36,7 @@ function getSeverities(alerts: readonly Alert[] = []) {
 
 // One run of promtool evaluates all cases.
 test("each doctor case raises the alerts that its states imply, and no others", {
-  timeout: HOUR_MS,
+  timeout: SLOW_TEST_TIMEOUT_MS,
 }, async () => {
   const results = [];
   for (const { code, mutate } of CASES) {

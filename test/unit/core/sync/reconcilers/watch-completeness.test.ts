@@ -9,6 +9,7 @@ import { RECONCILERS } from "#core/sync/reconcilers/index";
 import type { AnyColumns } from "#test/harness/memory/fixture-database";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
 import { SEED } from "#test/harness/random";
+import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import type { RandomChange } from "./random/change-generator.ts";
 import type { MissedUpdate, WalkResult } from "./random/random-walk.ts";
 import { runDirectedWalk, runRandomWalk } from "./random/random-walk.ts";
@@ -135,7 +136,6 @@ const RANDOM_SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 2);
 const first = SEED * 1000;
 const RANDOM_SEEDS = Array.from({ length: RANDOM_SEED_COUNT }, (_, i) => first + i);
 const STEPS = 150;
-const TIMEOUT_MS = 300_000 + 30_000 * RANDOM_SEED_COUNT;
 
 /** The watches that never need to enqueue a work item. Each entry gives the reason. */
 const PASSIVE_WATCHES = new Map([
@@ -200,7 +200,7 @@ describe("under random changes", () => {
     });
   }
 
-  it("watches enqueue every work item whose plan changes", { timeout: TIMEOUT_MS }, () => {
+  it("watches enqueue every work item whose plan changes", { timeout: SLOW_TEST_TIMEOUT_MS }, () => {
     for (const changes of Object.values(DIRECTED_SCENARIOS)) record(runDirectedWalk(0, changes, RECONCILERS));
     for (const seed of [...COVERING_SEEDS, ...REGRESSION_SEEDS]) runSeed(seed);
     for (let seed = 0; idle().length > 0 && seed < MAX_SEARCH_SEEDS; seed++) {
