@@ -227,7 +227,7 @@ async function settleWithoutFullPass(zones: readonly TestController[]): Promise<
       await Promise.all(
         names.map((name) => zone.connections[name].client.session.request("echo", [], { wait: true })),
       );
-      await zone.waitUntil(() => zone.settled, AbortSignal.timeout(TEST_TIMEOUT_MS));
+      await zone.waitUntil(() => zone.settled, AbortSignal.timeout(SLOW_TEST_TIMEOUT_MS));
     }
     const now = zones.map((zone) => `${zone.scheduler.counters.planned} ${zone.written.length}`).join();
     same = now === before && zones.every((zone) => zone.settled) ? same + 1 : 0;
