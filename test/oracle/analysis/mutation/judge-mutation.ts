@@ -117,7 +117,7 @@ function judgePaths(recording: MutationRecording): PathJudgement {
   return { outcome: tested.length > 0 ? "never-worked" : "no-host", detail };
 }
 
-/** Excuses the paths that the comparison reports as lost without a lost flow, if no flow could have confirmed any. */
+/** Excuses the paths that the comparison reports as lost without a lost flow. Each excuse has a limit. */
 function judgeStoppedPaths({ before, after, hosts, working, failed }: MutationRecording): PathJudgement {
   const stopped = listLostPaths(before, after);
   if (stopped[0] === undefined) return { outcome: "harmless" };
@@ -132,7 +132,7 @@ function judgeStoppedPaths({ before, after, hosts, working, failed }: MutationRe
   const damaged = new Set(listBrokenPaths(before).map(formatPath));
   return testable.every((path) => damaged.has(formatPath(path)))
     ? { outcome: "never-worked", detail: formatPath(testable[0]) }
-    : { outcome: "harmless" };
+    : { outcome: "unconfirmed-loss", detail: formatPath(testable[0]) };
 }
 
 function judgeLosses(recording: MutationRecording): PathJudgement {

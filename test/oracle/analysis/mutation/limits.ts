@@ -46,6 +46,11 @@ export const LIMITS = {
     maxPercent: 3,
     reason: "a path becomes broken or blocked, and has no host to test it with",
   },
+  "unconfirmed-loss": {
+    of: "seeds",
+    maxPercent: 3,
+    reason: "a path with hosts is reported as lost, but none of the flows that were sent is lost",
+  },
   rehashed: {
     of: "seeds",
     maxPercent: 3,
