@@ -14,7 +14,10 @@ const UPPER_LAYERS = [
   "src/operations",
   "src/ping",
   "src/web",
-  "src/commands/icctl",
+  // The files directly in `icctl` are the parser, which `sync` needs too.
+  ...["subcommands", "change", "health", "format", "databases", "files"].map(
+    (directory) => `src/commands/icctl/${directory}`,
+  ),
 ];
 
 const readJson = (path: string) => JSON.parse(readFileSync(path, "utf8"));
