@@ -30,6 +30,7 @@ const FAST_TIER = [
   "test/integration/core/sync/two-zones.test.ts",
   "test/integration/docs/ctl-man.test.ts",
   "test/integration/docs/scripted-sync.test.ts",
+  "test/integration/operations/planning",
   "test/integration/package/library.test.ts",
   "test/integration/sandbox/sandbox.test.ts",
 ];
@@ -51,7 +52,6 @@ const TOO_SLOW = [
   "test/unit/deployment/scope/interconnection.test.ts",
   "test/unit/deployment/scope/scope-tracker.test.ts",
   "test/unit/deployment/scope/select-domains.test.ts",
-  "test/unit/operations/pipeline/plan/joins.test.ts",
   "test/unit/operations/pipeline/plan/refusals.test.ts",
 ];
 

@@ -1,0 +1,192 @@
+import { expect, test } from "vitest";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { attachRouter } from "#operations/attach/attach-router";
+import { detachRouter } from "#operations/attach/detach-router";
+import type { AttachRouterSpec, RouterLink } from "#operations/attach/router-spec";
+import { exportManifest } from "#operations/manifest/index";
+import { planChange } from "#operations/pipeline/index";
+import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import type { PlannedDeployment } from "./planned-deployment.ts";
+import { addRouter, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
+
+const createBareDeployment = usePlannedDeployments();
+
+/** Adds the transit router tr1, and the router red and the switch web to az1. */
+const createDeployment = (...mutations: Mutation[]) =>
+  createBareDeployment(
+    addRouter("az1", "red"),
+    (fixture) =>
+      fixture
+        .add("ic.nb", "Transit_Router", { name: "tr1" })
+        .add("az1.nb", "Logical_Switch", { name: "web" }),
+    ...mutations,
+  );
+
+const RED = { router: "red", transit: "tr1" };
+const WEB = { router: "web", addresses: ["10.9.0.1/24"] };
+
+const attach = (deployment: PlannedDeployment, spec: Partial<AttachRouterSpec> = {}) =>
+  deployment.run((session, options) => attachRouter(session, { ...RED, ...spec }, options));
+const detach = (deployment: PlannedDeployment, link: Partial<RouterLink> = {}) =>
+  deployment.run((session, options) => detachRouter(session, { ...RED, ...link }, options));
+
+const getTransitPorts = ({ state }: PlannedDeployment) =>
+  exportManifest(state).transit_routers?.["tr1"]?.ports;
+
+function describeRouterPort(deployment: PlannedDeployment, name: string) {
+  const { nb, nbIndexes } = deployment.getView("az1");
+  const { networks, mac, peer, gateway_chassis } =
+    nbIndexes.routerPortByName.get(name) ?? expect.unreachable();
+  const gateways = nb.Gateway_Chassis.follow(gateway_chassis).map(
+    (row) => `${row.chassis_name}:${row.priority}`,
+  );
+  return { networks, mac, peer, gateways };
+}
+
+const addTransitPort =
+  (name: string, chassis: string): Mutation =>
+  (fixture) =>
+    fixture
+      .add("ic.nb", "Transit_Router_Port", {
+        name,
+        chassis,
+        mac: "0a:00:00:00:00:01",
+        networks: ["10.8.0.1/24"],
+      })
+      .set("ic.nb", "Transit_Router", "tr1", { ports: [name] });
+
+const DELETE_TR1: DatabaseEdit<"icNb"> = {
+  database: "icNb",
+  zone: null,
+  fill: (txn) => {
+    for (const { _uuid } of [...txn.rows("Transit_Router")]) txn.delete("Transit_Router", _uuid);
+  },
+};
+
+test("a router is peered in an unused network, updated and detached", async () => {
+  const deployment = await createDeployment(addChassis("gw3", "registered"));
+  expect(await attach(deployment)).toMatchObject({ targets: ["icNb", "az1.nb"], errors: [] });
+  const transitPort = { chassis: "gw1", mac: "0a:00:a9:fe:65:02", networks: ["169.254.101.2/24"] };
+  expect(getTransitPorts(deployment)).toEqual({ "trp-tr1-az1-red": transitPort });
+  expect(describeRouterPort(deployment, "lrp-red-tr1")).toEqual({
+    networks: ["169.254.101.1/24"],
+    mac: "0a:00:a9:fe:65:01",
+    peer: "trp-tr1-az1-red",
+    gateways: ["gw1:20"],
+  });
+  expect(describeRouterPort(deployment, "trp-tr1-az1-red").peer).toBe("lrp-red-tr1");
+  expect((await attach(deployment)).targets).toEqual([]);
+
+  const mac = "0a:00:00:00:00:07";
+  await attach(deployment, { addresses: ["10.9.0.2/30"], mac, gateways: [{ chassis: "gw3", priority: 1 }] });
+  expect(getTransitPorts(deployment)).toEqual({
+    "trp-tr1-az1-red": { ...transitPort, chassis: "gw3", networks: ["10.9.0.1/30"] },
+  });
+  expect(describeRouterPort(deployment, "lrp-red-tr1")).toMatchObject({
+    networks: ["10.9.0.2/30"],
+    mac,
+    gateways: ["gw3:20"],
+  });
+
+  await expect(detach(deployment, { routerPort: "other" })).rejects.toThrow("red has no port other on tr1");
+  expect((await detach(deployment, { routerPort: "lrp-red-tr1" })).targets).toEqual(["az1.nb", "icNb"]);
+  expect(deployment.listNames("az1", "Logical_Router_Port")).toEqual(["lr1-ls1", "lr1-ts1"]);
+});
+
+test("a switch is connected, updated and detached without affecting a router", async () => {
+  const deployment = await createDeployment();
+  await attach(deployment);
+  await attach(deployment, { ...WEB, routerPort: "to-web" });
+  const port = { chassis: "gw1", mac: "0a:00:0a:09:00:01", networks: ["10.9.0.1/24"] };
+  expect(getTransitPorts(deployment)?.["to-web"]).toEqual(port);
+  expect(deployment.listNames("az1", "Logical_Switch_Port")).toContain("lsp-web-tr1");
+
+  const mac = "0a:00:00:00:00:07";
+  expect((await attach(deployment, { router: "web", mac })).targets).toEqual(["icNb"]);
+  expect(getTransitPorts(deployment)?.["to-web"]).toEqual({ ...port, mac });
+
+  await detach(deployment, { router: "web" });
+  expect(deployment.listNames(null, "Transit_Router_Port")).toEqual(["trp-tr1-az1-red"]);
+  expect(deployment.listNames("az1", "Logical_Switch_Port")).toEqual(["ts1-az1", "ts1-az2"]);
+});
+
+test("attach completes the port of an interrupted run in its network and on its chassis", async () => {
+  const deployment = await createDeployment(
+    addChassis("gw3", "registered"),
+    addTransitPort("trp-tr1-az1-red", "gw3"),
+  );
+  expect((await attach(deployment)).targets).toEqual(["az1.nb"]);
+  expect(describeRouterPort(deployment, "lrp-red-tr1")).toMatchObject({
+    networks: ["10.8.0.2/24"],
+    gateways: ["gw3:20"],
+  });
+});
+
+test.each([
+  ["its own zone", "gw1", []],
+  ["no zone", "unknown", []],
+  ["another zone", "gw2", ["trp-tr1-az1-red"]],
+])("detach with an unconnected port on a chassis of %s (%s) leaves %j", async (_, chassis, remaining) => {
+  const deployment = await createDeployment(addTransitPort("trp-tr1-az1-red", chassis));
+  await detach(deployment);
+  expect(deployment.listNames(null, "Transit_Router_Port")).toEqual(remaining);
+});
+
+const GATEWAYS = ["gw1", "gw3"].map((chassis) => ({ chassis, priority: 1 }));
+
+test.each<[string, Partial<AttachRouterSpec>, ...Mutation[]]>([
+  ["transit routers do not exchange routes", { tag: "red" }],
+  ["transit routers do not exchange routes", { awaitsRoutes: true }],
+  ["a transit router port accepts only one gateway", { gateways: GATEWAYS }],
+  ["tr1 needs an address in the switch's subnet", { router: "web" }],
+  ["the network of 10.9.0.1/32 has no free address", { addresses: ["10.9.0.1/32"] }],
+  ["router port lr1-ls1 already exists", { routerPort: "lr1-ls1" }],
+  ["zone az2 has no router or switch named red", { zone: "az2" }],
+  ["web is both a router and a switch in zone az1", WEB, addRouter("az1", "web")],
+  ["expected exactly one router named red", {}, addRouter("az1", "red", { _uuid: "duplicate" })],
+  ["port trp-tr1-az1-red on tr1 belongs to zone az2", {}, addTransitPort("trp-tr1-az1-red", "gw2")],
+  ["port far on tr1 belongs to zone az2", { ...WEB, routerPort: "far" }, addTransitPort("far", "gw2")],
+])("attach fails: %s (%j)", async (message, spec, ...mutations) => {
+  await expect(attach(await createDeployment(...mutations), spec)).rejects.toThrow(message);
+});
+
+test("a port on the gateway of a peer belongs to that peer", async () => {
+  const deployment = await createDeployment(addTransitPort("trp-tr1-az1-red", "gw2"));
+  deployment.configuredZones = ["az1"];
+  await expect(attach(deployment)).rejects.toThrow("belongs to zone az2");
+});
+
+test("detach removes the port of a deleted router, and reports the other unconnected port", async () => {
+  const deployment = await createDeployment(addTransitPort("spare", "gw1"));
+  await attach(deployment);
+  await deployment.edit(deleteRouter("red"));
+  expect((await detach(deployment)).warnings).toEqual([
+    'az1: router "red" does not exist',
+    "az1: the unused connection to tr1 through router port spare is not removed",
+  ]);
+  expect(deployment.listNames(null, "Transit_Router_Port")).toEqual(["spare"]);
+});
+
+test.each([
+  ["lrp-red-tr1", {}],
+  ["lsp-web-tr1", WEB],
+])("the deletion of a transit router with port %s is refused", async (port, spec) => {
+  const deployment = await createDeployment();
+  await attach(deployment, spec);
+  const { errors } = await planChange(deployment.state, { edits: [DELETE_TR1] });
+  expect(errors).toContainEqual(
+    expect.objectContaining({
+      zone: "az1",
+      text: `tr1 would be deleted, but port ${port} is still attached to it`,
+    }),
+  );
+});
+
+test("detach from a deleted transit router removes the router's port", async () => {
+  const deployment = await createDeployment();
+  await attach(deployment);
+  await deployment.edit(DELETE_TR1);
+  await detach(deployment);
+  expect(deployment.listNames("az1", "Logical_Router_Port")).toEqual(["lr1-ls1", "lr1-ts1"]);
+});

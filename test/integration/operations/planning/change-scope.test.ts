@@ -1,0 +1,57 @@
+import { expect, test } from "vitest";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import type { ChangeRequest } from "#operations/pipeline/index";
+import { readChangeScope } from "#operations/pipeline/plan/change-scope";
+import { ComponentProbe } from "#operations/pipeline/plan/probe-components";
+import { fixtureUuid } from "#test/harness/memory/memory-zone";
+import { addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
+
+const createDeployment = usePlannedDeployments();
+
+function setOption(table: "NB_Global" | "Logical_Router_Port", label: string): DatabaseEdit<"nb"> {
+  const uuid = fixtureUuid("nb", table, label);
+  return { database: "nb", zone: "az1", fill: (txn) => txn.setKey(table, uuid, "options", "key", "value") };
+}
+
+const PORT_EDIT = setOption("Logical_Router_Port", "lr1-ts1");
+const ADD_SWITCH: DatabaseEdit<"icNb"> = {
+  database: "icNb",
+  zone: null,
+  fill: (txn) => void txn.insert("Transit_Switch", { name: "ts3" }),
+};
+
+test.each<[string, ChangeRequest, string[] | null]>([
+  ["no edit", { edits: [] }, null],
+  ["an edit of a transit port", { edits: [PORT_EDIT] }, ["ts1"]],
+  ["a new transit switch", { edits: [ADD_SWITCH] }, ["ts3"]],
+  [
+    "an edit of a port and of a zone's options",
+    { edits: [PORT_EDIT, setOption("NB_Global", "NB_Global")] },
+    null,
+  ],
+  ["changed priorities", { edits: [PORT_EDIT], changesOnlyPriorities: true }, null],
+  ["required peers", { edits: [PORT_EDIT], requiresPeers: true }, null],
+  ["a retired zone", { edits: [PORT_EDIT], retiredZones: ["az2"] }, null],
+])("a request with %s is planned on the listed switches, or on all", async (_, request, switches) => {
+  const deployment = await createDeployment(addTransitSwitch("ts2"));
+  const scope = await readChangeScope(await deployment.openSession(), request);
+  if (scope === "outdated") expect.unreachable();
+  expect(scope && [...new Set(scope.switches)]).toEqual(switches);
+});
+
+test("the probe reports the stopped processes of a change, and omits an unknown chassis", async () => {
+  const session = await (await createDeployment()).openSession();
+  const component = { zone: "az2", configIndex: 1, isRequired: true, changesFlows: true };
+  const faults = await new ComponentProbe(session, { timeout: session.timeout }).findFaults([
+    { ...component, kind: "controller" },
+    { ...component, kind: "northd" },
+    { ...component, kind: "gateway", chassis: "gw9" },
+  ]);
+  const stopped = {
+    zone: "az2",
+    liveness: { state: "not-working" },
+    runsFromCron: false,
+    isIcSbFault: false,
+  };
+  expect(faults).toMatchObject(["controller", "northd"].map((kind) => ({ kind, ...stopped })));
+});

@@ -1,0 +1,208 @@
+/**
+ * Runs operations on a `DeploymentFixture`. A session needs servers, so each operation is planned on six bare
+ * `ovsdb-server` processes that hold a copy of the rows. Its steps and the controllers then run in memory.
+ */
+import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
+import { OvsdbClient } from "ovsdb-client-ts";
+import { startStandalone } from "ovsdb-client-ts/testing";
+import { afterAll, beforeAll, onTestFinished } from "vitest";
+import { encodeDatum } from "#client/src/wire/datum";
+import type { DatabaseName } from "#core/model/index";
+import { listReservations, SCHEMAS } from "#core/model/index";
+import { reduceSchema } from "#core/model/rbac/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import type { Problem } from "#core/util/problem";
+import type { AnyRowSource } from "#deployment/state/deployment-state";
+import { DeploymentState, getTable } from "#deployment/state/deployment-state";
+import { exportManifest } from "#operations/manifest/index";
+import type { ChangeOptions, ChangeResult, ChangeSession, EditPlan } from "#operations/pipeline/index";
+import { SimulatedDeployment } from "#operations/pipeline/index";
+import { openSession } from "#operations/pipeline/session/open-session";
+import { transact } from "#test/harness/databases/transact";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+
+const DATABASES = ["icNb", "icSb", "nb", "sb", "nb", "sb"] as const;
+
+/** The problems that every plan has, because neither a controller nor ovn-northd is connected to the servers. */
+const STOPPED_COMPONENT =
+  /^(the controller|ovn-northd|ovn-controller on gateway \S+) .*; the (change|gateway) /;
+
+async function startServer(database: DatabaseName) {
+  const described: OvsSchema = SCHEMAS[database];
+  const schema = database === "icNb" || database === "icSb" ? reduceSchema(described) : described;
+  const server = await startStandalone({ schema });
+  const client = await OvsdbClient.connect({ remotes: server.remote, database: schema.name });
+  return { server, client };
+}
+
+type Server = Awaited<ReturnType<typeof startServer>>;
+
+async function replaceRows({ client }: Server, source: AnyRowSource): Promise<void> {
+  const tables = [...(source.serverSchema?.tables.values() ?? [])];
+  const insertions = tables.flatMap(({ name, columns }) =>
+    [...getTable(source, name)].map((row): JsonValue => {
+      const cells = [...columns.values()].map((column) => [
+        column.name,
+        encodeDatum(row[column.name] ?? null, column),
+      ]);
+      return { op: "insert", table: name, uuid: row._uuid, row: Object.fromEntries(cells) };
+    }),
+  );
+  // A server rejects a UUID that the same transaction deletes.
+  await transact(
+    client,
+    tables.map(({ name }) => ({ op: "delete", table: name, where: [] })),
+  );
+  await transact(client, insertions);
+}
+
+/** Starts the servers of a test file, and returns the function that creates a deployment on them. */
+export function usePlannedDeployments(): (...mutations: Mutation[]) => Promise<PlannedDeployment> {
+  let servers: Server[] = [];
+  beforeAll(async () => {
+    servers = await Promise.all(DATABASES.map(startServer));
+  });
+  afterAll(async () => {
+    await Promise.all(servers.map(({ client }) => client.close()));
+    await Promise.all(servers.map(({ server }) => server.stop()));
+  });
+  return async (...mutations) => {
+    const fixture = new DeploymentFixture();
+    for (const mutate of mutations) mutate(fixture);
+    const deployment = new PlannedDeployment(servers, new DeploymentState(fixture.dumps));
+    await deployment.edit();
+    return deployment;
+  };
+}
+
+/** Formats problems as `ZONE: TEXT`. */
+function formatProblems(problems: readonly Problem[]): string[] {
+  return problems
+    .filter(({ text }) => !STOPPED_COMPONENT.test(text))
+    .map(({ zone, text }) => (zone === null ? text : `${zone}: ${text}`));
+}
+
+/** The result of an operation, with a summary of its plan. */
+export interface PlannedResult<R> {
+  readonly result: R;
+  readonly plan: EditPlan;
+  /** The database of each step, such as `icNb` or `az1.nb`. */
+  readonly targets: string[];
+  readonly errors: string[];
+  readonly warnings: string[];
+}
+
+/** The rows of a deployment with the zones az1 and az2. */
+export class PlannedDeployment {
+  state: DeploymentState;
+  /** The zones that sessions are configured with. The others are peers. */
+  configuredZones: readonly string[] = ["az1", "az2"];
+  readonly #servers: readonly Server[];
+
+  constructor(servers: readonly Server[], state: DeploymentState) {
+    this.#servers = servers;
+    this.state = state;
+  }
+
+  /** Applies edits without validation, and runs the controllers. */
+  async edit(...edits: readonly DatabaseEdit[]): Promise<void> {
+    const simulation = new SimulatedDeployment(this.state);
+    for (const edit of edits) {
+      // A commit waits until the controller has created the rows that such an edit requires.
+      if (edit.prerequisiteError !== undefined) await simulation.converge();
+      await simulation.apply(edit);
+    }
+    await simulation.converge();
+    this.state = simulation.getState();
+  }
+
+  /** Opens a session on the current rows. It stays open until the test ends, unless the caller closes it. */
+  async openSession(): Promise<ChangeSession> {
+    const { icNb, icSb, zones } = this.state.rows;
+    const sources: AnyRowSource[] = [icNb, icSb, ...zones.flatMap(({ nb, sb }) => [nb, sb])];
+    await Promise.all(this.#servers.map((server, i) => sources[i] && replaceRows(server, sources[i])));
+    const getRemote = (index: number) => this.#servers[index]?.server.remote ?? "";
+    const remotes = Object.entries({
+      az1: { nb: getRemote(2), sb: getRemote(3) },
+      az2: { nb: getRemote(4), sb: getRemote(5) },
+    });
+    const session = await openSession({
+      icNb: getRemote(0),
+      icSb: getRemote(1),
+      zones: Object.fromEntries(remotes.filter(([zone]) => this.configuredZones.includes(zone))),
+    });
+    onTestFinished(() => session.close());
+    return session;
+  }
+
+  /** Plans an operation, and applies its steps even if the plan has errors. */
+  async run<R extends ChangeResult>(
+    operation: (session: ChangeSession, options: ChangeOptions) => Promise<R>,
+  ): Promise<PlannedResult<R>> {
+    const session = await this.openSession();
+    try {
+      const result = await operation(session, { dryRun: true, force: true });
+      const { plan } = result;
+      await this.edit(...plan.steps.map(({ edit }) => edit));
+      return {
+        result,
+        plan,
+        targets: plan.steps.map(({ zone, database }) => (zone === null ? database : `${zone}.${database}`)),
+        errors: formatProblems(plan.errors),
+        warnings: formatProblems(plan.warnings),
+      };
+    } finally {
+      await session.close();
+    }
+  }
+
+  getView(zone: string) {
+    const loaded = this.state.loadedZones.get(zone);
+    if (loaded === undefined) throw new Error(`unknown zone ${zone}`);
+    return loaded.view;
+  }
+
+  /** Returns a router's ports on a transit switch, as a manifest describes them. */
+  getAttachment(zone: string, router: string, transitSwitch: string) {
+    return exportManifest(this.state).zones?.[zone]?.routers?.[router]?.transit_switches?.[transitSwitch];
+  }
+
+  /** Returns the owner of each reserved address. */
+  getReservations(transitSwitch: string): Record<string, string> {
+    const row = this.state.ic.icNbIndexes.transitSwitchByName.get(transitSwitch);
+    const reservations = listReservations(row?.external_ids ?? new Map());
+    return Object.fromEntries(reservations.map(({ address, owner }) => [address, owner]));
+  }
+
+  /** Lists the sorted names of the rows of a table in a zone's NB, or in IC-NB if `zone` is null. */
+  listNames(zone: string | null, table: string): string[] {
+    const { icNb, zones } = this.state.rows;
+    const source = zone === null ? icNb : zones[this.state.getConfigIndex(zone)]?.nb;
+    return source === undefined ? [] : [...getTable(source, table)].map((row) => String(row["name"])).sort();
+  }
+}
+
+/** Adds a router without ports. */
+export const addRouter =
+  (zone: "az1" | "az2", name: string, columns = {}): Mutation =>
+  (fixture) =>
+    fixture.add(`${zone}.nb`, "Logical_Router", { name, ...columns });
+
+/** Adds a transit switch without ports. */
+export const addTransitSwitch =
+  (name: string, columns = {}): Mutation =>
+  (fixture) =>
+    fixture.add("ic.nb", "Transit_Switch", { name, ...columns });
+
+/** Builds an edit that deletes a router of az1 together with its ports. */
+export function deleteRouter(name: string): DatabaseEdit<"nb"> {
+  return {
+    database: "nb",
+    zone: "az1",
+    fill: (txn) => {
+      for (const { _uuid } of [...txn.find("Logical_Router", "name", name)])
+        txn.delete("Logical_Router", _uuid);
+    },
+  };
+}
