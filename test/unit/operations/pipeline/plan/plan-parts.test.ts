@@ -187,7 +187,7 @@ async function planMove(state: DeploymentState, edit: DatabaseEdit) {
   return { steps, moves: listPortMoves(state, outcome?.diff ?? expect.unreachable()) };
 }
 
-test("a new gateway is a move that names its peers and its reversal, and a detachment is none", async () => {
+test("a new gateway is a move that names its peers and its reversal, unlike a detachment", async () => {
   const state = withPeer(buildDeployment());
   expect((await planMove(state, setGateways("gw3"))).moves).toMatchObject([
     {
