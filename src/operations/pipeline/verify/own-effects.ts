@@ -9,7 +9,7 @@ import { joinKey } from "#core/model/index";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
 import type { ForwardingEntry } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
-import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
+import { findConnectedRouterPort, listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PredictedOutcome } from "../plan/change.ts";
 import { summarizeForwarding } from "../simulate/deployment-forwarding.ts";
@@ -30,9 +30,13 @@ export class ChangeFootprint {
       for (const { table, name, action } of rows)
         if (action !== "update" || !SHARED_TABLES.has(table))
           this.#rows.add(joinKey(edit.zone ?? "", table, name));
-    for (const { kind, name, transitSwitch } of [...diff.added.values(), ...diff.removed.values()]) {
+    for (const { kind, zone, name, transitSwitch } of [...diff.added.values(), ...diff.removed.values()]) {
       if (kind === "port" || kind === "gateway") this.#ports.add(name);
       if (transitSwitch !== undefined) this.#transits.add(transitSwitch);
+      // A change of priorities does not write the router port, but the findings about gateways name that row.
+      const view = kind === "gateway" ? deployment.loadedZones.get(zone)?.view : undefined;
+      const routerPort = view && findConnectedRouterPort(view, name);
+      if (routerPort !== undefined) this.#rows.add(joinKey(zone, "Logical_Router_Port", routerPort.name));
     }
     // Also add the transit switches and routers to which the written rows apply. The predicted effects alone
     // would miss a loss of routes where the simulation has expected no effect.

@@ -1,0 +1,30 @@
+/** Builds deployment states from changes to a `DeploymentFixture`. */
+import { assert } from "vitest";
+import type { LoadedZone } from "#deployment/state/deployment-state";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+
+/** The zones whose NB and SB are not read. Default: none. */
+export type ZoneAccess = Readonly<Record<string, "unreachable" | "peer">>;
+
+export function buildState(mutations: readonly Mutation[] = [], access: ZoneAccess = {}): DeploymentState {
+  const fixture = new DeploymentFixture();
+  for (const mutate of mutations) mutate(fixture);
+  const { dumps } = fixture;
+  const fail = (database: "nb" | "sb") => ({ database, remote: "unix:none", reason: "connection refused" });
+  const zones = dumps.zones.flatMap((zone) => {
+    const kind = access[zone.name ?? ""];
+    if (kind === undefined) return zone;
+    return kind === "peer" ? [] : { ...zone, nb: fail("nb"), sb: fail("sb") };
+  });
+  return new DeploymentState({ ...dumps, zones });
+}
+
+export function requireZone(deployment: DeploymentState, name = "az1"): LoadedZone {
+  const zone = deployment.loadedZones.get(name);
+  assert(zone !== undefined, `zone ${name} is not loaded`);
+  return zone;
+}
+
+export const listTexts = (problems: readonly { readonly text: string }[]) => problems.map(({ text }) => text);

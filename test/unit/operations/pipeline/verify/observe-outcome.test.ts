@@ -1,0 +1,257 @@
+// Compares the predictions of the planner with states in which the controllers have done part of their work.
+import { assert, describe, expect, test } from "vitest";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { ChangeScope, PredictedOutcome } from "#operations/pipeline/plan/change";
+import { planChange } from "#operations/pipeline/plan/plan-change";
+import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
+import { observeOutcome } from "#operations/pipeline/verify/observe-outcome";
+import { revisePrediction } from "#operations/pipeline/verify/own-effects";
+import {
+  listTransitScopes,
+  listZoneScopes,
+  predictRemainingWork,
+} from "#operations/pipeline/verify/remaining-work";
+import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { addChassis, assign, bind, publish, unbindInAz2 } from "#test/unit/deployment/gateway-mutations";
+import { buildState } from "../fixture-states.ts";
+import { listEditsBetween } from "../state-edits.ts";
+
+const BASE = [addChassis("gw3", "registered"), assign("gw1", "gw3")];
+const build = (...mutations: Mutation[]) => buildState([...BASE, ...mutations]);
+
+const setOption =
+  (zone: "az1" | "az2", key: string, value: string): Mutation =>
+  (fixture) =>
+    fixture.set(`${zone}.nb`, "NB_Global", zone, { options: { [key]: value } });
+const setRouterPort =
+  (name: string, columns: Record<string, unknown>): Mutation =>
+  (fixture) =>
+    fixture.set("az1.nb", "Logical_Router_Port", name, columns);
+const forgetRoutes =
+  (n: 1 | 2): Mutation =>
+  (fixture) =>
+    fixture
+      .drop(`az${n}.nb`, "Logical_Router_Static_Route")
+      .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { static_routes: [] });
+
+const stopAdvertising = setOption("az1", "ic-route-adv", "false");
+const withdraw: Mutation = (fixture) => fixture.drop("ic.sb", "Route", "az1");
+const addNetwork = setRouterPort("lr1-ls1", { networks: ["10.0.1.1/24", "10.0.9.1/24"] });
+const changeMac = setRouterPort("lr1-ts1", { mac: "aa:aa:aa:aa:aa:09" });
+const tagRoutes = setRouterPort("lr1-ts1", { options: { "ic-route-tag": "red" } });
+const addSwitch: Mutation = (fixture) => fixture.add("ic.nb", "Transit_Switch", { name: "ts2" });
+const preferGw3: Mutation = (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 20 });
+const follow: Mutation = (fixture) => fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: "gw3" });
+
+async function predict(change: Mutation): Promise<PredictedOutcome> {
+  const { outcome } = await planChange(build(), { edits: listEditsBetween(build(), build(change)) });
+  assert(outcome !== null);
+  return outcome;
+}
+
+async function converge(state: DeploymentState): Promise<DeploymentState> {
+  const simulation = new SimulatedDeployment(state);
+  await simulation.converge();
+  return simulation.getState();
+}
+
+function observe(state: DeploymentState, outcome: PredictedOutcome | null) {
+  assert(outcome !== null);
+  const { pending, errors, unclaimed, ...rest } = observeOutcome(state, outcome);
+  const format = (problems: typeof pending) =>
+    problems.map(({ zone, text }) => (zone === null ? text : `${zone}: ${text}`));
+  return { ...rest, pending: format(pending), errors: format(errors), unclaimed: format(unclaimed) };
+}
+
+const ADVERTISED = "az1: the advertised route 10.0.1.0/24 has not been removed";
+const LEARNED = "az2: the learned route 10.0.1.0/24 has not been removed";
+
+describe("observeOutcome", () => {
+  test.each<[string, Mutation, Mutation[], unknown[], "none" | "traffic" | "port"]>([
+    ["a withdrawal", stopAdvertising, [], [ADVERTISED, LEARNED], "traffic"],
+    ["a withdrawal that IC-SB shows", stopAdvertising, [withdraw], [LEARNED], "traffic"],
+    [
+      "a new network",
+      addNetwork,
+      [],
+      [
+        "az1: the advertised route 10.0.9.0/24 has not been added",
+        "az2: the learned route 10.0.9.0/24 has not been added",
+      ],
+      "traffic",
+    ],
+    [
+      "a new switch",
+      addSwitch,
+      [],
+      ["az1", "az2"].map((zone) => `${zone}: transit switch ts2 has not been added`),
+      "none",
+    ],
+    [
+      "a route tag",
+      tagRoutes,
+      [],
+      [expect.stringMatching(/^az1: Route 10.0.1.* has not been updated$/)],
+      "none",
+    ],
+    [
+      "a move that az1 shows",
+      preferGw3,
+      [bind("gw3")],
+      ["az1: gateway gw3 of port ts1-az1 has not been published in IC-SB"],
+      "port",
+    ],
+    [
+      "a move that IC-SB shows",
+      preferGw3,
+      [bind("gw3"), publish],
+      ["az2: port ts1-az1 is still bound to its old gateway gw1"],
+      "port",
+    ],
+    ["a move that all zones show", preferGw3, [bind("gw3"), publish, follow], [], "none"],
+  ])("lists the pending work of %s", async (_, change, progress, pending, effect) => {
+    expect(observe(build(change, ...progress), await predict(change))).toMatchObject({
+      pending,
+      isTrafficPending: effect !== "none",
+      isPortOutdated: effect === "port",
+      errors: [],
+    });
+  });
+
+  test("a port with an old MAC address in IC-SB is outdated", async () => {
+    expect(observe(build(changeMac), await predict(changeMac))).toMatchObject({ isPortOutdated: true });
+  });
+
+  test("a move is unclaimed while the port is on its old gateway", async () => {
+    const { unclaimed } = observe(build(preferGw3), await predict(preferGw3));
+    expect(unclaimed).toEqual(["az1: gateway gw3 has not claimed port ts1-az1"]);
+    expect(observe(build(preferGw3, bind("gw3"), publish), await predict(preferGw3)).unclaimed).toEqual([]);
+  });
+
+  test("a working port that no gateway claims after a move is an error", async () => {
+    const unbind: Mutation = (fixture) =>
+      fixture
+        .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" })
+        .set("az2.nb", "Logical_Switch_Port", "ts1-az1", { up: false });
+    const { pending, errors } = observe(
+      build(preferGw3, bind(null), unbind, unbindInAz2),
+      await predict(preferGw3),
+    );
+    expect(pending).toEqual([]);
+    expect(errors).toContainEqual(expect.stringMatching(/^az1: .*lr1-ts1/));
+  });
+
+  test("the impact omits the effects of another change", async () => {
+    const { impact, ...rest } = observe(
+      await converge(build(addNetwork, addSwitch)),
+      await predict(addNetwork),
+    );
+    expect(rest).toMatchObject({ pending: [], errors: [], isTrafficPending: false });
+    expect(JSON.stringify(impact)).toContain("10.0.9.0/24");
+    expect(JSON.stringify(impact)).not.toContain("ts2");
+  });
+
+  test.each([
+    ["on the same switch is an error", addNetwork, ["az1 loses 1 route via ts1, which was not planned"]],
+    ["on another switch is ignored", addSwitch, []],
+  ])("the unplanned loss of a route %s", async (_, change, errors) => {
+    const live = await converge(build(change, setOption("az1", "ic-route-learn", "false")));
+    expect(observe(live, await predict(change)).errors).toEqual(errors);
+  });
+});
+
+describe("revisePrediction", () => {
+  const listChanges = (outcome: PredictedOutcome | "overwritten") =>
+    outcome === "overwritten"
+      ? outcome
+      : [...outcome.diff.added.values(), ...outcome.diff.removed.values()].map(({ kind }) => kind).sort();
+
+  test.each<[string, Mutation, Mutation[], unknown]>([
+    ["keeps pending additions", addNetwork, [addNetwork], ["advertisement", "learned-route"]],
+    ["keeps pending removals", stopAdvertising, [stopAdvertising], ["advertisement", "learned-route"]],
+    ["keeps a pending move", preferGw3, [preferGw3], ["gateway", "gateway"]],
+    [
+      "drops a route that az2 no longer learns",
+      addNetwork,
+      [addNetwork, setOption("az2", "ic-route-learn", "false")],
+      ["advertisement"],
+    ],
+    ["detects a reverted addition", addNetwork, [], "overwritten"],
+    ["detects a reverted removal", stopAdvertising, [], "overwritten"],
+  ])("%s", async (_, change, live, expected) => {
+    expect(listChanges(await revisePrediction(build(...live), await predict(change)))).toEqual(expected);
+  });
+
+  test("keeps the expectations of a zone that has become unreadable", async () => {
+    const live = buildState([...BASE, addNetwork], { az2: "unreachable" });
+    expect(listChanges(await revisePrediction(live, await predict(addNetwork)))).toEqual([
+      "advertisement",
+      "learned-route",
+    ]);
+  });
+});
+
+describe("predictRemainingWork", () => {
+  const ROUTER: ChangeScope = { zone: "az1", transit: "ts1", router: "lr1" };
+  const UNLEARNED = "az2: the learned route 10.0.1.0/24 has not been added";
+  const recheck = async (state: DeploymentState, scope: ChangeScope) =>
+    observe(state, (await predictRemainingWork(state, { edits: [], scopes: [scope] })).outcome);
+
+  test.each<[string, Mutation[], ChangeScope, unknown[]]>([
+    ["nothing if the zone is in sync", [], { zone: "az1" }, []],
+    ["the withdrawal of a zone's routes", [stopAdvertising], { zone: "az1" }, [ADVERTISED, LEARNED]],
+    ["no withdrawal in another zone", [stopAdvertising], { zone: "az2" }, []],
+    ["a route to the router", [forgetRoutes(2)], ROUTER, [UNLEARNED]],
+    [
+      "a route that the router must learn",
+      [forgetRoutes(1)],
+      ROUTER,
+      ["az1: the learned route 10.0.2.0/24 has not been added"],
+    ],
+    ["no route of another router", [forgetRoutes(2)], { ...ROUTER, router: "other" }, []],
+    ["a route that the zone must learn", [forgetRoutes(2)], { zone: "az2" }, [UNLEARNED]],
+    [
+      "the tag of the router's routes",
+      [tagRoutes],
+      ROUTER,
+      [expect.stringMatching(/^az1: Route .* not been updated$/)],
+    ],
+    ["no tag of another zone's routes", [tagRoutes], { zone: "az2" }, []],
+    [
+      "the copies of the switch",
+      [addSwitch],
+      { transit: "ts2" },
+      ["az1", "az2"].map((zone) => `${zone}: transit switch ts2 has not been added`),
+    ],
+    ["no copy of another switch", [addSwitch], ROUTER, []],
+  ])("awaits %s", async (_, mutations, scope, pending) => {
+    expect((await recheck(build(...mutations), scope)).pending).toEqual(pending);
+  });
+
+  test.each([
+    [ROUTER, ["az1: gateway gw3 has not claimed port ts1-az1"]],
+    [{ ...ROUTER, transit: "ts2" }, []],
+    [{ zone: "az1" }, []],
+  ])("for the scope %j, the pending claims are %j", async (scope, unclaimed) => {
+    expect((await recheck(build(preferGw3), scope)).unclaimed).toEqual(unclaimed);
+  });
+
+  test("reports the errors of only the configured port", async () => {
+    const state = await converge(build(setRouterPort("lr1-ts1", { networks: ["169.254.100.2/24"] })));
+    expect((await recheck(state, ROUTER)).errors).not.toEqual([]);
+    expect((await recheck(state, { zone: "az1" })).errors).toEqual([]);
+  });
+
+  test("needs ovn-northd in the readable zones of the switch, and lists the others", async () => {
+    const state = buildState(BASE, { az2: "unreachable" });
+    expect(listZoneScopes(state)).toEqual([{ zone: "az1" }]);
+    expect(listTransitScopes(state, "az1")).toEqual([{ zone: "az1", transit: "ts1" }]);
+    const edits = [{ database: "nb", zone: "az1", fill() {} }] as const;
+    expect(await predictRemainingWork(state, { edits })).toMatchObject({
+      unknownZones: ["az2"],
+      components: [{ zone: "az1", kind: "northd" }],
+    });
+    expect((await predictRemainingWork(state, { edits, retiredZones: ["az2"] })).unknownZones).toEqual([]);
+    expect((await predictRemainingWork(state, { edits, scopes: [] })).outcome).toBeNull();
+  });
+});
