@@ -86,3 +86,15 @@ test("the topology starts with the failed transit switch", () => {
     transits: [{ name: "ts1", fault: { state: "failed" } }, { name: "ts2" }],
   });
 });
+
+test("a zone whose state is unknown makes its tenants unknown", () => {
+  const fixture = buildTenants();
+  fixture.liveness.delete("az2");
+  const { zones, transits } = getStatus(fixture).status;
+  expect(zones[1]?.state).toBe("unknown");
+  expect(transits[0]).toMatchObject({
+    state: "unknown",
+    cause: "zone",
+    text: "zone az2 could not be fully checked",
+  });
+});
