@@ -243,6 +243,7 @@ describe("actions", () => {
 
   test.each<[string, Scenario]>([
     ["the goal of the request is pending", { rows: { ...MISSING_ROUTE, isGoalPending: true } }],
+    ["the prediction is met while a revert is still possible", { policy: { mayBeReverted: true } }],
     ["there is no prediction", { rows: MISSING_ROUTE, policy: { prediction: "none" } }],
   ])("does not revise if %s", (_, scenario) => {
     expect(verify(scenario).actions).not.toContain("revise");
