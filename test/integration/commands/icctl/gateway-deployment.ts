@@ -7,6 +7,11 @@ import { runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import { selectRows, startTwoZones } from "#test/harness/zones/zones";
 
+// The patterns of the waits that a fault blocks.
+export const SILENT_GW1 = /^gateway gw1:/;
+export const SILENT_PEER = /^(controller|move in) az2:/;
+export const LAGGING_AZ2 = /^verification: (az2: |.*in zone az2 has)/;
+
 /** Starts two connected zones, and runs the `ovn-nbctl` commands that assign the gateways of az1. */
 export async function startDeployment(...commands: string[]) {
   const zones = await startTwoZones();

@@ -1,0 +1,96 @@
+// Commits, repeats and reverts the steps of a change on IC databases without zones.
+import { startStandalone } from "ovsdb-client-ts/testing";
+import { assert, expect, onTestFinished, test } from "vitest";
+import { SCHEMAS } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { openSession } from "#operations/index";
+import { commitEdit } from "#operations/pipeline/commit/commit-edit";
+import { commitStep, rollBackStep } from "#operations/pipeline/commit/commit-steps";
+import { planChange } from "#operations/pipeline/plan/plan-change";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+
+type Edit = DatabaseEdit<"icNb">;
+
+const addSwitch =
+  (name: string): Edit["fill"] =>
+  (txn) => {
+    if ([...txn.find("Transit_Switch", "name", name)].length === 0) txn.insert("Transit_Switch", { name });
+  };
+const addDuplicates: Edit["fill"] = (txn) => {
+  // The fixed UUIDs make the error message the same in each attempt.
+  for (const n of [1, 2])
+    txn.insert("Transit_Switch", { name: "twice" }, { uuid: `00000000-0000-4000-8000-00000000000${n}` });
+};
+const deleteSwitches: Edit["fill"] = (txn) => {
+  for (const { _uuid } of [...txn.rows("Transit_Switch")]) txn.delete("Transit_Switch", _uuid);
+};
+
+async function startSession() {
+  const [icNb, icSb] = [
+    await startStandalone({ schema: SCHEMAS.icNb }),
+    await startStandalone({ schema: SCHEMAS.icSb }),
+  ];
+  for (const server of [icNb, icSb]) onTestFinished(() => server.stop());
+  const session = await openSession({ icNb: icNb.remote, icSb: icSb.remote });
+  onTestFinished(() => session.close());
+  return {
+    session,
+    write: (fill: Edit["fill"]) => commitEdit({ fill }, session.icNb.replica, WAIT_TIMEOUT_MS),
+    listSwitches: () => [...session.icNb.replica.table("Transit_Switch")].map(({ name }) => name).sort(),
+    async plan(fill: Edit["fill"], more: Partial<Edit> = {}) {
+      const edit: Edit = { database: "icNb", zone: null, fill, ...more };
+      const [step] = (await planChange(await session.refresh(), { edits: [edit] })).steps;
+      assert(step !== undefined);
+      return {
+        commit: (confirmLock = async () => {}, timeout = WAIT_TIMEOUT_MS) =>
+          commitStep(session, step, timeout, confirmLock),
+        rollBack: () => rollBackStep(session, step, WAIT_TIMEOUT_MS),
+      };
+    },
+  };
+}
+
+test("a step is written only under the lock, and can be repeated and rolled back", async () => {
+  const { plan, listSwitches } = await startSession();
+  const step = await plan(addSwitch("ts1"), { rollback: deleteSwitches });
+  await expect(step.commit(() => Promise.reject(new Error("lock lost")))).rejects.toThrow("lock lost");
+  expect(listSwitches()).toEqual([]);
+  await step.commit();
+  await step.commit();
+  expect(listSwitches()).toEqual(["ts1"]);
+  expect([await step.rollBack(), listSwitches()]).toEqual([true, []]);
+  expect(await (await plan(addSwitch("ts1"))).rollBack()).toBe(false);
+  expect(await (await plan(addSwitch("ts1"), { rollback: addDuplicates })).rollBack()).toBe(false);
+});
+
+test("a step that would change other rows than planned is a conflict", async () => {
+  const { plan, write, listSwitches } = await startSession();
+  await write(addSwitch("ts1"));
+  const step = await plan(deleteSwitches);
+  await write(addSwitch("ts2"));
+  await expect(step.commit()).rejects.toMatchObject({ name: "ConflictError" });
+  expect(listSwitches()).toEqual(["ts1", "ts2"]);
+});
+
+test("a step creates an optional prerequisite, but fails without a mandatory one", async () => {
+  const { plan, listSwitches } = await startSession();
+  const prerequisite = addSwitch("first");
+  const mandatory = await plan(addSwitch("second"), { prerequisite, prerequisiteError: "no controller" });
+  await expect(mandatory.commit(undefined, 1)).rejects.toMatchObject({
+    message: "no controller",
+    code: "timeout",
+  });
+  await (await plan(addSwitch("second"), { prerequisite })).commit();
+  expect(listSwitches()).toEqual(["first", "second"]);
+});
+
+test("a transaction that the server rejects twice in the same way fails", async () => {
+  const { write } = await startSession();
+  let attempts = 0;
+  const writing = write((txn) => {
+    attempts++;
+    addDuplicates(txn);
+  });
+  await expect(writing).rejects.toThrow("the server rejected the transaction");
+  expect(attempts).toBe(2);
+});
