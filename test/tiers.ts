@@ -45,10 +45,9 @@ const FAST_TIER = [
 const TOO_SLOW = [
   "packages/ovsdb-client-ts/test/relays/relay-manager.test.ts",
   "test/unit/analysis/absent-databases.test.ts",
-  "test/unit/analysis/doctor/path-lost.test.ts",
   "test/unit/analysis/doctor/platforms.test.ts",
   "test/unit/analysis/loss-agreement.test.ts",
-  "test/unit/analysis/monitoring/incremental-health.test.ts",
+  "test/unit/analysis/monitoring/every-check.test.ts",
   "test/unit/analysis/reachability/every-pair.test.ts",
   "test/unit/analysis/reachability/gateway-moves.test.ts",
   "test/unit/analysis/reachability/meshes.test.ts",

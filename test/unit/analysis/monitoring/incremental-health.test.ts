@@ -1,202 +1,49 @@
-// Compares the incremental results with those of `doctor` and `status`, for the failing case of each check.
+// Tests how the incremental analysis follows changes, mutes, losses and outages.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { brokenPath } from "#analysis/doctor/checks/routes/broken-path";
-import type { Mute, MutedDiagnosis } from "#analysis/doctor/index";
+import type { Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, FindingConfirmer, groupByCause, runChecks } from "#analysis/doctor/index";
-import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
-import { KeptBaseline } from "#analysis/monitoring/losses/kept-baseline";
-import { FindingOnsets, FindingTracker } from "#analysis/monitoring/reports/finding-tracker";
-import { listZoneStates } from "#analysis/monitoring/reports/infrastructure";
-import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
-import type { MonitorReport } from "#analysis/monitoring/reports/monitor-report";
-import { buildMonitorTopology } from "#analysis/monitoring/reports/monitor-topology";
-import { listStateFaults } from "#analysis/monitoring/reports/state-faults";
+import { FindingOnsets, FindingTracker } from "#analysis/monitoring/finding-tracker";
+import { listZoneStates } from "#analysis/monitoring/infrastructure";
+import { KeptBaseline } from "#analysis/monitoring/kept-baseline";
+import { buildMonitorDiagnosis } from "#analysis/monitoring/monitor-diagnosis";
+import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
+import { listStateFaults } from "#analysis/monitoring/state-faults";
 import { WorkloadPause } from "#analysis/monitoring/workload-pause";
-import { countByVerdict } from "#analysis/paths/summary";
-import { omitOtherTenants } from "#analysis/status/attribution";
 import { computeStatus, getShownState } from "#analysis/status/status";
-import { buildDoctorResults, buildStatusResults } from "#commands/icctl/health/results";
+import { buildStatusResults } from "#commands/icctl/shared/results";
 import type { ProbedServer } from "#core/connection/server-status";
 import { runSteps } from "#core/util/steps";
 import { selectDomains } from "#deployment/scope/select-domains";
-import { createEmptyRowSource, DeploymentState } from "#deployment/state/deployment-state";
-import { markChangedRows } from "#test/harness/analysis/row-changes";
-import { expectJsonDefinition } from "#test/harness/json-output";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { addChassis, addSbGroup, assign } from "#test/unit/deployment/gateway-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import { CASES } from "../doctor/cases/all.ts";
 import type { FixtureMutation } from "../doctor/cases/mutations.ts";
 import { forgetRoutes, setZoneOptions } from "../doctor/cases/mutations.ts";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import { down, record } from "../doctor/cases/tunnels.ts";
-import { DeploymentFixture, DUMP_TIME } from "../doctor/deployment-fixture.ts";
+import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { DUMP_TIME } from "../doctor/deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames, releasePort } from "../doctor/tenant-fixture.ts";
 import { addPolicy, addRoutedNetworks } from "../reachability/fixtures.ts";
 import { addVms, createDeploymentWithVms } from "../trace/fixtures.ts";
+import {
+  buildDeployment,
+  diagnoseDirectly,
+  Follower,
+  listCodes,
+  omitDatabases,
+  summarizeResults,
+  TIMEOUT_MS,
+} from "./follower.ts";
 
-const TIMEOUT_MS = 10_000;
 /** A `maxDuration` that every evaluation exceeds. */
 const POSTPONE_ALL_SHARDS = -1;
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
-
-function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
-  const fixture = new DeploymentFixture();
-  for (const mutate of mutations) mutate(fixture);
-  return new DeploymentState(fixture.dumps);
-}
-
-function omitDatabases({ dumps, rows }: DeploymentState, ...databases: ("icNb" | "icSb")[]): DeploymentState {
-  const replace = <T>(build: (database: "icNb" | "icSb") => T) =>
-    Object.fromEntries(databases.map((database) => [database, build(database)]));
-  return new DeploymentState(
-    { ...dumps, ...replace(buildUnreachable) },
-    { ...rows, ...replace(createEmptyRowSource) },
-  );
-}
-
-/** Follows a series of states, each of which is sharded. */
-class Follower {
-  readonly incremental = new IncrementalHealth(TIMEOUT_MS, 1);
-  mutes: Mute[];
-  #deployment: DeploymentState;
-
-  constructor(deployment = buildDeployment(), mutes: Mute[] = []) {
-    this.mutes = mutes;
-    this.#deployment = deployment;
-    this.advance(0);
-  }
-
-  /** Reports the rows that differ from the previous state, as a replica would. */
-  change(deployment: DeploymentState): this {
-    markChangedRows(this.incremental, this.#deployment, deployment);
-    this.#deployment = deployment;
-    return this.advance(0);
-  }
-
-  advance(milliseconds: number): this {
-    vi.advanceTimersByTime(milliseconds);
-    do runSteps(this.incremental.evaluate(this.#deployment, this.mutes));
-    while (this.incremental.dueAt <= performance.now());
-    return this;
-  }
-
-  get report(): MonitorReport {
-    const { health, isComplete, isStarting, evaluations, retiredPaths } = this.incremental;
-    const analyzedAt = { monotonic: 1, epoch: 1 };
-    return {
-      deployment: this.#deployment,
-      health,
-      mutes: this.mutes,
-      isComplete,
-      isStarting,
-      evaluations,
-      retiredPaths,
-      analyzedAt,
-    };
-  }
-
-  get codes(): string[] {
-    return listCodes(this.incremental.health.findings);
-  }
-
-  get losses(): string[] {
-    return this.codes.filter((code) => code.startsWith("IC0655"));
-  }
-}
-
-function listCodes(findings: readonly { code: string; zone: string | null; severity: string }[]): string[] {
-  return [
-    ...new Set(
-      findings.flatMap(({ code, zone, severity }) => (severity === "note" ? [] : `${code} ${zone}`)),
-    ),
-  ].sort();
-}
-
-/** The findings about rows that no router or transit switch leads to. */
-const OUTSIDE_ANY_DOMAIN = /backend 10\.0\.2\.5 |switch ls8:/;
-
-test.each(CASES)(
-  "the fault of $code gives the findings of doctor, and its repair clears them (case %$)",
-  ({ mutate }) => {
-    const follower = new Follower();
-    const healthy = follower.incremental.health;
-    const faulty = buildDeployment(mutate);
-    const { findings, paths } = runChecks(faulty, DOCTOR_CHECKS);
-    expect(follower.change(faulty).advance(TIMEOUT_MS).codes).toEqual(
-      listCodes(findings.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text))),
-    );
-    const broken = follower.incremental.health.paths.reduce((sum, { counts }) => sum + counts.broken, 0);
-    expect(broken).toBe(paths?.broken ?? 0);
-    expect(follower.change(buildDeployment()).incremental.health).toEqual(healthy);
-  },
-);
-
-/** Omits the texts, which can name another example or count the rows of one shard. */
-function summarizeResults(diagnosed: MutedDiagnosis) {
-  const { status, findings } = buildStatusResults(diagnosed, []);
-  const { zones, ic, transits, detachedRouters, paths, assertions } = status;
-  const parts = [ic, ...zones, ...zones.flatMap(({ steps }) => steps), ...transits, ...detachedRouters];
-  return {
-    states: parts.map((part) => `${getShownState(part)} ${part.code}`),
-    identities: diagnosed.diagnosis.findings
-      .map((own) => `${own.id} ${own.severity} ${own.paths?.count}`)
-      .sort(),
-    findings,
-    paths,
-    assertions,
-  };
-}
-
-/** Diagnoses a state like a direct read, which waits for the pending changes. */
-function diagnoseDirectly(deployment: DeploymentState): MutedDiagnosis {
-  const tracker = new FindingConfirmer(TIMEOUT_MS);
-  const first = tracker.observe(deployment, DOCTOR_CHECKS, 0);
-  const { report } =
-    first.awaited.size === 0 ? first : tracker.observe(deployment, DOCTOR_CHECKS, TIMEOUT_MS);
-  const findings = report.findings.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text));
-  return { deployment, diagnosis: omitOtherTenants(deployment, { ...report, findings }), mutes: [] };
-}
-
-test.each(CASES)(
-  "a new monitor has the states and findings of a direct read for $code (case %$)",
-  ({ mutate }) => {
-    const deployment = buildDeployment(mutate);
-    const { report } = new Follower(deployment).advance(TIMEOUT_MS);
-    const served = buildMonitorDiagnosis(report);
-    expect(summarizeResults(served)).toEqual(summarizeResults(diagnoseDirectly(deployment)));
-    const { status, doctor } = buildDoctorResults(served, [], true);
-    expect(status.zones.map(getShownState)).toEqual(listZoneStates(report).map(getShownState));
-    // The commands reject a response that violates a schema.
-    expectJsonDefinition("status.json", { version: 1, command: "status", ...status });
-    expectJsonDefinition("doctor.json", { version: 1, command: "doctor", ...doctor });
-  },
-);
-
-describe.each(["icNb", "icSb"] as const)("without %s", (database) => {
-  test.each(CASES)(
-    "a monitor agrees with a direct read for $code at its start, after the outage, and in the next (case %$)",
-    ({ mutate }) => {
-      const deployment = buildDeployment(mutate);
-      const outage = omitDatabases(deployment, database);
-      const follower = new Follower(outage);
-      const serve = () => summarizeResults(buildMonitorDiagnosis(follower.advance(TIMEOUT_MS).report));
-      const expected = summarizeResults(diagnoseDirectly(outage));
-      expect(serve()).toEqual(expected);
-      follower.change(deployment);
-      expect(serve()).toEqual(summarizeResults(diagnoseDirectly(deployment)));
-      follower.change(outage);
-      // The monitor also counts the paths that it has seen before the outage, as unknown.
-      const omitUnknownPaths = ({ paths, ...results }: typeof expected) => ({
-        ...results,
-        paths: { ...(paths ?? countByVerdict([])), unknown: 0 },
-      });
-      expect(omitUnknownPaths(serve())).toEqual(omitUnknownPaths(expected));
-    },
-  );
-});
 
 test.each([1, 2])(
   "a monitor and a direct read agree on the switch of tenant %i if tenant 1 has a fault",

@@ -1,0 +1,78 @@
+// Compares the incremental results with those of `doctor` and `status`, for the failing case of each check.
+
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { listZoneStates } from "#analysis/monitoring/infrastructure";
+import { buildMonitorDiagnosis } from "#analysis/monitoring/monitor-diagnosis";
+import { countByVerdict } from "#analysis/paths/summary";
+import { getShownState } from "#analysis/status/status";
+import { buildDoctorResults } from "#commands/icctl/shared/results";
+import { expectJsonDefinition } from "#test/harness/json-output";
+import { CASES } from "../doctor/cases/all.ts";
+import {
+  buildDeployment,
+  diagnoseDirectly,
+  Follower,
+  listCodes,
+  OUTSIDE_ANY_DOMAIN,
+  omitDatabases,
+  summarizeResults,
+  TIMEOUT_MS,
+} from "./follower.ts";
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
+afterEach(() => void vi.useRealTimers());
+
+test.each(CASES)(
+  "the fault of $code gives the findings of doctor, and its repair clears them (case %$)",
+  ({ mutate }) => {
+    const follower = new Follower();
+    const healthy = follower.incremental.health;
+    const faulty = buildDeployment(mutate);
+    const { findings, paths } = runChecks(faulty, DOCTOR_CHECKS);
+    expect(follower.change(faulty).advance(TIMEOUT_MS).codes).toEqual(
+      listCodes(findings.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text))),
+    );
+    const broken = follower.incremental.health.paths.reduce((sum, { counts }) => sum + counts.broken, 0);
+    expect(broken).toBe(paths?.broken ?? 0);
+    expect(follower.change(buildDeployment()).incremental.health).toEqual(healthy);
+  },
+);
+
+test.each(CASES)(
+  "a new monitor has the states and findings of a direct read for $code (case %$)",
+  ({ mutate }) => {
+    const deployment = buildDeployment(mutate);
+    const { report } = new Follower(deployment).advance(TIMEOUT_MS);
+    const served = buildMonitorDiagnosis(report);
+    expect(summarizeResults(served)).toEqual(summarizeResults(diagnoseDirectly(deployment)));
+    const { status, doctor } = buildDoctorResults(served, [], true);
+    expect(status.zones.map(getShownState)).toEqual(listZoneStates(report).map(getShownState));
+    // The commands reject a response that violates a schema.
+    expectJsonDefinition("status.json", { version: 1, command: "status", ...status });
+    expectJsonDefinition("doctor.json", { version: 1, command: "doctor", ...doctor });
+  },
+);
+
+describe.each(["icNb", "icSb"] as const)("without %s", (database) => {
+  test.each(CASES)(
+    "a monitor agrees with a direct read for $code at its start, after the outage, and in the next (case %$)",
+    ({ mutate }) => {
+      const deployment = buildDeployment(mutate);
+      const outage = omitDatabases(deployment, database);
+      const follower = new Follower(outage);
+      const serve = () => summarizeResults(buildMonitorDiagnosis(follower.advance(TIMEOUT_MS).report));
+      const expected = summarizeResults(diagnoseDirectly(outage));
+      expect(serve()).toEqual(expected);
+      follower.change(deployment);
+      expect(serve()).toEqual(summarizeResults(diagnoseDirectly(deployment)));
+      follower.change(outage);
+      // The monitor also counts the paths that it has seen before the outage, as unknown.
+      const omitUnknownPaths = ({ paths, ...results }: typeof expected) => ({
+        ...results,
+        paths: { ...(paths ?? countByVerdict([])), unknown: 0 },
+      });
+      expect(omitUnknownPaths(serve())).toEqual(omitUnknownPaths(expected));
+    },
+  );
+});

@@ -1,0 +1,125 @@
+/** Drives the incremental analysis on a fake `performance` clock, and compares it with a direct read. */
+
+import { vi } from "vitest";
+import type { Mute, MutedDiagnosis } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, FindingConfirmer } from "#analysis/doctor/index";
+import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
+import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { omitOtherTenants } from "#analysis/status/attribution";
+import { getShownState } from "#analysis/status/status";
+import { buildStatusResults } from "#commands/icctl/shared/results";
+import { runSteps } from "#core/util/steps";
+import { createEmptyRowSource, DeploymentState } from "#deployment/state/deployment-state";
+import { markChangedRows } from "#test/harness/analysis/row-changes";
+import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
+import type { FixtureMutation } from "../doctor/cases/mutations.ts";
+import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+
+export const TIMEOUT_MS = 10_000;
+
+export function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
+  const fixture = new DeploymentFixture();
+  for (const mutate of mutations) mutate(fixture);
+  return new DeploymentState(fixture.dumps);
+}
+
+export function omitDatabases(
+  { dumps, rows }: DeploymentState,
+  ...databases: ("icNb" | "icSb")[]
+): DeploymentState {
+  const replace = <T>(build: (database: "icNb" | "icSb") => T) =>
+    Object.fromEntries(databases.map((database) => [database, build(database)]));
+  return new DeploymentState(
+    { ...dumps, ...replace(buildUnreachable) },
+    { ...rows, ...replace(createEmptyRowSource) },
+  );
+}
+
+/** Follows a series of states, each of which is sharded. */
+export class Follower {
+  readonly incremental = new IncrementalHealth(TIMEOUT_MS, 1);
+  mutes: Mute[];
+  #deployment: DeploymentState;
+
+  constructor(deployment = buildDeployment(), mutes: Mute[] = []) {
+    this.mutes = mutes;
+    this.#deployment = deployment;
+    this.advance(0);
+  }
+
+  /** Reports the rows that differ from the previous state, as a replica would. */
+  change(deployment: DeploymentState): this {
+    markChangedRows(this.incremental, this.#deployment, deployment);
+    this.#deployment = deployment;
+    return this.advance(0);
+  }
+
+  advance(milliseconds: number): this {
+    vi.advanceTimersByTime(milliseconds);
+    do runSteps(this.incremental.evaluate(this.#deployment, this.mutes));
+    while (this.incremental.dueAt <= performance.now());
+    return this;
+  }
+
+  get report(): MonitorReport {
+    const { health, isComplete, isStarting, evaluations, retiredPaths } = this.incremental;
+    const analyzedAt = { monotonic: 1, epoch: 1 };
+    return {
+      deployment: this.#deployment,
+      health,
+      mutes: this.mutes,
+      isComplete,
+      isStarting,
+      evaluations,
+      retiredPaths,
+      analyzedAt,
+    };
+  }
+
+  get codes(): string[] {
+    return listCodes(this.incremental.health.findings);
+  }
+
+  get losses(): string[] {
+    return this.codes.filter((code) => code.startsWith("IC0655"));
+  }
+}
+
+export function listCodes(
+  findings: readonly { code: string; zone: string | null; severity: string }[],
+): string[] {
+  return [
+    ...new Set(
+      findings.flatMap(({ code, zone, severity }) => (severity === "note" ? [] : `${code} ${zone}`)),
+    ),
+  ].sort();
+}
+
+/** The findings about rows that no router or transit switch leads to. */
+export const OUTSIDE_ANY_DOMAIN = /backend 10\.0\.2\.5 |switch ls8:/;
+
+/** Omits the texts, which can name another example or count the rows of one shard. */
+export function summarizeResults(diagnosed: MutedDiagnosis) {
+  const { status, findings } = buildStatusResults(diagnosed, []);
+  const { zones, ic, transits, detachedRouters, paths, assertions } = status;
+  const parts = [ic, ...zones, ...zones.flatMap(({ steps }) => steps), ...transits, ...detachedRouters];
+  return {
+    states: parts.map((part) => `${getShownState(part)} ${part.code}`),
+    identities: diagnosed.diagnosis.findings
+      .map((own) => `${own.id} ${own.severity} ${own.paths?.count}`)
+      .sort(),
+    findings,
+    paths,
+    assertions,
+  };
+}
+
+/** Diagnoses a state like a direct read, which waits for the pending changes. */
+export function diagnoseDirectly(deployment: DeploymentState): MutedDiagnosis {
+  const tracker = new FindingConfirmer(TIMEOUT_MS);
+  const first = tracker.observe(deployment, DOCTOR_CHECKS, 0);
+  const { report } =
+    first.awaited.size === 0 ? first : tracker.observe(deployment, DOCTOR_CHECKS, TIMEOUT_MS);
+  const findings = report.findings.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text));
+  return { deployment, diagnosis: omitOtherTenants(deployment, { ...report, findings }), mutes: [] };
+}
