@@ -39,6 +39,15 @@ it.each([null, undefined])("finds no row for the key %s, although a row has an e
   expect(reads.rows).toBe(before);
 });
 
+it.each([
+  ["lrp2", 1],
+  ["lrp1", 0],
+])("agrees in get, find, has and count that the key %s has %i rows", (key, count) => {
+  const byPeer = createView().nb.Logical_Router_Port.index("peer");
+  expect([byPeer.find(key).length, byPeer.count(key)]).toEqual([count, count]);
+  expect([byPeer.get(key) !== undefined, byPeer.has(key)]).toEqual([count > 0, count > 0]);
+});
+
 it("follows only the columns that refer to the table", () => {
   const { nb, sb } = createView();
   const followPorts = (router: LogicalRouter) => nb.Logical_Router_Port.follow(router.ports);

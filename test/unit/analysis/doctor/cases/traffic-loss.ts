@@ -159,6 +159,21 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
     fix: [],
     nearMiss: addQos("from-lport", 'inport == "ts1-az1"'),
   },
+  {
+    code: "IC0305",
+    mutate: addAcl("from-lport", 'outport == "ts1-az2"'),
+    findings: ["IC0305 warning"],
+    fix: [],
+    // The check is only for transit switches.
+    nearMiss: (fixture) =>
+      addAcl(
+        "from-lport",
+        'outport == "ts1-az2"',
+      )(fixture)
+        .set("az1.nb", "Logical_Switch", "ts1", { acls: [] })
+        .add("az1.nb", "Logical_Switch", { name: "ls9", acls: ["acl"] })
+        .add("az1.sb", "Datapath_Binding", { tunnel_key: 9, nb_uuid: nbUuid("Logical_Switch", "ls9") }),
+  },
   ...[addGroupAcl, addMirror, setPortSecurity].map(
     (addRule): CheckCase => ({
       code: "IC0305",

@@ -27,6 +27,11 @@ describe("simulate", () => {
     expect([then.nb.Logical_Switch.size, view.nb.Logical_Switch.size]).toEqual([1, 0]);
   });
 
+  it("shows no UUID for a row that only the simulation has inserted", async () => {
+    const { rows } = await simulate(new MemoryZone(newZone).databases, RECONCILERS);
+    expect(rows.at(-1)).toMatchObject({ action: "update", name: "ts1", uuid: null });
+  });
+
   it("reports rejected items and applies the others", async () => {
     const { databases } = new MemoryZone({
       ...newZone,

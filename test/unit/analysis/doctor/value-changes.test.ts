@@ -1,0 +1,48 @@
+/** Tests how the differences between two versions of a row are described. */
+import { expect, test } from "vitest";
+import { describeValueChanges, listValueChanges } from "#analysis/doctor/framework/baseline/value-changes";
+import { DeploymentState, getTable } from "#deployment/state/deployment-state";
+import { REDACTED } from "#deployment/state/redact";
+import { nbUuid } from "./cases/mutations.ts";
+import { DeploymentFixture } from "./deployment-fixture.ts";
+
+const TABLE = "Logical_Router_Port";
+
+function buildVersion(columns: Record<string, unknown>) {
+  const { dumps } = new DeploymentFixture().set("az1.nb", TABLE, "lr1-ls1", columns);
+  const zone = new DeploymentState(dumps).loadedZones.get("az1");
+  if (zone === undefined) throw new Error("zone az1 is not loaded");
+  return { zone, row: getTable(zone.rows.nb, TABLE).get(nbUuid(TABLE, "lr1-ls1")) };
+}
+
+const withOption = (key: string) => ({ options: { key } });
+
+test.each([
+  [{}, { enabled: false }, "enabled unset -> false"],
+  [{ enabled: true }, {}, "enabled true -> unset"],
+  [{}, withOption("a,b,c,d"), 'options:key unset -> "a,b,c,d"'],
+  [withOption("a,b,c,d"), {}, 'options:key "a,b,c,d" -> unset'],
+  [withOption("a,b,c"), withOption("a,b,d"), 'options:key "a,b,c" -> "a,b,d"'],
+  [withOption("a,b,c,d"), withOption("a,b,c"), 'options:key lost "d"'],
+  [withOption(""), withOption("a,b,c,d"), expect.stringMatching(/^options:key gained "a"/)],
+  [withOption("a,b,c,d"), withOption("a,b,c,e"), 'options:key lost "d" and gained "e"'],
+  [withOption("a,b,c,d"), withOption("d,c,b,a"), 'options:key "a,b,c,d" -> "d,c,b,a"'],
+  [
+    {},
+    { networks: ["10.0.9.1/24"] },
+    'removed from networks: "10.0.1.1/24", added to networks: "10.0.9.1/24"',
+  ],
+  [withOption("secret"), withOption(REDACTED), ""],
+  [withOption(REDACTED), withOption("secret"), ""],
+  [{}, { external_ids: { owner: "cms" } }, ""],
+])("a change from %j to %j is described as %j", (from, to, text) => {
+  const [old, now] = [buildVersion(from), buildVersion(to)];
+  expect(describeValueChanges(listValueChanges([old.zone, now.zone], TABLE, old.row, now.row))).toEqual(text);
+});
+
+test("an added row is described by its values other than the defaults, and has no undo", () => {
+  const { zone, row } = buildVersion({ mac: "" });
+  expect(listValueChanges([zone, zone], TABLE, undefined, row)).toMatchObject([
+    { label: "networks", text: '"10.0.1.1/24"', undo: undefined },
+  ]);
+});
