@@ -58,6 +58,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       version: 1,
       zone: "az1",
       status: "changes",
+      impact: expect.any(Array),
       rows: expect.arrayContaining([
         expect.objectContaining({ table: "Availability_Zone", action: "insert" }),
         expect.objectContaining({ table: "Logical_Switch", action: "insert", name: "ts1" }),
