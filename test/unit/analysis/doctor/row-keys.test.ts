@@ -1,6 +1,6 @@
 /** Tests the natural keys from which the identities of findings are built. */
 import { expect, test } from "vitest";
-import { getRowKey } from "#analysis/doctor/framework/row-keys";
+import { getRowKey } from "#analysis/doctor/identity/row-keys";
 import type { RowRef } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";

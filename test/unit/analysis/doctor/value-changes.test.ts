@@ -1,6 +1,6 @@
 /** Tests how the differences between two versions of a row are described. */
 import { expect, test } from "vitest";
-import { describeValueChanges, listValueChanges } from "#analysis/doctor/framework/baseline/value-changes";
+import { describeValueChanges, listValueChanges } from "#analysis/doctor/baseline/value-changes";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { REDACTED } from "#deployment/state/redact";
 import { nbUuid } from "./cases/mutations.ts";

@@ -2,11 +2,11 @@
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import { listZoneStates } from "#analysis/monitoring/infrastructure";
-import { buildMonitorDiagnosis } from "#analysis/monitoring/monitor-diagnosis";
+import { listZoneStates } from "#analysis/monitoring/reports/infrastructure";
+import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
 import { countByVerdict } from "#analysis/paths/summary";
 import { getShownState } from "#analysis/status/status";
-import { buildDoctorResults } from "#commands/icctl/shared/results";
+import { buildDoctorResults } from "#commands/icctl/health/results";
 import { expectJsonDefinition } from "#test/harness/json-output";
 import { CASES } from "../doctor/cases/all.ts";
 import {
