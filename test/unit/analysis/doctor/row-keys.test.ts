@@ -15,7 +15,20 @@ const fixture = addAcl(addPolicy(createDeploymentWithVms(), { match: "tcp", acti
   .set("az1.nb", "Logical_Router", "lr1", { nat: ["nat"] })
   .add("az1.nb", "QoS", { _uuid: "qos", direction: "to-lport", match: "ip4" })
   .set("az1.nb", "Logical_Switch", "ls1", { qos_rules: ["qos"] })
-  .add("az1.sb", "Service_Monitor", { _uuid: "monitor", logical_port: "vm1", ip: "10.0.1.10", port: 80 });
+  .add("az1.sb", "Service_Monitor", { _uuid: "monitor", logical_port: "vm1", ip: "10.0.1.10", port: 80 })
+  .add("az1.sb", "MAC_Binding", {
+    _uuid: "neighbor",
+    logical_port: "lr1-ts1",
+    ip: "169.254.100.9",
+    mac: "aa:aa:aa:aa:aa:09",
+  })
+  .add("az1.sb", "Learned_Route", {
+    _uuid: "bgp",
+    datapath: "lr1",
+    logical_port: "lr1-ts1",
+    ip_prefix: "10.8.0.0/16",
+    nexthop: "169.254.100.9",
+  });
 const deployment = new DeploymentState(fixture.dumps);
 
 const createRef = (database: RowRef["database"], table: string, name: string): RowRef => ({
@@ -42,10 +55,27 @@ test.each([
   ["nb", "ACL", "acl", ["az2", "switch=ls2", "acl=1", "to-lport", "ip4.dst == 10.0.2.0/24 && udp", "drop"]],
   ["nb", "QoS", "qos", ["az1", "switch=ls1", "qos", "to-lport", "ip4"]],
   ["sb", "Service_Monitor", "monitor", ["az1", "vm1", "10.0.1.10", "tcp=80"]],
+  ["sb", "MAC_Binding", "neighbor", ["az1", "lr1-ts1", "169.254.100.9", "aa:aa:aa:aa:aa:09"]],
+  ["sb", "Learned_Route", "bgp", ["az1", "lr1-ts1", "10.8.0.0/16", "169.254.100.9"]],
 ] as const)("the %s row %s %s has the key %j", (database, table, name, key) => {
   expect(getRowKey(deployment, null, createRef(database, table, name))).toEqual(key);
 });
 
 test.each(["az1", "az2"])("a UUID that both zones have is found in the given zone %s", (zone) => {
   expect(getRowKey(deployment, zone, createRef("nb", "Logical_Switch", "ts1"))).toEqual([zone, "switch=ts1"]);
+});
+
+test.each([
+  ["nb", "Logical_Switch"],
+  ["nb", "Load_Balancer"],
+  ["nb", "Logical_Switch_Port"],
+  ["nb", "Logical_Router_Port"],
+  ["nb", "Logical_Router_Policy"],
+  ["nb", "NAT"],
+  ["nb", "QoS"],
+  ["sb", "Learned_Route"],
+  ["sb", "Service_Monitor"],
+  ["sb", "MAC_Binding"],
+] as const)("a deleted %s row of %s has only its name as its key", (database, table) => {
+  expect(getRowKey(deployment, "az1", createRef(database, table, "deleted"))).toEqual(["deleted"]);
 });

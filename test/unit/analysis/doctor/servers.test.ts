@@ -2,7 +2,7 @@
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect, test } from "vitest";
 import type { DoctorFinding } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, getCheck, runChecks } from "#analysis/doctor/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { nextUuid } from "#test/unit/deployment/state/dump-fixtures";
@@ -230,4 +230,98 @@ test("a certificate that has expired is another finding than the warning about i
   );
   expect([warning?.severity, error?.severity]).toEqual(["warning", "error"]);
   expect(error?.id).not.toBe(warning?.id);
+});
+
+const EXPIRED = { subject: "CN=old", from: "2020-01-01T00:00:00.000Z", until: "2021-01-01T00:00:00.000Z" };
+const VALID = { ...EXPIRED, subject: "CN=db", until: "2030-01-01T00:00:00.000Z" };
+const withFile = (option: string) => ({
+  probe: { ...probe, files: [{ option, file: "a.pem", certificates: [EXPIRED] }] },
+});
+const [d, e] = ["tcp:d:6646", "tcp:e:6646"];
+const relay = (remote: string) => server(remote, { model: "relay", cid: null, index: null });
+const runCheck = (code: string, change: object) =>
+  runChecks(new DeploymentState({ ...others, icSb: { ...icSb, ...change } }), [getCheck(code)], {
+    withoutPaths: true,
+  }).findings;
+
+test.each([
+  [
+    "an issuer",
+    { probe: { ...probe, servers: [{ ...server(a), certificates: [VALID, EXPIRED] }] } },
+    "CA",
+    0,
+  ],
+  ["a client", withFile("certificate"), "client", 1],
+  ["a CA file", withFile("ca-cert"), "CA", 0],
+])(
+  "the expired certificate of %s is named by its role, and only a CA is not renewed",
+  (_, change, role, fixes) => {
+    expect(runCheck("IC0904", change).map(({ text, fix }) => [text, fix.length])).toEqual([
+      [expect.stringContaining(`: ${role} certificate CN=old expired`), fixes],
+    ]);
+  },
+);
+
+test.each([
+  [
+    "IC0907",
+    "one of five members",
+    cluster(server(a), server(b), server(c), server(d), unreachableServer(e)),
+    [/: 4 servers remain$/],
+  ],
+  [
+    "IC0907",
+    "one of three relays",
+    cluster(relay(a), relay(b), unreachableServer(c)),
+    [/: 2 servers remain$/],
+  ],
+  [
+    "IC0907",
+    "one of two relays",
+    cluster(relay(a), unreachableServer(c)),
+    [/: only 1 server remains, with no redundancy$/],
+  ],
+  ["IC0908", "a disconnected member", cluster(server(a), server(b, { index: 63, connected: false })), []],
+  [
+    "IC0903",
+    "a member whose only peer is down",
+    cluster(server(a, { connected: false }), unreachableServer(b)),
+    [/^error .* while tcp:b:6646 is down$/],
+  ],
+  [
+    "IC0903",
+    "one of three members",
+    cluster(server(a, { leader: true }), server(b), server(c, { connected: false })),
+    [/^warning .*reads may return stale data$/],
+  ],
+  [
+    "IC0906",
+    "a TLS and a TCP server",
+    { probe: { ...probe, unverified: true, servers: [server("ssl:a:6646"), server(b)] } },
+    [/^warning ssl:a:6646: the server/],
+  ],
+  [
+    "IC0911",
+    "two rows",
+    withOldSchema({ Encap: getRows("Encap").map((row) => ({ ...row, type: "stt" })) }),
+    [/2 rows of Encap have type stt/],
+  ],
+])("%s describes %s", (code, _, change, expected) => {
+  expect(runCheck(code, change).map(({ severity, text }) => `${severity} ${text}`)).toEqual(
+    expected.map((text) => expect.stringMatching(text)),
+  );
+});
+
+test("a failed write test is an error", () => {
+  const { dumps } = new DeploymentFixture();
+  const liveness = dumps.liveness && {
+    ...dumps.liveness,
+    icSb: { ...dumps.liveness.icSb, writeTest: "failed" as const },
+  };
+  const { findings } = runChecks(
+    new DeploymentState({ ...dumps, ...(liveness && { liveness }) }),
+    [getCheck("IC0914")],
+    { withoutPaths: true },
+  );
+  expect(findings).toMatchObject([{ id: "IC0914:OVN_IC_Southbound", severity: "error" }]);
 });

@@ -1,6 +1,10 @@
 /** Tests how the differences between two versions of a row are described. */
 import { expect, test } from "vitest";
-import { describeValueChanges, listValueChanges } from "#analysis/doctor/baseline/value-changes";
+import {
+  describeValueChanges,
+  listValueChanges,
+  restoreReferences,
+} from "#analysis/doctor/baseline/value-changes";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { REDACTED } from "#deployment/state/redact";
 import { nbUuid } from "./cases/mutations.ts";
@@ -44,5 +48,44 @@ test("an added row is described by its values other than the defaults, and has n
   const { zone, row } = buildVersion({ mac: "" });
   expect(listValueChanges([zone, zone], TABLE, undefined, row)).toMatchObject([
     { label: "networks", text: '"10.0.1.1/24"', undo: undefined },
+  ]);
+});
+
+function getVersions(...fixtures: [before: DeploymentFixture, after: DeploymentFixture]) {
+  const [before, after] = fixtures.map(({ dumps }) => new DeploymentState(dumps).loadedZones.get("az1"));
+  if (before === undefined || after === undefined) throw new Error("zone az1 is not loaded");
+  return [before, after] as const;
+}
+
+const withGroup = () => new DeploymentFixture().add("az1.nb", "HA_Chassis_Group", { name: "group" });
+const usingGroup = () => withGroup().set("az1.nb", TABLE, "lr1-ls1", { ha_chassis_group: "group" });
+
+test.each([
+  ["a cleared reference to an existing row", usingGroup(), withGroup(), true],
+  ["a cleared reference to a deleted row", usingGroup(), new DeploymentFixture(), false],
+  ["a new reference", withGroup(), usingGroup(), true],
+])("%s can be undone unless the old row is gone", (_, before, after, hasUndo) => {
+  const zones = getVersions(before, after);
+  const [old, now] = zones.map(({ rows }) => getTable(rows.nb, TABLE).get(nbUuid(TABLE, "lr1-ls1")));
+  expect(listValueChanges(zones, TABLE, old, now).map(({ undo }) => undo !== undefined)).toEqual([hasUndo]);
+});
+
+test("a load balancer is returned to the remaining routers that lost it, and removed from those that gained it", () => {
+  const build = (users: string[], others: string[]) =>
+    new DeploymentFixture()
+      .add("az1.nb", "Load_Balancer", { name: "web" })
+      .add(
+        "az1.nb",
+        "Logical_Router",
+        ...users.map((name) => ({ name, load_balancer: ["web"] })),
+        ...others.map((name) => ({ name })),
+      );
+  const zones = getVersions(
+    build(["kept", "lost", "deleted"], ["gained"]),
+    build(["kept", "gained"], ["lost"]),
+  );
+  expect(restoreReferences(zones, "Load_Balancer", nbUuid("Load_Balancer", "web"))).toMatchObject([
+    { verb: "add", record: nbUuid("Logical_Router", "lost") },
+    { verb: "remove", record: nbUuid("Logical_Router", "gained") },
   ]);
 });
