@@ -1,8 +1,11 @@
 import { expect, test } from "vitest";
+import { findOutdatedFlows } from "#analysis/trace/index";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { overrideLiveness } from "#test/unit/deployment/override-liveness";
 import { addRoutedNetworks } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, runTrace, summarizeVerdict } from "./fixtures.ts";
+import { traceBranches } from "./scenarios.ts";
 
 const liveness = { state: "not-working", cause: "unresponsive", text: "is not responding" } as const;
 
@@ -33,4 +36,14 @@ test.each([
     { chassis },
   );
   expect(summarizeVerdict(runTrace(dumps, "vm1", "172.16.1.1").forward)).toBe(verdict);
+});
+
+test.each<[string, string, string | undefined, Partial<ZoneLiveness>]>([
+  ["ovn-northd", "az2", "northd-not-working", { northd: liveness }],
+  ["ovn-northd", "az1", undefined, { northd: liveness }],
+  ["controller", "az2", undefined, { controller: liveness }],
+])("a failed %s in %s gives a path that ends in az2 the outdated flows %s", (_, zone, cause, states) => {
+  const deployment = new DeploymentState(overrideLiveness(createDeploymentWithVms().dumps, zone, states));
+  const { branches } = traceBranches([], "vm1 vm2");
+  expect(branches.map((branch) => findOutdatedFlows(deployment, branch)?.cause)).toEqual([cause]);
 });
