@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { addAcl } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, runTrace } from "../trace/fixtures.ts";
+import { acl, addAddressSet, addIc, setAcls, setZoneOptions, testMessages } from "../trace/scenarios.ts";
 
 test.each([
   ["a port group with a port on its switch", "unreachable", "outport == @group", ["vm2"]],
@@ -18,3 +19,24 @@ test.each([
     .add("az2.sb", "Address_Set", set);
   expect(runTrace(dumps).forward.verdict).toBe(verdict);
 });
+
+const EXCEPTION = setAcls(2, "ls2", acl("to", "ip4.src == $web", "allow"), acl("to", "ip4", "drop"));
+const NOT_INSTALLED =
+  "dropped by an ACL on ls2: ip4; OVN does not install the allow rule (ip4.src == $web), because";
+
+testMessages([
+  [
+    [EXCEPTION, addAddressSet(2, "web", "10.0.1.10", "fd00::1")],
+    "vm1 vm2",
+    `${NOT_INSTALLED} ip4.src cannot be compared with fd00::1 of address set web`,
+  ],
+  [
+    [
+      EXCEPTION,
+      addIc("ic.sb", "Address_Set", { name: "web", availability_zone: "az1" }),
+      setZoneOptions(2, { "ic-as-learn": "true" }),
+    ],
+    "vm1 vm2",
+    `${NOT_INSTALLED} address set web is only in IC-SB, although the zone has options:ic-as-learn=true`,
+  ],
+]);
