@@ -16,10 +16,10 @@ const addSwitch =
   (txn) => {
     if ([...txn.find("Transit_Switch", "name", name)].length === 0) txn.insert("Transit_Switch", { name });
   };
-const addDuplicates: Edit["fill"] = (txn) => {
+const referToMissingPort: Edit["fill"] = (txn) => {
   // The fixed UUIDs make the error message the same in each attempt.
-  for (const n of [1, 2])
-    txn.insert("Transit_Switch", { name: "twice" }, { uuid: `00000000-0000-4000-8000-00000000000${n}` });
+  const [uuid, port] = ["00000000-0000-4000-8000-000000000001", "00000000-0000-4000-8000-000000000002"];
+  txn.insert("Transit_Switch", { name: "invalid", ports: [port] }, { uuid });
 };
 const deleteSwitches: Edit["fill"] = (txn) => {
   for (const { _uuid } of [...txn.rows("Transit_Switch")]) txn.delete("Transit_Switch", _uuid);
@@ -60,7 +60,7 @@ test("a step is written only under the lock, and can be repeated and rolled back
   expect(listSwitches()).toEqual(["ts1"]);
   expect([await step.rollBack(), listSwitches()]).toEqual([true, []]);
   expect(await (await plan(addSwitch("ts1"))).rollBack()).toBe(false);
-  expect(await (await plan(addSwitch("ts1"), { rollback: addDuplicates })).rollBack()).toBe(false);
+  expect(await (await plan(addSwitch("ts1"), { rollback: referToMissingPort })).rollBack()).toBe(false);
 });
 
 test("a step that would change other rows than planned is a conflict", async () => {
@@ -89,7 +89,7 @@ test("a transaction that the server rejects twice in the same way fails", async 
   let attempts = 0;
   const writing = write((txn) => {
     attempts++;
-    addDuplicates(txn);
+    referToMissingPort(txn);
   });
   await expect(writing).rejects.toThrow("the server rejected the transaction");
   expect(attempts).toBe(2);
