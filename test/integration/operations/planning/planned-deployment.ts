@@ -2,6 +2,7 @@
  * Runs operations on a `DeploymentFixture`. A session needs servers, so each operation is planned on six bare
  * `ovsdb-server` processes that hold a copy of the rows. Its steps and the controllers then run in memory.
  */
+import { existsSync } from "node:fs";
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { startStandalone } from "ovsdb-client-ts/testing";
@@ -9,7 +10,7 @@ import { afterAll, beforeAll, onTestFinished } from "vitest";
 import { encodeDatum } from "#client/src/wire/datum";
 import type { DatabaseName } from "#core/model/index";
 import { listReservations, SCHEMAS } from "#core/model/index";
-import { reduceSchema } from "#core/model/rbac/index";
+import { extendSchema, reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Problem } from "#core/util/problem";
 import type { AnyRowSource } from "#deployment/state/deployment-state";
@@ -18,11 +19,15 @@ import { exportManifest } from "#operations/manifest/index";
 import type { ChangeOptions, ChangeResult, ChangeSession, EditPlan } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/index";
 import { openSession } from "#operations/pipeline/session/open-session";
-import { transact } from "#test/harness/databases/transact";
+import { insert, namedUuid, transact } from "#test/harness/databases/transact";
+import { waitUntil } from "#test/harness/wait";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { buildState } from "#test/unit/operations/pipeline/fixture-states";
+import { addColumns } from "#test/unit/operations/snapshot/ic-databases";
 
 const DATABASES = ["icNb", "icSb", "nb", "sb", "nb", "sb"] as const;
+const LABELS = ["ic.nb", "ic.sb", "az1.nb", "az1.sb", "az2.nb", "az2.sb"];
 
 /** The problems that every plan has, because neither a controller nor ovn-northd is connected to the servers. */
 const STOPPED_COMPONENT =
@@ -33,7 +38,25 @@ async function startServer(database: DatabaseName) {
   const schema = database === "icNb" || database === "icSb" ? reduceSchema(described) : described;
   const server = await startStandalone({ schema });
   const client = await OvsdbClient.connect({ remotes: server.remote, database: schema.name });
-  return { server, client };
+  return { server, client, remote: server.remote };
+}
+
+/**
+ * Starts an IC-NB whose `remote` has the zone role. The server denies all writes there, because a Unix socket has
+ * no certificate. The listener has a table of its own, which `replaceRows` leaves alone.
+ */
+async function startRestrictedIcNb(): Promise<Server> {
+  const text = { type: "string" } as const;
+  const self = { type: { key: { type: "uuid", refTable: "Listener" }, min: 0, max: "unlimited" } } as const;
+  const schema = addColumns(extendSchema(SCHEMAS.icNb), "Listener", { target: text, role: text, self });
+  const server = await startStandalone({ schema, extraArgs: [`--remote=db:${schema.name},Listener,self`] });
+  const client = await OvsdbClient.connect({ remotes: server.remote, database: schema.name });
+  const remote = `${server.remote}.restricted`;
+  await transact(client, [
+    insert("Listener", "listener", { target: `p${remote}`, role: ZONE_ROLE, self: namedUuid("listener") }),
+  ]);
+  await waitUntil(() => existsSync(remote.slice("unix:".length)), "the restricted listener is open");
+  return { server, client, remote };
 }
 
 type Server = Awaited<ReturnType<typeof startServer>>;
@@ -57,11 +80,21 @@ async function replaceRows({ client }: Server, source: AnyRowSource): Promise<vo
   await transact(client, insertions);
 }
 
-/** Starts the servers of a test file, and returns the function that creates a deployment on them. */
-export function usePlannedDeployments(): (...mutations: Mutation[]) => Promise<PlannedDeployment> {
+/**
+ * Starts the servers of a test file, and returns the function that creates a deployment on them.
+ *
+ * @param icNbAccess whether RBAC denies the sessions' writes to IC-NB
+ */
+export function usePlannedDeployments(
+  icNbAccess: "unrestricted" | "restricted" = "unrestricted",
+): (...mutations: Mutation[]) => Promise<PlannedDeployment> {
   let servers: Server[] = [];
   beforeAll(async () => {
-    servers = await Promise.all(DATABASES.map(startServer));
+    servers = await Promise.all(
+      DATABASES.map((database) =>
+        database === "icNb" && icNbAccess === "restricted" ? startRestrictedIcNb() : startServer(database),
+      ),
+    );
   });
   afterAll(async () => {
     await Promise.all(servers.map(({ client }) => client.close()));
@@ -98,11 +131,19 @@ export class PlannedDeployment {
   state: DeploymentState;
   /** The zones that sessions are configured with. The others are peers. */
   configuredZones: readonly string[] = ["az1", "az2"];
+  /** The databases that sessions cannot connect to, such as `az2.sb`. */
+  unreachable: readonly string[] = [];
   readonly #servers: readonly Server[];
 
   constructor(servers: readonly Server[], state: DeploymentState) {
     this.#servers = servers;
     this.state = state;
+  }
+
+  /** Replaces the rows with those of a fixture, without running the controllers. */
+  reset(...mutations: readonly Mutation[]): this {
+    this.state = buildState(mutations);
+    return this;
   }
 
   /** Applies edits without validation, and runs the controllers. */
@@ -122,7 +163,10 @@ export class PlannedDeployment {
     const { icNb, icSb, zones } = this.state.rows;
     const sources: AnyRowSource[] = [icNb, icSb, ...zones.flatMap(({ nb, sb }) => [nb, sb])];
     await Promise.all(this.#servers.map((server, i) => sources[i] && replaceRows(server, sources[i])));
-    const getRemote = (index: number) => this.#servers[index]?.server.remote ?? "";
+    const getRemote = (index: number) => {
+      const remote = this.#servers[index]?.remote ?? "";
+      return this.unreachable.includes(LABELS[index] ?? "") ? `${remote}.closed` : remote;
+    };
     const remotes = Object.entries({
       az1: { nb: getRemote(2), sb: getRemote(3) },
       az2: { nb: getRemote(4), sb: getRemote(5) },

@@ -1,10 +1,10 @@
-/** Tests the RBAC functions on bare servers. The tests of `ovn-icctl rbac` add controllers and clusters. */
+/** Tests the RBAC functions on bare servers. The tests of `ovn-icctl rbac` add controllers. */
 import { readFileSync } from "node:fs";
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
-import { makeCertificates, startStandalone } from "ovsdb-client-ts/testing";
+import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { OWNER_COLUMN, ZONE_ROLE } from "#core/model/rbac/index";
+import { extendSchema, OWNER_COLUMN, ZONE_ROLE } from "#core/model/rbac/index";
 import type { ChangeOptions, ChangeResult } from "#operations/pipeline/index";
 import type { RbacPlan } from "#operations/rbac/change";
 import { IcDatabase } from "#operations/rbac/database";
@@ -12,7 +12,7 @@ import { disableRbac } from "#operations/rbac/disable";
 import type { EnableRbacSpec } from "#operations/rbac/enable";
 import { enableRbac } from "#operations/rbac/enable";
 import { readRbacStatus } from "#operations/rbac/status";
-import { readZoneAccess } from "#operations/rbac/zones";
+import { readOwnerSupport, readZoneAccess } from "#operations/rbac/zones";
 import { chooseRestrictedPorts, formatTlsArgs } from "#sandbox/rbac";
 import {
   getSelectedRows,
@@ -207,5 +207,119 @@ test("enable refuses unsuitable listeners and a newer schema file", async () => 
   await expect(enable()).rejects.toMatchObject({
     message: expect.stringContaining("ovn-ic-nb-rbac.ovsschema has 99.0.0"),
     hints: [expect.stringContaining("lacks the RBAC tables"), expect.any(String)],
+  });
+});
+
+test("disable cannot rule out a restricted zone on a cluster, unless the zone reports its connection", async () => {
+  const cluster = await startCluster({ schema: extendSchema(STOCK.icSb), size: 1 });
+  onTestFinished(() => cluster.stop());
+  const [icNb, nb] = await Promise.all([startServer(STOCK.icNb), startServer(STOCK.nb)]);
+  const icSb = { remotes: cluster.remotes, tls: {} };
+  const zones = [{ name: "az1", nb: nb.endpoint, sb: null }];
+  const connection = { endpoints: { icNb: icNb.endpoint, icSb, zones }, timeout: 30_000 };
+  const database = new IcDatabase("icSb", connection);
+  const listErrors = async () =>
+    (await disableRbac(connection, FORCED_DRY_RUN)).plan.errors.map(({ zone, text }) => `${zone}: ${text}`);
+  const describeDoubt = (zone: string, reason: string) =>
+    `${zone}: the controller may use a restricted listener (${reason}), and clustered servers do not report their clients`;
+
+  await database.commit(["az1", "az2"].map((name) => insert("Availability_Zone", name, { name })));
+  expect(await listErrors()).toEqual([]);
+  await database.commit([
+    insert("Connection", "listener", { target: "pssl:6656", role: ZONE_ROLE }),
+    insert("IC_SB_Global", "global", { connections: namedUuid("listener") }),
+  ]);
+  await nb.run(insert("NB_Global", "global", { name: "az1" }));
+  const az2 = describeDoubt("az2", "its NB is not configured");
+  expect(await listErrors()).toEqual([describeDoubt("az1", "not reported by its controller"), az2]);
+  await nb.run(updateAll("NB_Global", { options: ovsdbMap({ "ovn-ic-rbac-restricted": "false" }) }));
+  expect(await listErrors()).toEqual([az2]);
+});
+
+/** Starts IC databases that have the RBAC tables only in IC-SB. They do not open the listeners in their rows. */
+async function startWithoutListeners() {
+  const [icNb, icSb, nb] = await Promise.all([
+    startServer(STOCK.icNb),
+    startServer(extendSchema(STOCK.icSb)),
+    startServer(STOCK.nb),
+  ]);
+  await nb.run(insert("NB_Global", "global", { name: "az1" }));
+  const zones = [{ name: "az1", nb: nb.endpoint, sb: null }];
+  const connection = { endpoints: { icNb: icNb.endpoint, icSb: icSb.endpoint, zones }, timeout: 30_000 };
+  return { icNb, icSb, nb, connection };
+}
+
+test("disable removes only the zones' listeners, and has an error for one that has clients", async () => {
+  const { icSb, connection } = await startWithoutListeners();
+  const listeners = {
+    admin: { target: "pssl:1", is_connected: true },
+    busy: { target: "pssl:2", is_connected: true, role: ZONE_ROLE },
+    marked: { target: "pssl:3", external_ids: ovsdbMap({ "ovn-ic-rbac": "true" }) },
+  };
+  await icSb.run(
+    ...Object.entries(listeners).map(([name, row]) => insert("Connection", name, row)),
+    insert("IC_SB_Global", "global", { connections: ["set", Object.keys(listeners).map(namedUuid)] }),
+    insert("Availability_Zone", "az2", { name: "az2" }),
+  );
+  const { plan } = await disableRbac(connection, FORCED_DRY_RUN);
+  expect(plan.steps.map(({ description }) => description)).toEqual([
+    "remove listener pssl:2",
+    "remove listener pssl:3",
+    expect.stringContaining("restore the stock schema"),
+  ]);
+  expect(plan.errors).toMatchObject([{ text: "IC-SB: pssl:2 has clients, which would be disconnected" }]);
+});
+
+test("status reports a database without RBAC, and the rows that a restricted zone cannot change", async () => {
+  const { icSb, nb, connection } = await startWithoutListeners();
+  const addRoute = (zone: string, ip_prefix: string, owner = "") =>
+    insert("Route", `route${ip_prefix}`, {
+      availability_zone: namedUuid(zone),
+      origin: "static",
+      ip_prefix,
+      [OWNER_COLUMN]: owner,
+    });
+  await icSb.run(
+    ...["az1", "az2"].map((name) => insert("Availability_Zone", name, { name })),
+    ...[addRoute("az1", "1"), addRoute("az1", "2"), addRoute("az1", "3", "az1"), addRoute("az2", "4")],
+  );
+  await nb.run(updateAll("NB_Global", { options: ovsdbMap({ "ovn-ic-rbac-restricted": "true" }) }));
+  const { state, findings, zones } = await readRbacStatus(connection);
+  expect(state).toBe("drifted");
+  expect(findings.filter((text) => !text.startsWith("IC-SB"))).toEqual([
+    "IC-NB: RBAC is not enabled",
+    "zone az1 cannot change or delete 2 rows without an owner",
+  ]);
+  // The report of az1 is discarded, because its controller cannot be tested without its SB.
+  expect(zones).toMatchObject([
+    { rowsWithoutOwner: 2, connection: "unknown", reason: expect.stringMatching(/^its controller /) },
+    { rowsWithoutOwner: 1, connection: "unknown", reason: "its NB is not configured" },
+  ]);
+});
+
+test("a zone supports owners only if its NB has the mark of this project's controller", async () => {
+  const { nb, connection } = await startWithoutListeners();
+  expect(await readOwnerSupport(connection)).toEqual(new Map([["az1", false]]));
+  await nb.run(updateAll("NB_Global", { external_ids: ovsdbMap({ "interconn-nb": "uuid" }) }));
+  expect(await readOwnerSupport(connection)).toEqual(new Map([["az1", true]]));
+
+  const zones = [{ name: "az1", nb: { remotes: `${nb.endpoint.remotes}.closed`, tls: {} }, sb: null }];
+  const unreachable = { ...connection, endpoints: { ...connection.endpoints, zones } };
+  expect(await readOwnerSupport(unreachable)).toEqual(new Map());
+  expect(await readZoneAccess(["az1"], unreachable)).toMatchObject([{ reason: "cannot read its NB" }]);
+});
+
+test("a rejected transaction and an unreachable server are reported with the database", async () => {
+  const { icNb, connection } = await startWithoutListeners();
+  await expect(new IcDatabase("icSb", connection).commit([{ op: "abort" }])).rejects.toThrow(
+    "cannot write to IC-SB: aborted",
+  );
+  const endpoints = {
+    ...connection.endpoints,
+    icNb: { remotes: `${icNb.endpoint.remotes}.closed`, tls: {} },
+  };
+  await expect(readRbacStatus({ ...connection, endpoints })).rejects.toMatchObject({
+    message: expect.stringMatching(/^cannot read IC-NB: /),
+    code: "unreachable",
   });
 });

@@ -139,3 +139,71 @@ test.each(["router_port", "switch_port"])("a changed %s is refused", async (key)
   expect((await apply(withName("old"))).changes).toEqual([]);
   await expect(apply(withName("new"))).rejects.toThrow(/port old, but the manifest expects .*port new/);
 });
+
+test.each(["ovn-ic-apply", "ovn-ic-apply:options:key", "ovn-ic-drained"])(
+  "the key %s is reserved",
+  async (key) => {
+    await expect(createZone().apply({ options: { [key]: "x" } })).rejects.toThrow("the key is reserved");
+  },
+);
+
+test("a key that two manifests list stays with its owner", async () => {
+  const { apply, applyAll } = createZone();
+  await apply({ options: { key: "a" } }, "first");
+  expect(
+    (await applyAll({ second: { options: { key: "a" } }, first: { options: { key: "a" } } })).changes,
+  ).toEqual([]);
+});
+
+test("a key that is changed twice gets its original value back", async () => {
+  const { apply, listOptions } = createZone({ key: "original" });
+  for (const options of [{ key: "a" }, { key: "b" }, {}]) await apply({ options });
+  expect(listOptions("NB_Global")).toEqual({ key: "original" });
+});
+
+test("a drain delays no option except the zone's ic-route-adv", async () => {
+  const { apply, listOptions, drain } = createZone();
+  await drain(false);
+  await apply({ options: { key: "a" }, routers: { lr1: { options: { "ic-route-adv": true } } } });
+  expect(listOptions("NB_Global")).toEqual({ key: "a", "ic-route-adv": "false", "ovn-ic-drained": "" });
+  expect(listOptions("Logical_Router")).toEqual({ "ic-route-adv": "true" });
+});
+
+test("ic-route-adv takes effect at once if another client has reverted the drain", async () => {
+  const { apply, listOptions } = createZone({ "ic-route-adv": "true", "ovn-ic-drained": "true" });
+  await apply({ options: { "ic-route-adv": false } });
+  expect(listOptions("NB_Global")).toEqual({ "ic-route-adv": "false", "ovn-ic-drained": "false" });
+});
+
+test("a router that is still listed loses its removed options, although its omitted port keeps them", async () => {
+  const { apply, listOptions } = createZone();
+  const ts1 = { networks: ["169.254.0.1/24"], options: { port: 1 } };
+  await apply({ routers: { lr1: { options: { router: 1 }, transit_switches: { ts1 } } } });
+  await apply({ routers: { lr1: null } });
+  expect([listOptions("Logical_Router"), listOptions("Logical_Router_Port")]).toEqual([{}, { port: "1" }]);
+});
+
+test("a prune removes only the omitted one of a router's two ports on a switch", async () => {
+  const { nb, apply } = createZone();
+  const withPorts = (...names: string[]) => {
+    const ts1 = names.map((name, i) => ({
+      router_port: name,
+      switch_port: `to-${name}`,
+      networks: [`169.254.${i}.1/24`],
+    }));
+    return { routers: { lr1: { transit_switches: { ts1 } } } };
+  };
+  await apply(withPorts("a", "b"));
+  expect((await apply(withPorts("a"))).changes).toEqual([]);
+  await apply(withPorts("a"), "default", true);
+  expect([...nb.table("Logical_Switch_Port")].map(({ name }) => name)).toEqual(["to-a"]);
+});
+
+test("an omitted transit switch keeps its keys until it is pruned, and a listed one loses its omitted ports", async () => {
+  const { icNb } = createZone();
+  const ts2 = { other_config: { subnet: "169.254.0.0/24" }, ports: { a: null, b: null } };
+  await applyEdit(planIcApply([{ version: 1, transit_switches: { ts2 } }], ALL_ZONES), icNb);
+  expect((await applyEdit(planIcApply([{ version: 1 }], ALL_ZONES), icNb)).changes).toEqual([]);
+  await applyEdit(planIcPrune([{ version: 1, transit_switches: { ts2: { ports: { a: null } } } }]), icNb);
+  expect([...icNb.table("Transit_Switch_Port")].map(({ name }) => name)).toEqual(["a"]);
+});
