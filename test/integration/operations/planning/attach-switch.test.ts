@@ -364,3 +364,59 @@ test("attach to a recreated switch reuses the router port and its address", asyn
   await attach(deployment);
   expect(deployment.getAttachment("az1", "red", "ts2")).toEqual(RED_PORT);
 });
+
+test("detach from a deleted switch that the zone still has removes both ports, and keeps a peered port", async () => {
+  const deployment = (await createDeployment()).reset(addSecondPort, (fixture) =>
+    fixture
+      .drop("ic.nb", "Transit_Switch")
+      .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { peer: "lr1-ts1" }),
+  );
+  const link = { ...LR1, routerPort: "second" };
+  const { plan } = await detachRouter(await deployment.openSession(), link, { dryRun: true, force: true });
+  const { changes = [] } = plan.steps[0]?.simulated ?? {};
+  expect(changes.flatMap((change) => (change.new ? [] : change.old?.["name"])).sort()).toEqual([
+    "second",
+    "ts1-second",
+  ]);
+  expect(plan.warnings.filter(({ text }) => /does not exist$|is not removed$/.test(text))).toEqual([
+    { zone: "az1", text: 'transit switch "ts1" does not exist', hints: [] },
+  ]);
+});
+
+test("detach from a missing switch or of a missing router suggests the closest name", async () => {
+  const deployment = await createDeployment((fixture) =>
+    fixture.add("az1.nb", "Logical_Switch", { name: "local" }),
+  );
+  const session = await deployment.openSession();
+  const listHints = async (link: RouterLink) =>
+    (await detachRouter(session, link, { dryRun: true })).plan.warnings.map(({ hints }) => hints);
+  expect(await listHints({ ...RED, transit: "ts22" })).toEqual([['did you mean "ts2"?']]);
+  expect(await listHints({ router: "redd", transit: "ts9" })).toEqual([['did you mean "red"?']]);
+  await expect(listHints({ ...RED, transit: "local" })).rejects.toThrow('unknown transit switch "local"');
+});
+
+test("detach finds the zone of a deleted router by its reservation, unless several zones have one", async () => {
+  const owners = ["az2/gone", "az1/twice", "az2/twice"];
+  const external_ids = Object.fromEntries(
+    owners.map((owner, i) => [formatReservationKey(`10.9.0.${i + 1}/24`), owner]),
+  );
+  const session = await (await createDeployment(addTransitSwitch("ts3", { external_ids }))).openSession();
+  const detachDeleted = (router: string) =>
+    detachRouter(session, { router, transit: "ts3" }, { dryRun: true });
+  expect(await detachDeleted("gone")).toMatchObject({ zone: "az2", plan: { steps: [{ database: "icNb" }] } });
+  await expect(detachDeleted("twice")).rejects.toThrow("router twice existed in several zones: az1, az2");
+});
+
+test("detach recognizes a deleted router's switch port by the default name of its router port", async () => {
+  const deployment = await createDeployment();
+  await attach(deployment, { switchPort: "custom" });
+  await deployment.edit(deleteRouter("red"));
+  await detach(deployment);
+  expect(deployment.listNames("az1", "Logical_Switch_Port")).toEqual(["ts1-az1", "ts1-az2"]);
+});
+
+test("attach fails if no zone is configured", async () => {
+  const deployment = await createDeployment();
+  deployment.configuredZones = [];
+  await expect(attach(deployment)).rejects.toThrow("no zone is configured");
+});

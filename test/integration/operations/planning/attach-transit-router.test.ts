@@ -190,3 +190,42 @@ test("detach from a deleted transit router removes the router's port", async () 
   await detach(deployment);
   expect(deployment.listNames("az1", "Logical_Router_Port")).toEqual(["lr1-ls1", "lr1-ts1"]);
 });
+
+test("a port without a known chassis belongs to the zone that is connected to it, or to the peer in its name", async () => {
+  const deployment = await createDeployment(addTransitPort("far", "unknown"), (fixture) =>
+    fixture.set("az2.nb", "Logical_Router_Port", "lr2-ls1", { peer: "far" }),
+  );
+  await expect(attach(deployment, { ...WEB, routerPort: "far" })).rejects.toThrow("belongs to zone az2");
+
+  const withPeer = await createDeployment(addTransitPort("trp-tr1-az2-web", "unknown"));
+  withPeer.configuredZones = ["az1"];
+  await expect(attach(withPeer, { ...WEB, routerPort: "trp-tr1-az2-web" })).rejects.toThrow(
+    "belongs to zone az2",
+  );
+});
+
+test("detach of one port of a switch keeps its other port on the transit router", async () => {
+  const deployment = await createDeployment();
+  await attach(deployment, { ...WEB, routerPort: "first" });
+  await attach(deployment, {
+    ...WEB,
+    routerPort: "second",
+    switchPort: "to-second",
+    addresses: ["10.7.0.1/24"],
+  });
+  await detach(deployment, { router: "web", routerPort: "second" });
+  expect(deployment.listNames(null, "Transit_Router_Port")).toEqual(["first"]);
+  expect(deployment.listNames("az1", "Logical_Switch_Port")).toEqual(["lsp-web-tr1", "ts1-az1", "ts1-az2"]);
+});
+
+test("detach from a deleted transit router that the zone still has removes only the peered port", async () => {
+  const deployment = (await createDeployment()).reset((fixture) =>
+    fixture
+      .add("az1.nb", "Logical_Router_Port", { name: "copy", peer: "lr1-ls1" })
+      .add("az1.nb", "Logical_Router", { name: "tr1", ports: ["copy"], options: { "interconn-tr": "tr1" } })
+      .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { peer: "copy" }),
+  );
+  const { warnings } = await detach(deployment, { router: "lr1" });
+  expect(warnings).toContain('az1: transit router "tr1" does not exist');
+  expect(deployment.listNames("az1", "Logical_Router_Port")).toEqual(["lr1-ts1"]);
+});

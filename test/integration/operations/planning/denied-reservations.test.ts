@@ -1,4 +1,4 @@
-/** Plans changes with a zone's credentials, which cannot write the reservations in IC-NB. */
+/** Plans changes under RBAC, which denies the writes of reservations to IC-NB. */
 import { expect, test } from "vitest";
 import { formatReservationKey } from "#core/model/index";
 import { attachRouter } from "#operations/attach/attach-router";
@@ -6,9 +6,10 @@ import { detachRouter } from "#operations/attach/detach-router";
 import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "#operations/pipeline/index";
+import { renameZone } from "#operations/zone/lifecycle";
 import { addRouter, addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
 
-const createBareDeployment = usePlannedDeployments("restricted");
+const createBareDeployment = usePlannedDeployments({ hasRbac: true });
 
 const createDeployment = () =>
   createBareDeployment(addRouter("az1", "red"), addTransitSwitch("ts2"), addTransitSwitch("ts3"), (fixture) =>
@@ -55,5 +56,17 @@ test.each<[string, Operation, string]>([
 ])("%s cannot allocate an address", async (_, operation, transitSwitch) => {
   await expect((await createDeployment()).run(operation)).rejects.toThrow(
     `cannot allocate an address for az1/red on ${transitSwitch}: ${REASON}`,
+  );
+});
+
+test("a rename also writes to IC-SB, which a restricted controller cannot do", async () => {
+  const deployment = (await createBareDeployment()).reset((fixture) => fixture.enableRbac("az2"));
+  const { plan } = await renameZone(await deployment.openSession(), "az2", "rome", {
+    dryRun: true,
+    force: true,
+  });
+  expect(plan.steps.map(({ database }) => database)).toEqual(["nb", "icSb"]);
+  expect(plan.warnings.map(({ text }) => text)).toContain(
+    "the zone's controller suspends synchronization until its certificate has the name rome",
   );
 });

@@ -440,3 +440,43 @@ test("the export of a tenant has its rows only, and reuses a name that owns noth
   await apply(deployment, { name: "ts2", transit_switches: { ts4: null } });
   expect(exportTenant("ts2").name).toMatch(/^ts2-[0-9a-f]{8}$/);
 });
+
+test("new ports on a switch with a subnet get consecutive addresses", async () => {
+  const deployment = await createDeployment();
+  await apply(deployment, { zones: { az1: attach("red", "ts1"), az2: attach("red", "ts1") } });
+  expect(deployment.getReservations("ts1")).toEqual({
+    "169.254.100.3/24": "az1/red",
+    "169.254.100.4/24": "az2/red",
+  });
+});
+
+test("a router port that has lost its switch port keeps its address", async () => {
+  const deployment = await createDeployment(addTransitSwitch("ts2"));
+  await apply(deployment, { zones: { az1: attach("lr1", "ts2", { router_port: "lr1-ls1" }) } });
+  expect(deployment.getAttachment("az1", "lr1", "ts2")).toMatchObject({ networks: ["10.0.1.1/24"] });
+});
+
+test("an unreachable zone is a warning if the manifest omits it, and otherwise an error with its source", async () => {
+  const deployment = await createDeployment();
+  deployment.unreachable = ["az2.nb", "az2.sb"];
+  expect((await apply(deployment, {})).warnings).toEqual([
+    expect.stringMatching(/^az2: cannot read the zone;/),
+  ]);
+  await expect(
+    apply(deployment, { zones: { az2: {} } }, { locate: (...path) => path.join("/") }),
+  ).rejects.toMatchObject({
+    message: expect.stringMatching(/^red\/zones\/az2: /),
+    hints: expect.arrayContaining([{ parts: [expect.any(String), { option: "zones", values: ["az1"] }] }]),
+  });
+});
+
+test("a reservation of a manifest conflicts with a concurrent one", async () => {
+  const session = await (await createDeployment()).openSession();
+  const manifest = { version: 1, zones: { az1: attach("red", "ts1") } } as const;
+  const { plan } = await applyManifest(session, manifest, { dryRun: true, force: true });
+  const { fill } = (plan.steps[0]?.edit ?? expect.unreachable()) as DatabaseEdit<"icNb">;
+  const txn = session.icNb.replica.transaction();
+  for (const { _uuid } of [...txn.rows("Transit_Switch")])
+    txn.setKey("Transit_Switch", _uuid, "external_ids", formatReservationKey("169.254.100.3/24"), "vpc7");
+  expect(() => fill(txn)).toThrow("169.254.100.3/24 was just allocated to vpc7");
+});

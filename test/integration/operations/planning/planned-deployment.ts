@@ -19,6 +19,7 @@ import { exportManifest } from "#operations/manifest/index";
 import type { ChangeOptions, ChangeResult, ChangeSession, EditPlan } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/index";
 import { openSession } from "#operations/pipeline/session/open-session";
+import { RBAC_TABLES } from "#operations/snapshot/server-access";
 import { insert, namedUuid, transact } from "#test/harness/databases/transact";
 import { waitUntil } from "#test/harness/wait";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
@@ -33,9 +34,12 @@ const LABELS = ["ic.nb", "ic.sb", "az1.nb", "az1.sb", "az2.nb", "az2.sb"];
 const STOPPED_COMPONENT =
   /^(the controller|ovn-northd|ovn-controller on gateway \S+) .*; the (change|gateway) /;
 
-async function startServer(database: DatabaseName) {
+async function startServer(database: DatabaseName, hasRbac: boolean) {
   const described: OvsSchema = SCHEMAS[database];
-  const schema = database === "icNb" || database === "icSb" ? reduceSchema(described) : described;
+  const schema =
+    database === "icNb" || database === "icSb"
+      ? (hasRbac ? extendSchema : reduceSchema)(described)
+      : described;
   const server = await startStandalone({ schema });
   const client = await OvsdbClient.connect({ remotes: server.remote, database: schema.name });
   return { server, client, remote: server.remote };
@@ -62,7 +66,10 @@ async function startRestrictedIcNb(): Promise<Server> {
 type Server = Awaited<ReturnType<typeof startServer>>;
 
 async function replaceRows({ client }: Server, source: AnyRowSource): Promise<void> {
-  const tables = [...(source.serverSchema?.tables.values() ?? [])];
+  // A `DeploymentState` does not have the rows of the RBAC tables.
+  const tables = [...(source.serverSchema?.tables.values() ?? [])].filter(
+    ({ name }) => !RBAC_TABLES.includes(name),
+  );
   const insertions = tables.flatMap(({ name, columns }) =>
     [...getTable(source, name)].map((row): JsonValue => {
       const cells = [...columns.values()].map((column) => [
@@ -83,16 +90,16 @@ async function replaceRows({ client }: Server, source: AnyRowSource): Promise<vo
 /**
  * Starts the servers of a test file, and returns the function that creates a deployment on them.
  *
- * @param icNbAccess whether RBAC denies the sessions' writes to IC-NB
+ * With `hasRbac`, the IC databases have the RBAC tables, and IC-NB denies the writes of sessions.
  */
-export function usePlannedDeployments(
-  icNbAccess: "unrestricted" | "restricted" = "unrestricted",
-): (...mutations: Mutation[]) => Promise<PlannedDeployment> {
+export function usePlannedDeployments({
+  hasRbac = false,
+} = {}): (...mutations: Mutation[]) => Promise<PlannedDeployment> {
   let servers: Server[] = [];
   beforeAll(async () => {
     servers = await Promise.all(
       DATABASES.map((database) =>
-        database === "icNb" && icNbAccess === "restricted" ? startRestrictedIcNb() : startServer(database),
+        database === "icNb" && hasRbac ? startRestrictedIcNb() : startServer(database, hasRbac),
       ),
     );
   });

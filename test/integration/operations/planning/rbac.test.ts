@@ -5,6 +5,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { extendSchema, OWNER_COLUMN, ZONE_ROLE } from "#core/model/rbac/index";
+import { CONTROLLER_MODE_KEY } from "#core/schema/keys/index";
 import type { ChangeOptions, ChangeResult } from "#operations/pipeline/index";
 import type { RbacPlan } from "#operations/rbac/change";
 import { IcDatabase } from "#operations/rbac/database";
@@ -24,7 +25,7 @@ import {
 } from "#test/harness/databases/transact";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 
-const STOCK: Record<"nb" | "icNb" | "icSb", OvsSchema> = JSON.parse(
+const STOCK: Record<"nb" | "sb" | "icNb" | "icSb", OvsSchema> = JSON.parse(
   readFileSync("test/harness/schemas/26.09.0.json", "utf8"),
 );
 const VERIFIED = { status: "applied", verification: { result: "verified" } };
@@ -217,15 +218,19 @@ test("disable cannot rule out a restricted zone on a cluster, unless the zone re
   const icSb = { remotes: cluster.remotes, tls: {} };
   const zones = [{ name: "az1", nb: nb.endpoint, sb: null }];
   const connection = { endpoints: { icNb: icNb.endpoint, icSb, zones }, timeout: 30_000 };
-  const database = new IcDatabase("icSb", connection);
+  const client = await OvsdbClient.connect({ remotes: cluster.remotes, database: cluster.database });
+  onTestFinished(() => client.close());
   const listErrors = async () =>
     (await disableRbac(connection, FORCED_DRY_RUN)).plan.errors.map(({ zone, text }) => `${zone}: ${text}`);
   const describeDoubt = (zone: string, reason: string) =>
     `${zone}: the controller may use a restricted listener (${reason}), and clustered servers do not report their clients`;
 
-  await database.commit(["az1", "az2"].map((name) => insert("Availability_Zone", name, { name })));
+  await transact(
+    client,
+    ["az1", "az2"].map((name) => insert("Availability_Zone", name, { name })),
+  );
   expect(await listErrors()).toEqual([]);
-  await database.commit([
+  await transact(client, [
     insert("Connection", "listener", { target: "pssl:6656", role: ZONE_ROLE }),
     insert("IC_SB_Global", "global", { connections: namedUuid("listener") }),
   ]);
@@ -322,4 +327,59 @@ test("a rejected transaction and an unreachable server are reported with the dat
     message: expect.stringMatching(/^cannot read IC-NB: /),
     code: "unreachable",
   });
+});
+
+test("enable refuses to restrict the listener that it connects through, and keeps another unrestricted one", async () => {
+  const { icSb, tls, ports, connection, spec, enable } = await startDeployment();
+  await icSb.run(
+    insert("Connection", "own", { target: spec.icSbListen }),
+    insert("Connection", "other", { target: "ptcp:0:127.0.0.1" }),
+    insert("IC_SB_Global", "global", { connections: ["set", ["own", "other"].map(namedUuid)] }),
+  );
+  const { plan } = await enable({}, FORCED_DRY_RUN);
+  expect(plan.steps.filter(({ description }) => description.startsWith("restrict"))).toHaveLength(1);
+  const own = {
+    remotes: `ssl:127.0.0.1:${ports.icSb}`,
+    tls: { privateKey: tls.clientKey, certificate: tls.clientCert, caCert: tls.ca },
+  };
+  await expect(
+    enableRbac({ ...connection, endpoints: { ...connection.endpoints, icSb: own } }, spec),
+  ).rejects.toThrow("this command uses it to connect to IC-SB");
+});
+
+test("enable replaces an outdated schema file, and fails verification if that file does not change", async () => {
+  const { spec, enable } = await startDeployment();
+  const { plan, verification } = await enable({ schemas: { ...spec.schemas, read: () => "{}" } });
+  expect(plan.steps[0]?.description).toMatch(/^replace ovn-ic-nb-rbac.ovsschema /);
+  expect(verification).toMatchObject({
+    result: "failed",
+    findings: ["IC-NB", "IC-SB"].map((label) => ({
+      text: expect.stringContaining(`${label}: this step is still needed: replace`),
+    })),
+  });
+});
+
+test("status discards the report of a zone whose controller is stopped, unless it runs from cron", async () => {
+  const { icSb, nb, connection } = await startWithoutListeners();
+  const sb = await startServer(STOCK.sb);
+  await icSb.run(insert("Availability_Zone", "az1", { name: "az1" }));
+  const zones = [{ name: "az1", nb: nb.endpoint, sb: sb.endpoint }];
+  const readZone = async (external_ids: Record<string, string>) => {
+    const options = ovsdbMap({ "ovn-ic-rbac-restricted": "true" });
+    await nb.run(updateAll("NB_Global", { options, external_ids: ovsdbMap(external_ids) }));
+    const status = await readRbacStatus({ ...connection, endpoints: { ...connection.endpoints, zones } });
+    return { ...status.zones[0], findings: status.findings.filter((text) => text.includes("az1")) };
+  };
+  const ownController = { "interconn-nb": "uuid" };
+  expect(await readZone(ownController)).toMatchObject({
+    connection: "unknown",
+    reason: "it does not synchronize",
+    findings: [expect.stringContaining("stopped")],
+  });
+  const cron = { [CONTROLLER_MODE_KEY.name]: "cron" };
+  expect(await readZone({ ...ownController, ...cron })).toMatchObject({
+    connection: "restricted",
+    findings: [],
+  });
+  expect(await readZone(cron)).toMatchObject({ connection: "unknown", reason: "it runs OVN's controller" });
 });

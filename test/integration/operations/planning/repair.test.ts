@@ -68,3 +68,14 @@ test("a fix that fails validation is skipped with the reason, unless it is force
     skipped: [],
   });
 });
+
+test("a repair of one tenant skips a check that needs all tenants", async () => {
+  expect(await planFixes({ domains: { switches: ["ts1"] } })).toMatchObject({ fixed: [], rows: [] });
+});
+
+test("a finding without an automatic fix is neither fixed nor skipped", async () => {
+  const fixture = new DeploymentFixture().set("az1.nb", "Logical_Router_Port", "lr1-ts1", {
+    options: { "ic-route-filter-adv": "invalid" },
+  });
+  expect(await planFixes({}, {}, fixture)).toMatchObject({ fixed: [STALE_CHASSIS], skipped: [] });
+});

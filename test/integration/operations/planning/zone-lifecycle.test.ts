@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { formatReservationKey } from "#core/model/index";
 import { CONTROLLER_MODE_KEY } from "#core/schema/keys/index";
+import { createControllerCheck } from "#operations/zone/controller-check";
 import { adoptZone, decommissionZone, drainZone, renameZone, undrainZone } from "#operations/zone/lifecycle";
 import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
@@ -124,6 +125,16 @@ describe("decommission", () => {
     expect(plan.steps.map(({ database }) => database)).toEqual(["icSb", "icNb"]);
     expect(inUse).toMatchObject([{ zone: "az2", hints: [expect.stringContaining("az drain az2")] }]);
     expect(warnings).toEqual([CONFIGURED]);
+  });
+
+  test("a forced run assumes nothing about the controller of a peer", async () => {
+    const deployment = await createDeployment();
+    deployment.configuredZones = ["az1"];
+    const check = createControllerCheck(await deployment.openSession(), "az2", { force: true });
+    expect(await check()).toEqual({
+      errors: [],
+      warnings: [{ zone: "az2", text: expect.stringContaining("was not tested") }],
+    });
   });
 
   test("a drained zone has no error", async () => {

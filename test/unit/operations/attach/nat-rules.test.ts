@@ -7,7 +7,7 @@ import { applyEdit } from "#operations/pipeline/simulate/simulate-edit";
 import { FixtureDatabase } from "#test/harness/memory/fixture-database";
 
 /** Attaches a router that has one SNAT rule, and returns the name of the rule's `gateway_port`. */
-async function attachRouter(release: string, externalIp: string, hasGateway: boolean) {
+async function attachRouter(release: string, externalIp: string, hasGateway: boolean, options = {}) {
   const schemas = JSON.parse(readFileSync(`test/harness/schemas/${release}.json`, "utf8"));
   const fixture = new FixtureDatabase("nb", SCHEMAS.nb, schemas.nb);
   fixture.edit([
@@ -20,7 +20,7 @@ async function attachRouter(release: string, externalIp: string, hasGateway: boo
       insert: "Logical_Router_Port",
       row: { name: "ext", networks: ["198.51.100.2/24"], gateway_chassis: hasGateway ? ["ext-gw1"] : [] },
     },
-    { insert: "Logical_Router", row: { name: "lr1", ports: ["ext"], nat: ["snat"] } },
+    { insert: "Logical_Router", row: { name: "lr1", ports: ["ext"], nat: ["snat"], options } },
     { insert: "Logical_Switch", row: { name: "ts1", other_config: { "interconn-ts": "ts1" } } },
   ]);
   const nb = copyDatabase("nb", fixture);
@@ -49,4 +49,8 @@ test.each([
   ["is skipped if the schema lacks the column", "22.03.8", "203.0.113.5", true, undefined],
 ])("gateway_port %s", async (_, release, externalIp, hasGateway, expected) => {
   expect(await attachRouter(release, externalIp, hasGateway)).toBe(expected);
+});
+
+test("gateway_port stays empty on a gateway router", async () => {
+  expect(await attachRouter("23.03.1", "203.0.113.5", true, { chassis: "gw1" })).toBeUndefined();
 });

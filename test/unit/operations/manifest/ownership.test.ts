@@ -157,7 +157,8 @@ test("a key that two manifests list stays with its owner", async () => {
 
 test("a key that is changed twice gets its original value back", async () => {
   const { apply, listOptions } = createZone({ key: "original" });
-  for (const options of [{ key: "a" }, { key: "b" }, {}]) await apply({ options });
+  for (const key of ["a", "b"]) await apply({ options: { key } });
+  await apply({});
   expect(listOptions("NB_Global")).toEqual({ key: "original" });
 });
 
@@ -206,4 +207,13 @@ test("an omitted transit switch keeps its keys until it is pruned, and a listed 
   expect((await applyEdit(planIcApply([{ version: 1 }], ALL_ZONES), icNb)).changes).toEqual([]);
   await applyEdit(planIcPrune([{ version: 1, transit_switches: { ts2: { ports: { a: null } } } }]), icNb);
   expect([...icNb.table("Transit_Switch_Port")].map(({ name }) => name)).toEqual(["a"]);
+});
+
+test("shared: false removes the mark of a shared switch", async () => {
+  const { icNb } = createZone();
+  const apply = async (shared: boolean) => {
+    await applyEdit(planIcApply([{ version: 1, transit_switches: { ts1: { shared } } }], ALL_ZONES), icNb);
+    return [...icNb.table("Transit_Switch")].map((row) => row.external_ids.get("ovn-ic-shared"));
+  };
+  expect([await apply(true), await apply(false)]).toEqual([["true"], [undefined]]);
 });

@@ -27,3 +27,9 @@ test.each<[object, unknown]>([
 ])("a manifest with %j is rejected with the location and the reason", (sections, message) => {
   expect(() => parse(sections)).toThrow(expect.objectContaining({ code: "invalid-argument", message }));
 });
+
+test("an error of the whole manifest has no path", () => {
+  expect(() => parseManifest({}, () => "red.yaml")).toThrow(
+    /^red.yaml: must have required property 'version'$/,
+  );
+});

@@ -79,3 +79,7 @@ test("a loopback listener of another machine cannot be verified", async () => {
     { text: "IC-NB: pssl:6655:127.0.0.1 cannot be reached from this machine" },
   ]);
 });
+
+test("a server that is reached through a command has no address to probe", () => {
+  expect(listAddresses(createDatabase("command:bastion"), "pssl:6655")).toEqual([]);
+});

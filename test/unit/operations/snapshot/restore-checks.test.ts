@@ -44,6 +44,17 @@ test.each<[string, Contents, string | null]>([
   );
 });
 
+test("a snapshot that has the configured zone only as a peer matches empty IC databases", () => {
+  expect(checkSameDeployment(buildState([], { az1: "peer" }), build(createNb("az1")))).toEqual([]);
+});
+
+test("the zones of IC-SB are not compared with a snapshot that lacks IC-SB", () => {
+  const icSb = { database: "icSb", remote: "unix:none", reason: "connection refused" } as const;
+  const snapshot = new DeploymentState({ ...new DeploymentFixture().dumps, icSb });
+  const live = build({ ...registerZone("az1"), nb: { NB_Global: [{ name: "az1" }] } });
+  expect(checkSameDeployment(snapshot, live)).toEqual([]);
+});
+
 test.each<[Tables, number]>([
   [{}, 0],
   [{ Transit_Switch: [{ name: "other" }] }, 1],
@@ -86,6 +97,16 @@ describe("lost ports", () => {
         ],
       },
     ]);
+  });
+
+  test("a port of a zone that the snapshot has only as a peer gets a general hint", () => {
+    expect(listUnrestorablePorts(buildState([], { az1: "peer" }), buildState([deletePort]))).toMatchObject([
+      { hints: [expect.stringContaining("or restore a backup of the zone's NB")] },
+    ]);
+  });
+
+  test("a port whose switch is not in the snapshot is not reported", () => {
+    expect(listUnrestorablePorts(buildState([deleteSwitch]), buildState([deletePort]))).toEqual([]);
   });
 
   test("a port that IC-NB declares is left to the controllers", () => {

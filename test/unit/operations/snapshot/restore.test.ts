@@ -212,8 +212,48 @@ describe("IC-SB", () => {
     });
   });
 
+  test("omits the references of a map to a zone that is not restored", async () => {
+    const zone = { type: "uuid", refTable: "Availability_Zone" } as const;
+    const schema = addColumns(PLAIN_IC_SB, "Quota", {
+      byName: { type: { key: "string", value: zone, min: 0, max: "unlimited" } },
+    });
+    const [az1 = "", az2 = ""] = ["az1", "az2"].map((name) => labelToUuid("icSb", "Availability_Zone", name));
+    const saved = {
+      Availability_Zone: [{ name: "az1" }, { name: "az2" }],
+      Quota: [{ byName: { a: az1, b: az2 } }],
+    };
+    const { read } = await restore("icSb", saved, {}, { schema, except: ["az2"] });
+    expect(read("Quota", "byName")).toEqual([new Map([["a", az1]])]);
+  });
+
+  test("does not increment the sequence number of a recreated zone", async () => {
+    const { read } = await restore("icSb", { Availability_Zone: [{ name: "az1", nb_ic_cfg: 5 }] }, {});
+    expect(read("Availability_Zone", "nb_ic_cfg")).toEqual([5]);
+  });
+
   describe("with RBAC", () => {
     const options = { schema: RBAC_IC_SB };
+
+    test("restores a role without a marker, and links no listener that is skipped", async () => {
+      const saved = {
+        IC_SB_Global: [{ connections: ["c"] }],
+        Connection: [{ _uuid: "c", target: "ptcp:6646" }],
+        RBAC_Role: [{ name: "zone" }],
+      };
+      expect((await restore("icSb", saved, { IC_SB_Global: [{}] }, options)).changes).toEqual([
+        "+ RBAC_Role zone",
+      ]);
+    });
+
+    test("restores a role if the snapshot has no global row", async () => {
+      const { changes } = await restore(
+        "icSb",
+        { RBAC_Role: [{ name: "zone" }] },
+        { IC_SB_Global: [{}] },
+        options,
+      );
+      expect(changes).toEqual(["+ RBAC_Role zone"]);
+    });
 
     test("gives the rows of a recreated zone an owner", async () => {
       const { read } = await restore("icSb", SAVED, {}, options);

@@ -135,3 +135,22 @@ test("a fault of RBAC in one database causes a manual step with the known listen
     argv: expect.arrayContaining(["--ic-nb-listen=NB_LISTENER", "--ic-sb-listen=pssl:6648"]),
   });
 });
+
+test("a server whose listeners have no role column does not support RBAC", () => {
+  const server = { ...RBAC_IC_SB, tables: { ...RBAC_IC_SB.tables, ...PLAIN_IC_SB.tables } };
+  expect(plan({ ...listen(ZONES), ...ROLE }, {}, server)).toMatchObject({
+    rbacFault: "its schema lacks the RBAC tables",
+    rows: new Set(),
+  });
+});
+
+test("a skipped TCP listener does not affect RBAC, and a restored listener is tested once", () => {
+  expect(plan({ ...listen(TCP, ZONES), ...ROLE }, {})).toMatchObject({
+    rbacFault: null,
+    tlsListeners: ["pssl:6648"],
+  });
+});
+
+test("a listener on one Unix socket does not replace a saved listener on another", () => {
+  expect(plan(listen({ target: "punix:a" }), listen({ target: "punix:b" })).manualSteps).toHaveLength(1);
+});

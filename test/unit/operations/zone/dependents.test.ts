@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import {
+  describeLayer2Dependents,
   describeNexthopDependents,
   findZoneDependents,
   listBackendRenameCommands,
@@ -13,7 +14,9 @@ import { addOtherTenantPort } from "#test/unit/analysis/doctor/cases/mutations";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { addPolicy } from "#test/unit/analysis/reachability/fixtures";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
-import { addTransitRouterPort } from "#test/unit/deployment/gateway-mutations";
+import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { addTransitRouterPort, declarePort } from "#test/unit/deployment/gateway-mutations";
+import { buildState } from "../pipeline/fixture-states.ts";
 
 test("lists load balancers that reference a renamed zone, each with a command to update it", () => {
   const monitor = { ip: "10.0.2.5", port: 80, logical_port: "vm2", src_ip: "10.0.2.9", remote: true };
@@ -110,5 +113,84 @@ test("a drained zone is not safe to remove while IC-NB declares a port on its ga
     reasons: [
       "decommission would be refused: port tr1-a on tr1 has no gateway: no zone has a gateway named gw1",
     ],
+  });
+});
+
+test("only the health checks of backends in the zone depend on it, and an unread zone is unknown", () => {
+  const monitor = { port: 80, remote: true };
+  const addMonitors: Mutation = (fixture) =>
+    fixture.add(
+      "az1.sb",
+      "Service_Monitor",
+      { ...monitor, ip: "10.0.2.5", logical_port: "vm2", options: { "az-name": "az2" } },
+      { ...monitor, ip: "10.0.3.5", logical_port: "vm3", options: { "az-name": "az3" } },
+    );
+  const state = buildState([addMonitors]);
+  expect(findZoneDependents(state, "az2")).toMatchObject({
+    backends: new Map([["az1", ["10.0.2.5 port 80"]]]),
+    unknown: [],
+  });
+  expect(listBackendRenameCommands(state, "az2", "rome")).toEqual([]);
+  expect(findZoneDependents(buildState([addMonitors], { az1: "peer" }), "az2")).toEqual({
+    advertised: 1,
+    learned: new Map(),
+    hasStaleRoutes: false,
+    backends: new Map(),
+    unknown: ["az1"],
+  });
+});
+
+test("a withdrawn route via another zone's port does not depend on the zone", () => {
+  const state = buildState([(fixture) => fixture.drop("ic.sb", "Route", "az2")]);
+  expect(findZoneDependents(state, "az3").learned).toEqual(new Map());
+  expect(describeNexthopDependents(state, "az3")).toEqual([]);
+});
+
+const declareVmPort =
+  (chassis: string): Mutation =>
+  (fixture) => {
+    declarePort(chassis)(fixture);
+    fixture.set("ic.nb", "Transit_Switch_Port", "ts1-az1", { type: "", peer: "" });
+    fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { type: "" });
+  };
+
+test.each<[string, Mutation[], boolean]>([
+  ["a declared router port", [declarePort("gw1")], false],
+  ["a declared VM port on its gateway", [declareVmPort("gw1")], true],
+  ["a declared VM port without a chassis", [declareVmPort("")], false],
+  [
+    "a disabled VM port",
+    [
+      declareVmPort("gw1"),
+      (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: false }),
+    ],
+    false,
+  ],
+])("a zone with %s is in use at layer 2 only as listed", (_, mutations, isUsed) => {
+  expect(describeLayer2Dependents(buildState(mutations), "az1")).toEqual(
+    isUsed ? ["port ts1-az1 on ts1 connects az1 to zone az2 at layer 2"] : [],
+  );
+});
+
+test.each([
+  ["az1", { safe: true, unknown: [], faults: [] }],
+  ["az2", { safe: false, unknown: ["az2"], faults: [expect.stringContaining("az2")] }],
+])(
+  "a stopped controller in %s gives the removal of the drained az1 the result %j",
+  async (zone, expected) => {
+    const fixture = drainFixtureZone(createDeploymentWithVms(), 1).stopController(zone);
+    expect(await checkZoneRemoval(new DeploymentState(fixture.dumps), "az1")).toMatchObject(expected);
+  },
+);
+
+test("the removal of a zone without ports is unknown while any registered zone has a stopped controller", async () => {
+  const state = buildState([
+    (fixture) => fixture.add("ic.sb", "Availability_Zone", { name: "az3" }).stopController("az1"),
+  ]);
+  expect(await checkZoneRemoval(state, "az3")).toMatchObject({
+    safe: false,
+    unknown: ["az1"],
+    isRegistered: true,
+    advertisesRoutes: false,
   });
 });

@@ -79,6 +79,15 @@ describe("IC-SB", () => {
       expect([...table].map(({ rbac_owner }) => rbac_owner).sort()).toEqual(names);
   });
 
+  test("a rename keeps the owner of a row that belongs to another zone", async () => {
+    const misown: Mutation = (fixture) => fixture.set("ic.sb", "Route", "az2", { rbac_owner: "az1" });
+    const { rows } = await applyEdits(
+      [enableRbac, misown],
+      editIcSb((txn) => renameZoneRow(txn, "az1", "rome")),
+    );
+    expect([...rows.icSb.table("Route")].map(({ rbac_owner }) => rbac_owner).sort()).toEqual(["az1", "rome"]);
+  });
+
   test("a rename updates the source of a service monitor", async () => {
     const { ic } = await applyEdits(
       [enableRbac, addMonitor],
