@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
+  getLinkLocalMac,
   hostKey,
   hostKeys,
   isAddressSetElement,
@@ -7,7 +8,7 @@ import {
   parsePortAddresses,
   parsePortAddressesStrict,
 } from "#core/net/port-addresses";
-import { formatPrefix } from "#core/net/prefix";
+import { formatPrefix, parseAddress } from "#core/net/prefix";
 
 describe("port addresses", () => {
   it.each([
@@ -84,4 +85,14 @@ describe("parsePortAddresses", () => {
       expect(parsePortAddresses(text)).toBeNull();
     },
   );
+});
+
+it.each([
+  ["fe80::800:ff:fe00:6402", "0a:00:00:00:64:02"],
+  ["fe80::800:ff:fd00:6402", null],
+  ["fe80::800:fe:fe00:6402", null],
+  ["fd00::800:ff:fe00:6402", null],
+])("%s is derived from the MAC %s", (text, mac) => {
+  const address = parseAddress(text);
+  expect(address && getLinkLocalMac(address)).toBe(mac);
 });

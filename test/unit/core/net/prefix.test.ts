@@ -234,3 +234,14 @@ describe("parseRoutePrefix", () => {
     expect(parsed && formatPrefix(parsed)).toBe(expected);
   });
 });
+
+it.each([
+  ["10.0.0.0/1:", null],
+  ["10.0.0.", null],
+  ["1::2:", null],
+  ["1:2:3:4:5:6:7:8:9:a", null],
+  ["::fffe:a00:1/128", "::fffe:a00:1/128"],
+])("%s, which is close to another notation, parses as %s", (text, expected) => {
+  const prefix = parsePrefix(text);
+  expect(prefix && `${formatAddress(prefix)}/${prefix.length}`).toBe(expected);
+});

@@ -13,3 +13,14 @@ test.each([
   const found = listUnsupportedSettings(table, { options: new Map([[key, value]]) });
   expect(found.map(({ text }) => text)).toEqual(isUnsupported ? [`options:${key}=${value}`] : []);
 });
+
+test.each([
+  ["true", []],
+  ["false", ["other_config:broadcast-arps-to-all-routers=false"]],
+])(
+  "broadcast-arps-to-all-routers=%s, which is enabled by default, has the unsupported settings %j",
+  (value, texts) => {
+    const row = { other_config: new Map([["broadcast-arps-to-all-routers", value]]) };
+    expect(listUnsupportedSettings("Logical_Switch", row).map(({ text }) => text)).toEqual(texts);
+  },
+);

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { toPrintable, toPrintableJson } from "#core/util/printable";
+import { escapeMultiline, toPrintable, toPrintableJson } from "#core/util/printable";
 
 const TERMINAL_CONTROL_CHARS = /[\p{Cc}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/u;
 
@@ -39,4 +39,8 @@ describe("text from databases", () => {
       }),
     );
   });
+});
+
+it("multi-line text keeps only its newlines and tabs", () => {
+  expect(escapeMultiline("a\n\tb\r")).toBe("a\n\tb\\x0d");
 });

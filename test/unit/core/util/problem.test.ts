@@ -15,6 +15,16 @@ test.each<[string, Hint, string]>([
     { text: "check it", argv: ["ovn-icctl", "doctor"] },
     "check it: ovn-icctl doctor",
   ],
+  [
+    "the configured zones",
+    { parts: ["check ", { option: "configuredZones" }] },
+    "check the configured zones",
+  ],
+  [
+    "a command with a placeholder",
+    { argv: ["ls", "", "name=NAME", "NAME", "/a"], placeholders: ["NAME"] },
+    "ls '' name=<NAME> <NAME>'' /a",
+  ],
   ["an option", { parts: ["use ", { option: "force" }] }, "use the force option"],
   [
     "an option with values",

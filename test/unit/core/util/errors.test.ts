@@ -1,0 +1,46 @@
+// The classification of errors.
+import { expect, test } from "vitest";
+import { isTimeoutReason } from "#core/util/abort-reason";
+import { splitCommandError } from "#core/util/command-errors";
+import { getConnectionErrorCode } from "#core/util/connection-failures";
+import { getErrorHints, ProblemError } from "#core/util/problem";
+import { describeErrno, getErrno } from "#core/util/system-error";
+
+test.each([
+  [new DOMException("late", "TimeoutError"), true],
+  [new DOMException("stop", "AbortError"), false],
+  [{ name: "TimeoutError" }, false],
+])("the reason %s is a timeout: %s", (reason, expected) => {
+  expect(isTimeoutReason(reason)).toBe(expected);
+});
+
+test.each([
+  [
+    Object.assign(new Error("ENOENT: no such file or directory, open 'a'"), { code: "ENOENT" }),
+    "no such file or directory",
+    "ENOENT",
+  ],
+  [new Error("failed"), "failed", ""],
+  ["text", "text", ""],
+])("%s has the description %j and the code %j", (error, ...expected) => {
+  expect([describeErrno(error), getErrno(error)]).toEqual(expected);
+});
+
+test.each([
+  ["NB: command:zones.az1.nb: ", "no response"],
+  ["", "NB: unix:a: no response"],
+])("a message splits into the command's remote %j and the error %j", (prefix, error) => {
+  expect(splitCommandError(prefix + error)).toEqual({ prefix, error });
+});
+
+test("only a ProblemError has hints", () => {
+  expect(getErrorHints(new ProblemError("failed", { code: "failed", hints: ["retry"] }))).toEqual(["retry"]);
+  expect(getErrorHints({ hints: ["retry"] })).toEqual([]);
+});
+
+test.each([
+  ["server has no database OVN_Northbound (available: OVN_Southbound)", "invalid-config"],
+  ["Connection refused", "unreachable"],
+])("the connection failure %j has the code %s", (reason, code) => {
+  expect(getConnectionErrorCode(reason)).toBe(code);
+});
