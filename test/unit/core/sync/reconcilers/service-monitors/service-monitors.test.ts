@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { checkMonitorGuards } from "#core/sync/reconcilers/service-monitors/monitor-guards";
 import { serviceMonitorReconciler } from "#core/sync/reconcilers/service-monitors/service-monitors";
+import { isBackendStopped } from "#core/sync/reconcilers/service-monitors/stopped-backends";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
-import { MemoryZone } from "#test/harness/memory/memory-zone";
+import { createZoneView, MemoryZone } from "#test/harness/memory/memory-zone";
 import { summarizePlans } from "../support/plan-summary.ts";
 import { itPlans, mergeRows, STRICT, twoZones } from "../support/table-tests.ts";
 
@@ -292,4 +294,79 @@ it.each([
   );
   expect(outcome.waits).toHaveLength(waits);
   expect(outcome.operations).toEqual(waits === 0 ? [expectedSbInsert] : []);
+});
+
+describe("the guards of a request", () => {
+  const listRejections = (...rows: FixtureRows[]) => {
+    const view = createZoneView(mergeRows(...rows));
+    return [...view.icSb.Service_Monitor].map((monitor) => checkMonitorGuards(view, monitor)?.reason);
+  };
+
+  it.each([
+    [{ ip: "web" }, "monitor-ip-port-mismatch"],
+    [{ ip: "web", logical_port: "unbound" }, "monitor-ip-port-mismatch"],
+    [{ ip: "10.7.0.1", logical_port: "unbound" }, undefined],
+    [{ src_ip: "web" }, "monitor-source-not-remote"],
+    [{ src_ip: "10.1.0.5" }, "monitor-source-not-remote"],
+  ])("in strict mode, reject a request with %j as %s", (columns, reason) => {
+    expect(listRejections(twoZones(STRICT), backend(), icMonitor("az2", "az1", columns))).toEqual([reason]);
+  });
+
+  it.each([
+    ["a valid request", {}, "too-many-monitors"],
+    ["a request for another zone", { target_availability_zone: "az3" }, undefined],
+    ["a request with an invalid source", { src_ip: "0" }, undefined],
+  ])("with a limit of one, reject the request after %s as %s", (_name, columns, reason) => {
+    const zones = twoZones({ ...STRICT, "ic-max-svc-monitors": "1" });
+    const first = icMonitor("az2", "az1", { _uuid: "g0", port: 79, ...columns });
+    expect(listRejections(zones, backend(), first, icMonitor("az2", "az1"))[1]).toBe(reason);
+  });
+});
+
+describe("the SB row of a request", () => {
+  const plan = (options: Record<string, string>, ...rows: FixtureRows[]) =>
+    summarizePlans(
+      serviceMonitorReconciler,
+      createZoneView(mergeRows(twoZones(options), mac, backend(), ...rows)),
+    ).operations;
+
+  it.each([
+    ["az1", "az-name=az1, interval=5"],
+    ["az3", "interval=5"],
+  ])("in strict mode, with az-name=%s, keeps the options %s", (zone, kept) => {
+    const request = icMonitor("az2", "az1", { options: { "az-name": zone, interval: "5", other: "az1" } });
+    expect(plan(STRICT, request)).toEqual([expectedSbInsert.replace("options={}", `options={${kept}}`)]);
+  });
+
+  it.each([
+    [{}, "10.9.0.1"],
+    [{ "ic-svc-monitor-deny": "az2" }, "10.9.0.2"],
+  ])("with the options %j, is created once for two requests of a backend, from %s", (options, source) => {
+    const first = icMonitor("az2", "az1", { _uuid: "00000000-0000-4000-8000-000000000001" });
+    const second = icMonitor("az3", "az1", {
+      _uuid: "00000000-0000-4000-8000-000000000002",
+      src_ip: "10.9.0.2",
+    });
+    expect(plan(options, second, first)).toEqual([expectedSbInsert.replace("10.9.0.1", source)]);
+  });
+});
+
+it.each([{ options: {} }, { protocol: "icmp" }, { type: "network-function" }] as const)(
+  "an SB monitor with %j is not requested",
+  (columns) => {
+    const view = createZoneView(mergeRows(twoZones(), mac, sbMonitor(columns)));
+    expect(summarizePlans(serviceMonitorReconciler, view).operations).toEqual([]);
+  },
+);
+
+it.each([
+  ["az1", true],
+  ["az2", false],
+])("an unbound backend with a status in zone %s has stopped here: %s", (target, expected) => {
+  const view = createZoneView(
+    mergeRows(twoZones(), sbMonitor(), icMonitor("az3", target, { status: "online" })),
+  );
+  expect([...view.icSb.Service_Monitor].map((request) => isBackendStopped(view, request))).toEqual([
+    expected,
+  ]);
 });
