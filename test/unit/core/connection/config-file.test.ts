@@ -1,8 +1,9 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { getDefaultConfigPath, loadConfig } from "#core/connection/config-file";
+import { findZoneHeaderLine, getDefaultConfigPath, loadConfig } from "#core/connection/config-file";
+import { findUntrustedAccess } from "#core/connection/file-trust";
 import { writeLinkedConfig } from "#test/harness/linked-config";
 
 test("the system-wide config file is used only without OVN_IC_CONFIG and a user's file", () => {
@@ -70,4 +71,67 @@ test.each([
   expect(load).toThrow(`${at(path)} is writable`);
   writeFileSync(at("real/etc/config.toml"), 'ic.nb = "tcp:db"');
   expect(load).not.toThrow();
+});
+
+test.each([
+  ["x = 1", /config.toml: unknown key "x"; expected one of ic, tls, zones$/],
+  ["ic.x = 1", /unknown key "x" in \[ic\]; expected one of nb, sb, tls$/],
+  ["zones.az1.tls.x = 1", /unknown key "x" in \[zones.az1.tls\]/],
+  ['ic.nb = { command = ["ssh"], x = 1 }', /unknown key "x" in \[ic.nb\]/],
+  ["ic = 1", /ic must be a table$/],
+  ["ic = []", /ic must be a table$/],
+  ["ic = 2020-01-01", /ic must be a table$/],
+  ['ic.nb = ""', /ic.nb must be a non-empty string$/],
+  ["ic.nb = 1", /ic.nb must be a non-empty string$/],
+  ['ic.nb = ["ssh"]', /ic.nb must be a string, /],
+  ['ic.nb.command = [""]', /ic.nb.command must be a list of strings/],
+  ["tls.ca-cert = true", /tls.ca-cert must be a non-empty string$/],
+  ['tls.private-key = "-----BEGIN PRIVATE KEY-----"', /private-key/],
+  ["\n\nic =", /config.toml:3: /],
+])("the file %j is rejected with %s", (text, message) => {
+  expect(writeLinkedConfig(text).load).toThrow(
+    expect.objectContaining({ code: "invalid-config", message: expect.stringMatching(message) }),
+  );
+});
+
+test.each([
+  ["ssl-check-name = true", { checkName: true }],
+  ["ssl-check-name = false", {}],
+  ['ssl-server-name = "db"', { serverName: "db" }],
+  ['certificate = "none"', { certificate: expect.stringMatching(/etc\/none$/) }],
+  ['ca-cert = "ca.pem"', { caCert: expect.stringMatching(/etc\/ca.pem$/) }],
+])("the TLS setting %s is read as %j", (setting, tls) => {
+  expect(writeLinkedConfig(`tls.${setting}`).load().tls).toEqual(tls);
+});
+
+test("a single command is named after its key without a number", () => {
+  expect(writeLinkedConfig().load()).toMatchObject({ icNb: { remotes: "command:ic.nb" }, icSb: null });
+});
+
+test("the error for a missing file mentions OVN_IC_CONFIG only if the path comes from that variable", () => {
+  const environment = { OVN_IC_CONFIG: "/nonexistent" };
+  const hints = ["this path comes from $OVN_IC_CONFIG"];
+  expect(() => loadConfig(undefined, environment)).toThrow(expect.objectContaining({ hints }));
+  expect(() => loadConfig("/nonexistent", environment)).toThrow(expect.objectContaining({ hints: [] }));
+});
+
+test("a default file that exists but cannot be read is an error", () => {
+  const { at } = writeLinkedConfig();
+  mkdirSync(at("ovn-ic/config.toml"), { recursive: true });
+  expect(() => loadConfig(undefined, { XDG_CONFIG_HOME: at("") })).toThrow("could not be read");
+});
+
+test("the header of a zone is found with or without quotes", () => {
+  const path = writeLinkedConfig("[zones.a]\n  [zones.\"b\"] # x\n[zones.'c']").at("real/etc/config.toml");
+  expect(["a", "b", "c", "d"].map((label) => findZoneHeaderLine(path, label))).toEqual([1, 2, 3, null]);
+  expect(findZoneHeaderLine("/nonexistent", "a")).toBeNull();
+});
+
+test("a file behind an absolute link is trusted, but a loop of links and a missing file are not", () => {
+  const { at } = writeLinkedConfig();
+  symlinkSync(at("real/etc"), at("absolute"));
+  symlinkSync("loop", at("loop"));
+  expect(findUntrustedAccess(at("absolute/config.toml"))).toBeNull();
+  expect(findUntrustedAccess(at("loop"))).toBe(`${at("loop")} has too many levels of symbolic links`);
+  expect(findUntrustedAccess(at("missing"))).toContain(`${at("missing")} cannot be checked`);
 });

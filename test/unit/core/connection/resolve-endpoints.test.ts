@@ -117,6 +117,88 @@ const CASES: readonly SelectionCase[] = [
     options: { remotes: { nb: "unix:/a", sb: "unix:/b", icNb: "unix:/c", icSb: "unix:/d" } },
     expected: "unix:/b",
   },
+  {
+    title: "four remotes and a name need a valid file",
+    file: "invalid",
+    options: { zone: "az1", remotes: { nb: "unix:/a", sb: "unix:/b", icNb: "unix:/c", icSb: "unix:/d" } },
+    expected: /^invalid-config: DIR\/config.toml:1/,
+  },
+  {
+    title: "a listed zone without an SB",
+    file: `${IC}[zones.az7]\nnb = "${OTHER.OVN_NB_DB}"\n`,
+    expected: /^invalid-config: the SB of zone az7 is not configured: add it to DIR\/config.toml$/,
+  },
+  { title: "a name without any zone", file: IC, options: { zone: "az1" }, expected: /no zone is configured/ },
+  {
+    title: "a name and an NB without a listed zone",
+    file: IC,
+    options: { zone: "az7", remotes: { nb: OTHER.OVN_NB_DB } },
+    expected: "unix:DIR/ovnsb_db.sock",
+  },
+  {
+    title: "an unlisted name does not select the environment's zone if the file has zones",
+    file: IC + AZ2,
+    options: { zone: "az7" },
+    variables: OTHER,
+    expected: /unknown zone "az7"/,
+  },
+  { title: "only OVN_SB_DB", file: IC, variables: { OVN_SB_DB: OTHER.OVN_SB_DB }, expected: OTHER.OVN_SB_DB },
+  {
+    title: "only OVN_NB_DB, without listed zones",
+    file: IC,
+    variables: { OVN_NB_DB: OTHER.OVN_NB_DB },
+    expected: "unix:DIR/ovnsb_db.sock",
+  },
+  {
+    title: "OVN_NB_DB is the local socket, which the file does not list",
+    file: IC + AZ2,
+    variables: { OVN_RUNDIR: "/run/x", OVN_NB_DB: "unix:/run/x/ovnnb_db.sock" },
+    expected: "unix:/run/x/ovnsb_db.sock",
+  },
+  {
+    title: "an empty OVN_SB_DB",
+    file: IC,
+    variables: { ...OTHER, OVN_SB_DB: "" },
+    expected: /^invalid-config: \$OVN_SB_DB is empty/,
+  },
+  {
+    title: "OVN_NB_DB is an added zone",
+    file: IC,
+    options: { addedZones: [ADDED] },
+    variables: { OVN_NB_DB: ADDED.nb.remotes },
+    expected: ADDED.sb.remotes,
+  },
+  {
+    title: "a given NB takes precedence over an added zone",
+    file: IC,
+    options: { addedZones: [ADDED], remotes: { nb: OTHER.OVN_NB_DB } },
+    variables: OTHER,
+    expected: OTHER.OVN_SB_DB,
+  },
+  {
+    title: "two added zones are ambiguous, and the file is not mentioned",
+    file: IC,
+    options: { addedZones: [ADDED, { ...ADDED, name: "az9" }] },
+    expected: /none is selected: az8, az9$/,
+  },
+  {
+    title: "a fallback replaces the local sockets",
+    file: "",
+    options: { findFallback: (database) => ({ remotes: `unix:/${database}`, tls: {} }) },
+    expected: "unix:/sb",
+  },
+  {
+    title: "an invalid remote",
+    file: IC + AZ2,
+    options: { remotes: { sb: "x:y" } },
+    expected: /^invalid-config/,
+  },
+  {
+    title: "invalid ciphers",
+    file: IC + AZ2,
+    options: { tls: { ciphers: "NO-SUCH" } },
+    expected: /^invalid-config/,
+  },
 ];
 
 test.each(CASES)("zone selection: $title", (selection) => {
@@ -156,4 +238,55 @@ test("[ic.tls] applies to overridden remotes, and an undefined TLS option overri
     common,
     common,
   ]);
+});
+
+/** Creates a resolver on a host that has the socket of an NB if `hasSocket` is true. */
+function createResolver(file: string, hasSocket: boolean, options: DatabaseOptions = {}) {
+  const directory = createTempDirectory();
+  const config = join(directory, "config.toml");
+  writeFileSync(config, file);
+  if (hasSocket) writeFileSync(join(directory, "ovnnb_db.sock"), "");
+  return new EndpointResolver({ config, environment: { OVN_RUNDIR: directory }, ...options });
+}
+
+test.each<[string, boolean, string, boolean, DatabaseOptions?]>([
+  ["one remote zone", true, AZ2, true],
+  ["one remote zone and no socket", false, AZ2, false],
+  ["one remote zone that is selected by name", false, AZ2, true, { zone: "az2" }],
+  ["one added zone", false, "", true, { addedZones: [ADDED] }],
+  ["the local zone", false, AZ1, true],
+  ["no zone", false, "", true],
+])("a configuration with %s can hide the local NB: %s", (_, isHidden, file, hasSocket, options = {}) => {
+  expect(createResolver(file, hasSocket, options).findUnlistedLocalNb()).toEqual(
+    isHidden ? expect.objectContaining({ remotes: expect.stringMatching(/ovnnb_db.sock$/) }) : null,
+  );
+});
+
+test("a fallback that cannot be read leaves the local socket as the unlisted NB", () => {
+  const findFallback = () => {
+    throw new ProblemError("unreadable", { code: "invalid-config" });
+  };
+  expect(createResolver(AZ2, false, { findFallback }).findUnlistedLocalNb()?.remotes).toMatch(
+    /ovnnb_db.sock$/,
+  );
+});
+
+test.each([
+  [AZ2, true, ["az2"]],
+  ["", true, [null]],
+  ["", false, []],
+])("the file %j with a local socket (%s) results in the zones %j", (file, hasSocket, names) => {
+  expect(
+    createResolver(file, hasSocket)
+      .resolveDeployment()
+      .zones.map(({ name }) => name),
+  ).toEqual(names);
+});
+
+test("a label is located in the file, or else in the list of zones", () => {
+  const resolver = createResolver(IC + AZ2, false, { addedZones: [ADDED] });
+  const { locateLabel } = resolver.resolveDeployment();
+  expect(locateLabel?.("az2")).toMatch(/^the config file at .*config.toml:4$/);
+  expect(locateLabel?.("az8")).toBe("the list of zones");
+  expect(["az2", "az8", "az9"].map((label) => resolver.hasLabel(label))).toEqual([true, true, false]);
 });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { findSplitError } from "#core/connection/cluster-guard";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { ProbedServer, ServerState } from "#core/connection/server-status";
 
@@ -58,5 +59,53 @@ test.each<[(Partial<ServerState> | null)[], string]>([
   expect(assessDatabase(toServers(states))).toMatchObject({
     liveness: { state: "not-working", text: expect.stringContaining(text) },
     toleratedFailures: null,
+  });
+});
+
+test.each<[(Partial<ServerState> | null)[], string, boolean | null, string]>([
+  [
+    [LEADER, {}, {}],
+    "has 3 of 3 configured members up and tolerates 1 failure",
+    true,
+    "leader follower follower",
+  ],
+  [
+    [LEADER, CUT_OFF, RELAY],
+    "has 1 of 2 configured members up and tolerates no failure",
+    true,
+    "leader disconnected up",
+  ],
+  [[standalone("x"), null], "is up (standalone)", null, "up unreachable"],
+  [[RELAY, { ...RELAY, ...CUT_OFF }], "is up (relay)", null, "up disconnected"],
+  [[{}], "has no leader among its responding servers", true, "follower"],
+  [[null], "was not tested: a: Connection refused", null, "unreachable"],
+  [[], "was not tested: no server was probed", null, ""],
+  [
+    [CUT_OFF, null, null],
+    "has no quorum: b, c are unreachable",
+    false,
+    "disconnected unreachable unreachable",
+  ],
+  [[CUT_OFF], "has no quorum: a is disconnected from the cluster", false, "disconnected"],
+  [
+    [{ ...RELAY, ...CUT_OFF }, null],
+    "is unavailable: a cannot reach the upstream server",
+    null,
+    "disconnected unreachable",
+  ],
+])("a database with the servers %j %s", (states, text, quorum, memberStates) => {
+  const { liveness, hasQuorum, members } = assessDatabase(toServers(states));
+  expect([liveness.text, hasQuorum, members.map(({ state }) => state).join(" ")]).toEqual([
+    text,
+    quorum,
+    memberStates,
+  ]);
+});
+
+test("two clusters are an error that names the database, and one cluster is not", () => {
+  expect(findSplitError("icSb", toServers([LEADER, {}]))).toBeNull();
+  expect(findSplitError("icSb", toServers([LEADER, { cid: "c2" }]))).toMatchObject({
+    code: "unreachable",
+    message: "IC-SB is split: the remotes belong to different clusters: a (cluster c1); b (cluster c2)",
   });
 });
