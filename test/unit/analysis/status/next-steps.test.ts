@@ -1,0 +1,105 @@
+// Tests which faults get a next step.
+import { expect, test } from "vitest";
+import { undoFix } from "#analysis/fixes/undo";
+import { findServerHint, isShortCommand, listNextSteps, listRepairSteps } from "#analysis/status/next-steps";
+import type { DeploymentStatus } from "#analysis/status/status";
+import { ABSENT_REASON } from "#deployment/state/database-dump";
+import { HEALTHY, withIc, withTenants, withUnreadIc, withZones } from "./status-fixtures.ts";
+
+const RUNNING = "check that the database servers are running";
+const DENIED = "unix:/run/ic.sock: Permission denied";
+const COMMAND = { zone: null, argv: ["true"] };
+const UNDO = undoFix("az1", []);
+
+const fault = (code: string, commands = 1) =>
+  ({ state: "failed", code, fix: Array(commands).fill(COMMAND) }) as const;
+
+test.each([
+  ["az1", "Connection refused", RUNNING],
+  [null, "Connection refused", expect.stringContaining("If the IC database files are lost")],
+  [null, ABSENT_REASON, undefined],
+  [null, DENIED, undefined],
+  [null, "server has no database OVN_IC_Northbound (available: OVN_Northbound)", undefined],
+])("a database of zone %s that fails with %j has the right server hint", (zone, reason, hint) => {
+  expect(findServerHint([{ zone, reason }])).toEqual(hint);
+});
+
+function withIcHint(status: DeploymentStatus): DeploymentStatus {
+  const database = { ...status.ic.databases.icNb, hints: ["restore the quorum"] };
+  return { ...status, ic: { ...status.ic, databases: { icNb: database, icSb: database } } };
+}
+
+test.each<[string, DeploymentStatus, unknown[]]>([
+  ["no fault", HEALTHY, []],
+  ["a hint for both IC databases", withIcHint(withUnreadIc("Connection refused")), ["restore the quorum: 0"]],
+  [
+    "an unreachable IC database",
+    withUnreadIc(ABSENT_REASON, "Connection refused"),
+    [expect.stringContaining(RUNNING)],
+  ],
+  ["a denied socket", withUnreadIc(DENIED), ["check the remotes, and the permissions of local sockets: 0"]],
+  ["an IC database that is not in the files", withUnreadIc(ABSENT_REASON), []],
+  ["a fault of the IC databases", withIc(fault("IC1")), ["for the IC databases (IC1): 1"]],
+  [
+    "a degraded and a failed zone",
+    withZones({ ...fault("IC1"), state: "degraded" }, fault("IC2", 3)),
+    ["for az2 (IC2): 3", "for az1 (IC1): 1"],
+  ],
+  ["a long and a short fix", withZones(fault("IC1", 4), fault("IC2")), ["for az2 (IC2): 1"]],
+  [
+    "only long fixes",
+    withZones(fault("IC1", 4), fault("IC2", 5)),
+    ["for az1 (IC1), the first 3 of 4 commands: 3"],
+  ],
+  [
+    "a long command among three",
+    withZones(
+      { ...fault("IC1"), fix: [COMMAND, COMMAND, { zone: null, argv: ["x".repeat(481)] }] },
+      fault("IC2"),
+    ),
+    ["for az2 (IC2): 1"],
+  ],
+  [
+    "only a fix with a long command",
+    withZones({ ...fault("IC1"), fix: [COMMAND, COMMAND, { zone: null, argv: ["x".repeat(481)] }] }),
+    ["for az1 (IC1): 3"],
+  ],
+  ["no fix", withZones(fault("IC1", 0)), ["for az1 (IC1), run ovn-icctl doctor --explain=IC1: 0"]],
+  ["an undo that fits", withZones({ ...fault("IC1"), fix: [COMMAND, UNDO] }), ["for az1 (IC1): 2"]],
+  [
+    "an undo that does not fit",
+    withZones({ ...fault("IC1"), fix: [COMMAND, COMMAND, COMMAND, UNDO] }),
+    ["for az1 (IC1): 3"],
+  ],
+  [
+    "two tenants with one finding",
+    withTenants({ ...fault("IC1"), text: "same" }, { ...fault("IC1"), text: "same" }),
+    ["for ts2 (IC1): 1"],
+  ],
+  [
+    "three faults of one check before another",
+    withZones(fault("IC1"), fault("IC1"), fault("IC1"), fault("IC2")),
+    ["for az1 (IC1): 1", "for az2 (IC1): 1", "for az4 (IC2): 1"],
+  ],
+])("lists the steps and their number of commands for %s", (_, status, expected) => {
+  expect(listNextSteps(status).map(({ text, fix }) => `${text}: ${fix.length}`)).toEqual(expected);
+});
+
+test("the step for a peer is the message to its operator", () => {
+  const contact = { zone: "az1", message: "check the controller" };
+  expect(listNextSteps(withZones({ state: "unknown", contact }))).toEqual([
+    { text: "for az1", fix: [], contact },
+  ]);
+});
+
+test("the preferred number of steps is exceeded only to give each check a step", () => {
+  const steps = listRepairSteps(withZones(fault("IC1"), fault("IC1"), fault("IC2")), 1);
+  expect(steps.map(({ text }) => text)).toEqual(["for az1 (IC1)", "for az3 (IC2)"]);
+});
+
+test("a command is short up to 480 characters", () => {
+  expect([480, 481].map((length) => isShortCommand({ zone: null, argv: ["x".repeat(length)] }))).toEqual([
+    true,
+    false,
+  ]);
+});
