@@ -31,6 +31,9 @@ const MAX_INCREMENT_BACKOFF_MS = 30_000;
 /** The pause before a failed write test is repeated. */
 const WRITE_TEST_INTERVAL_MS = 5000;
 
+/** The functions through which `ZoneReadiness` contacts the servers. */
+const READERS = { probeLiveness, readDeployment, readZoneName };
+
 interface AwaitedZone {
   readonly name: string;
   result: WaitResult | null;
@@ -51,12 +54,18 @@ export class ZoneReadiness implements ZoneResults {
   readonly #endpoints: DeploymentEndpoints;
   readonly #zones: readonly AwaitedZone[];
   readonly #options: PoolLimits;
+  readonly #readers: typeof READERS;
   readonly #listeners = new Set<() => void>();
   #running: Promise<void> | null = null;
   /** The latest write test since a running controller failed. `at` is on the clock of `performance.now`. */
   #writeTest: { readonly fault: WaitResult | null; readonly at: number } | null = null;
 
-  constructor(endpoints: DeploymentEndpoints, names: readonly string[], options: PoolLimits) {
+  constructor(
+    endpoints: DeploymentEndpoints,
+    names: readonly string[],
+    options: PoolLimits,
+    readers = READERS,
+  ) {
     this.#endpoints = endpoints;
     this.#zones = names.map((name) => ({
       name,
@@ -66,6 +75,7 @@ export class ZoneReadiness implements ZoneResults {
       backoffMs: MIN_INCREMENT_BACKOFF_MS,
     }));
     this.#options = options;
+    this.#readers = readers;
   }
 
   get #limits(): PoolLimits {
@@ -130,7 +140,7 @@ export class ZoneReadiness implements ZoneResults {
     const findByLabel = (zone: string) => configured.find(({ name }) => name === zone);
     const names = this.#zones.every(({ name }) => findByLabel(name))
       ? []
-      : await Promise.all(configured.map(({ nb }) => nb && readZoneName(nb, this.#limits)));
+      : await Promise.all(configured.map(({ nb }) => nb && this.#readers.readZoneName(nb, this.#limits)));
     const peers: AwaitedZone[] = [];
     const located = this.#zones.flatMap((zone): LocatedZone[] => {
       const { name } = zone;
@@ -164,7 +174,7 @@ export class ZoneReadiness implements ZoneResults {
       allowsCronPeers: true,
       zones: peers.map(({ name }) => name),
     };
-    const deployment = await probeLiveness({ ...this.#endpoints, zones: [] }, options);
+    const deployment = await this.#readers.probeLiveness({ ...this.#endpoints, zones: [] }, options);
     const fault = judgeDatabases(deployment);
     const due: AwaitedZone[] = [];
     for (const peer of peers) {
@@ -189,7 +199,7 @@ export class ZoneReadiness implements ZoneResults {
   /** Returns the zones that could be probed, and publishes a result for the others. */
   async #probe(zones: readonly LocatedZone[], increment: boolean): Promise<[LocatedZone, ZoneLiveness][]> {
     if (zones.length === 0 || !this.#isActive) return [];
-    const deployment = await probeLiveness(
+    const deployment = await this.#readers.probeLiveness(
       { ...this.#endpoints, zones: zones.map(([, endpoints]) => endpoints) },
       { ...this.#limits, increment, awaitsBacklog: true, zones: zones.map(([{ name }]) => name) },
     );
@@ -230,7 +240,9 @@ export class ZoneReadiness implements ZoneResults {
       return last.fault;
     // Without zones and controllers, no sequence number is incremented.
     const options = { ...this.#limits, increment: true, zones: [], controllers: [] };
-    const fault = judgeDatabases(await probeLiveness({ ...this.#endpoints, zones: [] }, options));
+    const fault = judgeDatabases(
+      await this.#readers.probeLiveness({ ...this.#endpoints, zones: [] }, options),
+    );
     this.#writeTest = { fault, at: performance.now() };
     return fault;
   }
@@ -252,7 +264,7 @@ export class ZoneReadiness implements ZoneResults {
     if (activeController !== "cron") return null;
     const options = { pool: this.#options.pool, timeout: DEFAULT_TIMEOUT_MS, liveness: "none" } as const;
     const endpoints = { ...this.#endpoints, zones: [zone] };
-    const deployment = await readDeployment(
+    const deployment = await this.#readers.readDeployment(
       { endpoints, ...options, diagnosesSplit: true },
       needInterconnection(),
     );

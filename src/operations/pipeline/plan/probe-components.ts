@@ -8,7 +8,6 @@ import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { LivenessOptions } from "#deployment/probes/probe-liveness";
-import { probeLiveness } from "#deployment/probes/probe-liveness";
 import type { ChangeSession } from "../session/session.ts";
 import type { Component, InvolvedComponent, LocatedComponent } from "./change.ts";
 
@@ -37,11 +36,10 @@ export async function probeComponents<C extends LocatedComponent>(
     ...[...deployment.zones.keys()].filter((name) => deployment.getConfigIndex(name) === configIndex),
     session.endpoints.zones[configIndex]?.name ?? "",
   ];
-  const { zones, icSb } = await probeLiveness(session.endpoints, {
+  const { zones, icSb } = await session.probe({
     timeout,
     increment,
     signal,
-    pool: session.pool,
     zones: components.flatMap(listNames),
     controllers: components.filter(({ kind }) => kind === "controller").flatMap(listNames),
     gateways: components.flatMap(({ chassis }) => chassis ?? []),

@@ -17,7 +17,10 @@ import { is, requireArguments } from "#core/util/arguments";
 import { getConnectionErrorCode } from "#core/util/connection-failures";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
+import type { DeploymentLiveness } from "#deployment/liveness/liveness";
 import { identifyControllers } from "#deployment/probes/identify-controllers";
+import type { LivenessOptions } from "#deployment/probes/probe-liveness";
+import { probeLiveness } from "#deployment/probes/probe-liveness";
 import {
   EVERYTHING,
   findEndpoint,
@@ -217,6 +220,11 @@ export class ChangeSession {
     this.live.dropUnneededRows();
     await this.refresh();
     void [this.icNb, this.icSb];
+  }
+
+  /** @internal Runs the liveness analysis on the session's connections. */
+  probe(options: Omit<LivenessOptions, "pool">): Promise<DeploymentLiveness> {
+    return probeLiveness(this.endpoints, { ...options, pool: this.pool });
   }
 
   /** @internal Waits until one replica contains the changes that were committed on other connections. */

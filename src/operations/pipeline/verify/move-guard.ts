@@ -16,7 +16,6 @@ import type { Hint, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
-import { probeLiveness } from "#deployment/probes/probe-liveness";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { commitReversal } from "../commit/commit-steps.ts";
 import type { ChangePlan, ChangeRequest, PlanStep, PortMove } from "../plan/change.ts";
@@ -241,12 +240,10 @@ export class MoveGuard {
     signal: AbortSignal | undefined,
     awaitedGateways?: readonly string[],
   ): Promise<Map<string, string>> {
-    const { endpoints, pool } = this.#session;
     const { dryRun, timeout } = this.#options;
     const zones = peers.filter((peer) => !this.#waivedZones.includes(peer));
     if (zones.length === 0) return new Map();
-    const options = { pool, timeout, signal, zones, awaitedGateways, increment: !dryRun };
-    const probed = await probeLiveness(endpoints, options);
+    const probed = await this.#session.probe({ timeout, signal, zones, awaitedGateways, increment: !dryRun });
     return new Map(
       zones.flatMap((zone) => {
         const controller = probed.zones.find((liveness) => liveness.zone === zone)?.controller;
